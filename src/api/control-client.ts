@@ -1,6 +1,6 @@
 import { OperationalError } from "../base/errors.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import type { UnaryMethod } from "../system/rpc.ts";
 import { ApiError, fromControl } from "./api-error.ts";
 import type { NodeControl } from "./node-control.ts";

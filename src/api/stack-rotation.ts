@@ -7,7 +7,7 @@ import {
   STACK_LABEL,
   stackDigestSalt,
   stackVersionName,
-} from "../model/stack-labels.ts";
+} from "../model/labels/stack-labels.ts";
 import { ApiError } from "./api-error.ts";
 
 /** What secrets and configs have in common. */

@@ -1,5 +1,5 @@
 import { messageOf } from "../base/errors.ts";
-import { isRecord } from "./json.ts";
+import { isRecord } from "../base/is-record.ts";
 import type { World } from "./world.ts";
 
 /** What a registry accepts from a user. The names are those of the X-Registry-Auth header. */

@@ -2,7 +2,7 @@ import { messageOf } from "../base/errors.ts";
 import { refuse } from "./command.ts";
 import { askHelper, type Credentials } from "./credential-helper.ts";
 import { configFolder } from "./docker-config.ts";
-import { isRecord } from "./json.ts";
+import { isRecord } from "../base/is-record.ts";
 import type { World } from "./world.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;

@@ -6,12 +6,12 @@ import {
   type NetworkdbGossipMessage,
 } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { GossipAddress, GossipListener, GossipPort } from "../system/gossip-port.ts";
 import type { Log } from "../system/log.ts";
-import { together } from "../system/together.ts";
-import { Wake } from "../system/wake.ts";
+import { together } from "../system/async/run-concurrently.ts";
+import { Wake } from "../system/async/wake.ts";
 import {
   NetworkdbBulkSyncMessageCodec,
   NetworkdbCompoundMessageCodec,

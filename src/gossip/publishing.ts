@@ -10,8 +10,8 @@ import {
   type NetworkdbTableEvent,
 } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { together } from "../system/together.ts";
-import { Wake } from "../system/wake.ts";
+import { together } from "../system/async/run-concurrently.ts";
+import { Wake } from "../system/async/wake.ts";
 import {
   NetworkdbBulkSyncMessageCodec,
   NetworkdbCompoundMessageCodec,

@@ -1,7 +1,7 @@
 import { messageOf } from "../base/errors.ts";
 import { makeAnnounceStopRequest } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import type { Log } from "../system/log.ts";
 import type { Channel } from "../system/rpc.ts";
 import { AgentsService } from "../wire/generated/services.ts";

@@ -3,7 +3,7 @@ import type { Store } from "../manager/store/store.ts";
 import type { Clock } from "../system/clock.ts";
 import type { Log } from "../system/log.ts";
 import { StorageFailure } from "../system/storage.ts";
-import { Wake } from "../system/wake.ts";
+import { Wake } from "../system/async/wake.ts";
 import type { MemberFiles } from "./member-files.ts";
 
 export interface AutolockDeps {

@@ -9,11 +9,11 @@ import {
 import type { NodeCredentials } from "../rpc/credentials.ts";
 import type { CertificateFacts, Certificates } from "../system/certificates.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
 import type { Channel } from "../system/rpc.ts";
-import { Wake } from "../system/wake.ts";
+import { Wake } from "../system/async/wake.ts";
 import { NodeCAService } from "../wire/generated/services.ts";
 import { renewalInMs, renewalRetryInMs } from "../worker/task/renewal.ts";
 

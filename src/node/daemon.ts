@@ -16,7 +16,7 @@ import type { CertificateFacts } from "../system/certificates.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { StorageFailure } from "../system/storage.ts";
-import { Turns } from "../system/turns.ts";
+import { Turns } from "../system/async/serial-queue.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
 import { announceStop } from "./announce-stop.ts";
 import { Backoff } from "./backoff.ts";

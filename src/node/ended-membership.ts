@@ -1,7 +1,7 @@
 import { epochOf } from "../raft/core/epoch.ts";
 import { LogStore } from "../raft/log-store.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import type { Log } from "../system/log.ts";
 import type { Dialer } from "../system/rpc.ts";
 import type { MemberFiles } from "./member-files.ts";

@@ -13,9 +13,9 @@ import type { Engine } from "../worker/engine/engine.ts";
 import { ProcessEngine } from "../worker/engine/process.ts";
 import type { DaemonOptions } from "./daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
-import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../model/engine-kind.ts";
-import { REMOTE_CONTAINERS_LABEL } from "../model/remote-containers.ts";
-import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../model/wireguard-keys.ts";
+import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../model/labels/engine-kind.ts";
+import { REMOTE_CONTAINERS_LABEL } from "../model/labels/remote-containers.ts";
+import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../model/labels/wireguard-keys.ts";
 import type { Encryption } from "../worker/network/wireguard-keeper.ts";
 import { SKEIN_VERSION } from "./version.ts";
 

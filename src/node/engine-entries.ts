@@ -15,7 +15,7 @@ import {
   LibnetworkPeerRecordCodec,
 } from "../wire/generated/codecs.ts";
 import { bareAddress, hardwareAddress } from "../worker/overlay/addresses.ts";
-import { isDockerEngine } from "../model/engine-kind.ts";
+import { isDockerEngine } from "../model/labels/engine-kind.ts";
 
 /** The tables of Docker's engines. Source: moby libnetwork, agent.go and drivers/overlay. */
 const NAMES = "endpoint_table";

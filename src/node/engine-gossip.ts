@@ -7,13 +7,13 @@ import type { ReplicatedStore } from "../manager/control/replicated-store.ts";
 import { Carriers } from "../manager/overlays/carriers.ts";
 import { NodeStatus_State } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { childOf } from "../system/deadline.ts";
+import { childOf } from "../system/async/deadline.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { GossipAddress, GossipCipher, GossipNetwork } from "../system/gossip-port.ts";
 import type { Log } from "../system/log.ts";
-import { Wake } from "../system/wake.ts";
+import { Wake } from "../system/async/wake.ts";
 import { entriesForEngines } from "./engine-entries.ts";
-import { isDockerEngine } from "../model/engine-kind.ts";
+import { isDockerEngine } from "../model/labels/engine-kind.ts";
 
 /** What a manager needs to take part in the Docker Engines' gossip. */
 export interface GossipSeams {

@@ -9,7 +9,7 @@ import {
 } from "../model/generated/types.ts";
 import type { Certificates } from "../system/certificates.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import { digestText } from "../system/join-token.ts";
 import type { Channel, Dialer } from "../system/rpc.ts";
 import { CAService, NodeCAService } from "../wire/generated/services.ts";

@@ -1,5 +1,5 @@
 import type { Clock } from "../system/clock.ts";
-import { childOf } from "../system/deadline.ts";
+import { childOf } from "../system/async/deadline.ts";
 import type { Log } from "../system/log.ts";
 
 /** What tells whether this member leads; raft's own observer fits. */

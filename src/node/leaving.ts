@@ -2,7 +2,7 @@ import { OperationalError } from "../base/errors.ts";
 import { makeLeaveRequest, makeRaftMember } from "../model/generated/types.ts";
 import type { RaftStatus } from "../raft/status.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import type { Log } from "../system/log.ts";
 import { RaftMembershipService } from "../wire/generated/services.ts";
 import type { Engine } from "../worker/engine/engine.ts";

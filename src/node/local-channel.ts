@@ -11,7 +11,7 @@ import type {
   ServerStreamHandler,
   UnaryHandler,
 } from "../system/rpc.ts";
-import { Wake } from "../system/wake.ts";
+import { Wake } from "../system/async/wake.ts";
 
 /**
  * A channel to this very process: calls its routes as `caller`, with nothing encoded and nothing

@@ -1,5 +1,5 @@
 import type { Log } from "../system/log.ts";
-import { Turns } from "../system/turns.ts";
+import { Turns } from "../system/async/serial-queue.ts";
 import type { MemberFiles } from "./member-files.ts";
 import type { NodeState } from "./state-file.ts";
 

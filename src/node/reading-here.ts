@@ -1,6 +1,6 @@
 import { errorCodeOf } from "../base/errors.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import type { CallOptions, Channel, UnaryMethod } from "../system/rpc.ts";
 import { ControlService } from "../wire/generated/services.ts";
 

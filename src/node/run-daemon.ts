@@ -3,7 +3,7 @@ import { ApiServer } from "../api/server.ts";
 import { mutualTls } from "../api/tls.ts";
 import { OperationalError, messageOf } from "../base/errors.ts";
 import { x509Certificates } from "../security/certificates.ts";
-import { untilAborted } from "../system/deadline.ts";
+import { untilAborted } from "../system/async/deadline.ts";
 import { realClock } from "../system/real/clock.ts";
 import { realEntropy } from "../system/real/entropy.ts";
 import type { Log } from "../system/log.ts";

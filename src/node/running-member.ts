@@ -1,6 +1,6 @@
 import type { ClusterSeed } from "./cluster-seed.ts";
 import { FAST_TIMING } from "../raft/options.ts";
-import { grpcCarrier } from "../rpc/carrier.ts";
+import { grpcCarrier } from "../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../rpc/credentials.ts";
 import { gossipCipher } from "../security/gossip-cipher.ts";
 import type { CertificateFacts, Certificates } from "../system/certificates.ts";

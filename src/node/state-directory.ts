@@ -16,7 +16,7 @@ import {
 } from "../system/real/files.ts";
 import { openLevelStorage } from "../system/real/storage.ts";
 import { StorageFailure, type Storage } from "../system/storage.ts";
-import { Turns } from "../system/turns.ts";
+import { Turns } from "../system/async/serial-queue.ts";
 import { readCredentials, writeCredentials } from "./credential-files.ts";
 import { DataKeys, RAFT_LOG, TASK_JOURNAL, type DataKeysOptions } from "./data-keys.ts";
 import { openEncrypted, type EncryptedStore } from "./encrypted-store.ts";

@@ -22,7 +22,7 @@ import type { Ready, Write } from "./core/ready.ts";
 import { DiskQueue, type OwnSnapshot } from "./disk-queue.ts";
 import { EpochWatch } from "./epoch-watch.ts";
 import { Gatherer } from "./gatherer.ts";
-import { Jobs } from "./jobs.ts";
+import { Jobs } from "../system/async/wait-group.ts";
 import type { LogStore } from "./log-store.ts";
 import type { MemberBook } from "./member-book.ts";
 import { memberFromWire } from "./member-wire.ts";

@@ -1,6 +1,6 @@
 import type { Clock } from "../system/clock.ts";
 import type { Log } from "../system/log.ts";
-import { Wake } from "../system/wake.ts";
+import { Wake } from "../system/async/wake.ts";
 import type { LogIndex, RaftId } from "./core/messages.ts";
 import { majorityOf } from "./core/quorum.ts";
 import type { RaftNode } from "./node.ts";

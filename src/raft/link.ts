@@ -7,7 +7,7 @@ import { messageToWire } from "../wire/raft.ts";
 import { AppendQueue } from "./append-queue.ts";
 import { Calls } from "./calls.ts";
 import type { Message, RaftId } from "./core/messages.ts";
-import type { Jobs } from "./jobs.ts";
+import type { Jobs } from "../system/async/wait-group.ts";
 import { Lane } from "./lane.ts";
 
 export interface LinkOptions {

@@ -6,7 +6,7 @@ import {
   type LeaveRequest,
 } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { withDeadline } from "../system/deadline.ts";
+import { withDeadline } from "../system/async/deadline.ts";
 import { newRaftId, type Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
 import { serve, type CallContext, type Dialer, type Route } from "../system/rpc.ts";

@@ -2,7 +2,7 @@ import { assert } from "../base/assert.ts";
 import { OperationalError } from "../base/errors.ts";
 import type { RaftMember } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { childOf } from "../system/deadline.ts";
+import { childOf } from "../system/async/deadline.ts";
 import type { Route } from "../system/rpc.ts";
 import { encodeMembershipChange } from "../wire/raft-membership.ts";
 import { isVoter } from "./core/membership.ts";
@@ -24,7 +24,7 @@ import { runRemovalInquiry } from "./removal-inquiry.ts";
 import { explainUnsafeRemoval } from "./removal.ts";
 import type { Member, Membership } from "./state-machine.ts";
 import type { RaftStatus } from "./status.ts";
-import { Watchers } from "./watchers.ts";
+import { Watchers } from "../system/async/condition.ts";
 
 /** One member of the cluster: what the rest of a manager sees of raft. */
 export class RaftNode {

@@ -8,7 +8,7 @@ import { messageToWire } from "../wire/raft.ts";
 import { Calls } from "./calls.ts";
 import { splitMessage } from "./chunks.ts";
 import type { Message, RaftId, SnapshotRequest } from "./core/messages.ts";
-import type { Jobs } from "./jobs.ts";
+import type { Jobs } from "../system/async/wait-group.ts";
 import { Link } from "./link.ts";
 import { saysRemoved } from "./removal-inquiry.ts";
 import type { SnapshotData } from "./snapshot-store.ts";

@@ -5,7 +5,7 @@ import type { Dialer } from "../system/rpc.ts";
 import { RaftService } from "../wire/generated/services.ts";
 import { Calls } from "./calls.ts";
 import type { Message, RaftId, SnapshotRequest } from "./core/messages.ts";
-import { Jobs } from "./jobs.ts";
+import { Jobs } from "../system/async/wait-group.ts";
 import { Peer, type PeerReports } from "./peer.ts";
 import { isKnownAsRemoved } from "./removal-inquiry.ts";
 import type { SnapshotData } from "./snapshot-store.ts";

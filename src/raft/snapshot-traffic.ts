@@ -11,7 +11,7 @@ import type {
 } from "./core/messages.ts";
 import type { Write } from "./core/ready.ts";
 import type { DiskQueue } from "./disk-queue.ts";
-import type { Jobs } from "./jobs.ts";
+import type { Jobs } from "../system/async/wait-group.ts";
 import type { LogStore } from "./log-store.ts";
 import type { Peers } from "./peers.ts";
 

@@ -3,7 +3,7 @@ import type { CallOptions, ClientStream, Codec, Method } from "../system/rpc.ts"
 import { cancelByReset } from "./cancelling.ts";
 import { limitConnecting } from "./connecting.ts";
 import { cancelledBy } from "./failures.ts";
-import { closedError, type Way } from "./way.ts";
+import { closedError, type Way } from "./peer-client.ts";
 
 cancelByReset();
 limitConnecting();

@@ -3,7 +3,7 @@ import { CA_SERVER_NAME, MANAGER_SERVER_NAME } from "../security/roles.ts";
 import type { Channel, Dialer } from "../system/rpc.ts";
 import { callUnary, readStream, writeStream } from "./calls.ts";
 import type { NodeCredentials } from "./credentials.ts";
-import { Way } from "./way.ts";
+import { Way } from "./peer-client.ts";
 
 const OPTIONS: grpc.ClientOptions = {
   "grpc.max_receive_message_length": -1,

@@ -10,7 +10,7 @@ import type {
   ServerStreamHandler,
   UnaryHandler,
 } from "../system/rpc.ts";
-import { childOf } from "../system/deadline.ts";
+import { childOf } from "../system/async/deadline.ts";
 import { forwardedMetadata } from "./forwarded.ts";
 
 /** Who leads: this very member, another one to be reached through a channel, or nobody known. */

@@ -5,7 +5,7 @@ import {
   type Task,
 } from "../model/generated/types.ts";
 import { isEncrypted } from "../model/overlay-options.ts";
-import { canEncrypt } from "../model/wireguard-keys.ts";
+import { canEncrypt } from "../model/labels/wireguard-keys.ts";
 
 interface Plugin {
   readonly type: "Volume" | "Network" | "Log";

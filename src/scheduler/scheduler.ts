@@ -1,5 +1,5 @@
 import { TaskState, type GenericResource, type Node, type Task } from "../model/generated/types.ts";
-import { PLACEMENT_LABEL } from "../model/service-options.ts";
+import { PLACEMENT_LABEL } from "../model/labels/service-options.ts";
 import { isTerminal } from "../model/task-state.ts";
 import { timestampMs } from "../model/time.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";

@@ -1,6 +1,6 @@
 import { assert } from "../base/assert.ts";
 import type { LogMessage } from "../model/generated/types.ts";
-import { Wake } from "./wake.ts";
+import { Wake } from "./async/wake.ts";
 
 /** What may wait for a reader before writers do. */
 const FULL_BYTES = 512 * 1024;

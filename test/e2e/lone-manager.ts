@@ -34,7 +34,7 @@ import type { Log } from "../../src/system/log.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import type { Channel, Route } from "../../src/system/rpc.ts";
-import { together } from "../../src/system/together.ts";
+import { together } from "../../src/system/async/run-concurrently.ts";
 import { LogsService } from "../../src/wire/generated/services.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { until } from "./rig/shell.ts";

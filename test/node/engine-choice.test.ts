@@ -6,7 +6,7 @@ import {
   makeNodeDescription,
   makeTask,
 } from "../../src/model/generated/types.ts";
-import { forbidsRemoteContainers } from "../../src/model/remote-containers.ts";
+import { forbidsRemoteContainers } from "../../src/model/labels/remote-containers.ts";
 import { openContainers } from "../../src/node/containers-from-afar.ts";
 import { daemonCommand, type DaemonOptions } from "../../src/node/daemon-options.ts";
 import { describeNode } from "../../src/node/engine-choice.ts";

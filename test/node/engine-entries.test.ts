@@ -25,7 +25,7 @@ import {
 import { VXLAN_IDS_OPTION } from "../../src/model/overlay-options.ts";
 import { Carriers } from "../../src/manager/overlays/carriers.ts";
 import { entriesForEngines } from "../../src/node/engine-entries.ts";
-import { SKEIN_LABEL } from "../../src/model/engine-kind.ts";
+import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import {
   LibnetworkEndpointRecordCodec,
   LibnetworkPeerRecordCodec,

@@ -10,7 +10,7 @@ import {
   type Node,
 } from "../../src/model/generated/types.ts";
 import { runEngineGossip } from "../../src/node/engine-gossip.ts";
-import { SKEIN_LABEL } from "../../src/model/engine-kind.ts";
+import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import { SimGossipNetwork, simGossipCipher } from "../sim/gossip-network.ts";
 import { Simulation } from "../sim/simulation.ts";
 import { LocalStore } from "../support/local-store.ts";

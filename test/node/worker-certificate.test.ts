@@ -25,7 +25,7 @@ import {
   type SessionMessage,
   type Task,
 } from "../../src/model/generated/types.ts";
-import { WIREGUARD_KEY_LABEL, wireGuardKeyOf } from "../../src/model/wireguard-keys.ts";
+import { WIREGUARD_KEY_LABEL, wireGuardKeyOf } from "../../src/model/labels/wireguard-keys.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";
 import { realClock } from "../../src/system/real/clock.ts";

@@ -1,7 +1,7 @@
 import test from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Message } from "../../src/raft/core/messages.ts";
-import { Jobs } from "../../src/raft/jobs.ts";
+import { Jobs } from "../../src/system/async/wait-group.ts";
 import { Link } from "../../src/raft/link.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import type { Channel } from "../../src/system/rpc.ts";

@@ -18,8 +18,8 @@ import {
   type TaskSpec,
 } from "../../src/model/generated/types.ts";
 import { Scheduler, type Round } from "../../src/scheduler/scheduler.ts";
-import { SKEIN_LABEL } from "../../src/model/engine-kind.ts";
-import { WIREGUARD_KEY_LABEL } from "../../src/model/wireguard-keys.ts";
+import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
+import { WIREGUARD_KEY_LABEL } from "../../src/model/labels/wireguard-keys.ts";
 import { node, task } from "../support/build.ts";
 
 const NODES = [node("n1"), node("n2"), node("n3")];

@@ -8,7 +8,7 @@ import {
   type StorageChange,
   type StorageRange,
 } from "../../src/system/storage.ts";
-import { Turns } from "../../src/system/turns.ts";
+import { Turns } from "../../src/system/async/serial-queue.ts";
 import { LevelFiles, select } from "./level-files.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";

@@ -17,7 +17,7 @@ import {
 import { compareTimes } from "../../src/model/log-position.ts";
 import { filePlaces, type TaskFile } from "../../src/model/task-file.ts";
 import { durationMs, timestampOf } from "../../src/model/time.ts";
-import { Wake } from "../../src/system/wake.ts";
+import { Wake } from "../../src/system/async/wake.ts";
 import {
   exitOf,
   type Engine,

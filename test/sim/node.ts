@@ -1,6 +1,6 @@
 import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
-import { SKEIN_LABEL } from "../../src/model/engine-kind.ts";
+import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import {
   NodeRole,
   NodeSpec_Availability,

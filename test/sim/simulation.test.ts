@@ -1,6 +1,6 @@
 import test from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
-import { withDeadline } from "../../src/system/deadline.ts";
+import { withDeadline } from "../../src/system/async/deadline.ts";
 import { clockConformance } from "../conformance/clock.ts";
 import { Simulation, SimulationFailure } from "./simulation.ts";
 

@@ -8,7 +8,7 @@ import type { Write } from "../../src/raft/core/ready.ts";
 import { LogStore } from "../../src/raft/log-store.ts";
 import type { EncryptedStorage } from "../../src/system/encrypted-storage.ts";
 import { StorageFailure, type Storage, type StorageChange } from "../../src/system/storage.ts";
-import { Turns } from "../../src/system/turns.ts";
+import { Turns } from "../../src/system/async/serial-queue.ts";
 import { SimDisk } from "../sim/disk.ts";
 import { keyFiles } from "../sim/key-files.ts";
 import type { SimProcess } from "../sim/process.ts";

@@ -4,7 +4,7 @@ import {
   formatAskedNetworks,
   parseAskedNetworks,
   type AskedNetwork,
-} from "../../model/asked-networks.ts";
+} from "../../model/labels/asked-networks.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 
 export type Json = Readonly<Record<string, unknown>>;

@@ -6,7 +6,7 @@ import { filterFlag, filterQuery } from "../flags/filter-flag.ts";
 import { printListing, type ListingStyle } from "../format/listing.ts";
 import { naturalOrder } from "../format/natural-order.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../format/service-rows.ts";
-import { STACK_LABEL } from "../../model/stack-labels.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { ofStack } from "../stack/stack-labels.ts";
 import { nameTasks } from "../task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "./listing-flags.ts";

@@ -1,5 +1,5 @@
 import { defineCommand, refuse } from "../command.ts";
-import { REMOTE_CONTAINERS_LABEL } from "../../model/remote-containers.ts";
+import { REMOTE_CONTAINERS_LABEL } from "../../model/labels/remote-containers.ts";
 import type { Swarm, SwarmSpec } from "../engine-api.ts";
 import {
   choiceFlag,

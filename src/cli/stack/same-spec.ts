@@ -1,6 +1,6 @@
 import { stringifyJson } from "../../base/json.ts";
 import type { PortConfig, ServiceSpec, UpdateConfig } from "../engine-api.ts";
-import { isRecord } from "../json.ts";
+import { isRecord } from "../../base/is-record.ts";
 
 /**
  * True when two specs ask for the same: what one leaves out and a daemon fills in counts as said, and

@@ -1,4 +1,4 @@
-import { STACK_LABEL } from "../../model/stack-labels.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import type { EngineClient, Query } from "../client.ts";
 import { filterQuery, type Filters } from "../flags/filter-flag.ts";
 

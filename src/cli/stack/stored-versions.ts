@@ -8,7 +8,7 @@ import {
   STACK_LABEL,
   stackDigestSalt,
   stackVersionName,
-} from "../../model/stack-labels.ts";
+} from "../../model/labels/stack-labels.ts";
 import type { StoredId } from "./container-spec.ts";
 import type { StoredWish } from "./stack-data.ts";
 import { ofStack } from "./stack-labels.ts";

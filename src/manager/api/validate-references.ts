@@ -4,7 +4,7 @@ import {
   type FileTarget,
   type TaskSpec,
 } from "../../model/generated/types.ts";
-import { STACK_BASE_LABEL } from "../../model/stack-labels.ts";
+import { STACK_BASE_LABEL } from "../../model/labels/stack-labels.ts";
 import type { ReadTx } from "../store/store.ts";
 import { nameOf } from "./filters.ts";
 import { invalid } from "./refuse.ts";

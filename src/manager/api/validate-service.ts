@@ -11,7 +11,7 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../model/generated/types.ts";
-import { faultOfOptions } from "../../model/service-options.ts";
+import { faultOfOptions } from "../../model/labels/service-options.ts";
 import type { ReadTx } from "../store/store.ts";
 import { nameOf } from "./filters.ts";
 import { invalid } from "./refuse.ts";

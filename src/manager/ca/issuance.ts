@@ -1,8 +1,8 @@
 import { OperationalError } from "../../base/errors.ts";
 import { IssuanceStatus_State } from "../../model/generated/types.ts";
 import type { Certificate, Node } from "../../model/generated/types.ts";
-import { childOf } from "../../system/deadline.ts";
-import { Wake } from "../../system/wake.ts";
+import { childOf } from "../../system/async/deadline.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 
 /** Lets callers wait for what becomes of a node's request, at no cost for the others. */

@@ -2,7 +2,7 @@ import { IssuanceStatus_State, NodeRole, makeIssuanceStatus } from "../../model/
 import type { Certificate, Node } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 
 /** Raft's membership, as far as changing roles needs it. */

@@ -11,7 +11,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import { keptRoot } from "../../system/new-root.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 import { theCluster } from "./admission.ts";
 

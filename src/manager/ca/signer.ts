@@ -11,7 +11,7 @@ import { durationMs } from "../../model/time.ts";
 import type { Certificates, SigningRoot } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 import { crossSignedRoot } from "./cross-signed-root.ts";
 

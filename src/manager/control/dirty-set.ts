@@ -1,5 +1,5 @@
 import type { Clock } from "../../system/clock.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 
 /**
  * The keys that a loop must look at, each once however often it was marked; bounded by the number

@@ -1,10 +1,10 @@
 import { OperationalError } from "../../base/errors.ts";
 import { TaskState, makeTaskStatus, type Task } from "../../model/generated/types.ts";
-import { PLACEMENT_LABEL } from "../../model/service-options.ts";
+import { PLACEMENT_LABEL } from "../../model/labels/service-options.ts";
 import { timestampMs, timestampOf } from "../../model/time.ts";
 import { isReady } from "../../scheduler/filters.ts";
 import { Scheduler, type Misfit, type Placement } from "../../scheduler/scheduler.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { isWanted, stateOf } from "../orchestrator/task-order.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 import type { LeaderDeps } from "./loop-deps.ts";

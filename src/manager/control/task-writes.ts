@@ -4,7 +4,7 @@ import {
   STOPPED_BECAUSE,
   stoppedBecause,
   withCause,
-} from "../../model/task-cause.ts";
+} from "../../model/labels/task-cause.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { tasksInPlaceOf } from "../orchestrator/cluster-view.ts";

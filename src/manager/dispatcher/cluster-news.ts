@@ -2,7 +2,7 @@ import { deepEqual } from "../../base/deep-equal.ts";
 import type { Cluster, EncryptionKey, WeightedPeer } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 
 /** What every agent of the cluster is told alike. */

@@ -4,7 +4,7 @@ import type { Duration, TaskStatus } from "../../model/generated/types.ts";
 import { withShortTexts } from "../../model/task-status.ts";
 import { durationOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
-import { together } from "../../system/together.ts";
+import { together } from "../../system/async/run-concurrently.ts";
 import { TaskStatusCodec } from "../../wire/generated/codecs.ts";
 import type { Change, Commit } from "../store/store.ts";
 import { ClusterNews } from "./cluster-news.ts";

@@ -1,12 +1,12 @@
 import { NodeStatus_State } from "../../model/generated/types.ts";
 import type { Node, WeightedPeer } from "../../model/generated/types.ts";
-import { isDockerEngine } from "../../model/engine-kind.ts";
+import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { engineReconnectLimitMs, reconnectLimitMs } from "../../model/reconnect.ts";
 import { timestampMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { together } from "../../system/together.ts";
-import { Wake } from "../../system/wake.ts";
+import { together } from "../../system/async/run-concurrently.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 import { Liveness } from "./liveness.ts";
 import { orphanTasks, writeState } from "./node-writes.ts";

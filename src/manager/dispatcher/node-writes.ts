@@ -2,9 +2,9 @@ import { deepEqual } from "../../base/deep-equal.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generated/types.ts";
 import type { Node, NodeDescription, NodeStatus } from "../../model/generated/types.ts";
-import { ENGINE_MISSING_LABEL } from "../../model/engine-kind.ts";
+import { ENGINE_MISSING_LABEL } from "../../model/labels/engine-kind.ts";
 import { timestampOf } from "../../model/time.ts";
-import { wireGuardKeyOf } from "../../model/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import type { ReadTx, Store } from "../store/store.ts";
 
 // What the dispatcher writes about nodes. Every function resolves once its change is committed.

@@ -1,5 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 
 /** What one open stream of a session waits for. */
 export class Feed {

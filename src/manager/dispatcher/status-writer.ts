@@ -4,7 +4,7 @@ import type { Task, TaskStatus } from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Store, WriteTx } from "../store/store.ts";
 
 export interface StatusWriterDeps {

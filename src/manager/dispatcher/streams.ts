@@ -12,7 +12,7 @@ import type {
   Task,
   TasksMessage,
 } from "../../model/generated/types.ts";
-import { childOf } from "../../system/deadline.ts";
+import { childOf } from "../../system/async/deadline.ts";
 import type { ReadTx } from "../store/store.ts";
 import { NodeAssignments } from "../assignment/node-assignments.ts";
 import type { Lookup } from "../assignment/node-assignments.ts";

@@ -8,7 +8,7 @@ import type {
   SubscriptionMessage,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted } from "../../system/deadline.ts";
+import { childOf, untilAborted } from "../../system/async/deadline.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 import type { Change, Store } from "../store/store.ts";
 import { Listener } from "./listener.ts";

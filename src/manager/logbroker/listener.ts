@@ -1,6 +1,6 @@
 import { makeSubscriptionMessage } from "../../model/generated/types.ts";
 import type { SubscriptionMessage } from "../../model/generated/types.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 
 /** What one node's agent is to be told, over the stream that it listens on. */
 export class Listener {

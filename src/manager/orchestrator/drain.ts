@@ -5,7 +5,7 @@ import {
   type Service,
   type Task,
 } from "../../model/generated/types.ts";
-import { drainLimitMs, drainsStartFirst } from "../../model/service-options.ts";
+import { drainLimitMs, drainsStartFirst } from "../../model/labels/service-options.ts";
 import { spanText } from "../../model/span.ts";
 import { availabilityOf, isDown } from "./node-fitness.ts";
 import { byAge, createdAtMs, hasSpecVersion, isWanted, stateOf } from "./task-order.ts";

@@ -1,5 +1,5 @@
-import { createdBecause, stoppedBecause } from "../../model/task-cause.ts";
-import { drainLimitMs } from "../../model/service-options.ts";
+import { createdBecause, stoppedBecause } from "../../model/labels/task-cause.ts";
+import { drainLimitMs } from "../../model/labels/service-options.ts";
 import { spanText } from "../../model/span.ts";
 import { taskStateName, isTerminal } from "../../model/task-state.ts";
 import { timestampMs } from "../../model/time.ts";

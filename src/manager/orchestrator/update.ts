@@ -10,7 +10,7 @@ import {
   type Task,
   type UpdateConfig,
 } from "../../model/generated/types.ts";
-import { updateLimitMs } from "../../model/service-options.ts";
+import { updateLimitMs } from "../../model/labels/service-options.ts";
 import { spanText } from "../../model/span.ts";
 import { taskStateName } from "../../model/task-state.ts";
 import { durationMs, durationOf, timestampMs } from "../../model/time.ts";

@@ -1,5 +1,5 @@
 import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
-import { wireGuardKeyOf } from "../../model/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
 import { isOnNetwork, isServing } from "./describe.ts";

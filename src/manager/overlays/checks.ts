@@ -8,7 +8,7 @@ import {
   type OverlayCheck,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 
 /** For so long the nodes' findings are waited for. */
 export const CHECK_LIMIT_MS = 10_000;

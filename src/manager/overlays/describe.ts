@@ -19,9 +19,13 @@ import {
 } from "../../model/generated/types.ts";
 import { containsIp, parseIpAddress, parseIpSubnet } from "../../model/ip-address.ts";
 import { isEncrypted, mtuOf, vxlanIdsOf } from "../../model/overlay-options.ts";
-import { affinitySeconds, proxyProtocol, servesLocalFirst } from "../../model/service-options.ts";
+import {
+  affinitySeconds,
+  proxyProtocol,
+  servesLocalFirst,
+} from "../../model/labels/service-options.ts";
 import { taskName } from "../../model/task-name.ts";
-import { wireGuardKeyOf } from "../../model/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { ReadTx } from "../store/store.ts";
 

@@ -1,5 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import { isDockerEngine } from "../../model/engine-kind.ts";
+import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import {
   NodeStatus_State,
   type CheckNetworkResponse,
@@ -9,7 +9,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted } from "../../system/deadline.ts";
+import { childOf, untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, Store } from "../store/store.ts";
 import { Carriers, type Mark } from "./carriers.ts";
 import { Checks } from "./checks.ts";

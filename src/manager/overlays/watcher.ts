@@ -3,7 +3,7 @@ import {
   type OverlayChange,
   type OverlayCheck,
 } from "../../model/generated/types.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Carriers, Mark, ThingKind } from "./carriers.ts";
 import { describeEndpoint, describeNetwork, describePeer, describeService } from "./describe.ts";

@@ -10,10 +10,10 @@ import {
 } from "../../model/generated/types.ts";
 import { taskName } from "../../model/task-name.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted, withDeadline } from "../../system/deadline.ts";
+import { childOf, untilAborted, withDeadline } from "../../system/async/deadline.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 import { callerIdOf, type CallContext } from "../../system/rpc.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 import { containerIdOf, findContainer, isKnownToEngine } from "./find-container.ts";
 import { Passage } from "./passage.ts";

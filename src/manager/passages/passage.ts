@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { PassageBytes } from "../../model/generated/types.ts";
-import { BytePipe } from "../../system/byte-pipe.ts";
-import { Wake } from "../../system/wake.ts";
+import { BytePipe } from "../../system/async/bounded-queue.ts";
+import { Wake } from "../../system/async/wake.ts";
 
 /** One of the four streams that meet in a passage. */
 export type End = "open" | "send" | "receive" | "answer";

@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
-import { isDockerEngine } from "../../model/engine-kind.ts";
+import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { NodeStatus_State, type Node, type Task } from "../../model/generated/types.ts";
-import { forbidsRemoteContainers } from "../../model/remote-containers.ts";
+import { forbidsRemoteContainers } from "../../model/labels/remote-containers.ts";
 import { taskName } from "../../model/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
 

@@ -5,7 +5,7 @@ import type {
   Task,
   TaskSpec,
 } from "../../model/generated/types.ts";
-import { wireGuardKeyOf } from "../../model/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import type { ObjectKind, ObjectTypes } from "./store.ts";
 
 /** By what objects are found, other than their id. */

@@ -4,10 +4,10 @@ import { Level } from "level";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import { FailStop } from "../fail-stop.ts";
 import { StorageFailure, type Storage, type StorageChange, type StorageRange } from "../storage.ts";
-import { Turns } from "../turns.ts";
+import { Turns } from "../async/serial-queue.ts";
 import { syncDirectory } from "./files.ts";
 import { DamagedFiles, checkLevelFiles, type TornTail } from "./level-check.ts";
-import { LogReserve } from "./level-reserve.ts";
+import { LogReserve } from "./log-preallocation.ts";
 
 export interface OpenOptions {
   /** Create the database where there is none. A node that has been initialised says false. */

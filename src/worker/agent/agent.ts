@@ -5,13 +5,13 @@ import type { NodeDescription, SessionMessage, Task } from "../../model/generate
 import { attemptTimeoutMs } from "../../model/reconnect.ts";
 import { isTerminal } from "../../model/task-state.ts";
 import type { Log } from "../../system/log.ts";
-import { Wake } from "../../system/wake.ts";
-import { together } from "../../system/together.ts";
+import { Wake } from "../../system/async/wake.ts";
+import { together } from "../../system/async/run-concurrently.ts";
 import { isTemporary } from "../engine/engine.ts";
 import type { Engine } from "../engine/engine.ts";
 import { AGENT_DEFAULTS } from "./agent-deps.ts";
 import type { AgentDeps, AgentOptions } from "./agent-deps.ts";
-import { SessionBackoff } from "./backoff.ts";
+import { SessionBackoff } from "../../system/async/retry.ts";
 import { askForNetworks } from "./attachments.ts";
 import { followOverlays } from "./carried-networks.ts";
 import { EarlierTasks } from "./earlier-tasks.ts";

@@ -3,13 +3,13 @@ import {
   makeAttachNetworkRequest,
   makeNetworkAttachmentConfig,
 } from "../../model/generated/types.ts";
-import type { AskedNetwork } from "../../model/asked-networks.ts";
+import type { AskedNetwork } from "../../model/labels/asked-networks.ts";
 import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/deadline.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { together } from "../../system/together.ts";
-import { Wake } from "../../system/wake.ts";
+import { together } from "../../system/async/run-concurrently.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { ResourceAllocatorService } from "../../wire/generated/services.ts";
 import type { AskingContainer, AskingContainers } from "../engine/engine-networks.ts";
 

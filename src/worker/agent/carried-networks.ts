@@ -10,11 +10,11 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/deadline.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { together } from "../../system/together.ts";
-import { Wake } from "../../system/wake.ts";
+import { together } from "../../system/async/run-concurrently.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
 import type { AskingContainers } from "../engine/engine-networks.ts";
 import { overlaysOf } from "../engine/joined-networks.ts";

@@ -16,13 +16,13 @@ import type {
 import { LogPosition } from "../../model/log-position.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted } from "../../system/deadline.ts";
+import { childOf, untilAborted } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import { LogQueue } from "../../system/log-queue.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { together } from "../../system/together.ts";
+import { together } from "../../system/async/run-concurrently.ts";
 import { LogBrokerService } from "../../wire/generated/services.ts";
-import { Gate } from "../engine/gate.ts";
+import { Gate } from "../../system/async/semaphore.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
 
 /** The tasks whose logs this node may be asked for. */

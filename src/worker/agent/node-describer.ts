@@ -2,7 +2,7 @@ import { messageOf } from "../../base/errors.ts";
 import type { NodeDescription } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import type { Wake } from "../../system/wake.ts";
+import type { Wake } from "../../system/async/wake.ts";
 
 export interface NodeDescriberDeps {
   readonly clock: Clock;

@@ -7,7 +7,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/deadline.ts";
+import { childOf } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";

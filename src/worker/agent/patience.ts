@@ -1,6 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/deadline.ts";
+import { childOf } from "../../system/async/deadline.ts";
 
 /** Into how many waits a time is cut. */
 const SLICES = 4;

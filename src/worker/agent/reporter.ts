@@ -3,10 +3,10 @@ import { makeUpdateTaskStatusRequest } from "../../model/generated/types.ts";
 import type { TaskStatus } from "../../model/generated/types.ts";
 import { withShortTexts } from "../../model/task-status.ts";
 import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/deadline.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 
 export interface ReporterDeps {

@@ -13,11 +13,11 @@ import type {
 } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/deadline.ts";
+import { childOf } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
-import type { Wake } from "../../system/wake.ts";
-import { together } from "../../system/together.ts";
+import type { Wake } from "../../system/async/wake.ts";
+import { together } from "../../system/async/run-concurrently.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { AgentOptions } from "./agent-deps.ts";
 import { afterPatience, noAnswer, withPatience } from "./patience.ts";

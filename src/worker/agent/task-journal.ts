@@ -3,8 +3,8 @@ import { TaskState } from "../../model/generated/types.ts";
 import type { Task } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Storage, StorageChange } from "../../system/storage.ts";
-import { together } from "../../system/together.ts";
-import { Wake } from "../../system/wake.ts";
+import { together } from "../../system/async/run-concurrently.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { TaskCodec } from "../../wire/generated/codecs.ts";
 
 const TASK_PREFIX = "task/";

@@ -3,16 +3,16 @@ import { messageOf } from "../../base/errors.ts";
 import { isTerminal, taskStateName } from "../../model/task-state.ts";
 import type { Task, TaskState, TaskStatus } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/deadline.ts";
+import { childOf } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { isTemporary } from "../engine/engine.ts";
 import type { Engine, Exit } from "../engine/engine.ts";
 import { nextStep } from "../task/next-step.ts";
 import type { Step, Work } from "../task/next-step.ts";
 import { statusAfter } from "../task/task-status.ts";
 import type { Observation, StepOutcome } from "../task/task-status.ts";
-import { stepRetryMs } from "./backoff.ts";
+import { stepRetryMs } from "../../system/async/retry.ts";
 import type { Permits } from "./permits.ts";
 
 export interface TaskRunnerDeps {

@@ -4,8 +4,8 @@ import { availableParallelism } from "node:os";
 import { OperationalError, errorCodeOf, messageOf, type ErrorCode } from "../../base/errors.ts";
 import { stringifyJson } from "../../base/json.ts";
 import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/deadline.ts";
-import { Gate } from "./gate.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import { Gate } from "../../system/async/semaphore.ts";
 import { JsonView } from "./json-view.ts";
 
 /** The Engine API versions this code was written for; an older engine lacks what tasks may ask for. */

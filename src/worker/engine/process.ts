@@ -21,8 +21,8 @@ import type {
 import { filePlaces, type TaskFile } from "../../model/task-file.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, withDeadline } from "../../system/deadline.ts";
-import { Wake } from "../../system/wake.ts";
+import { childOf, withDeadline } from "../../system/async/deadline.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { containerSpecOf } from "./container-config.ts";
 import {
   exitOf,

@@ -1,7 +1,7 @@
 import { messageOf } from "../../base/errors.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { together } from "../../system/together.ts";
+import { together } from "../../system/async/run-concurrently.ts";
 import type { AttachedContainer, EngineNetworks } from "../engine/engine-networks.ts";
 import type { RulesKeeper } from "./rules-keeper.ts";
 import { Waiters } from "./waiters.ts";

@@ -1,6 +1,6 @@
 import { messageOf } from "../../base/errors.ts";
 import type { Log } from "../../system/log.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { AttachedContainer } from "../engine/engine-networks.ts";
 import { backendsGone } from "../overlay/balancers.ts";
 import type { PlanChange } from "../overlay/overlay-plan.ts";

@@ -1,6 +1,6 @@
 import { pid } from "node:process";
 import { OperationalError, messageOf } from "../../base/errors.ts";
-import { isWireGuardKey } from "../../model/wireguard-keys.ts";
+import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
 import { JsonView } from "../engine/json-view.ts";
 import { isIpv6 } from "../overlay/addresses.ts";
 import type { WireGuardPeer } from "../overlay/wireguard-plan.ts";

@@ -3,7 +3,7 @@ import {
   type NetworkFinding,
   type OverlayPeer,
 } from "../../model/generated/types.ts";
-import { isWireGuardKey } from "../../model/wireguard-keys.ts";
+import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
 import { bareAddress } from "../overlay/addresses.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayPlan } from "../overlay/overlay-plan.ts";

@@ -1,5 +1,5 @@
 import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/deadline.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import { isIpv6 } from "../overlay/addresses.ts";
 import { exchangeByUdp } from "./udp-exchange.ts";
 

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/deadline.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import { startProgram } from "../engine/start-program.ts";
 
 export interface Outcome {

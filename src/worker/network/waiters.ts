@@ -1,5 +1,5 @@
 import type { Clock } from "../../system/clock.ts";
-import { Wake } from "../../system/wake.ts";
+import { Wake } from "../../system/async/wake.ts";
 
 /** Many who wait for one loop's next step; each looks for itself whether it was the one. */
 export class Waiters {

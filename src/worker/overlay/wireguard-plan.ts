@@ -1,6 +1,6 @@
 import type { OverlayPeer } from "../../model/generated/types.ts";
 import { parseIpAddress } from "../../model/ip-address.ts";
-import { isWireGuardKey } from "../../model/wireguard-keys.ts";
+import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
 import { bareAddress, formatIpAddress } from "./addresses.ts";
 
 /** Another node, as WireGuard has to know it. */

@@ -1,7 +1,7 @@
 import { EngineDoor } from "../../../src/api/engine/door.ts";
 import { ContainerServer } from "../../../src/api/remote/container-server.ts";
 import { createPassages } from "../../../src/manager/passages/passages.ts";
-import { SKEIN_LABEL } from "../../../src/model/engine-kind.ts";
+import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";
 import {
   NodeRole,
   NodeStatus_State,

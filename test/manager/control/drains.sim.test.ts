@@ -12,7 +12,7 @@ import {
   type ServiceSpec,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { stoppedBecause } from "../../../src/model/task-cause.ts";
+import { stoppedBecause } from "../../../src/model/labels/task-cause.ts";
 import { explainNode, explainService } from "../../../src/manager/orchestrator/explain.ts";
 import { isWanted } from "../../../src/manager/orchestrator/task-order.ts";
 import { node } from "../../support/build.ts";

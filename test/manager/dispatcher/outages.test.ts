@@ -1,5 +1,5 @@
 import test from "ava";
-import { SKEIN_LABEL } from "../../../src/model/engine-kind.ts";
+import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";
 import {
   NodeStatus_State,
   makeEngineDescription,

@@ -5,7 +5,7 @@ import {
   makeNodeDescription,
   type NodeDescription,
 } from "../../../src/model/generated/types.ts";
-import { WIREGUARD_KEY_LABEL, wireGuardKeyOf } from "../../../src/model/wireguard-keys.ts";
+import { WIREGUARD_KEY_LABEL, wireGuardKeyOf } from "../../../src/model/labels/wireguard-keys.ts";
 import { Scene } from "./scene.ts";
 
 test.serial("dispatcher: a node may not report another's WireGuard key", async (t) => {

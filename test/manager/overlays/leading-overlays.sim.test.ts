@@ -16,8 +16,8 @@ import {
   type OverlayChange,
   type ServiceSpec,
 } from "../../../src/model/generated/types.ts";
-import { PROXY_PROTOCOL_LABEL } from "../../../src/model/service-options.ts";
-import { WIREGUARD_KEY_LABEL } from "../../../src/model/wireguard-keys.ts";
+import { PROXY_PROTOCOL_LABEL } from "../../../src/model/labels/service-options.ts";
+import { WIREGUARD_KEY_LABEL } from "../../../src/model/labels/wireguard-keys.ts";
 import { OverlayTables } from "../../../src/worker/overlay/overlay-tables.ts";
 import { node } from "../../support/build.ts";
 import { forSeeds } from "../../support/seeds.ts";

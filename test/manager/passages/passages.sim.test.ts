@@ -8,8 +8,8 @@ import {
   makePassageBytes,
   makeReceivePassageRequest,
 } from "../../../src/model/generated/types.ts";
-import { SKEIN_LABEL } from "../../../src/model/engine-kind.ts";
-import { REMOTE_CONTAINERS_LABEL } from "../../../src/model/remote-containers.ts";
+import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";
+import { REMOTE_CONTAINERS_LABEL } from "../../../src/model/labels/remote-containers.ts";
 import { PassagesService } from "../../../src/wire/generated/services.ts";
 import type { IncomingPassage, PassageServer } from "../../../src/worker/agent/passages.ts";
 import { ECHO, PassageScene, bytes, containerId, textOf } from "./scene.ts";

@@ -19,7 +19,7 @@ import {
   type OpenPassageRequest,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { SKEIN_LABEL } from "../../../src/model/engine-kind.ts";
+import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";
 import { forwardToLeader } from "../../../src/rpc/forward.ts";
 import type { Channel, Identity } from "../../../src/system/rpc.ts";
 import {

@@ -18,7 +18,7 @@ import {
   type Service,
 } from "../../../src/model/generated/types.ts";
 import { timestampOf } from "../../../src/model/time.ts";
-import { WIREGUARD_KEY_LABEL } from "../../../src/model/wireguard-keys.ts";
+import { WIREGUARD_KEY_LABEL } from "../../../src/model/labels/wireguard-keys.ts";
 
 const KEY = `${"A".repeat(43)}=`;
 

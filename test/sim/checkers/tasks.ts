@@ -1,4 +1,4 @@
-import { drainsStartFirst } from "../../../src/model/service-options.ts";
+import { drainsStartFirst } from "../../../src/model/labels/service-options.ts";
 import { assert } from "../../../src/base/assert.ts";
 import { deepEqual } from "../../../src/base/deep-equal.ts";
 import type { Change, Commit, ReadTx } from "../../../src/manager/store/store.ts";

@@ -4,7 +4,7 @@ import {
   makeEngineDescription,
   makeNodeDescription,
 } from "../../../src/model/generated/types.ts";
-import { ENGINE_MISSING_LABEL } from "../../../src/model/engine-kind.ts";
+import { ENGINE_MISSING_LABEL } from "../../../src/model/labels/engine-kind.ts";
 import { Scene } from "../../manager/dispatcher/scene.ts";
 import { WorkerHost } from "./scene.ts";
 

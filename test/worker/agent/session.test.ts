@@ -12,7 +12,7 @@ import { OperationalError, errorCodeOf } from "../../../src/base/errors.ts";
 import { durationOf } from "../../../src/model/time.ts";
 import { serve } from "../../../src/system/rpc.ts";
 import type { Route } from "../../../src/system/rpc.ts";
-import { Wake } from "../../../src/system/wake.ts";
+import { Wake } from "../../../src/system/async/wake.ts";
 import { DispatcherService, LogBrokerService } from "../../../src/wire/generated/services.ts";
 import { AGENT_DEFAULTS } from "../../../src/worker/agent/agent-deps.ts";
 import { LogAnswers } from "../../../src/worker/agent/log-answers.ts";

@@ -1,6 +1,6 @@
 import test from "ava";
 import { Prng } from "../../../src/base/prng.ts";
-import { SessionBackoff, stepRetryMs } from "../../../src/worker/agent/backoff.ts";
+import { SessionBackoff, stepRetryMs } from "../../../src/system/async/retry.ts";
 
 test("SessionBackoff: asks again and again for about a second, then ever more seldom", (t) => {
   for (let seed = 0; seed < 50; seed++) {

@@ -1,5 +1,5 @@
 import test from "ava";
-import { together } from "../../src/system/together.ts";
+import { together } from "../../../src/system/async/run-concurrently.ts";
 
 function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) =>

@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.ts";
+import type { Clock } from "../clock.ts";
 
 /** Each look wakes an idle process; a stall must last longer than this to be sure to be seen. */
 const PROBE_MS = 250;

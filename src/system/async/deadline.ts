@@ -1,5 +1,5 @@
-import { OperationalError } from "../base/errors.ts";
-import type { Clock } from "./clock.ts";
+import { OperationalError } from "../../base/errors.ts";
+import type { Clock } from "../clock.ts";
 
 /**
  * Runs `work` with a signal that aborts when `parent` does or after `ms`, whichever is first; the

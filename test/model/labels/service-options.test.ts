@@ -1,5 +1,5 @@
 import test from "ava";
-import { faultOfOptions } from "../../src/model/service-options.ts";
+import { faultOfOptions } from "../../../src/model/labels/service-options.ts";
 
 test("faultOfOptions: names the first label whose value cannot be read", (t) => {
   t.is(

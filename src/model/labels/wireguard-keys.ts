@@ -1,5 +1,5 @@
 import { isDockerEngine } from "./engine-kind.ts";
-import type { Node } from "./generated/types.ts";
+import type { Node } from "../generated/types.ts";
 
 /** In a node's description: its public key for WireGuard, in base64, where it can carry encrypted networks. */
 export const WIREGUARD_KEY_LABEL = "io.skein.networks.key";

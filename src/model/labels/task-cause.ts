@@ -1,4 +1,4 @@
-import { makeAnnotations, type Task } from "./generated/types.ts";
+import { makeAnnotations, type Task } from "../generated/types.ts";
 
 // Why a leader made a task, or asked it to stop: labels of the task itself (not of its service), so
 // that they outlive every report of an agent and every leader, and are seen with any tool.

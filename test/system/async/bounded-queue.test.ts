@@ -1,5 +1,5 @@
 import test from "ava";
-import { BytePipe } from "../../src/system/byte-pipe.ts";
+import { BytePipe } from "../../../src/system/async/bounded-queue.ts";
 
 const NEVER = new AbortController().signal;
 const part = (bytes: number): Uint8Array => new Uint8Array(bytes).fill(bytes % 251);

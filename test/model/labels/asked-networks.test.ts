@@ -1,5 +1,8 @@
 import test from "ava";
-import { formatAskedNetworks, parseAskedNetworks } from "../../src/model/asked-networks.ts";
+import {
+  formatAskedNetworks,
+  parseAskedNetworks,
+} from "../../../src/model/labels/asked-networks.ts";
 
 test("asked networks: names with commas between them, each with its aliases", (t) => {
   t.deepEqual(parseAskedNetworks(" back, front:www: shop ,"), [

@@ -1,5 +1,5 @@
 import test from "ava";
-import { Wake } from "../../src/system/wake.ts";
+import { Wake } from "../../../src/system/async/wake.ts";
 
 const never = new AbortController().signal;
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { checkLevelFiles } from "../../../src/system/real/level-check.ts";
-import { LogReserve } from "../../../src/system/real/level-reserve.ts";
+import { LogReserve } from "../../../src/system/real/log-preallocation.ts";
 import { openLevelStorage } from "../../../src/system/real/storage.ts";
 import type { Storage, StorageChange } from "../../../src/system/storage.ts";
 

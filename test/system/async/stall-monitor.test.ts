@@ -1,6 +1,6 @@
 import test from "ava";
-import { StallMonitor } from "../../src/system/stall.ts";
-import type { Clock } from "../../src/system/clock.ts";
+import { StallMonitor } from "../../../src/system/async/stall-monitor.ts";
+import type { Clock } from "../../../src/system/clock.ts";
 
 /** A clock whose every sleep takes as long as the script says. */
 function scripted(delays: readonly number[], life: AbortController): Clock {

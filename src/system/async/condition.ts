@@ -1,4 +1,4 @@
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 
 /** Those who want to know: of every change, or of one condition. */
 export class Watchers<T> {

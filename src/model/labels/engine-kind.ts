@@ -1,4 +1,4 @@
-import type { Node } from "./generated/types.ts";
+import type { Node } from "../generated/types.ts";
 
 /** Marks the description of a node that runs Skein, with its version. */
 export const SKEIN_LABEL = "io.skein.version";

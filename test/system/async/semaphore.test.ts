@@ -1,5 +1,5 @@
 import test from "ava";
-import { Gate } from "../../../src/worker/engine/gate.ts";
+import { Gate } from "../../../src/system/async/semaphore.ts";
 
 const NEVER = new AbortController().signal;
 
