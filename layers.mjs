@@ -23,7 +23,7 @@ export const PURE = {
 export const SEAMS = { system: ["base", "model"] };
 
 /** Codecs: pure but for one protobuf runtime. */
-export const CODEC = { wire: ["base", "model", "system", "raft/core"] };
+export const CODEC = { wire: ["base", "model", "system"] };
 
 /** Shells: own the sockets, disks, timers and loops; ask the pure layers what to do. */
 export const SHELL = {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { OperationalError } from "../src/base/errors.ts";
 import { ReplicatedStore } from "../src/manager/control/replicated-store.ts";
-import { memberToWire } from "../src/raft/member-wire.ts";
+import { memberToWire } from "../src/raft/wire/member-wire.ts";
 import { RaftNode } from "../src/raft/node.ts";
 import type { Log } from "../src/system/log.ts";
 import type { Channel, Dialer, Method, Route, UnaryHandler } from "../src/system/rpc.ts";

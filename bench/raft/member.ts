@@ -2,7 +2,7 @@
 import { RaftNode } from "../../src/raft/node.ts";
 import type { RaftLimits, RaftNodeOptions } from "../../src/raft/options.ts";
 import type { Member } from "../../src/raft/state-machine.ts";
-import { memberToWire } from "../../src/raft/member-wire.ts";
+import { memberToWire } from "../../src/raft/wire/member-wire.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";
 import { RpcServer } from "../../src/rpc/server.ts";

@@ -16,7 +16,7 @@ import { realLog } from "../../src/system/real/log.ts";
 import { openLevelStorage } from "../../src/system/real/storage.ts";
 import { serve, type ClientStream } from "../../src/system/rpc.ts";
 import type { Storage } from "../../src/system/storage.ts";
-import { CARRY } from "../../src/wire/raft-transport.ts";
+import { CARRY } from "../../src/raft/wire/transport-codec.ts";
 import { serveCommands } from "./child.ts";
 import { ORGANIZATION } from "./credentials.ts";
 import { closedLoop, VALUE_BYTES, type Figure, type LoadOptions } from "./load.ts";

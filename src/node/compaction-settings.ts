@@ -1,5 +1,5 @@
 import type { Store } from "../manager/store/store.ts";
-import type { CompactionLimits } from "../raft/compaction.ts";
+import type { CompactionLimits } from "../raft/disk/compaction.ts";
 import type { RaftNode } from "../raft/node.ts";
 
 /**

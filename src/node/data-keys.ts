@@ -1,5 +1,5 @@
 import { OperationalError } from "../base/errors.ts";
-import { LOG_REMEDY } from "../raft/records.ts";
+import { LOG_REMEDY } from "../raft/disk/records.ts";
 import { DATA_KEY_BYTES, aesCipher } from "../security/value-cipher.ts";
 import { Turns } from "../system/async/serial-queue.ts";
 import type { Keyring, ValueCipher } from "../system/value-cipher.ts";

@@ -1,5 +1,5 @@
 import { epochOf } from "../raft/core/epoch.ts";
-import { LogStore } from "../raft/log-store.ts";
+import { LogStore } from "../raft/disk/log-store.ts";
 import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
 import type { Log } from "../system/log.ts";

@@ -1,9 +1,9 @@
 import { OperationalError, errorCodeOf } from "../base/errors.ts";
 import { ReplicatedStore } from "../manager/control/replicated-store.ts";
 import { makeJoinRequest } from "../model/generated/types.ts";
-import type { RunOutcome } from "../raft/driver.ts";
+import type { RunOutcome } from "../raft/driver/driver.ts";
 import { RaftNode } from "../raft/node.ts";
-import { damaged } from "../raft/records.ts";
+import { damaged } from "../raft/disk/records.ts";
 import type { EpochOptions, RaftLimits, RaftNodeOptions, RaftTiming } from "../raft/options.ts";
 import type { RpcCarrier, RpcListener } from "../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../rpc/credentials.ts";

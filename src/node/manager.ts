@@ -23,8 +23,8 @@ import {
 } from "../model/generated/types.ts";
 import { runLearnerPromotion } from "../raft/learner-promotion.ts";
 import { membershipRoutes } from "../raft/membership-service.ts";
-import type { RunOutcome } from "../raft/driver.ts";
-import type { NewerCluster } from "../raft/epoch-watch.ts";
+import type { RunOutcome } from "../raft/driver/driver.ts";
+import type { NewerCluster } from "../raft/peers/epoch-watch.ts";
 import type { RaftNode } from "../raft/node.ts";
 import type { RaftLimits } from "../raft/options.ts";
 import { explainUnsafeRemoval } from "../raft/removal.ts";

@@ -7,7 +7,7 @@ import {
   type NodeDescription,
   type SessionMessage,
 } from "../model/generated/types.ts";
-import type { NewerCluster } from "../raft/epoch-watch.ts";
+import type { NewerCluster } from "../raft/peers/epoch-watch.ts";
 import type { RaftLimits, RaftTiming } from "../raft/options.ts";
 import { NODE_REMOVED } from "../rpc/authorize.ts";
 import type { NodeCredentials } from "../rpc/credentials.ts";

@@ -12,7 +12,7 @@ import type { Log } from "../system/log.ts";
 import { serve, type CallContext, type Dialer, type Route } from "../system/rpc.ts";
 import { HealthService, RaftMembershipService } from "../wire/generated/services.ts";
 import { reachableAddress } from "./address.ts";
-import { memberToWire } from "./member-wire.ts";
+import { memberToWire } from "./wire/member-wire.ts";
 import type { RaftNode } from "./node.ts";
 import { OneAtATime } from "./one-at-a-time.ts";
 import type { Member } from "./state-machine.ts";

@@ -1,5 +1,5 @@
 import type { LogIndex, RaftId, Term } from "./core/messages.ts";
-import type { Role } from "./core/shared.ts";
+import type { Role } from "./core/role-context.ts";
 import type { Member } from "./state-machine.ts";
 
 export interface MemberStatus extends Member {

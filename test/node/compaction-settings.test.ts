@@ -1,7 +1,7 @@
 import test from "ava";
 import { makeCluster, makeClusterSpec, makeRaftConfig } from "../../src/model/generated/types.ts";
 import { followCompactionSettings } from "../../src/node/compaction-settings.ts";
-import type { CompactionLimits } from "../../src/raft/compaction.ts";
+import type { CompactionLimits } from "../../src/raft/disk/compaction.ts";
 import { testStore } from "../manager/support/test-store.ts";
 
 const cluster = (

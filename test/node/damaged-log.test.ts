@@ -13,7 +13,7 @@ import { OperationalError } from "../../src/base/errors.ts";
 import { StateDirectory } from "../../src/node/state-directory.ts";
 import type { Entry, Snapshot } from "../../src/raft/core/messages.ts";
 import type { Write } from "../../src/raft/core/ready.ts";
-import { LogStore } from "../../src/raft/log-store.ts";
+import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { Log, LogFields } from "../../src/system/log.ts";
 import { openLevelStorage } from "../../src/system/real/storage.ts";
 

@@ -8,7 +8,7 @@ import {
   unpackEntries,
   unpackHardState,
   unpackSnapshotMeta,
-} from "../../src/raft/records.ts";
+} from "../../src/raft/disk/records.ts";
 import { formatIp } from "../../src/model/ip-address.ts";
 import { framesOf } from "../../src/cli/logs/frames.ts";
 import { makeLogAttr } from "../../src/model/generated/types.ts";

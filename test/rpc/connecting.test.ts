@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import test, { type ExecutionContext } from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
-import { Peers } from "../../src/raft/peers.ts";
+import { Peers } from "../../src/raft/peers/peers.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";

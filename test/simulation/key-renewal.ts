@@ -5,7 +5,7 @@ import { openEncrypted, type EncryptedStore } from "../../src/node/encrypted-sto
 import { KeyVault } from "../../src/node/key-vault.ts";
 import type { Entry } from "../../src/raft/core/messages.ts";
 import type { Write } from "../../src/raft/core/ready.ts";
-import { LogStore } from "../../src/raft/log-store.ts";
+import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { EncryptedStorage } from "../../src/system/encrypted-storage.ts";
 import { StorageFailure, type Storage, type StorageChange } from "../../src/system/storage.ts";
 import { Turns } from "../../src/system/async/serial-queue.ts";

@@ -14,7 +14,10 @@ export interface Mutant {
 
 const CORE = "src/raft/core";
 const CORE_TESTS = ["build/test/raft/core/*.test.js", "!build/test/raft/core/*.sim.test.js"];
-const DISK_TESTS = ["build/test/raft/log-store.sim.test.js", "build/test/raft/node.sim.test.js"];
+const DISK_TESTS = [
+  "build/test/raft/disk/log-store.sim.test.js",
+  "build/test/raft/node.sim.test.js",
+];
 
 type Patch = Pick<Mutant, "name" | "bug" | "find" | "replace">;
 
@@ -93,7 +96,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "return role instanceof Leader;",
     },
   ]),
-  ...inCore("shared.js", [
+  ...inCore("role-context.js", [
     {
       name: "forget the vote",
       bug: "A member that restarts does not know whom it voted for.",
@@ -101,7 +104,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "this.vote = undefined;",
     },
   ]),
-  ...inCore("leader.js", [
+  ...inCore("roles/leader.js", [
     {
       name: "removal held back",
       bug: "A member is not told of its removal before it is not spoken to any more.",
@@ -155,7 +158,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "round: this.#round",
     },
   ]),
-  ...inCore("replicator.js", [
+  ...inCore("roles/replicator.js", [
     {
       name: "the leader's own disk",
       bug: "A leader counts its own entries before they are on its disk.",
@@ -175,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "",
     },
   ]),
-  ...inCore("follower.js", [
+  ...inCore("roles/follower.js", [
     {
       name: "wrong bound of the commit",
       bug: "A follower commits entries behind those that the message has proved.",
@@ -261,7 +264,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "return index;",
     },
   ]),
-  ...inCore("candidate.js", [
+  ...inCore("roles/candidate.js", [
     {
       name: "answers to an earlier election",
       bug: "A candidate counts votes that were given to it in another campaign.",
@@ -272,7 +275,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "no sync at all",
     bug: "The log is written without waiting for the disk.",
-    file: "src/raft/log-store.js",
+    file: "src/raft/disk/log-store.js",
     find: "{ sync: writes.some(({ mustSync }) => mustSync) }",
     replace: "{ sync: false }",
     tests: DISK_TESTS,
@@ -281,7 +284,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "believing the page cache",
     bug: "What is read after a write that failed is promised, though a loss of power takes it.",
-    file: "src/raft/log-store.js",
+    file: "src/raft/disk/log-store.js",
     find: "if (found.hardState !== NOTHING_YET) {",
     replace: "if (false) {",
     tests: DISK_TESTS,
@@ -290,7 +293,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "damage unseen",
     bug: "A record whose checksum is wrong is believed.",
-    file: "src/raft/records.js",
+    file: "src/raft/disk/records.js",
     find: "if (stored !== computed) {",
     replace: "if (false) {",
     tests: DISK_TESTS,

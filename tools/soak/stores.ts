@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { ReplicatedStore } from "../../src/manager/control/replicated-store.ts";
 import { StateDirectory } from "../../src/node/state-directory.ts";
-import { LogStore } from "../../src/raft/log-store.ts";
+import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { Log } from "../../src/system/log.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";

@@ -1,8 +1,8 @@
-import { Leader } from "./leader.ts";
+import { Leader } from "./roles/leader.ts";
 import { confStateOf } from "./membership.ts";
 import type { ConfState, LogIndex, RaftId, Term } from "./messages.ts";
 import type { ProgressMode } from "./progress.ts";
-import type { Role, RoleBehaviour, Shared } from "./shared.ts";
+import type { Role, RoleBehaviour, Shared } from "./role-context.ts";
 
 /** How one follower is being fed. */
 export interface FollowerInspection {

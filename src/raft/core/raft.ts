@@ -1,9 +1,9 @@
 import { assert } from "../../base/assert.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import { Candidate } from "./candidate.ts";
-import { Follower } from "./follower.ts";
+import { Candidate } from "./roles/candidate.ts";
+import { Follower } from "./roles/follower.ts";
 import { inspect, type Inspection } from "./inspection.ts";
-import { Leader, type Accepted } from "./leader.ts";
+import { Leader, type Accepted } from "./roles/leader.ts";
 import type { RaftLog } from "./log.ts";
 import { confStateOf, type Configuration } from "./membership.ts";
 import {
@@ -33,7 +33,7 @@ import {
   type Role,
   type RoleBehaviour,
   type StoredState,
-} from "./shared.ts";
+} from "./role-context.ts";
 
 /** What is worth showing of one member. */
 export interface RaftView {

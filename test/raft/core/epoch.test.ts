@@ -9,8 +9,8 @@ import {
   unpackEntries,
   unpackEntryId,
   unpackHardState,
-} from "../../../src/raft/records.ts";
-import { messageFromWire, messageToWire } from "../../../src/wire/raft.ts";
+} from "../../../src/raft/disk/records.ts";
+import { messageFromWire, messageToWire } from "../../../src/raft/wire/message-codec.ts";
 import { RaftpbMessageCodec } from "../../../src/wire/generated/codecs.ts";
 
 test("epoch: terms of ordinary elections stay in their epoch", (t) => {

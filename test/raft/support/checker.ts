@@ -1,9 +1,9 @@
 import { assert } from "../../../src/base/assert.ts";
 import { membersOf } from "../../../src/raft/core/membership.ts";
-import type { Accepted } from "../../../src/raft/core/leader.ts";
+import type { Accepted } from "../../../src/raft/core/roles/leader.ts";
 import type { Message, RaftId } from "../../../src/raft/core/messages.ts";
 import { isJointQuorum } from "../../../src/raft/core/quorum.ts";
-import type { TraceRecord } from "../../../src/raft/core/shared.ts";
+import type { TraceRecord } from "../../../src/raft/core/role-context.ts";
 import type { LabMember } from "./lab-member.ts";
 
 /** What must hold in every run, whatever fails: the oracles of Raft. */

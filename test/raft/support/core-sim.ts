@@ -7,7 +7,7 @@ import {
   type MembershipChange,
 } from "../../../src/raft/core/reconfiguration.ts";
 import type { Message, RaftId } from "../../../src/raft/core/messages.ts";
-import type { RaftOptions } from "../../../src/raft/core/shared.ts";
+import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
 import type { SimRun } from "../../simulation/run.ts";
 import { Checker } from "./checker.ts";
 import { encodeChange, LabDisk, LabMember, text } from "./lab-member.ts";

@@ -16,7 +16,7 @@ import type { JointChange, MembershipChange } from "../../../src/raft/core/recon
 import type { ReadState } from "../../../src/raft/core/reads.ts";
 import { Raft } from "../../../src/raft/core/raft.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
-import type { RaftOptions } from "../../../src/raft/core/shared.ts";
+import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
 
 /** A disk that holds what completed writes left on it. */
 export class LabDisk {

@@ -1,7 +1,7 @@
 import { must } from "../../../src/base/assert.ts";
 import type { JointChange, MembershipChange } from "../../../src/raft/core/reconfiguration.ts";
 import type { Message, RaftId } from "../../../src/raft/core/messages.ts";
-import type { RaftOptions, TraceRecord } from "../../../src/raft/core/shared.ts";
+import type { RaftOptions, TraceRecord } from "../../../src/raft/core/role-context.ts";
 import { encodeChange, LabDisk, LabMember, text } from "./lab-member.ts";
 
 /** A cluster without a clock: messages move when a test says so. */

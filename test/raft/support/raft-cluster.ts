@@ -1,10 +1,10 @@
 import { must } from "../../../src/base/assert.ts";
 import { NodeRole } from "../../../src/model/generated/types.ts";
-import type { RunOutcome } from "../../../src/raft/driver.ts";
+import type { RunOutcome } from "../../../src/raft/driver/driver.ts";
 import { RaftNode } from "../../../src/raft/node.ts";
 import type { RaftNodeOptions } from "../../../src/raft/options.ts";
 import type { Member, Membership, StateMachine } from "../../../src/raft/state-machine.ts";
-import { memberToWire } from "../../../src/raft/member-wire.ts";
+import { memberToWire } from "../../../src/raft/wire/member-wire.ts";
 import type { Identity, Route } from "../../../src/system/rpc.ts";
 import { SimDisk } from "../../sim/disk.ts";
 import { SimNetwork, type NetworkOptions } from "../../sim/network.ts";

@@ -2,7 +2,7 @@ import { must } from "../../../src/base/assert.ts";
 import type { Message } from "../../../src/raft/core/messages.ts";
 import { LEAVE_JOINT } from "../../../src/raft/core/reconfiguration.ts";
 import type { JointChange, MembershipChange } from "../../../src/raft/core/reconfiguration.ts";
-import type { RaftOptions } from "../../../src/raft/core/shared.ts";
+import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
 import { Lab } from "./lab.ts";
 import { text, type LabMember } from "./lab-member.ts";
 import {

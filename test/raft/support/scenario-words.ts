@@ -1,6 +1,6 @@
 import { unreachable } from "../../../src/base/assert.ts";
 import type { Entry, EntryId, Message } from "../../../src/raft/core/messages.ts";
-import type { TraceRecord } from "../../../src/raft/core/shared.ts";
+import type { TraceRecord } from "../../../src/raft/core/role-context.ts";
 import type { LabMember } from "./lab-member.ts";
 
 const decoder = new TextDecoder();

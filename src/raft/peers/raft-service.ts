@@ -1,0 +1,101 @@
+import { OperationalError } from "../../base/errors.ts";
+import { NodeRole, type RaftpbMessage } from "../../model/generated/types.ts";
+import { serve, type CallContext, type Route } from "../../system/rpc.ts";
+import { RaftService, RaftTransportService } from "../../wire/generated/services.ts";
+import { CARRY } from "../wire/transport-codec.ts";
+import { messageFromWire } from "../wire/message-codec.ts";
+import { joinMessage, type Pieces } from "../wire/chunks.ts";
+import type { EpochOrder } from "../core/epoch.ts";
+import type { Message, RaftId, StoredPieces, Term } from "../core/messages.ts";
+import { MEMBER_REMOVED } from "./removal-inquiry.ts";
+import type { Member } from "../state-machine.ts";
+
+/** What the service needs of a member. */
+export interface Mailbox {
+  readonly raftId: RaftId;
+  step(message: Message): void;
+  /** Puts the data of a snapshot on the disk; `step` takes or forgets it. */
+  stage(data: AsyncIterable<Uint8Array>): Promise<StoredPieces>;
+  isRemoved(raftId: RaftId): boolean;
+  /** Whether a message's term is of this member's cluster, not of one that was forced later or replaced. */
+  checkEpoch(term: Term): EpochOrder;
+  memberOf(raftId: RaftId): Member | undefined;
+  /** Managers that this cluster gave up when it was forced, `host:port` each. */
+  readonly formerManagers: readonly string[];
+}
+
+/** The mailbox that the other members put their messages in. */
+export function raftRoutes(mailbox: Mailbox): readonly Route[] {
+  return [
+    serve(RaftService.ProcessRaftMessage, async ({ message }, context) => {
+      if (!message) throw new OperationalError("invalidArgument", "A raft call without a message");
+      refuseDemoted(mailbox, message.from, context);
+      deliver(mailbox, message);
+      return {};
+    }),
+    serve(RaftService.StreamRaftMessage, async (pieces, context) => {
+      await deliverStream(mailbox, pieces, context);
+      return {};
+    }),
+    serve(CARRY, async (frames, context) => {
+      for await (const { messages } of frames) {
+        refuseDemoted(mailbox, messages[0]?.from ?? 0n, context);
+        for (const message of messages) deliver(mailbox, message);
+      }
+      return {};
+    }),
+    serve(RaftTransportService.Probe, async ({ from }, context) => {
+      refuseDemoted(mailbox, from, context);
+      refuseRemoved(mailbox, from);
+      return { formerManagers: mailbox.formerManagers };
+    }),
+    serve(RaftService.ResolveAddress, async ({ raftId }) => {
+      const member = mailbox.memberOf(raftId);
+      if (!member) throw new OperationalError("notFound", `No member ${raftId} is known here`);
+      return { addr: member.address };
+    }),
+  ];
+}
+
+function deliver(mailbox: Mailbox, wire: RaftpbMessage): void {
+  if (!isOfOwnCluster(mailbox, wire)) return;
+  const message = messageFromWire(wire);
+  if (message) mailbox.step(message);
+}
+
+/** Refuses members that were removed, or are of a replaced cluster. False: drop the message, this member stops. */
+function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolean {
+  const order = mailbox.checkEpoch(term);
+  if (order === "newer") return false;
+  if (order === "older") throw new OperationalError("notFound", MEMBER_REMOVED);
+  refuseRemoved(mailbox, from);
+  return true;
+}
+
+/** A snapshot's data goes to the disk as it comes; the member hears of it when all of it is there. */
+async function deliverStream(
+  mailbox: Mailbox,
+  pieces: Pieces,
+  context: CallContext,
+): Promise<void> {
+  const { message: wire, data } = await joinMessage(pieces);
+  refuseDemoted(mailbox, wire.from, context);
+  if (!isOfOwnCluster(mailbox, wire)) return;
+  const stored = await mailbox.stage(data);
+  const message = messageFromWire(wire);
+  if (message?.type === "snapshotRequest") {
+    mailbox.step({ ...message, snapshot: { ...message.snapshot, stored } });
+  } else if (message) mailbox.step(message);
+}
+
+/** A demoted manager, which calls as a worker, learns here that its member was removed, and can do nothing else. */
+function refuseDemoted(mailbox: Mailbox, from: RaftId, { caller }: CallContext): void {
+  if (caller?.role !== NodeRole.WORKER) return;
+  refuseRemoved(mailbox, from);
+  throw new OperationalError("permissionDenied", "Permission denied: the node is not a manager");
+}
+
+/** A member learns its removal this way when it was away while it happened. */
+function refuseRemoved(mailbox: Mailbox, member: RaftId): void {
+  if (mailbox.isRemoved(member)) throw new OperationalError("notFound", MEMBER_REMOVED);
+}

@@ -1,0 +1,80 @@
+import test from "ava";
+import { OperationalError } from "../../../src/base/errors.ts";
+import type { Message } from "../../../src/raft/core/messages.ts";
+import { Jobs } from "../../../src/system/async/wait-group.ts";
+import { Link } from "../../../src/raft/peers/peer-connection.ts";
+import { realClock } from "../../../src/system/real/clock.ts";
+import type { Channel } from "../../../src/system/rpc.ts";
+
+const heartbeat: Message = {
+  type: "heartbeatRequest",
+  from: 1n,
+  to: 2n,
+  term: 2,
+  commitIndex: 0,
+  context: new Uint8Array(0),
+};
+
+interface Lab {
+  readonly link: Link;
+  readonly failures: string[];
+  /** Errors that nothing handled. */
+  readonly logged: string[];
+}
+
+/** A link whose calls do what `unary` does, and whose channel cannot be closed. */
+function lab(unary: Channel["unary"], onAnswer: () => void): Lab {
+  const failures: string[] = [];
+  const logged: string[] = [];
+  const unused = (): never => {
+    throw new Error("not used");
+  };
+  const channel: Channel = {
+    unary,
+    serverStream: unused,
+    clientStream: unused,
+    close: () => {
+      throw new TypeError("Cannot redefine property: end");
+    },
+  };
+  const link = new Link({
+    self: 1n,
+    channel,
+    clock: realClock,
+    jobs: new Jobs((error) => logged.push((error as Error).message)),
+    maxMessageBytes: 1000,
+    onAnswer,
+    onFormerManagers: () => undefined,
+    onFailure: (error) => failures.push((error as Error).message),
+  });
+  return { link, failures, logged };
+}
+
+const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+test("Link: reports a failed call even if closing its channel throws", async (t) => {
+  const { link, failures, logged } = lab(
+    () => Promise.reject(new OperationalError("unavailable", "connection lost")),
+    () => t.fail("no call succeeded"),
+  );
+
+  link.send(heartbeat);
+  await turn();
+
+  t.deepEqual(failures, ["connection lost"]);
+  t.deepEqual(logged, ["Cannot redefine property: end"]);
+});
+
+test("Link: reports an unexpected exception as a failure of the connection", async (t) => {
+  const { link, failures } = lab(
+    () => Promise.resolve({} as never), // The answer is empty.
+    () => {
+      throw new TypeError("a bug");
+    },
+  );
+
+  link.send(heartbeat);
+  await turn();
+
+  t.deepEqual(failures, ["a bug"]);
+});
