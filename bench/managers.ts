@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { OperationalError } from "../src/base/errors.ts";
-import { ReplicatedStore } from "../src/manager/control/replicated-store.ts";
+import { ReplicatedStore } from "../src/manager/replicated-store/replicated-store.ts";
 import { memberToWire } from "../src/raft/wire/member-wire.ts";
 import { RaftNode } from "../src/raft/node.ts";
 import type { Log } from "../src/system/log.ts";

@@ -21,8 +21,8 @@ import {
   makeVersion,
   type Service,
 } from "../src/model/generated/types.ts";
-import { runLeader } from "../src/manager/control/leader.ts";
-import type { ReplicatedStore } from "../src/manager/control/replicated-store.ts";
+import { runLeader } from "../src/manager/leader/leader.ts";
+import type { ReplicatedStore } from "../src/manager/replicated-store/replicated-store.ts";
 import { realClock } from "../src/system/real/clock.ts";
 import { realEntropy } from "../src/system/real/entropy.ts";
 import { formManagers, silent } from "./managers.ts";

@@ -20,8 +20,8 @@ import {
   type Node,
   type Task,
 } from "../src/model/generated/types.ts";
-import { runScheduling } from "../src/manager/control/scheduling.ts";
-import type { ReplicatedStore } from "../src/manager/control/replicated-store.ts";
+import { runScheduling } from "../src/manager/leader/loops/scheduling.ts";
+import type { ReplicatedStore } from "../src/manager/replicated-store/replicated-store.ts";
 import { Scheduler } from "../src/scheduler/scheduler.ts";
 import { realClock } from "../src/system/real/clock.ts";
 import { realEntropy } from "../src/system/real/entropy.ts";

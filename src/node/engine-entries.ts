@@ -1,7 +1,11 @@
 import type { TableEntry } from "../gossip/core/own-tables.ts";
 import { isIngress } from "../manager/allocator/attachments.ts";
-import type { Carriers } from "../manager/overlays/carriers.ts";
-import { describeEndpoint, describePeer, describeService } from "../manager/overlays/describe.ts";
+import type { Carriers } from "../manager/assignment/network-usage.ts";
+import {
+  describeEndpoint,
+  describePeer,
+  describeService,
+} from "../manager/assignment/describe-networks.ts";
 import type { ReadTx } from "../manager/store/store.ts";
 import {
   makeLibnetworkEndpointRecord,

@@ -1,4 +1,4 @@
-import type { ReplicatedStore } from "../manager/control/replicated-store.ts";
+import type { ReplicatedStore } from "../manager/replicated-store/replicated-store.ts";
 import { NodeStatus_State } from "../model/generated/types.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { OperationalError, errorCodeOf } from "../base/errors.ts";
-import { ReplicatedStore } from "../manager/control/replicated-store.ts";
+import { ReplicatedStore } from "../manager/replicated-store/replicated-store.ts";
 import { makeJoinRequest } from "../model/generated/types.ts";
 import type { RunOutcome } from "../raft/driver/driver.ts";
 import { RaftNode } from "../raft/node.ts";

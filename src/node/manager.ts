@@ -1,6 +1,6 @@
 import { OperationalError } from "../base/errors.ts";
-import { attachmentRoutes } from "../manager/api/attachments.ts";
-import { controlRoutes } from "../manager/api/control.ts";
+import { attachmentRoutes } from "../manager/control-api/attachments.ts";
+import { controlRoutes } from "../manager/control-api/control.ts";
 import {
   createCertificateAuthority,
   type CertificateAuthority,
@@ -8,8 +8,8 @@ import {
 import { Demotions } from "../manager/ca/demotions.ts";
 import { runRootRotation } from "../manager/ca/root-rotation.ts";
 import { runRoleReconciliation, type Membership } from "../manager/ca/role-reconciliation.ts";
-import { runLeader } from "../manager/control/leader.ts";
-import type { ReplicatedStore } from "../manager/control/replicated-store.ts";
+import { runLeader } from "../manager/leader/leader.ts";
+import type { ReplicatedStore } from "../manager/replicated-store/replicated-store.ts";
 import { createDispatcher, type Dispatcher } from "../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../manager/dispatcher/leader-outage.ts";
 import { createOverlays, type Overlays } from "../manager/overlays/overlays.ts";

@@ -1,5 +1,5 @@
 import { createCertificateAuthority } from "../../src/manager/ca/certificate-authority.ts";
-import { ReplicatedStore } from "../../src/manager/control/replicated-store.ts";
+import { ReplicatedStore } from "../../src/manager/replicated-store/replicated-store.ts";
 import { createDispatcher } from "../../src/manager/dispatcher/dispatcher.ts";
 import { createLogBroker } from "../../src/manager/logbroker/log-broker.ts";
 import {

@@ -23,7 +23,7 @@ import {
   type Task,
 } from "../../src/model/generated/types.ts";
 import { VXLAN_IDS_OPTION } from "../../src/model/overlay-options.ts";
-import { Carriers } from "../../src/manager/overlays/carriers.ts";
+import { Carriers } from "../../src/manager/assignment/network-usage.ts";
 import { entriesForEngines } from "../../src/node/engine-entries.ts";
 import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import {

@@ -1,5 +1,5 @@
-import type { Proposer } from "../../src/manager/control/raft-seam.ts";
-import { ReplicatedStore } from "../../src/manager/control/replicated-store.ts";
+import type { Proposer } from "../../src/manager/replicated-store/raft-seam.ts";
+import { ReplicatedStore } from "../../src/manager/replicated-store/replicated-store.ts";
 import type { WriteTx } from "../../src/manager/store/store.ts";
 import type { SimProcess } from "../sim/process.ts";
 

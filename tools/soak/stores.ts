@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { ReplicatedStore } from "../../src/manager/control/replicated-store.ts";
+import { ReplicatedStore } from "../../src/manager/replicated-store/replicated-store.ts";
 import { StateDirectory } from "../../src/node/state-directory.ts";
 import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { Log } from "../../src/system/log.ts";

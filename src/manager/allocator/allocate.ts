@@ -19,7 +19,7 @@ import {
   type Task,
   type Timestamp,
 } from "../../model/generated/types.ts";
-import type { AddressBook, Holders } from "./address-book.ts";
+import type { AddressBook, Holders } from "./address-allocator.ts";
 import { isNodeLocal, needsIngress, networksOf } from "./attachments.ts";
 import { givePorts, portFor } from "./ports.ts";
 

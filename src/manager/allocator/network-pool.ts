@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Network } from "../../model/generated/types.ts";
-import { SubnetSpace } from "./subnet-space.ts";
+import { SubnetSpace } from "./subnet-bitmap.ts";
 
 /** Of a subnet, at most this part is kept for nodes that have no address in it yet. */
 const MAX_KEPT_FRACTION = 4;

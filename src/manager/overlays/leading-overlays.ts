@@ -11,9 +11,9 @@ import {
 import type { Clock } from "../../system/clock.ts";
 import { childOf, untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, Store } from "../store/store.ts";
-import { Carriers, type Mark } from "./carriers.ts";
+import { Carriers, type Mark } from "../assignment/network-usage.ts";
 import { Checks } from "./checks.ts";
-import { isServing } from "./describe.ts";
+import { isServing } from "../assignment/describe-networks.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
 

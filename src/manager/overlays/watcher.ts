@@ -5,8 +5,13 @@ import {
 } from "../../model/generated/types.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { ReadTx } from "../store/store.ts";
-import type { Carriers, Mark, ThingKind } from "./carriers.ts";
-import { describeEndpoint, describeNetwork, describePeer, describeService } from "./describe.ts";
+import type { Carriers, Mark, ThingKind } from "../assignment/network-usage.ts";
+import {
+  describeEndpoint,
+  describeNetwork,
+  describePeer,
+  describeService,
+} from "../assignment/describe-networks.ts";
 
 /**
  * What one node has been told of the networks that it carries, and what it has not yet. Which

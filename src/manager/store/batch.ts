@@ -1,6 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Action, ActionOf } from "./action.ts";
-import { OverlayTable } from "./overlay.ts";
+import { OverlayTable } from "./uncommitted-table.ts";
 import { readTx, type Readers } from "./read-tx.ts";
 import { SCHEMAS } from "./schema.ts";
 import type { ObjectKind, ObjectTypes, ReadTx } from "./store.ts";

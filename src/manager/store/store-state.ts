@@ -3,7 +3,7 @@ import { deepEqual } from "../../base/deep-equal.ts";
 import { makeStoreSnapshot, type StoreSnapshot } from "../../model/generated/types.ts";
 import { OBJECT_KINDS, type Action, type ActionOf } from "./action.ts";
 import { Batch, performAll } from "./batch.ts";
-import { Sharing } from "./sharing.ts";
+import { Sharing } from "./spec-interner.ts";
 import { readTx } from "./read-tx.ts";
 import { NARROW_TASK_INDEXES, SCHEMAS } from "./schema.ts";
 import type { Change, ObjectKind, ObjectTypes, ReadTx } from "./store.ts";

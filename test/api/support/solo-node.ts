@@ -7,9 +7,9 @@ import type {
   NodeControl,
   NodeStatus,
 } from "../../../src/api/node-control.ts";
-import { controlRoutes } from "../../../src/manager/api/control.ts";
-import type { ManagerMember } from "../../../src/manager/api/control-deps.ts";
-import { ReplicatedStore } from "../../../src/manager/control/replicated-store.ts";
+import { controlRoutes } from "../../../src/manager/control-api/control.ts";
+import type { ManagerMember } from "../../../src/manager/control-api/control-deps.ts";
+import { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 import type { WriteTx } from "../../../src/manager/store/store.ts";
 import {
   NodeRole,

@@ -1,4 +1,4 @@
-import { AddressBook } from "../../../src/manager/allocator/address-book.ts";
+import { AddressBook } from "../../../src/manager/allocator/address-allocator.ts";
 import type { AllocationView } from "../../../src/manager/allocator/allocate.ts";
 import { allocateNetwork } from "../../../src/manager/allocator/allocate-network.ts";
 import {

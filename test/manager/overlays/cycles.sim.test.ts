@@ -1,5 +1,5 @@
 import test from "ava";
-import { AddressBook } from "../../../src/manager/allocator/address-book.ts";
+import { AddressBook } from "../../../src/manager/allocator/address-allocator.ts";
 import { LeadingOverlays } from "../../../src/manager/overlays/leading-overlays.ts";
 import {
   NodeStatus_State,

@@ -1,5 +1,5 @@
-import { runLeader } from "../../../src/manager/control/leader.ts";
-import type { ReplicatedStore } from "../../../src/manager/control/replicated-store.ts";
+import { runLeader } from "../../../src/manager/leader/leader.ts";
+import type { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 import type { Commit } from "../../../src/manager/store/store.ts";
 import {
   NodeStatus_State,

@@ -1,6 +1,6 @@
 import type { OperationalError } from "../../../src/base/errors.ts";
-import type { Proposer } from "../../../src/manager/control/raft-seam.ts";
-import type { ReplicatedStore } from "../../../src/manager/control/replicated-store.ts";
+import type { Proposer } from "../../../src/manager/replicated-store/raft-seam.ts";
+import type { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 
 /**
  * A log without raft: what the first store proposes is applied by all of them at once, in order.

@@ -1,5 +1,5 @@
 import { Prng } from "../../../src/base/prng.ts";
-import { ReplicatedStore } from "../../../src/manager/control/replicated-store.ts";
+import { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 import type { Action } from "../../../src/manager/store/action.ts";
 import type { WriteTx } from "../../../src/manager/store/store.ts";
 import type { Clock } from "../../../src/system/clock.ts";
