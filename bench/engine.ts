@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import type { Task } from "../src/model/generated/types.ts";
 import { durationOf } from "../src/model/time.ts";
 import { realClock } from "../src/system/real/clock.ts";
-import { DockerEngine } from "../src/worker/engine/docker.ts";
+import { DockerEngine } from "../src/worker/engine/docker/docker.ts";
 import { engineTask } from "../test/conformance/engine.ts";
 import { IMAGE } from "../test/e2e/rig/engine-image.ts";
 import type { Host } from "../test/e2e/rig/host.ts";

@@ -8,7 +8,7 @@ import {
 } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
 import type { Log } from "../system/log.ts";
-import { DockerEngine, type DockerOptions } from "../worker/engine/docker.ts";
+import { DockerEngine, type DockerOptions } from "../worker/engine/docker/docker.ts";
 import type { Engine } from "../worker/engine/engine.ts";
 import { ProcessEngine } from "../worker/engine/process.ts";
 import type { DaemonOptions } from "./daemon-options.ts";
@@ -16,7 +16,7 @@ import type { EngineKind } from "./engine-kind.ts";
 import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../model/labels/engine-kind.ts";
 import { REMOTE_CONTAINERS_LABEL } from "../model/labels/remote-containers.ts";
 import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../model/labels/wireguard-keys.ts";
-import type { Encryption } from "../worker/network/wireguard-keeper.ts";
+import type { Encryption } from "../worker/network/sync/wireguard-sync.ts";
 import { SKEIN_VERSION } from "./version.ts";
 
 /** The engine of one membership: what it holds is told apart by the node's id. */

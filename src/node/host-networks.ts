@@ -1,16 +1,16 @@
 import type { Clock } from "../system/clock.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
-import { DockerEngine } from "../worker/engine/docker.ts";
+import { DockerEngine } from "../worker/engine/docker/docker.ts";
 import type { Engine } from "../worker/engine/engine.ts";
 import { DnsForwarder } from "../worker/network/dns-forwarder.ts";
-import { HostKernel } from "../worker/network/host-kernel.ts";
+import { HostKernel } from "../worker/network/kernel/host-kernel.ts";
 import { MeshProxy } from "../worker/network/mesh-proxy.ts";
 import { NameServer } from "../worker/network/name-server.ts";
 import { nameserverProbe } from "../worker/network/network-probe.ts";
 import { NodeNetworks } from "../worker/network/node-networks.ts";
 import { ProxyProtocolMesh } from "../worker/network/proxy-protocol-mesh.ts";
-import { realPrograms } from "../worker/network/programs.ts";
+import { realPrograms } from "../worker/network/kernel/programs.ts";
 
 const RESOLV_CONF = "/etc/resolv.conf";
 const PROCESSES = "tasks run as plain processes of this machine, which share its network";

@@ -23,7 +23,7 @@ import { together } from "../system/async/run-concurrently.ts";
 import { Wake } from "../system/async/wake.ts";
 import { runAgent } from "../worker/agent/agent.ts";
 import type { CarriedNetworks } from "../worker/agent/carried-networks.ts";
-import { HeldObjects } from "../worker/agent/held-objects.ts";
+import { HeldObjects } from "../worker/agent/dependency-store.ts";
 import type { PassageServer } from "../worker/agent/passages.ts";
 import type { Engine } from "../worker/engine/engine.ts";
 import type { ClusterSeed } from "./cluster-seed.ts";

@@ -23,7 +23,7 @@ import type { ContainerSpec, Task } from "../../src/model/generated/types.ts";
 import { taskName } from "../../src/model/task-name.ts";
 import { durationOf } from "../../src/model/time.ts";
 import { realClock } from "../../src/system/real/clock.ts";
-import { DockerEngine } from "../../src/worker/engine/docker.ts";
+import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
 import { engineTask } from "../conformance/engine.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";

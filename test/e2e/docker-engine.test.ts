@@ -16,7 +16,7 @@ import type { Task } from "../../src/model/generated/types.ts";
 import { taskName } from "../../src/model/task-name.ts";
 import { durationOf } from "../../src/model/time.ts";
 import { realClock } from "../../src/system/real/clock.ts";
-import { DockerEngine } from "../../src/worker/engine/docker.ts";
+import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
 import { isTemporary } from "../../src/worker/engine/engine.ts";
 import { SHELL_PROGRAMS, engineConformance, engineTask } from "../conformance/engine.ts";
 import { IMAGE } from "./rig/engine-image.ts";

@@ -16,7 +16,7 @@ import type {
   WireGuard,
   WireGuardState,
   WireGuardWish,
-} from "../../src/worker/network/kernel.ts";
+} from "../../src/worker/network/kernel/kernel.ts";
 import { bareAddress } from "../../src/worker/overlay/addresses.ts";
 import {
   entryKey,

@@ -19,7 +19,7 @@ import { ExpandingEngine } from "./expanding-engine.ts";
 import { KnownManagers } from "./known-managers.ts";
 import { findLeader } from "./leader-search.ts";
 import { NodeDescriber } from "./node-describer.ts";
-import { LogAnswers } from "./log-answers.ts";
+import { LogAnswers } from "./log-publisher.ts";
 import { PassageAnswers } from "./passages.ts";
 import { Reporter } from "./reporter.ts";
 import { DescriptionChanged, holdSession } from "./session.ts";

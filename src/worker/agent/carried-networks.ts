@@ -17,7 +17,7 @@ import { together } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
 import type { AskingContainers } from "../engine/engine-networks.ts";
-import { overlaysOf } from "../engine/joined-networks.ts";
+import { overlaysOf } from "../engine/docker/joined-networks.ts";
 
 /** What the agent needs of the networks of its node. */
 export interface CarriedNetworks {

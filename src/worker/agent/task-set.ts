@@ -11,7 +11,7 @@ import { isTemporary } from "../engine/engine.ts";
 import type { Engine } from "../engine/engine.ts";
 import { planAssignments } from "../task/plan-assignments.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
-import type { HeldObjects } from "./held-objects.ts";
+import type { HeldObjects } from "./dependency-store.ts";
 import { Permits } from "./permits.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";

@@ -23,7 +23,7 @@ import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childOf, withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
-import { containerSpecOf } from "./container-config.ts";
+import { containerSpecOf } from "./docker/container-config.ts";
 import {
   exitOf,
   type Engine,

@@ -7,11 +7,11 @@ import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
 import { bareAddress } from "../overlay/addresses.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayPlan } from "../overlay/overlay-plan.ts";
-import { bridgeFaults, bridgeSpec } from "./bridge-spec.ts";
-import type { Kernel } from "./kernel.ts";
+import { bridgeFaults, bridgeSpec } from "./sync/bridge-spec.ts";
+import type { Kernel } from "./kernel/kernel.ts";
 import type { Probe } from "./network-probe.ts";
-import type { RulesKeeper } from "./rules-keeper.ts";
-import type { SubnetGuard } from "./subnet-guard.ts";
+import type { RulesKeeper } from "./sync/rules-sync.ts";
+import type { SubnetGuard } from "./sync/subnet-guard.ts";
 
 export interface CheckDeps {
   readonly kernel: Kernel;

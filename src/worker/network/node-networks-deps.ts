@@ -4,7 +4,7 @@ import type { Log } from "../../system/log.ts";
 import type { EngineNetworks } from "../engine/engine-networks.ts";
 import type { ProxiedPort } from "../overlay/balancers.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
-import type { Kernel } from "./kernel.ts";
+import type { Kernel } from "./kernel/kernel.ts";
 import type { Probe } from "./network-probe.ts";
 
 export interface NodeNetworksDeps {

@@ -11,20 +11,20 @@ import { TUNNEL_PREFIX, type NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayNames } from "../overlay/overlay-names.ts";
 import { OverlayPlan, type PlanChange } from "../overlay/overlay-plan.ts";
 import { wireGuardDevice } from "../overlay/wireguard-plan.ts";
-import { FlowKeeper } from "./flow-keeper.ts";
-import { ContainerFinder } from "./container-finder.ts";
-import { MeshKeeper } from "./mesh-keeper.ts";
-import { NamesUnderWay } from "./names-under-way.ts";
+import { FlowKeeper } from "./sync/conntrack-cleaner.ts";
+import { ContainerFinder } from "./sync/container-finder.ts";
+import { MeshKeeper } from "./sync/mesh-sync.ts";
+import { NamesUnderWay } from "./pending-names.ts";
 import { checkNetwork } from "./network-check.ts";
-import { dropNetwork, keepNetwork, type KeeperDeps, type Seen } from "./network-keeper.ts";
+import { dropNetwork, keepNetwork, type KeeperDeps, type Seen } from "./sync/network-sync.ts";
 import type { Asker } from "./name-server.ts";
 import type { NodeNetworksDeps } from "./node-networks-deps.ts";
-import { PendingChanges } from "./pending-changes.ts";
-import { Repairs } from "./repairs.ts";
-import { RulesKeeper } from "./rules-keeper.ts";
-import { SubnetGuard } from "./subnet-guard.ts";
+import { PendingChanges } from "./sync/pending-changes.ts";
+import { Repairs } from "./sync/repairs.ts";
+import { RulesKeeper } from "./sync/rules-sync.ts";
+import { SubnetGuard } from "./sync/subnet-guard.ts";
 import { Waiters } from "./waiters.ts";
-import { WireGuardKeeper, type Encryption } from "./wireguard-keeper.ts";
+import { WireGuardKeeper, type Encryption } from "./sync/wireguard-sync.ts";
 
 /** What is in force. */
 export interface Applied {

@@ -3,7 +3,7 @@ import { deepEqual } from "../../../src/base/deep-equal.ts";
 import type { Commit, ReadTx } from "../../../src/manager/store/store.ts";
 import type { Task, TaskSpec } from "../../../src/model/generated/types.ts";
 import type { TaskFile } from "../../../src/model/task-file.ts";
-import type { HeldObjects } from "../../../src/worker/agent/held-objects.ts";
+import type { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
 
 /** `secret/ID` or `config/ID` of all that a task's container refers to. */
 export function needsOf(spec: TaskSpec | undefined): readonly string[] {

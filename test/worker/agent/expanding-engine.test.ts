@@ -10,7 +10,7 @@ import {
   makeTaskSpec,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { HeldObjects } from "../../../src/worker/agent/held-objects.ts";
+import { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
 import { ExpandingEngine } from "../../../src/worker/agent/expanding-engine.ts";
 import { isTemporary } from "../../../src/worker/engine/engine.ts";
 import { SimEngineHost } from "../../sim/engine.ts";

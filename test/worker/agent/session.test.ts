@@ -15,7 +15,7 @@ import type { Route } from "../../../src/system/rpc.ts";
 import { Wake } from "../../../src/system/async/wake.ts";
 import { DispatcherService, LogBrokerService } from "../../../src/wire/generated/services.ts";
 import { AGENT_DEFAULTS } from "../../../src/worker/agent/agent-deps.ts";
-import { LogAnswers } from "../../../src/worker/agent/log-answers.ts";
+import { LogAnswers } from "../../../src/worker/agent/log-publisher.ts";
 import { DescriptionChanged, holdSession } from "../../../src/worker/agent/session.ts";
 import { identity } from "../../manager/dispatcher/scene.ts";
 import { SimEngineHost } from "../../sim/engine.ts";

@@ -1,7 +1,7 @@
 import test from "ava";
 import { Prng } from "../../../src/base/prng.ts";
-import { configurationOf } from "../../../src/worker/network/host-wireguard.ts";
-import { newPrivateKey, publicKeyOf } from "../../../src/worker/network/wireguard-key.ts";
+import { configurationOf } from "../../../src/worker/network/kernel/host-wireguard.ts";
+import { newPrivateKey, publicKeyOf } from "../../../src/worker/network/kernel/wireguard-key.ts";
 import { insideAddress, wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
 import { ME, Machine, encrypted, endpoint, keyOf, network, peer } from "./machine.ts";
 

@@ -1,0 +1,25 @@
+import { JsonView } from "../../engine/json-view.ts";
+import type { Route } from "./kernel.ts";
+
+/** Routes in the output of `ip -j route show table all` that lead to an interface, those of other tables included. */
+export function parseRoutes(text: string): readonly Route[] {
+  return JsonView.parse(text).items().flatMap(routesOf);
+}
+
+function routesOf(json: JsonView): readonly Route[] {
+  // Such as "local" and "broadcast", which follow from the addresses.
+  if (!["", "unicast"].includes(json.at("type").text())) return [];
+  const hops = json.at("nexthops").items();
+  return (hops.length > 0 ? hops : [json]).flatMap((hop) => {
+    const gateway = hop.at("gateway").text() || hop.at("via", "host").text() || undefined;
+    const subnet = subnetOf(json.at("dst").text(), gateway);
+    return [{ subnet, device: hop.at("dev").text(), gateway }];
+  });
+}
+
+/** The program writes "default", and leaves out the prefix length of a single address. */
+function subnetOf(destination: string, gateway: string | undefined): string {
+  if (destination === "default") return gateway?.includes(":") ? "::/0" : "0.0.0.0/0";
+  if (destination.includes("/")) return destination;
+  return `${destination}/${destination.includes(":") ? 128 : 32}`;
+}

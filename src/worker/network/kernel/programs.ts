@@ -1,0 +1,66 @@
+import { once } from "node:events";
+import { OperationalError, messageOf } from "../../../base/errors.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { withDeadline } from "../../../system/async/deadline.ts";
+import { startProgram } from "../../engine/start-program.ts";
+
+export interface Outcome {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs a program to its end, with `input` on its standard input. */
+export type Run = (argv: readonly string[], input: string, signal: AbortSignal) => Promise<Outcome>;
+
+const WITHIN_MS = 10_000;
+/** Where these programs are, whatever the daemon's own environment says. */
+const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/** Programs of this machine. One that does not end in time is killed. */
+export function realPrograms(clock: Clock): Run {
+  return (argv, input, signal) =>
+    withDeadline(clock, WITHIN_MS, signal, (inTime) => runProgram(argv, input, inTime));
+}
+
+/** The output of a program that must succeed. */
+export async function outputOf(
+  run: Run,
+  argv: readonly string[],
+  input: string,
+  signal: AbortSignal,
+): Promise<string> {
+  const { code, stdout, stderr } = await run(argv, input, signal);
+  if (code === 0) return stdout;
+  const words = (stderr.trim() || stdout.trim()).split("\n").slice(0, 3).join("; ");
+  throw new OperationalError("unavailable", `${argv.slice(0, 4).join(" ")}: ${words}`);
+}
+
+async function runProgram(
+  [program = "", ...args]: readonly string[],
+  input: string,
+  signal: AbortSignal,
+): Promise<Outcome> {
+  try {
+    const child = await startProgram(program, args, {
+      env: { PATH, LC_ALL: "C" },
+      stdio: ["pipe", "pipe", "pipe"],
+      signal,
+      killSignal: "SIGKILL",
+    });
+    signal.throwIfAborted();
+    let stdout = "";
+    let stderr = "";
+    child.stdout?.setEncoding("utf8").on("data", (text: string) => (stdout += text));
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr += text));
+    // A program that does not read its input closes the pipe: its exit code tells the story.
+    child.stdin?.on("error", () => undefined);
+    child.stdin?.end(input);
+    await once(child, "close");
+    return { code: child.exitCode ?? 128, stdout, stderr };
+  } catch (error) {
+    signal.throwIfAborted();
+    const text = `Cannot run ${program}: ${messageOf(error)}`;
+    throw new OperationalError("unavailable", text, { cause: error });
+  }
+}

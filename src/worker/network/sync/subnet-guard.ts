@@ -1,0 +1,165 @@
+import { deepEqual } from "../../../base/deep-equal.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import type { Log } from "../../../system/log.ts";
+import type { EngineNetwork, EngineNetworks } from "../../engine/engine-networks.ts";
+import { bareAddress } from "../../overlay/addresses.ts";
+import { BRIDGE_PREFIX, TUNNEL_PREFIX } from "../../overlay/network-plan.ts";
+import type { OverlayPlan } from "../../overlay/overlay-plan.ts";
+import { SubnetComparison, type VitalAddress } from "../../overlay/subnet-conflict.ts";
+import { WIREGUARD_PREFIX } from "../../overlay/wireguard-plan.ts";
+import type { Kernel, Link, Route } from "../kernel/kernel.ts";
+import type { MeshPlan } from "./mesh-sync.ts";
+import type { Seen } from "./network-sync.ts";
+
+export interface SubnetGuardDeps {
+  readonly kernel: Kernel;
+  readonly engine: EngineNetworks;
+  readonly log: Log;
+  /** Addresses of all managers, with ports. */
+  readonly managers: () => readonly string[];
+}
+
+const REMEDY = "Remove the network and create it again with another --subnet";
+/** Interfaces that nodes make for the networks of clusters. */
+const OVERLAY_PREFIXES = [BRIDGE_PREFIX, TUNNEL_PREFIX, WIREGUARD_PREFIX];
+
+/**
+ * Keeps bridges of networks from cutting this node off: none is created whose subnet contains an address that the node
+ * needs. One that exists already loses its addresses, and with them the route to its subnet.
+ */
+export class SubnetGuard {
+  readonly #deps: SubnetGuardDeps;
+  /** By network, why this node must not have a bridge of it. */
+  #blocked: ReadonlyMap<string, string> = new Map();
+  /** By network with a bridge, a conflict that does not cut this node off. */
+  #overlaps: ReadonlyMap<string, string> = new Map();
+
+  constructor(deps: SubnetGuardDeps) {
+    this.#deps = deps;
+  }
+
+  isBlocked(networkId: string): boolean {
+    return this.#blocked.has(networkId);
+  }
+
+  overlapOf(networkId: string): string | undefined {
+    return this.#overlaps.get(networkId);
+  }
+
+  /** Throws if one of the networks must not have a bridge on this node. */
+  refuseBlocked(networkIds: readonly string[]): void {
+    const [reason] = networkIds.flatMap((id) => this.#blocked.get(id) ?? []);
+    if (reason !== undefined) throw new OperationalError("failedPrecondition", reason);
+  }
+
+  /** Nothing while the ingress network is blocked: its addresses belong to other machines. */
+  meshOf(plan: OverlayPlan): MeshPlan {
+    const id = plan.meshNetwork?.id;
+    const isBlocked = id !== undefined && this.isBlocked(id);
+    return isBlocked ? { meshNetwork: undefined, meshServices: () => [] } : plan;
+  }
+
+  /**
+   * Compares all networks with the node as it is now, and undoes bridges that cut it off. Returns whether other
+   * networks than before are blocked.
+   */
+  async check(plan: OverlayPlan, seen: Seen, signal: AbortSignal): Promise<boolean> {
+    if (plan.networks.size === 0 && seen.held.length === 0) return false;
+    const before = this.#blocked;
+    const comparison = await this.#compareWith(plan, seen, signal);
+    this.#comparePlan(plan, seen, comparison);
+    for (const network of seen.held) {
+      const conflict = comparison.conflictOf(network.subnets);
+      if (conflict?.cutsOff) await this.#undo(network, seen, conflict.reason, signal);
+    }
+    return !deepEqual([...before.keys()], [...this.#blocked.keys()]);
+  }
+
+  #comparePlan({ networks }: OverlayPlan, { held }: Seen, comparison: SubnetComparison): void {
+    const existing = new Set(held.map(({ networkId }) => networkId));
+    const blocked = new Map<string, string>();
+    const overlaps = new Map<string, string>();
+    for (const { id, name, subnets } of networks.values()) {
+      const conflict = comparison.conflictOf(subnets);
+      if (conflict?.cutsOff === false && existing.has(id)) {
+        overlaps.set(id, conflict.reason); // It is in use, and does little harm.
+        if (this.#overlaps.get(id) === conflict.reason) continue;
+        const fields = { network: name, reason: conflict.reason };
+        this.#deps.log.warn("a network's subnet is in use elsewhere", fields);
+      } else if (conflict) {
+        const reason = `Network "${name}" cannot be used on this node: ${conflict.reason}. ${REMEDY}`;
+        blocked.set(id, reason);
+      }
+    }
+    this.#blocked = blocked;
+    this.#overlaps = overlaps;
+  }
+
+  /** Addresses go first: that needs no engine, and works while containers are on the network. */
+  async #undo(
+    { networkId, name, bridge, gateways }: EngineNetwork,
+    { links }: Seen,
+    reason: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { kernel, engine, log } = this.#deps;
+    const addresses = links.find((link) => link.name === bridge)?.addresses ?? [];
+    if (gateways.some((gateway) => addresses.includes(bareAddress(gateway)))) {
+      await kernel.removeAddresses(bridge, signal);
+      log.warn("removed the route to a network that cut this node off", { network: name, reason });
+    }
+    try {
+      await engine.remove(networkId, signal);
+    } catch {
+      signal.throwIfAborted();
+      return; // Containers are on it, or the engine is down. The next check tries again.
+    }
+    await kernel.removeLink(bridge.replace(BRIDGE_PREFIX, TUNNEL_PREFIX), signal);
+    await kernel.withdrawMesh(bridge, signal);
+  }
+
+  async #compareWith(
+    plan: OverlayPlan,
+    seen: Seen,
+    signal: AbortSignal,
+  ): Promise<SubnetComparison> {
+    const { kernel } = this.#deps;
+    const routes = (await kernel.routes(signal)).filter(({ device }) => !isOverlay(device));
+    return new SubnetComparison({
+      vital: [
+        ...seen.links.flatMap(ownAddresses),
+        ...withRole("this node's address", seen.local === undefined ? [] : [seen.local]),
+        ...routes.flatMap(gatewayOf),
+        ...withRole("a nameserver of this node", await kernel.nameservers(signal)),
+      ],
+      managers: this.#deps.managers().map(withoutPort).toSorted(),
+      nodes: plan.nodeAddresses().toSorted(),
+      routes,
+    });
+  }
+}
+
+function isOverlay(device: string): boolean {
+  return OVERLAY_PREFIXES.some((prefix) => device.startsWith(prefix));
+}
+
+function ownAddresses({ name, addresses }: Link): readonly VitalAddress[] {
+  return isOverlay(name) ? [] : withRole(`this node's address on ${name}`, addresses);
+}
+
+function gatewayOf({ subnet, device, gateway }: Route): readonly VitalAddress[] {
+  if (gateway === undefined) return [];
+  return withRole(subnet.endsWith("/0") ? "the default gateway" : `a gateway on ${device}`, [
+    gateway,
+  ]);
+}
+
+/** Sorted, so that the first conflict, which is reported, stays the same. */
+function withRole(role: string, addresses: readonly string[]): readonly VitalAddress[] {
+  return addresses.toSorted().map((address) => ({ address, role }));
+}
+
+/** `10.0.0.1:2377` or `[fd00::1]:2377`. */
+function withoutPort(address: string): string {
+  return address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+}
