@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { EngineOption } from "./engine-kind.ts";
+import type { EngineOption } from "./engine/engine-kind.ts";
 import { FAST_TIMING } from "../raft/options.ts";
 
 /** What the operator sets of one daemon. Everything about the cluster is in the cluster itself. */

@@ -18,19 +18,19 @@ import type { Channel } from "../system/rpc.ts";
 import { StorageFailure } from "../system/storage.ts";
 import { Turns } from "../system/async/serial-queue.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
-import { announceStop } from "./announce-stop.ts";
+import { announceStop } from "./membership/announce-stop.ts";
 import { Backoff } from "./backoff.ts";
-import { ChangeFeed } from "./change-feed.ts";
-import { DEFAULT_CLUSTER_SPEC, type ClusterSeed } from "./cluster-seed.ts";
-import { askDocker } from "./docker-socket.ts";
-import { USE_PROCESSES, engineMissing, openEngine } from "./engine-choice.ts";
-import { enrolWithAny } from "./enrol.ts";
-import { foundCluster } from "./found.ts";
-import { refuseToReplace, refuseToSplit, stateAlone } from "./going-alone.ts";
-import { clearTasks, leaveFromDisk, leaveRaft, refuseHastyLeave } from "./leaving.ts";
+import { ChangeFeed } from "./manager/change-feed.ts";
+import { DEFAULT_CLUSTER_SPEC, type ClusterSeed } from "./manager/initial-objects.ts";
+import { askDocker } from "./engine/docker-socket.ts";
+import { USE_PROCESSES, engineMissing, openEngine } from "./engine/engine-choice.ts";
+import { enrolWithAny } from "./membership/enrol.ts";
+import { foundCluster } from "./membership/create-cluster.ts";
+import { refuseToReplace, refuseToSplit, stateAlone } from "./manager/force-new-cluster.ts";
+import { clearTasks, leaveFromDisk, leaveRaft, refuseHastyLeave } from "./membership/leave.ts";
 import { addresses, joiningAddresses } from "./machine-addresses.ts";
-import type { Member } from "./member.ts";
-import { statusOf } from "./node-status.ts";
+import type { Member } from "./membership/member.ts";
+import { statusOf } from "./membership/node-status.ts";
 import {
   IN_SWARM,
   LEAVING_LOCKED,
@@ -39,9 +39,14 @@ import {
   NO_SWARM,
   PREPARING,
   WORKER,
-} from "./refusals.ts";
-import { endMember, runMember, type DaemonDeps, type RunningMember } from "./running-member.ts";
-import type { NodeState } from "./state-file.ts";
+} from "./membership/docker-errors.ts";
+import {
+  endMember,
+  runMember,
+  type DaemonDeps,
+  type RunningMember,
+} from "./membership/running-member.ts";
+import type { NodeState } from "./state/state-file.ts";
 
 /** What a node needs to start as a member. */
 type Membership = Pick<Member, "state" | "credentials" | "facts" | "knownManagers">;

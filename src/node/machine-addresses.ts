@@ -8,7 +8,7 @@ import {
   isUnspecified,
   resolveAddresses,
   type MachineAddress,
-} from "./addresses.ts";
+} from "./membership/addresses.ts";
 
 /** Where to listen and what to tell others; refused rather than guessed. */
 export function addresses(

@@ -13,12 +13,12 @@ import { notifyReady } from "../system/real/service-manager.ts";
 import { endOnUncaught } from "../system/real/uncaught.ts";
 import { Daemon } from "./daemon.ts";
 import type { DaemonOptions } from "./daemon-options.ts";
-import { askDocker } from "./docker-socket.ts";
-import { USE_PROCESSES } from "./engine-choice.ts";
-import { chooseEngine, writeEngine, type EngineKind } from "./engine-kind.ts";
-import { findNetworkLack } from "./host-networks.ts";
+import { askDocker } from "./engine/docker-socket.ts";
+import { USE_PROCESSES } from "./engine/engine-choice.ts";
+import { chooseEngine, writeEngine, type EngineKind } from "./engine/engine-kind.ts";
+import { findNetworkLack } from "./engine/host-networks.ts";
 import { captureLibraryLogs } from "./library-logs.ts";
-import { StateDirectory } from "./state-directory.ts";
+import { StateDirectory } from "./state/state-directory.ts";
 
 /**
  * Runs a node until `signal` aborts: its state, its API, and its membership if it has one. When its disk

@@ -23,7 +23,7 @@ import {
   type Node,
 } from "../../src/model/generated/types.ts";
 import { durationOf } from "../../src/model/time.ts";
-import { localChannel } from "../../src/node/local-channel.ts";
+import { localChannel } from "../../src/node/manager/local-channel.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { RpcServer } from "../../src/rpc/server.ts";
 import { x509Certificates } from "../../src/security/certificates.ts";

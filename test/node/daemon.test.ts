@@ -18,7 +18,7 @@ import {
   type Task,
 } from "../../src/model/generated/types.ts";
 import { Daemon } from "../../src/node/daemon.ts";
-import { StateDirectory } from "../../src/node/state-directory.ts";
+import { StateDirectory } from "../../src/node/state/state-directory.ts";
 import { x509Certificates } from "../../src/security/certificates.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
-import { StateDirectory } from "../../src/node/state-directory.ts";
+import { StateDirectory } from "../../src/node/state/state-directory.ts";
 import type { Entry, Snapshot } from "../../src/raft/core/messages.ts";
 import type { Write } from "../../src/raft/core/ready.ts";
 import { LogStore } from "../../src/raft/disk/log-store.ts";

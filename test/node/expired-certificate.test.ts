@@ -13,7 +13,7 @@ import {
   makeTaskSpec,
 } from "../../src/model/generated/types.ts";
 import { Daemon } from "../../src/node/daemon.ts";
-import { StateDirectory } from "../../src/node/state-directory.ts";
+import { StateDirectory } from "../../src/node/state/state-directory.ts";
 import { x509Certificates } from "../../src/security/certificates.ts";
 import { expiryOf } from "../../src/security/inspect.ts";
 import type { Clock } from "../../src/system/clock.ts";

@@ -24,7 +24,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { messageOf } from "../../src/base/errors.ts";
 import { Daemon } from "../../src/node/daemon.ts";
-import { StateDirectory } from "../../src/node/state-directory.ts";
+import { StateDirectory } from "../../src/node/state/state-directory.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { x509Certificates } from "../../src/security/certificates.ts";
 import type { Clock } from "../../src/system/clock.ts";

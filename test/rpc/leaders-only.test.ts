@@ -5,7 +5,7 @@ import {
   makeListNodesRequest,
   makeListNodesResponse,
 } from "../../src/model/generated/types.ts";
-import { localChannel } from "../../src/node/local-channel.ts";
+import { localChannel } from "../../src/node/manager/local-channel.ts";
 import { leadersOnly } from "../../src/rpc/forward.ts";
 import { serve } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";

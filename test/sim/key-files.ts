@@ -1,4 +1,4 @@
-import type { KeyFiles } from "../../src/node/key-files.ts";
+import type { KeyFiles } from "../../src/node/state/key-files.ts";
 import type { Storage } from "../../src/system/storage.ts";
 
 /** Key files on a simulated disk. */

@@ -1,8 +1,12 @@
-import { KeyVault } from "../../src/node/key-vault.ts";
-import { RAFT_LOG } from "../../src/node/data-keys.ts";
-import { openEncrypted } from "../../src/node/encrypted-store.ts";
-import type { MemberFiles } from "../../src/node/member-files.ts";
-import { formatNodeState, parseNodeState, type NodeState } from "../../src/node/state-file.ts";
+import { KeyVault } from "../../src/node/state/key-vault.ts";
+import { RAFT_LOG } from "../../src/node/state/data-keys.ts";
+import { openEncrypted } from "../../src/node/state/encrypted-store.ts";
+import type { MemberFiles } from "../../src/node/state/member-files.ts";
+import {
+  formatNodeState,
+  parseNodeState,
+  type NodeState,
+} from "../../src/node/state/state-file.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import type { EncryptedStorage } from "../../src/system/encrypted-storage.ts";
 import type { Storage } from "../../src/system/storage.ts";

@@ -7,12 +7,12 @@ import {
   makeEngineDescription,
   type NodeDescription,
 } from "../../src/model/generated/types.ts";
-import { DEFAULT_CLUSTER_SPEC, type ClusterSeed } from "../../src/node/cluster-seed.ts";
-import { enrol } from "../../src/node/enrol.ts";
-import { foundCluster } from "../../src/node/found.ts";
-import { clearTasks, leaveRaft } from "../../src/node/leaving.ts";
-import { Member } from "../../src/node/member.ts";
-import type { NodeState } from "../../src/node/state-file.ts";
+import { DEFAULT_CLUSTER_SPEC, type ClusterSeed } from "../../src/node/manager/initial-objects.ts";
+import { enrol } from "../../src/node/membership/enrol.ts";
+import { foundCluster } from "../../src/node/membership/create-cluster.ts";
+import { clearTasks, leaveRaft } from "../../src/node/membership/leave.ts";
+import { Member } from "../../src/node/membership/member.ts";
+import type { NodeState } from "../../src/node/state/state-file.ts";
 import { FAST_TIMING, type RaftLimits } from "../../src/raft/options.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { digestText, parseJoinToken } from "../../src/system/join-token.ts";

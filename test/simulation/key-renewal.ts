@@ -1,8 +1,8 @@
 import { assert, must } from "../../src/base/assert.ts";
 import type { Prng } from "../../src/base/prng.ts";
-import { RAFT_LOG, TASK_JOURNAL, type DataKeys } from "../../src/node/data-keys.ts";
-import { openEncrypted, type EncryptedStore } from "../../src/node/encrypted-store.ts";
-import { KeyVault } from "../../src/node/key-vault.ts";
+import { RAFT_LOG, TASK_JOURNAL, type DataKeys } from "../../src/node/state/data-keys.ts";
+import { openEncrypted, type EncryptedStore } from "../../src/node/state/encrypted-store.ts";
+import { KeyVault } from "../../src/node/state/key-vault.ts";
 import type { Entry } from "../../src/raft/core/messages.ts";
 import type { Write } from "../../src/raft/core/ready.ts";
 import { LogStore } from "../../src/raft/disk/log-store.ts";

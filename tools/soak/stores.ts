@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { ReplicatedStore } from "../../src/manager/replicated-store/replicated-store.ts";
-import { StateDirectory } from "../../src/node/state-directory.ts";
+import { StateDirectory } from "../../src/node/state/state-directory.ts";
 import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { Log } from "../../src/system/log.ts";
 import { realClock } from "../../src/system/real/clock.ts";

@@ -15,7 +15,7 @@ import {
   makeTask,
   makeTaskStatus,
 } from "../../../src/model/generated/types.ts";
-import { localChannel } from "../../../src/node/local-channel.ts";
+import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import type { Log, LogFields } from "../../../src/system/log.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { realEntropy } from "../../../src/system/real/entropy.ts";

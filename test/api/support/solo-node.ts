@@ -27,10 +27,14 @@ import {
   type SubscribeLogsMessage,
   type SubscribeLogsRequest,
 } from "../../../src/model/generated/types.ts";
-import { ChangeFeed } from "../../../src/node/change-feed.ts";
-import { firstNetworks } from "../../../src/node/first-networks.ts";
-import { DEFAULT_CLUSTER_SPEC, clusterSeed, plantSeed } from "../../../src/node/cluster-seed.ts";
-import { localChannel } from "../../../src/node/local-channel.ts";
+import { ChangeFeed } from "../../../src/node/manager/change-feed.ts";
+import { firstNetworks } from "../../../src/node/membership/first-networks.ts";
+import {
+  DEFAULT_CLUSTER_SPEC,
+  clusterSeed,
+  plantSeed,
+} from "../../../src/node/manager/initial-objects.ts";
+import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 import { newId, type Entropy } from "../../../src/system/entropy.ts";
 import type { Log } from "../../../src/system/log.ts";

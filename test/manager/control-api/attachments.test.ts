@@ -10,7 +10,7 @@ import {
   makeNetworkAttachmentConfig,
 } from "../../../src/model/generated/types.ts";
 import { taskName } from "../../../src/model/task-name.ts";
-import { localChannel } from "../../../src/node/local-channel.ts";
+import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { ResourceAllocatorService } from "../../../src/wire/generated/services.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
 import { node } from "../../support/build.ts";

@@ -18,7 +18,7 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from "../../../src/model/generated/types.ts";
-import { localChannel } from "../../../src/node/local-channel.ts";
+import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import type { Channel, UnaryMethod } from "../../../src/system/rpc.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
 import { SimCertificates } from "../../sim/certificates.ts";

@@ -1,0 +1,107 @@
+import { hostname as machineName } from "node:os";
+import { join } from "node:path";
+import {
+  makeEngineDescription,
+  makeNodeDescription,
+  type NodeDescription,
+  type PluginDescription,
+} from "../../model/generated/types.ts";
+import type { Clock } from "../../system/clock.ts";
+import type { Log } from "../../system/log.ts";
+import { DockerEngine, type DockerOptions } from "../../worker/engine/docker/docker.ts";
+import type { Engine } from "../../worker/engine/engine.ts";
+import { ProcessEngine } from "../../worker/engine/process.ts";
+import type { DaemonOptions } from "../daemon-options.ts";
+import type { EngineKind } from "./engine-kind.ts";
+import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../../model/labels/engine-kind.ts";
+import { REMOTE_CONTAINERS_LABEL } from "../../model/labels/remote-containers.ts";
+import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../../model/labels/wireguard-keys.ts";
+import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
+import { SKEIN_VERSION } from "../version.ts";
+
+/** The engine of one membership: what it holds is told apart by the node's id. */
+export function openEngine(
+  kind: EngineKind,
+  nodeId: string,
+  options: DaemonOptions,
+  deps: {
+    readonly clock: Clock;
+    readonly log: Log;
+    readonly environment: Readonly<Record<string, string>>;
+    readonly onStarted?: DockerOptions["onStarted"];
+    readonly onDisconnected?: DockerOptions["onDisconnected"];
+  },
+): Engine {
+  const memoryDirectory = join(options.memoryDirectory, nodeId);
+  if (kind === "docker") {
+    const socketPath = options.dockerSocket;
+    return new DockerEngine({ ...deps, socketPath, owner: nodeId, memoryDirectory });
+  }
+  const directory = join(options.stateDirectory, "processes");
+  return new ProcessEngine({ ...deps, directory, memoryDirectory });
+}
+
+/** Says in a node's description why it carries no overlay networks. */
+export const NO_NETWORKS_LABEL = "io.skein.networks.missing";
+
+/** Which networks this machine carries. */
+export interface NetworkAbility {
+  /** Why no overlay networks. */
+  readonly lack: string | undefined;
+  readonly encryption: Encryption | undefined;
+}
+
+/**
+ * What the engine says of this machine, with what the operator says over it. A node that cannot carry
+ * overlay networks does not list their driver, so that no task that needs one is given to it; one that
+ * can encrypt them tells the key that others are to encrypt with.
+ */
+export async function describeNode(
+  engine: Engine,
+  options: DaemonOptions,
+  { lack: networkLack, encryption }: NetworkAbility,
+  signal: AbortSignal,
+): Promise<NodeDescription> {
+  const description = makeNodeDescription(await engine.describe(signal));
+  const { engine: facts } = description;
+  const lack = networkLack === undefined ? {} : { [NO_NETWORKS_LABEL]: networkLack };
+  const closed = options.remoteContainers === false ? { [REMOTE_CONTAINERS_LABEL]: "off" } : {};
+  const own = { ...encryptionLabels(encryption), ...closed, [SKEIN_LABEL]: SKEIN_VERSION };
+  const carries = ({ type, name }: PluginDescription): boolean =>
+    networkLack === undefined || type !== "Network" || name !== "overlay";
+  return {
+    ...description,
+    hostname: options.hostname ?? description.hostname,
+    engine: facts && {
+      ...facts,
+      labels: { ...facts.labels, ...lack, ...options.labels, ...own },
+      plugins: facts.plugins.filter(carries),
+    },
+  };
+}
+
+/** Description of this machine while its Docker Engine does not answer. */
+export function describeWithoutEngine({ hostname, dockerSocket }: DaemonOptions): NodeDescription {
+  const labels = {
+    [ENGINE_MISSING_LABEL]: engineMissing(dockerSocket),
+    [SKEIN_LABEL]: SKEIN_VERSION,
+  };
+  return makeNodeDescription({
+    hostname: hostname ?? machineName(),
+    engine: makeEngineDescription({ labels }),
+  });
+}
+
+export const USE_PROCESSES =
+  "start it, or start skeind with --engine process: tasks are then plain processes of this host, without images and isolation";
+
+export function engineMissing(dockerSocket: string): string {
+  return `Docker Engine does not answer at ${dockerSocket}`;
+}
+
+function encryptionLabels(encryption: Encryption | undefined): Readonly<Record<string, string>> {
+  if (encryption === undefined) return {};
+  return "publicKey" in encryption
+    ? { [WIREGUARD_KEY_LABEL]: encryption.publicKey }
+    : { [NO_ENCRYPTION_LABEL]: encryption.lack };
+}

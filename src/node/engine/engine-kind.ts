@@ -1,0 +1,86 @@
+import { join } from "node:path";
+import { OperationalError } from "../../base/errors.ts";
+import type { Log } from "../../system/log.ts";
+import { exists, readFileIfThere, writeFileAtomically } from "../../system/real/files.ts";
+
+/** Docker Engine, or plain processes of this host without images and isolation. */
+export type EngineKind = "docker" | "process";
+
+/** `auto` is another name for `docker`. */
+export type EngineOption = "auto" | EngineKind;
+
+/** The engine that this node uses. */
+export interface NodeEngine {
+  readonly kind: EngineKind;
+  /** The kind was changed: tasks that were assigned before must not start on this one. */
+  readonly isChanged: boolean;
+}
+
+const FILE = "engine.json";
+const DEFAULT: NodeEngine = { kind: "docker", isChanged: false };
+
+/**
+ * Decides the kind from the `--engine` option and the kind that the state directory records. Nodes of the first
+ * release have no record and count as `docker`, so that no container command ever runs as a process unasked.
+ */
+export function resolveEngine(
+  option: EngineOption | undefined,
+  recorded: NodeEngine | undefined,
+  isMember: boolean,
+): NodeEngine {
+  const before = recorded ?? DEFAULT;
+  const kind = option === "auto" ? "docker" : (option ?? before.kind);
+  return { kind, isChanged: isMember && (before.isChanged || kind !== before.kind) };
+}
+
+/** Decides this node's engine and records it. */
+export async function chooseEngine(
+  {
+    engine: option,
+    stateDirectory,
+  }: { readonly engine?: EngineOption | undefined; readonly stateDirectory: string },
+  log: Log,
+): Promise<NodeEngine> {
+  const recorded = await readEngine(stateDirectory);
+  const isMember = await exists(join(stateDirectory, "state.json"));
+  const engine = resolveEngine(option, recorded, isMember);
+  if (engine.isChanged) {
+    log.warn("the engine was changed: tasks that were assigned before are rejected", {
+      reason: `${recorded?.kind ?? "docker"} is now ${engine.kind}`,
+    });
+  }
+  const { kind, isChanged } = recorded ?? DEFAULT;
+  if (engine.kind !== kind || engine.isChanged !== isChanged) {
+    await writeEngine(stateDirectory, engine);
+  }
+  return engine;
+}
+
+async function readEngine(stateDirectory: string): Promise<NodeEngine | undefined> {
+  const path = join(stateDirectory, FILE);
+  const text = await readFileIfThere(path);
+  if (text === undefined) return undefined;
+  const { kind, isChanged } = parse(text);
+  if ((kind === "docker" || kind === "process") && typeof isChanged === "boolean") {
+    return { kind, isChanged };
+  }
+  throw new OperationalError(
+    "dataLoss",
+    `The file ${path} does not name this node's engine. Remove it, then start skeind with --engine docker or --engine process`,
+  );
+}
+
+export async function writeEngine(stateDirectory: string, engine: NodeEngine): Promise<void> {
+  const text = `${JSON.stringify({ version: 1, ...engine }, undefined, 2)}\n`;
+  await writeFileAtomically(join(stateDirectory, FILE), text, "secret");
+}
+
+function parse(text: string): Readonly<Record<string, unknown>> {
+  try {
+    const value: unknown = JSON.parse(text);
+    // An object, whose fields are checked by the caller.
+    return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,90 @@
+import { OperationalError } from "../../base/errors.ts";
+import type { RaftNode } from "../../raft/node.ts";
+import { NO_LEADER, type LeaderAddress } from "../../rpc/forward.ts";
+import type { Clock } from "../../system/clock.ts";
+import type { Channel, Dialer } from "../../system/rpc.ts";
+import { LeaderChannel } from "./leader-channel.ts";
+
+type Raft = Pick<RaftNode, "raftId" | "leading" | "leader" | "observe">;
+
+/**
+ * How long calls may still wait for an answer from a manager that no longer leads. It answers at
+ * once unless it is frozen or out of reach.
+ */
+const LAST_ANSWERS_MS = 1000;
+
+interface OpenChannel {
+  readonly channel: LeaderChannel;
+  /** Cancels the closing of a channel whose manager no longer leads. */
+  keep: (() => void) | undefined;
+}
+
+/** Keeps a channel to the manager that leads, and ends its calls when that manager is lost. */
+export class LeaderLink {
+  readonly #raft: Raft;
+  readonly #dialer: Pick<Dialer, "certified">;
+  readonly #clock: Clock;
+  readonly #stopObserving: () => void;
+  /** By address. */
+  readonly #open = new Map<string, OpenChannel>();
+
+  constructor(raft: Raft, dialer: Pick<Dialer, "certified">, clock: Clock) {
+    this.#raft = raft;
+    this.#dialer = dialer;
+    this.#clock = clock;
+    this.#stopObserving = raft.observe(() => this.#closeAllExcept(this.#leaderAddress()));
+  }
+
+  /** The leader, as far as this member knows. */
+  address(): LeaderAddress {
+    if (this.#raft.leading) return "self";
+    const address = this.#leaderAddress();
+    return address === undefined ? undefined : this.#channelTo(address);
+  }
+
+  /** The channel to the leader: `local` if this member leads. */
+  channel(local: Channel): Channel {
+    const address = this.address();
+    if (address === undefined) throw new OperationalError("unavailable", NO_LEADER);
+    return address === "self" ? local : address;
+  }
+
+  close(): void {
+    this.#stopObserving();
+    for (const { channel, keep } of this.#open.values()) {
+      keep?.();
+      channel.close();
+    }
+    this.#open.clear();
+  }
+
+  /** Undefined for this member: elected, but still applying earlier entries, it cannot answer yet. */
+  #leaderAddress(): string | undefined {
+    const { leader, raftId } = this.#raft;
+    return leader?.raftId === raftId ? undefined : leader?.address;
+  }
+
+  #channelTo(address: string): Channel {
+    this.#closeAllExcept(address);
+    const open = this.#open.get(address);
+    if (open) return open.channel;
+    const channel = new LeaderChannel(address, this.#dialer.certified(address));
+    this.#open.set(address, { channel, keep: undefined });
+    return channel;
+  }
+
+  /** Closes with a delay: a follower often loses sight of its leader for a moment only. */
+  #closeAllExcept(leader: string | undefined): void {
+    for (const [address, open] of this.#open) {
+      if (address === leader) {
+        open.keep?.();
+        open.keep = undefined;
+      } else {
+        open.keep ??= this.#clock.after(LAST_ANSWERS_MS, () => {
+          this.#open.delete(address);
+          open.channel.lose();
+        });
+      }
+    }
+  }
+}

@@ -1,0 +1,22 @@
+import { OperationalError } from "../../base/errors.ts";
+import type { Clock } from "../../system/clock.ts";
+import type { Log } from "../../system/log.ts";
+
+const RETRY_MS = 5_000;
+
+/** Runs the agent, and again after an unexpected exception: it continues from its journal. */
+export async function keepAgentRunning(
+  run: (signal: AbortSignal) => Promise<void>,
+  { clock, log }: { readonly clock: Clock; readonly log: Log },
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      await run(signal);
+    } catch (error) {
+      if (signal.aborted || error instanceof OperationalError) throw error;
+      log.error("the agent failed and starts again", { error, retryInMs: RETRY_MS });
+      await clock.sleep(RETRY_MS, signal);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+import { epochOf } from "../../raft/core/epoch.ts";
+import { LogStore } from "../../raft/disk/log-store.ts";
+import type { Clock } from "../../system/clock.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import type { Log } from "../../system/log.ts";
+import type { Dialer } from "../../system/rpc.ts";
+import type { MemberFiles } from "../state/member-files.ts";
+import { epochOfManager } from "./newest-cluster.ts";
+
+const CALL_MS = 2000;
+const RETRY_MS = 200;
+
+interface ClusterDeps {
+  readonly clock: Clock;
+  readonly dialer: Pick<Dialer, "certified">;
+  /** Managers that the last session has named, `host:port` each. */
+  readonly managers: () => readonly string[];
+}
+
+/** Epoch of the cluster that this node is a worker of; waits until one of its managers answers. */
+export async function epochOfCluster(
+  { clock, dialer, managers }: ClusterDeps,
+  signal: AbortSignal,
+): Promise<number> {
+  while (!signal.aborted) {
+    for (const address of managers()) {
+      const channel = dialer.certified(address);
+      try {
+        const call = (inTime: AbortSignal): Promise<number | undefined> =>
+          epochOfManager(channel, inTime);
+        return (await withDeadline(clock, CALL_MS, signal, call)) ?? 0;
+      } catch {
+        // The next one may answer.
+      } finally {
+        channel.close();
+      }
+    }
+    await clock.sleep(RETRY_MS, signal);
+  }
+  return 0;
+}
+
+/** Epoch of a former manager's log; infinite if the log cannot be read: it is of no use for going back. */
+export async function epochOfLog({
+  directory,
+  log,
+}: {
+  readonly directory: MemberFiles;
+  readonly log: Log;
+}): Promise<number> {
+  try {
+    const storage = await directory.openRaft({ begun: true, log });
+    try {
+      return epochOf((await LogStore.open(storage)).hardState.term);
+    } finally {
+      await storage.close();
+    }
+  } catch (error) {
+    log.warn("the log of this node's former manager cannot be read", { error });
+    return Infinity;
+  }
+}

@@ -1,0 +1,60 @@
+import type { Log } from "../../system/log.ts";
+import { Turns } from "../../system/async/serial-queue.ts";
+import type { MemberFiles } from "../state/member-files.ts";
+import type { NodeState } from "../state/state-file.ts";
+
+/** A member's state file, and the raft log that belongs to it. Changes are visible at once and written in order. */
+export class MemberState {
+  readonly #directory: MemberFiles;
+  readonly #log: Log;
+  readonly #writes = new Turns();
+  #current: NodeState;
+
+  constructor(current: NodeState, deps: { readonly directory: MemberFiles; readonly log: Log }) {
+    this.#current = current;
+    this.#directory = deps.directory;
+    this.#log = deps.log;
+  }
+
+  get current(): NodeState {
+    return this.#current;
+  }
+
+  async change(change: Partial<NodeState>): Promise<void> {
+    this.#current = { ...this.#current, ...change };
+    await this.#writes.take(() => this.#directory.save(this.#current));
+  }
+
+  async addFormerManagers(formerManagers: readonly string[]): Promise<void> {
+    try {
+      await this.change({ formerManagers });
+    } catch (error) {
+      this.#log.warn("the addresses of former managers were not stored", { error });
+    }
+  }
+
+  /** Removes the log of a membership that has ended. */
+  async forgetRaft(): Promise<void> {
+    if (this.#current.raftId === undefined) return;
+    const { raftId: _gone, ...rest } = this.#current;
+    this.#current = rest;
+    // Saved first: the log of a member with a raft id must exist.
+    await this.change({});
+    await this.#directory.forgetRaft();
+  }
+
+  /**
+   * Keeps the log of a cluster that the one with `epoch` has replaced, and returns its folder. `managers` are those of
+   * the newer cluster.
+   */
+  async setRaftAside(epoch: number, managers: readonly string[]): Promise<string> {
+    const { raftId: _gone, formerManagers: _former, ...rest } = this.#current;
+    const kept = { ...this.#current, seenEpoch: epoch, formerManagers: managers };
+    this.#current = { ...rest, seenEpoch: epoch, managers };
+    const replacedLog = await this.#writes.take(() =>
+      this.#directory.setRaftAside(kept, this.#current),
+    );
+    await this.change({ replacedLog });
+    return replacedLog;
+  }
+}

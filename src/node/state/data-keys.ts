@@ -1,0 +1,184 @@
+import { OperationalError } from "../../base/errors.ts";
+import { LOG_REMEDY } from "../../raft/disk/records.ts";
+import { DATA_KEY_BYTES, aesCipher } from "../../security/value-cipher.ts";
+import { Turns } from "../../system/async/serial-queue.ts";
+import type { Keyring, ValueCipher } from "../../system/value-cipher.ts";
+import { REAL_KEY_FILES, type KeyFiles } from "./key-files.ts";
+import type { KeyVault } from "./key-vault.ts";
+
+interface DataKey {
+  readonly id: number;
+  /** 32 bytes in base64. */
+  readonly key: string;
+  /** Was written while the disk could be read without an unlock key. Not set on nodes that were never locked. */
+  readonly exposed?: true;
+}
+
+/** Encrypted store that data keys belong to. */
+interface KeyedStore {
+  /** Binds sealed keys to this store. */
+  readonly place: string;
+  /** For messages. */
+  readonly name: string;
+  /** What a person can do about damaged records, and about missing keys; as sentences without their full stop. */
+  readonly remedy: string;
+  readonly keysRemedy: string;
+}
+
+export const RAFT_LOG: KeyedStore = {
+  place: "raft-keys",
+  name: "the raft log",
+  remedy: LOG_REMEDY,
+  keysRemedy:
+    "Restore it from a backup, or remove this node from the cluster, leave with --force and join anew",
+};
+
+const JOURNAL_REMEDY =
+  "Remove tasks/ from the state directory: the managers send the tasks again, and containers keep running";
+
+export const TASK_JOURNAL: KeyedStore = {
+  place: "task-keys",
+  name: "this node's tasks",
+  remedy: JOURNAL_REMEDY,
+  keysRemedy: JOURNAL_REMEDY,
+};
+
+/** Where data keys are, and what seals them. */
+export interface DataKeysOptions {
+  readonly path: string;
+  readonly store: KeyedStore;
+  readonly vault: KeyVault;
+  /** Returns unpredictable bytes. */
+  readonly draw: (count: number) => Uint8Array;
+  readonly files?: KeyFiles;
+}
+
+/**
+ * The data keys of one encrypted store, in a file that only this user may read, beside the key of
+ * the node's certificate; sealed where the node's vault seals. The last one is active.
+ * On a locked node, opening them replaces an active key that was exposed: a renewal after the locking
+ * may have failed.
+ */
+export class DataKeys implements Keyring {
+  readonly #options: DataKeysOptions;
+  readonly #files: KeyFiles;
+  /** One change of the file begins with what the one before has left. */
+  readonly #turns = new Turns();
+  #keys: readonly DataKey[];
+  #ciphers = new Map<number, ValueCipher>();
+
+  private constructor(options: DataKeysOptions, keys: readonly DataKey[]) {
+    this.#options = options;
+    this.#files = options.files ?? REAL_KEY_FILES;
+    this.#keys = keys;
+  }
+
+  /** Reads the file, or makes it where `create` allows. */
+  static async open(options: DataKeysOptions, create: boolean): Promise<DataKeys> {
+    const { path, store, files = REAL_KEY_FILES } = options;
+    const text = await files.read(path);
+    if (text === undefined && !create) {
+      throw new OperationalError(
+        "dataLoss",
+        `The file ${path} with the keys of ${store.name} is missing. ${store.keysRemedy}`,
+      );
+    }
+    const keys = new DataKeys(options, text === undefined ? [] : parse(text, options));
+    if (text === undefined || keys.#mustRotate) await keys.rotate();
+    return keys;
+  }
+
+  active(): ValueCipher {
+    const cipher = this.byId(this.#keys.at(-1)?.id ?? 0);
+    if (!cipher) throw new OperationalError("internal", "There is no active data key");
+    return cipher;
+  }
+
+  byId(keyId: number): ValueCipher | undefined {
+    const known = this.#ciphers.get(keyId);
+    if (known) return known;
+    const found = this.#keys.find(({ id }) => id === keyId);
+    if (!found) return undefined;
+    const cipher = aesCipher(keyId, Buffer.from(found.key, "base64"));
+    this.#ciphers.set(keyId, cipher);
+    return cipher;
+  }
+
+  get #mustRotate(): boolean {
+    return !this.#options.vault.isLockedBy(undefined) && this.#keys.at(-1)?.exposed === true;
+  }
+
+  get hasOlder(): boolean {
+    return this.#keys.length > 1;
+  }
+
+  async rotate(): Promise<void> {
+    const key = Buffer.from(this.#options.draw(DATA_KEY_BYTES)).toString("base64");
+    await this.#change((keys) => [...keys, { id: (keys.at(-1)?.id ?? 0) + 1, key }]);
+  }
+
+  async forgetOlder(): Promise<void> {
+    await this.#change((keys) => keys.slice(-1));
+    this.#ciphers = new Map([...this.#ciphers].filter(([id]) => id === this.#keys[0]?.id));
+  }
+
+  /** Writes them as the vault has keys written now. */
+  async rewrite(): Promise<void> {
+    await this.#change((keys) => keys);
+  }
+
+  /** Writes them to another file, as `vault` has keys written. */
+  async copyTo(path: string, vault: KeyVault): Promise<void> {
+    await new DataKeys({ ...this.#options, path, vault }, this.#keys).rewrite();
+  }
+
+  #change(change: (keys: readonly DataKey[]) => readonly DataKey[]): Promise<void> {
+    return this.#turns.take(() => this.#save(change(this.#keys)));
+  }
+
+  async #save(changed: readonly DataKey[]): Promise<void> {
+    const { path, store, vault } = this.#options;
+    const { seals } = vault;
+    const isExposed = seals && vault.isLockedBy(undefined);
+    const keys = isExposed ? changed.map((key) => ({ ...key, exposed: true as const })) : changed;
+    const content = seals ? { sealed: vault.seal(store.place, JSON.stringify(keys)) } : { keys };
+    const text = `${JSON.stringify({ version: 1, ...content }, undefined, 2)}\n`;
+    await this.#files.write(path, text);
+    this.#keys = keys;
+  }
+}
+
+function parse(text: string, { path, store, vault }: DataKeysOptions): readonly DataKey[] {
+  const refuse = (problem: string): OperationalError =>
+    new OperationalError(
+      "dataLoss",
+      `The file ${path} with the keys of ${store.name} ${problem}. Restore it from a backup`,
+    );
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    throw refuse("is not valid JSON"); // Without the parser's words, which may quote a key.
+  }
+  const { version, sealed, ...plain } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  if (version !== 1) throw refuse(`is of version ${String(version)}, and not of version 1`);
+  const opened = typeof sealed === "string" ? vault.unseal(store.place, sealed) : undefined;
+  if (sealed !== undefined && opened === undefined) throw refuse("was sealed by another node");
+  const keys: unknown = opened === undefined ? plain["keys"] : JSON.parse(opened);
+  if (!Array.isArray(keys) || keys.length === 0 || !keys.every(isDataKey)) {
+    throw refuse("holds a key that is none");
+  }
+  // A vault that seals has not written these: until now anyone could read them.
+  if (opened === undefined && vault.seals) return keys.map((key) => ({ ...key, exposed: true }));
+  return keys;
+}
+
+function isDataKey(value: unknown): value is DataKey {
+  const { id, key } = (value ?? {}) as Partial<Record<keyof DataKey, unknown>>;
+  return (
+    typeof id === "number" &&
+    Number.isInteger(id) &&
+    typeof key === "string" &&
+    Buffer.from(key, "base64").length === DATA_KEY_BYTES
+  );
+}
