@@ -1,5 +1,5 @@
 import type { ClusterSpec, NodeSpec_Availability } from "../model/generated/types.ts";
-import type { ClusterChange } from "./events/cluster-change.ts";
+import type { ClusterChange } from "./cluster-change.ts";
 import type { Channel } from "../system/rpc.ts";
 
 /** Whether this node is part of a cluster, as `docker info` names it. */

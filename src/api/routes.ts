@@ -1,20 +1,20 @@
 import type { ApiDeps } from "./api-deps.ts";
-import { configRoutes } from "./configs.ts";
+import { configRoutes } from "./objects/configs.ts";
 import { controlOf } from "./control-client.ts";
-import type { EngineDoor } from "./engine/door.ts";
+import type { EngineDoor } from "./engine/local-engine.ts";
 import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
-import { explainRoutes } from "./explain.ts";
-import { logRoutes } from "./logs.ts";
-import { networkRoutes } from "./networks.ts";
-import { nodeRoutes } from "./nodes.ts";
-import { json, type ApiRoute } from "./request.ts";
-import { secretRoutes } from "./secrets.ts";
-import { serviceRoutes } from "./services.ts";
-import { swarmRoutes } from "./swarm.ts";
-import { systemRoutes } from "./system.ts";
-import { taskRoutes } from "./tasks.ts";
+import { explainRoutes } from "./swarm/explain.ts";
+import { logRoutes } from "./objects/logs.ts";
+import { networkRoutes } from "./networks/networks.ts";
+import { nodeRoutes } from "./objects/nodes.ts";
+import { json, type ApiRoute } from "./http/request.ts";
+import { secretRoutes } from "./objects/secrets.ts";
+import { serviceRoutes } from "./objects/services.ts";
+import { swarmRoutes } from "./swarm/swarm.ts";
+import { systemRoutes } from "./swarm/system.ts";
+import { taskRoutes } from "./objects/tasks.ts";
 
 /** Every route of the API. Where two match, the first counts. */
 export function apiRoutes(

@@ -1,5 +1,5 @@
 import { arch, cpus, hostname, release, totalmem } from "node:os";
-import type { ClusterChange } from "../api/events/cluster-change.ts";
+import type { ClusterChange } from "../api/cluster-change.ts";
 import type {
   HostFacts,
   InitRequest,

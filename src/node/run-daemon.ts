@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { ApiServer } from "../api/server.ts";
-import { mutualTls } from "../api/tls.ts";
+import { mutualTls } from "../api/http/tls.ts";
 import { OperationalError, messageOf } from "../base/errors.ts";
 import { x509Certificates } from "../security/certificates.ts";
 import { untilAborted } from "../system/async/deadline.ts";

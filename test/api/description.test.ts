@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
 import { OPERATIONS, apiDocument } from "../../src/api/description/document.ts";
-import { EngineDoor } from "../../src/api/engine/door.ts";
+import { EngineDoor } from "../../src/api/engine/local-engine.ts";
 import { EventRing } from "../../src/api/events/event-ring.ts";
 import { apiRoutes } from "../../src/api/routes.ts";
 import { Prng } from "../../src/base/prng.ts";

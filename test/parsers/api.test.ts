@@ -1,11 +1,11 @@
 import test from "ava";
 import fc from "fast-check";
 import { ApiError } from "../../src/api/api-error.ts";
-import { parseFilters } from "../../src/api/filters.ts";
-import type { Form } from "../../src/api/json/form.ts";
+import { parseFilters } from "../../src/api/http/filters.ts";
+import type { Form } from "../../src/api/json/json-codec.ts";
 import { nodeSpec } from "../../src/api/json/node-json.ts";
 import { networkWish } from "../../src/api/json/network-resource-json.ts";
-import { serviceSpec } from "../../src/api/json/service-spec-json.ts";
+import { serviceSpec } from "../../src/api/json/service-spec/service-spec-json.ts";
 import { configSpec, secretSpec } from "../../src/api/json/stored-data-json.ts";
 import { swarmSpec } from "../../src/api/json/swarm-json.ts";
 import { executeTemplate } from "../../src/base/template/execute.ts";

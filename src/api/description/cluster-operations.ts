@@ -1,10 +1,10 @@
-import { initBody, joinBody, unlockBody } from "../init-request.ts";
+import { initBody, joinBody, unlockBody } from "../swarm/init-request.ts";
 import { node, nodeSpec } from "../json/node-json.ts";
 import type { Describe } from "../json/schema.ts";
 import { clusterDescription, swarmSpec } from "../json/swarm-json.ts";
 import { task } from "../json/task-json.ts";
-import { NODE_FILTERS } from "../nodes.ts";
-import { TASK_FILTERS } from "../tasks.ts";
+import { NODE_FILTERS } from "../objects/nodes.ts";
+import { TASK_FILTERS } from "../objects/tasks.ts";
 import {
   DONE,
   TEXT,

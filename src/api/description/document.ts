@@ -1,4 +1,4 @@
-import { NEWEST } from "../api-version.ts";
+import { NEWEST } from "../http/api-version.ts";
 import type { JsonSchema } from "../json/schema.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";

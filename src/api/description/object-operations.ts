@@ -1,12 +1,12 @@
 import { networkDescription, networkWish } from "../json/network-resource-json.ts";
-import { NETWORK_FILTERS } from "../network-filter.ts";
+import { NETWORK_FILTERS } from "../networks/network-filter.ts";
 import type { Describe, JsonSchema } from "../json/schema.ts";
 import { serviceView } from "../json/service-json.ts";
-import { serviceSpec } from "../json/service-spec-json.ts";
+import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { config, configSpec, secret, secretSpec } from "../json/stored-data-json.ts";
-import { CONFIG_FILTERS } from "../configs.ts";
-import { SECRET_FILTERS } from "../secrets.ts";
-import { SERVICE_FILTERS } from "../services.ts";
+import { CONFIG_FILTERS } from "../objects/configs.ts";
+import { SECRET_FILTERS } from "../objects/secrets.ts";
+import { SERVICE_FILTERS } from "../objects/services.ts";
 import {
   DONE,
   REMOVED,

@@ -1,5 +1,5 @@
 import { ApiError } from "../api-error.ts";
-import { json, type ApiAnswer } from "../request.ts";
+import { json, type ApiAnswer } from "../http/request.ts";
 
 /** What there is none of on a node without an engine. */
 const EMPTY: ReadonlyMap<string, unknown> = new Map<string, unknown>([

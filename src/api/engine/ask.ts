@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { parseJson, stringifyJson } from "../../base/json.ts";
 import { ApiError } from "../api-error.ts";
 import { pathForEngine, unreachable } from "./pass-through.ts";
-import type { EngineWay } from "./way.ts";
+import type { EngineWay } from "./engine-transport.ts";
 
 /** A question that the engine answers with all it has to say at once. */
 export interface EngineAsk {

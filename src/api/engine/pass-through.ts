@@ -1,8 +1,8 @@
 import type { ClientRequest, IncomingMessage, ServerResponse } from "node:http";
 import { messageOf } from "../../base/errors.ts";
 import { ApiError } from "../api-error.ts";
-import { isBefore, parseApiVersion } from "../api-version.ts";
-import type { EngineWay } from "./way.ts";
+import { isBefore, parseApiVersion } from "../http/api-version.ts";
+import type { EngineWay } from "./engine-transport.ts";
 
 /** Headers of one connection, which say nothing on the next. Source: RFC 9110 §7.6.1. */
 const HOP_BY_HOP = new Set(["connection", "keep-alive", "proxy-connection", "upgrade", "expect"]);

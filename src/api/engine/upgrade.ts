@@ -4,7 +4,7 @@ import type { Clock } from "../../system/clock.ts";
 import { answerOf, badRequest } from "../api-error.ts";
 import { pathForEngine, unreachable, withoutHopByHop } from "./pass-through.ts";
 import { pump } from "./pump.ts";
-import type { EngineWay } from "./way.ts";
+import type { EngineWay } from "./engine-transport.ts";
 
 /** Larger than what starts an exec; what comes after it belongs to the stream. */
 const MAX_BODY_BYTES = 1024 * 1024;

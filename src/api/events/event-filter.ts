@@ -1,5 +1,5 @@
 import { ownValue } from "../../base/own-value.ts";
-import { labelsIn, valuesOf, type Filters } from "../filters.ts";
+import { labelsIn, valuesOf, type Filters } from "../http/filters.ts";
 import type { SwarmEvent } from "./swarm-event.ts";
 
 /** Filters that name an object of a type, by its id or name or the beginning of either. */

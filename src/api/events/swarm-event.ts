@@ -8,7 +8,7 @@ import {
   type Service,
   type Timestamp,
 } from "../../model/generated/types.ts";
-import type { ClusterChange } from "./cluster-change.ts";
+import type { ClusterChange } from "../cluster-change.ts";
 
 /** An event as `docker events` shows it. */
 export interface SwarmEvent {

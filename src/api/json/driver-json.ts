@@ -1,5 +1,5 @@
 import { makeDriver, type Driver } from "../../model/generated/types.ts";
-import { named, omitted, record, type Form } from "./form.ts";
+import { named, omitted, record, type Form } from "./json-codec.ts";
 import { text, textMap } from "./values.ts";
 
 /** A driver by name, with its options. */

@@ -7,7 +7,7 @@ import {
   type Timestamp,
   type Version,
 } from "../../model/generated/types.ts";
-import { kept, named, omitted, record, type Field, type Form } from "./form.ts";
+import { kept, named, omitted, record, type Field, type Form } from "./json-codec.ts";
 import { NO_TIME, time } from "./time-json.ts";
 import { text, textMap, count } from "./values.ts";
 

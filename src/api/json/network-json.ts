@@ -10,7 +10,7 @@ import {
   type NetworkSpec,
 } from "../../model/generated/types.ts";
 import { driver } from "./driver-json.ts";
-import { HIDDEN, kept, mapped, named, omitted, record, type Form } from "./form.ts";
+import { HIDDEN, kept, mapped, named, omitted, record, type Form } from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,

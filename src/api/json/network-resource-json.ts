@@ -9,7 +9,7 @@ import {
   type Network,
   type NetworkSpec,
 } from "../../model/generated/types.ts";
-import { HIDDEN, kept, named, nullable, omitted, record, type Form } from "./form.ts";
+import { HIDDEN, kept, named, nullable, omitted, record, type Form } from "./json-codec.ts";
 import { annotationsOf, metaFields, metaShape } from "./meta-json.ts";
 import { flag, listOf, text, textMap } from "./values.ts";
 

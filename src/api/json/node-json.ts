@@ -30,7 +30,7 @@ import {
   type Topology,
 } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import { HIDDEN, kept, mapped, named, omitted, record, type Form } from "./form.ts";
+import { HIDDEN, kept, mapped, named, omitted, record, type Form } from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -42,8 +42,8 @@ import {
   type AnnotationsShape,
   type MetaShape,
 } from "./meta-json.ts";
-import { platform } from "./placement-json.ts";
-import { resources } from "./resources-json.ts";
+import { platform } from "./service-spec/placement-json.ts";
+import { resources } from "./service-spec/resources-json.ts";
 import { base64, choice, flag, int64, listOf, text, textBytes, textMap } from "./values.ts";
 
 const ROLES = { worker: NodeRole.WORKER, manager: NodeRole.MANAGER };

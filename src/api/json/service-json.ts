@@ -21,10 +21,19 @@ import {
   type UpdateStatus,
   type Version,
 } from "../../model/generated/types.ts";
-import { HIDDEN, kept, mapped, membersOf, named, omitted, record, type Form } from "./form.ts";
+import {
+  HIDDEN,
+  kept,
+  mapped,
+  membersOf,
+  named,
+  omitted,
+  record,
+  type Form,
+} from "./json-codec.ts";
 import { metaFields, metaOf, metaShape, version, type MetaShape } from "./meta-json.ts";
-import { endpointSpec, portConfig } from "./port-json.ts";
-import { serviceSpec } from "./service-spec-json.ts";
+import { endpointSpec, portConfig } from "./service-spec/port-json.ts";
+import { serviceSpec } from "./service-spec/service-spec-json.ts";
 import { NO_TIME, time } from "./time-json.ts";
 import { choice, listOf, text, count } from "./values.ts";
 

@@ -10,7 +10,7 @@ import {
   type SecretSpec,
 } from "../../model/generated/types.ts";
 import { driver } from "./driver-json.ts";
-import { kept, mapped, named, omitted, record, type Field, type Form } from "./form.ts";
+import { kept, mapped, named, omitted, record, type Field, type Form } from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,

@@ -24,7 +24,7 @@ import {
 } from "../../model/generated/types.ts";
 import { trustOf } from "../certificate-parts.ts";
 import { driver } from "./driver-json.ts";
-import { kept, named, nullable, omitted, record, type Form } from "./form.ts";
+import { kept, named, nullable, omitted, record, type Form } from "./json-codec.ts";
 import { metaFields, metaShape, type MetaShape } from "./meta-json.ts";
 import { tlsInfo } from "./node-json.ts";
 import {

@@ -20,7 +20,7 @@ import {
   type Version,
   type VolumeAttachment,
 } from "../../model/generated/types.ts";
-import { kept, mapped, named, nullable, omitted, record, shared, type Form } from "./form.ts";
+import { kept, mapped, named, nullable, omitted, record, shared, type Form } from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -34,9 +34,9 @@ import {
   type MetaShape,
 } from "./meta-json.ts";
 import { network } from "./network-json.ts";
-import { portConfig } from "./port-json.ts";
-import { genericResources } from "./resources-json.ts";
-import { taskSpec } from "./task-spec-json.ts";
+import { portConfig } from "./service-spec/port-json.ts";
+import { genericResources } from "./service-spec/resources-json.ts";
+import { taskSpec } from "./service-spec/task-spec-json.ts";
 import { NO_TIME, time } from "./time-json.ts";
 import { choice, int32, listOf, text, count } from "./values.ts";
 

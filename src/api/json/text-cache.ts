@@ -1,5 +1,5 @@
 import { stringifyJson } from "../../base/json.ts";
-import type { Form } from "./form.ts";
+import type { Form } from "./json-codec.ts";
 
 /** Characters of each of two generations: some 25,000 tasks, and as many again. */
 const GENERATION_CHARS = 16 * 2 ** 20;

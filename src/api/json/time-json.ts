@@ -1,7 +1,7 @@
 import { parseIsoTime } from "../../base/iso-time.ts";
 import type { Timestamp } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import type { Form } from "./form.ts";
+import type { Form } from "./json-codec.ts";
 import { text } from "./values.ts";
 
 const MS_PER_S = 1000;

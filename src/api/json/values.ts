@@ -1,7 +1,7 @@
 import type { Integer } from "../../base/integer.ts";
 import type { Duration } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import { refuseKind, type Form } from "./form.ts";
+import { refuseKind, type Form } from "./json-codec.ts";
 
 const NANOS_PER_SECOND = 1_000_000_000;
 

@@ -9,13 +9,13 @@ import { ApiError, answerOf } from "../api-error.ts";
 import { askEngine } from "../engine/ask.ts";
 import { handBack, handOver, type Instead } from "../engine/pass-through.ts";
 import { passUpgrade, refuseUpgrade } from "../engine/upgrade.ts";
-import type { EngineWay } from "../engine/way.ts";
+import type { EngineWay } from "../engine/engine-transport.ts";
 import type { NodeControl } from "../node-control.ts";
-import { readBody } from "../request-body.ts";
+import { readBody } from "../http/request-body.ts";
 import { clientName } from "./client-name.ts";
 import { pathForAudit, urlFor, type ContainerAsk } from "./endpoints.ts";
 import { openPassage } from "./open-passage.ts";
-import { PassageEngine } from "./passage-engine.ts";
+import { PassageEngine } from "./remote-engine.ts";
 import { PassageSocket } from "./passage-socket.ts";
 import { execCommand, parseRemoteExecId, remoteExecId, type RemoteExec } from "./remote-exec.ts";
 

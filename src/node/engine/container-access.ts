@@ -1,4 +1,4 @@
-import { EngineDoor } from "../../api/engine/door.ts";
+import { EngineDoor } from "../../api/engine/local-engine.ts";
 import { ContainerServer } from "../../api/remote/container-server.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";

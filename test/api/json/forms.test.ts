@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import test from "ava";
-import type { Form } from "../../../src/api/json/form.ts";
+import type { Form } from "../../../src/api/json/json-codec.ts";
 import { node } from "../../../src/api/json/node-json.ts";
 import { secretSpec } from "../../../src/api/json/stored-data-json.ts";
-import { serviceSpec } from "../../../src/api/json/service-spec-json.ts";
+import { serviceSpec } from "../../../src/api/json/service-spec/service-spec-json.ts";
 import { serviceView } from "../../../src/api/json/service-json.ts";
 import { task } from "../../../src/api/json/task-json.ts";
 import { ServiceSpecCodec } from "../../../src/wire/generated/codecs.ts";

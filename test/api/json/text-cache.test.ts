@@ -1,5 +1,5 @@
 import test from "ava";
-import type { Form } from "../../../src/api/json/form.ts";
+import type { Form } from "../../../src/api/json/json-codec.ts";
 import { TextCache } from "../../../src/api/json/text-cache.ts";
 
 interface Thing {

@@ -1,4 +1,4 @@
-import { EngineDoor } from "../../../src/api/engine/door.ts";
+import { EngineDoor } from "../../../src/api/engine/local-engine.ts";
 import { ContainerServer } from "../../../src/api/remote/container-server.ts";
 import { createPassages } from "../../../src/manager/passages/passages.ts";
 import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";

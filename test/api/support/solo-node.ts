@@ -1,5 +1,5 @@
 import { OperationalError } from "../../../src/base/errors.ts";
-import type { ClusterChange } from "../../../src/api/events/cluster-change.ts";
+import type { ClusterChange } from "../../../src/api/cluster-change.ts";
 import type {
   HostFacts,
   InitRequest,

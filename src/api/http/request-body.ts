@@ -1,0 +1,66 @@
+import { isAscii } from "node:buffer";
+import type { IncomingMessage } from "node:http";
+import { OperationalError } from "../../base/errors.ts";
+import { parseJson } from "../../base/json.ts";
+import { ApiError, badRequest } from "../api-error.ts";
+import type { BodyLimits } from "./body-limits.ts";
+
+/** How much beyond the limit is read and dropped before the answer: many clients send all of a body first. */
+const DROPPED_BYTES = 64 * 1024 * 1024;
+
+/** All of a body, up to a limit. */
+export function readBody(message: IncomingMessage, maxBytes: number): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    const parts: Buffer[] = [];
+    let size = 0;
+    const refuse = (): void =>
+      reject(new ApiError(400, `request body too large: it must be at most ${maxBytes} bytes`));
+    message.on("data", (part: Buffer) => {
+      size += part.length;
+      if (size <= maxBytes) parts.push(part);
+      else parts.length = 0;
+      if (size > maxBytes + DROPPED_BYTES) refuse();
+    });
+    let ended = false;
+    message.once("end", () => {
+      ended = true;
+      if (size > maxBytes) refuse();
+      else resolve(Buffer.concat(parts));
+    });
+    message.once("error", reject);
+    const gone = (): void => {
+      // Every request ends so; an error for each that came whole would be 3 % of a leader's work.
+      if (!ended) reject(new OperationalError("cancelled", "The client went away"));
+    };
+    if (message.destroyed) gone();
+    else message.once("close", gone);
+  });
+}
+
+/** Reads a request's body as JSON. One of another content type is rejected without being parsed. */
+export async function readJson(request: IncomingMessage, limits: BodyLimits): Promise<unknown> {
+  const body = await readBody(request, limits.bytes);
+  if (body.length === 0) return {};
+  checkContentType(request.headers["content-type"]);
+  const text = textOf(body);
+  if (text.trim() === "") return {};
+  try {
+    return parseJson(text, limits) ?? {};
+  } catch (error) {
+    const problem = error instanceof Error ? error.message : "";
+    return badRequest(
+      problem.includes("after JSON") ? "unexpected content after JSON" : `invalid JSON: ${problem}`,
+    );
+  }
+}
+
+/** Most bodies are ASCII, which is decoded ten times as fast as UTF-8. */
+function textOf(body: Buffer): string {
+  return isAscii(body) ? body.toString("latin1") : body.toString("utf8");
+}
+
+function checkContentType(header: string | undefined): void {
+  const type = (header ?? "").split(";")[0]?.trim().toLowerCase();
+  if (type === "application/json") return;
+  badRequest(`unsupported Content-Type header (${header ?? ""}): must be 'application/json'`);
+}

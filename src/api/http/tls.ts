@@ -1,0 +1,78 @@
+import { X509Certificate, createPrivateKey } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import type { ServerOptions } from "node:https";
+import { OperationalError, messageOf } from "../../base/errors.ts";
+
+/** Files by which the daemon and its clients know each other, all in PEM. */
+export interface TlsFiles {
+  /** Whose clients may talk to the daemon. */
+  readonly ca: string;
+  readonly certificate: string;
+  readonly key: string;
+}
+
+const IS_CERTIFICATE = /^-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----/;
+
+/** How long a client may take to say who it is. */
+const HANDSHAKE_MS = 10_000;
+
+/** What a server needs that lets in only clients whose certificate the CA has signed. */
+export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<ServerOptions> {
+  const [caPem, certificatePem, keyPem] = await Promise.all([
+    read("--tlscacert", ca),
+    read("--tlscert", certificate),
+    read("--tlskey", key),
+  ]);
+  check("--tlscacert", ca, "certificate", () => new X509Certificate(caPem));
+  checkBundle(ca, caPem);
+  check("--tlskey", key, "private key", () => createPrivateKey(keyPem));
+  const own = check("--tlscert", certificate, "certificate", () => {
+    return new X509Certificate(certificatePem);
+  });
+  if (!own.checkPrivateKey(createPrivateKey(keyPem))) {
+    refuse(`--tlskey ${key}: it is not the key of the certificate in ${certificate}`);
+  }
+  return {
+    ...{ ca: caPem, cert: certificatePem, key: keyPem },
+    requestCert: true,
+    rejectUnauthorized: true,
+    minVersion: "TLSv1.2",
+    handshakeTimeout: HANDSHAKE_MS,
+    // Streams end one half after the other, as on plain sockets.
+    allowHalfOpen: true,
+  };
+}
+
+async function read(flag: string, path: string): Promise<string> {
+  try {
+    const text = await readFile(path, "utf8");
+    // `cat` puts two marks on one line where a file has no newline at its end.
+    return text.replace(/\r\n?/g, "\n").replaceAll("----------BEGIN ", "-----\n-----BEGIN ");
+  } catch (error) {
+    return refuse(`${flag} ${path}: it cannot be read: ${messageOf(error)}`);
+  }
+}
+
+/** OpenSSL trusts the certificates before the first damaged one, and passes over the rest without an error. */
+function checkBundle(path: string, pem: string): void {
+  const certificates = pem.split(/(?=-----BEGIN )/).filter((part) => IS_CERTIFICATE.test(part));
+  for (const [index, certificate] of certificates.entries()) {
+    try {
+      new X509Certificate(certificate);
+    } catch {
+      refuse(`--tlscacert ${path}: certificate ${index + 1} of ${certificates.length} is damaged`);
+    }
+  }
+}
+
+function check<T>(flag: string, path: string, what: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch {
+    return refuse(`${flag} ${path}: there is no ${what} in PEM in it`);
+  }
+}
+
+function refuse(message: string): never {
+  throw new OperationalError("invalidArgument", message);
+}

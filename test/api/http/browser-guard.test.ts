@@ -1,0 +1,91 @@
+import { once } from "node:events";
+import { request, type IncomingHttpHeaders } from "node:http";
+import { createServer } from "node:net";
+import test from "ava";
+import { rejectForeignPages } from "../../../src/api/http/browser-guard.ts";
+import { ApiServer } from "../../../src/api/server.ts";
+import { Prng } from "../../../src/base/prng.ts";
+import { realClock } from "../../../src/system/real/clock.ts";
+import { SILENT_LOG } from "../../manager/support/test-store.ts";
+import { SimEntropy } from "../../sim/entropy.ts";
+import { SoloNode } from "../support/solo-node.ts";
+
+const PLAIN = { secured: false, allowedHosts: ["proxy.internal"] };
+const SECURED = { secured: true, allowedHosts: [] };
+const CASES: readonly (readonly [
+  title: string,
+  headers: IncomingHttpHeaders,
+  plain: "accepted" | "rejected",
+  secured: "accepted" | "rejected",
+])[] = [
+  ["a client on this machine", { host: "127.0.0.1:2375" }, "accepted", "accepted"],
+  ["a client over IPv6", { host: "[::1]:2375" }, "accepted", "accepted"],
+  ["a client without a Host", {}, "accepted", "accepted"],
+  ["a name that the operator allowed", { host: "Proxy.internal:2375" }, "accepted", "accepted"],
+  ["a page's own DNS name for loopback", { host: "evil.test:2375" }, "rejected", "accepted"],
+  ["a name that begins like loopback", { host: "127.0.0.1.evil.test" }, "rejected", "accepted"],
+  [
+    "a page of another site",
+    { host: "localhost:2375", origin: "https://evil.test" },
+    "rejected",
+    "rejected",
+  ],
+  ["a page without an origin", { host: "localhost:2375", origin: "null" }, "rejected", "rejected"],
+  [
+    "an image on another site",
+    { host: "localhost:2375", "sec-fetch-site": "cross-site" },
+    "rejected",
+    "rejected",
+  ],
+  [
+    "a page of this API itself",
+    { host: "localhost:2375", origin: "http://localhost:2375", "sec-fetch-site": "same-origin" },
+    "accepted",
+    "accepted",
+  ],
+];
+
+for (const [title, headers, plain, secured] of CASES) {
+  test(`rejectForeignPages: ${title} is ${plain} without TLS, ${secured} with it`, (t) => {
+    const outcome = (guard: typeof PLAIN): string => {
+      try {
+        rejectForeignPages(headers, guard);
+        return "accepted";
+      } catch {
+        return "rejected";
+      }
+    };
+    t.deepEqual([outcome(PLAIN), outcome(SECURED)], [plain, secured]);
+  });
+}
+
+/** An API over TCP on a free port, with a node that is in no swarm. */
+async function listening(): Promise<{ readonly api: ApiServer; readonly port: number }> {
+  const free = createServer().listen(0, "127.0.0.1");
+  await once(free, "listening");
+  const { port } = free.address() as { port: number }; // A TCP server that listens has one.
+  free.close();
+  await once(free, "close");
+  const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
+  const hosts = [`tcp://127.0.0.1:${port}`];
+  return { port, api: await ApiServer.open({ ...deps, node: new SoloNode(deps) }, hosts) };
+}
+
+test("API over TCP: a web page can neither end the swarm nor open a stream", async (t) => {
+  const { api, port } = await listening();
+  t.teardown(() => api.close());
+
+  const ask = async (path: string, headers: Record<string, string>): Promise<number> => {
+    const call = request({ host: "127.0.0.1", port, method: "POST", path, headers, agent: false });
+    call.end();
+    const [answer] = (await once(call, "response")) as [{ statusCode: number; resume(): void }];
+    answer.resume();
+    return answer.statusCode;
+  };
+  const foreign = { Origin: "https://evil.test" };
+  t.is(await ask("/swarm/leave?force=1", foreign), 403);
+  t.is(await ask("/swarm/leave?force=1", { Host: "evil.test" }), 403);
+  const upgrade = { Connection: "Upgrade", Upgrade: "tcp" };
+  t.is(await ask("/exec/x/start", { ...foreign, ...upgrade }), 403);
+  t.is(await ask("/swarm/leave?force=1", {}), 503, "a client on this machine gets an answer");
+});
