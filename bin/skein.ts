@@ -7,7 +7,7 @@ import { buffer, text } from "node:stream/consumers";
 import { decodeText } from "../src/cli/decode-text.ts";
 import { runSkein } from "../src/cli/program.ts";
 import { runProgram } from "../src/cli/run-program.ts";
-import type { TextOutput, World } from "../src/cli/world.ts";
+import type { TextOutput, World } from "../src/cli/cli-environment.ts";
 import { realClock } from "../src/system/real/clock.ts";
 
 const interrupt = new AbortController();

@@ -1,9 +1,9 @@
 import { err, ok, type Result } from "../base/result.ts";
-import { isOlderApi, type EngineClient } from "./client.ts";
+import { isOlderApi, type EngineClient } from "./client/client.ts";
 import { EXIT, ExitError } from "./exit.ts";
 import type { Flag } from "./flags/flag.ts";
 import { parseFlags, type FlagTable, type FlagValues } from "./flags/parse-flags.ts";
-import type { World } from "./world.ts";
+import type { World } from "./cli-environment.ts";
 
 /** What a running command is handed. */
 export interface CommandContext extends World {

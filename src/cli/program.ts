@@ -1,15 +1,21 @@
 import { safeOutput } from "./format/terminal-text.ts";
 import { Option } from "commander";
 import { messageOf } from "../base/errors.ts";
-import { EngineClient } from "./client.ts";
-import { commandHelp, takeFork, usageHint, type Fork, type GivenOptions } from "./command-tree.ts";
+import { EngineClient } from "./client/client.ts";
+import {
+  commandHelp,
+  takeFork,
+  usageHint,
+  type Fork,
+  type GivenOptions,
+} from "./commands/command-tree.ts";
 import { orRefuse, type CommandDefinition, type CommandGroup } from "./command.ts";
-import { ENTRIES, type Entry } from "./entries.ts";
+import { ENTRIES, type Entry } from "./commands/entries.ts";
 import { EXIT, ExitError, exitCodeOf } from "./exit.ts";
-import { chooseHost, DEFAULT_HOST, parseHost } from "./flags/host.ts";
-import { clientTls } from "./flags/tls.ts";
+import { chooseHost, DEFAULT_HOST, parseHost } from "./client/host.ts";
+import { clientTls } from "./client/tls.ts";
 import { SKEIN_VERSION } from "./version.ts";
-import type { World } from "./world.ts";
+import type { World } from "./cli-environment.ts";
 
 const PROGRAM = "skein";
 

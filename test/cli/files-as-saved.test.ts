@@ -1,7 +1,7 @@
 import test from "ava";
 import { parseDotEnv } from "../../src/cli/compose/dot-env.ts";
 import { decodeText } from "../../src/cli/decode-text.ts";
-import { readYaml } from "../../src/cli/read-yaml.ts";
+import { readYaml } from "../../src/cli/stack/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 
 // Files as people, their editors and Windows save them.

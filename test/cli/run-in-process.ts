@@ -1,6 +1,6 @@
 import { runSkein } from "../../src/cli/program.ts";
 import { runProgram } from "../../src/cli/run-program.ts";
-import type { TextOutput, Timekeeper, World } from "../../src/cli/world.ts";
+import type { TextOutput, Timekeeper, World } from "../../src/cli/cli-environment.ts";
 import { RecordedDaemon, type Routes } from "./recorded-daemon.ts";
 
 /** What a command printed and how it ended. */

@@ -4,9 +4,9 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import test from "ava";
-import { EngineClient } from "../../src/cli/client.ts";
-import { parseHost } from "../../src/cli/flags/host.ts";
-import { clientTls, type ClientTls } from "../../src/cli/flags/tls.ts";
+import { EngineClient } from "../../src/cli/client/client.ts";
+import { parseHost } from "../../src/cli/client/host.ts";
+import { clientTls, type ClientTls } from "../../src/cli/client/tls.ts";
 import { TestCa, type Party } from "../api/support/tls-files.ts";
 
 const worldWith = (

@@ -7,7 +7,7 @@ import { scalarAt } from "../../src/cli/compose/located.ts";
 import { ports } from "../../src/cli/compose/read-port.ts";
 import { findingText, Report } from "../../src/cli/compose/report.ts";
 import { parsePublish } from "../../src/cli/flags/publish.ts";
-import { readYaml } from "../../src/cli/read-yaml.ts";
+import { readYaml } from "../../src/cli/stack/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 import { nearly, stretched } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";

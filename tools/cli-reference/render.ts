@@ -1,6 +1,6 @@
-import { commandHelp } from "../../src/cli/command-tree.ts";
+import { commandHelp } from "../../src/cli/commands/command-tree.ts";
 import type { CommandDefinition } from "../../src/cli/command.ts";
-import { ENTRIES } from "../../src/cli/entries.ts";
+import { ENTRIES } from "../../src/cli/commands/entries.ts";
 
 const INTRODUCTION = [
   "# The command line\n\n",

@@ -1,6 +1,6 @@
 import { err, ok } from "../../base/result.ts";
 import { inWords, listFlag, type Flag } from "./flag.ts";
-import { parseFilter } from "./key-value.ts";
+import { parseFilter } from "../notation/key-value.ts";
 
 /** Filters as they are typed: pairs of key and value. */
 export type Filters = readonly (readonly [key: string, value: string])[];

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import type { PortConfig } from "../engine-api.ts";
-import { parseCsvRecord } from "./csv.ts";
-import { cut } from "./key-value.ts";
+import { parseCsvRecord } from "../notation/csv.ts";
+import { cut } from "../notation/key-value.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
 const MAX_PORT = 65535;

@@ -1,6 +1,6 @@
 import { ok } from "../../base/result.ts";
-import { parseFileWish, parseNetworkWish } from "./attachment.ts";
-import { parseCapability } from "./capability.ts";
+import { parseFileWish, parseNetworkWish } from "../notation/attachment.ts";
+import { parseCapability } from "../notation/capability.ts";
 import { parseCredentialSpec } from "./credential-spec.ts";
 import { parseExtraHost, parseIp } from "./extra-host.ts";
 import {
@@ -17,9 +17,9 @@ import {
   valueFlag,
 } from "./flag.ts";
 import { parseGenericResource } from "./generic-resource.ts";
-import { parseEnvironment, parseLabel } from "./key-value.ts";
+import { parseEnvironment, parseLabel } from "../notation/key-value.ts";
 import { parseMount } from "./mount.ts";
-import { parsePreference } from "./preference.ts";
+import { parsePreference } from "../notation/preference.ts";
 import { parsePublish } from "./publish.ts";
 import { parseShellWords } from "../notation/shell-words.ts";
 import { parseUlimit } from "./ulimit.ts";

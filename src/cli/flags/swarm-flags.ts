@@ -1,5 +1,5 @@
 import { choiceFlag, textFlag, valueFlag } from "./flag.ts";
-import { parseListenAddress } from "./node-address.ts";
+import { parseListenAddress } from "../notation/node-address.ts";
 
 export const AVAILABILITIES = ["active", "pause", "drain"] as const;
 

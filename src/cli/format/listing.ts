@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import { orRefuse } from "../command.ts";
-import type { TextOutput } from "../world.ts";
+import type { TextOutput } from "../cli-environment.ts";
 import { alignColumns } from "./table.ts";
 import { linesFor } from "./terminal-text.ts";
 import { executeTemplate, type TemplateMethod } from "../../base/template/execute.ts";

@@ -1,5 +1,5 @@
 import type { TemplateMethod } from "../../base/template/execute.ts";
-import type { TextOutput } from "../world.ts";
+import type { TextOutput } from "../cli-environment.ts";
 
 /** Control characters but line feed and tab, and those that reverse the direction of what follows. */
 const UNSAFE = /[^\P{Cc}\n\t]|[\u202A-\u202E\u2066-\u2069]/gu;

@@ -1,5 +1,5 @@
 import { linesFor } from "../format/terminal-text.ts";
-import type { TextOutput } from "../world.ts";
+import type { TextOutput } from "../cli-environment.ts";
 import { complaint, type Assessment, type SlotView } from "./assess.ts";
 
 /** More slots than this are told as one number. Source: docker, progress.go maxProgressBars. */

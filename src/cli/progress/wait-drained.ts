@@ -4,7 +4,7 @@ import type { Node, Task } from "../engine-api.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { formatDuration } from "../format/quantity.ts";
-import { nameTasks } from "../task-names.ts";
+import { nameTasks } from "../client/task-names.ts";
 import { isPassing } from "./wait.ts";
 
 const POLL_MS = 500;

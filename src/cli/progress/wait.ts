@@ -1,11 +1,11 @@
 import { errorCodeOf, messageOf, OperationalError } from "../../base/errors.ts";
-import type { EngineClient } from "../client.ts";
+import type { EngineClient } from "../client/client.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node, Service, Task } from "../engine-api.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { formatDuration } from "../format/quantity.ts";
-import type { TextOutput } from "../world.ts";
+import type { TextOutput } from "../cli-environment.ts";
 import { assess, complaint, type Assessment } from "./assess.ts";
 import { Board } from "./board.ts";
 

@@ -1,6 +1,6 @@
 import { ownValue } from "../../base/own-value.ts";
 import { NotText } from "../decode-text.ts";
-import { cut } from "../flags/key-value.ts";
+import { cut } from "../notation/key-value.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

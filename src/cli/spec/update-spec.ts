@@ -10,7 +10,7 @@ import type {
 } from "../engine-api.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
 import type { UPDATE_FLAGS } from "../flags/service-flags.ts";
-import type { World } from "../world.ts";
+import type { World } from "../cli-environment.ts";
 import { changedCapabilities } from "./capabilities.ts";
 import {
   changedDns,

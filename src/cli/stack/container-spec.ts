@@ -12,12 +12,12 @@ import type {
   SecretReference,
 } from "../engine-api.ts";
 import { refuse } from "../command.ts";
-import { parseCapability } from "../flags/capability.ts";
+import { parseCapability } from "../notation/capability.ts";
 import { newCapabilities } from "../spec/capabilities.ts";
 import { nonEmpty } from "../spec/create-spec.ts";
 import { withDefaultTag } from "../spec/image.ts";
 import { given } from "../spec/policies.ts";
-import type { World } from "../world.ts";
+import type { World } from "../cli-environment.ts";
 import { homePath } from "./stack-data.ts";
 import { stackLabels } from "./stack-labels.ts";
 

@@ -4,7 +4,7 @@ import type { Config, NetworkSummary, Secret, Service, Task } from "../engine-ap
 import { ExitError, EXIT, gather, throwFailures } from "../exit.ts";
 import { formatDuration } from "../format/quantity.ts";
 import { isPassing } from "../progress/wait.ts";
-import { servicePath } from "../services.ts";
+import { servicePath } from "../client/services.ts";
 import { ofStack } from "./stack-labels.ts";
 import { cannotMakeNetworks } from "./stack-networks.ts";
 

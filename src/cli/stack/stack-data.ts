@@ -7,9 +7,9 @@ import type { ComposeService } from "../compose/read-service.ts";
 import { findingText, Report } from "../compose/report.ts";
 import { NotText } from "../decode-text.ts";
 import { ExitError } from "../exit.ts";
-import { cut } from "../flags/key-value.ts";
+import { cut } from "../notation/key-value.ts";
 import { parseEnvironmentFile } from "../spec/environment.ts";
-import type { World } from "../world.ts";
+import type { World } from "../cli-environment.ts";
 import type { StackFiles } from "./stack-files.ts";
 
 /** A secret or config that the stack is to have. */

@@ -8,8 +8,8 @@ import type { ComposeModel } from "../compose/model.ts";
 import { findingText } from "../compose/report.ts";
 import { decodeText, NotText } from "../decode-text.ts";
 import { ExitError } from "../exit.ts";
-import { readYaml } from "../read-yaml.ts";
-import type { World } from "../world.ts";
+import { readYaml } from "./read-yaml.ts";
+import type { World } from "../cli-environment.ts";
 
 /** Files that are read when none is named. Source: Compose Specification, Compose file. */
 const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];

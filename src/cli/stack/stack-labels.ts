@@ -1,5 +1,5 @@
 import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
-import type { EngineClient, Query } from "../client.ts";
+import type { EngineClient, Query } from "../client/client.ts";
 import { filterQuery, type Filters } from "../flags/filter-flag.ts";
 
 /** The label of a service that keeps its image as the Compose file names it. */

@@ -1,5 +1,5 @@
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
-import type { EngineClient } from "../client.ts";
+import type { EngineClient } from "../client/client.ts";
 import type { ComposeModel } from "../compose/model.ts";
 import { scopedName } from "../compose/names.ts";
 import { isExternal, type ComposeNetwork } from "../compose/read-resources.ts";

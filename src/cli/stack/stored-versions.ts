@@ -1,5 +1,5 @@
 import { createHash, scryptSync } from "node:crypto";
-import type { EngineClient } from "../client.ts";
+import type { EngineClient } from "../client/client.ts";
 import type { Config, Secret, Service } from "../engine-api.ts";
 import {
   STACK_BASE_LABEL as BASE_LABEL,

@@ -2,7 +2,7 @@ import { messageOf } from "../../base/errors.ts";
 import type { CommandContext } from "../command.ts";
 import { EXIT, ExitError, exitCodeOf } from "../exit.ts";
 import { waitForService } from "../progress/wait.ts";
-import type { TextOutput } from "../world.ts";
+import type { TextOutput } from "../cli-environment.ts";
 
 /**
  * Waits until every service is as its spec says, all at once, each line of progress with the name of

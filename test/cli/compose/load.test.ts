@@ -1,6 +1,6 @@
 import test from "ava";
 import type { ComposeService } from "../../../src/cli/compose/read-service.ts";
-import { readYaml } from "../../../src/cli/read-yaml.ts";
+import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
 import { load, told } from "./support.ts";
 
 /** A service with an image and what else is said, on the third line. */

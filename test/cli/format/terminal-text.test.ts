@@ -5,7 +5,7 @@ import {
   linesFor,
   safeOutput,
 } from "../../../src/cli/format/terminal-text.ts";
-import type { TextOutput } from "../../../src/cli/world.ts";
+import type { TextOutput } from "../../../src/cli/cli-environment.ts";
 
 function output(isTerminal: boolean): TextOutput & { readonly written: string[] } {
   const written: string[] = [];

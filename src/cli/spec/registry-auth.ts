@@ -1,0 +1,143 @@
+import { messageOf } from "../../base/errors.ts";
+import { refuse } from "../command.ts";
+import { askHelper, type Credentials } from "../credential-helper.ts";
+import { configFolder } from "../docker-config.ts";
+import { isRecord } from "../../base/is-record.ts";
+import type { World } from "../cli-environment.ts";
+
+type JsonObject = Readonly<Record<string, unknown>>;
+
+/** The key under which docker stores the credentials of Docker Hub. */
+const DOCKER_HUB = "https://index.docker.io/v1/";
+const DOCKER_HUB_HOSTS: readonly string[] = [
+  "docker.io",
+  "index.docker.io",
+  "registry-1.docker.io",
+];
+
+/**
+ * The header that carries the credentials of an image's registry; empty when there are none. They come
+ * from the variable DOCKER_AUTH_CONFIG, a credential helper or `auths` of docker's config.json, in this
+ * order. Source: docker cli/config/configfile, GetCredentialsStore.
+ */
+export async function registryAuthHeader(
+  image: string,
+  world: World,
+): Promise<Readonly<Record<string, string>>> {
+  const registry = registryOf(image);
+  const credentials =
+    credentialsIn(entryFor(registry, environmentAuths(world))) ??
+    (await configuredCredentials(registry, await readConfig(world), world));
+  if (!credentials) return {};
+  const header = forUrls(JSON.stringify({ ...credentials, serveraddress: registry }));
+  return { "X-Registry-Auth": header };
+}
+
+/** CI systems give jobs their credentials in this variable, in the form of config.json. */
+function environmentAuths({ env }: World): JsonObject {
+  const text = env["DOCKER_AUTH_CONFIG"] ?? "";
+  if (text === "") return {};
+  const { auths } = parseConfig(text, "the variable DOCKER_AUTH_CONFIG");
+  return isRecord(auths) ? auths : {};
+}
+
+async function configuredCredentials(
+  registry: string,
+  { auths, credHelpers, credsStore }: JsonObject,
+  world: World,
+): Promise<Credentials | undefined> {
+  const entry = entryFor(registry, isRecord(auths) ? auths : {});
+  const stored = credentialsIn(entry);
+  const ownHelper = entryFor(registry, isRecord(credHelpers) ? credHelpers : {})?.value;
+  const helper = ownHelper ?? credsStore;
+  if (typeof helper !== "string" || helper === "") return stored;
+  try {
+    const found = await askHelper(helper, registry, world);
+    if (found) return found;
+    // `docker login https://host` stored them under that name.
+    const isOtherName = entry !== undefined && entry.key !== registry && !stored;
+    return isOtherName ? await askHelper(helper, entry.key, world) : stored;
+  } catch (error) {
+    if (world.interrupt.aborted) throw error;
+    // Without a login to this registry, its images are public as far as docker knows.
+    if (stored || (ownHelper === undefined && !entry)) return stored;
+    return refuse(
+      `--with-registry-auth cannot read the credentials of ${registry}: ${messageOf(error)}. ` +
+        "Install the credential helper, or set DOCKER_AUTH_CONFIG",
+    );
+  }
+}
+
+interface Entry {
+  readonly key: string;
+  readonly value: unknown;
+}
+
+/** Keys are hosts, or URLs of any path as older clients wrote them. Source: docker, ConvertToHostname. */
+function entryFor(registry: string, entries: JsonObject): Entry | undefined {
+  const keys = Object.keys(entries);
+  const key =
+    keys.find((one) => one === registry) ?? keys.find((one) => hostOf(one) === hostOf(registry));
+  return key === undefined ? undefined : { key, value: entries[key] };
+}
+
+function hostOf(key: string): string {
+  const [host = ""] = key.replace(/^https?:\/\//, "").split("/");
+  return DOCKER_HUB_HOSTS.includes(host) ? "docker.io" : host;
+}
+
+/** `auth` holds name and password; some tools write them as fields of their own. */
+function credentialsIn(entry: Entry | undefined): Credentials | undefined {
+  if (!isRecord(entry?.value)) return undefined;
+  const { auth, identitytoken, registrytoken } = entry.value;
+  let { username, password } = entry.value;
+  if (isFilled(auth)) {
+    const [name = "", ...rest] = Buffer.from(auth, "base64").toString("utf8").split(":");
+    [username, password] = [name, rest.join(":").replace(/\0+$/, "")];
+  }
+  const credentials: Credentials = {
+    ...(isFilled(username) && { username }),
+    ...(isFilled(password) && { password }),
+    ...(isFilled(identitytoken) && { identitytoken }),
+    ...(isFilled(registrytoken) && { registrytoken }),
+  };
+  const { password: secret = credentials.identitytoken ?? credentials.registrytoken } = credentials;
+  return secret === undefined ? undefined : credentials;
+}
+
+function isFilled(value: unknown): value is string {
+  return typeof value === "string" && value !== "";
+}
+
+/** The host that an image's name begins with. Source: distribution/reference, splitDockerDomain. */
+function registryOf(image: string): string {
+  const [first = "", ...rest] = image.split("/");
+  const isHost = rest.length > 0 && (/[.:]/.test(first) || first === "localhost");
+  return isHost && !DOCKER_HUB_HOSTS.includes(first) ? first : DOCKER_HUB;
+}
+
+async function readConfig(world: World): Promise<JsonObject> {
+  const path = `${configFolder(world.env)}/config.json`;
+  let text: string;
+  try {
+    text = await world.readTextFile(path);
+  } catch {
+    return {}; // No file: nobody has logged in.
+  }
+  return parseConfig(text, path);
+}
+
+/** The text is in no error: it holds secrets. */
+function parseConfig(text: string, source: string): JsonObject {
+  try {
+    const config: unknown = JSON.parse(text);
+    return isRecord(config) ? config : {};
+  } catch {
+    return refuse(`cannot read ${source}: it is not JSON`);
+  }
+}
+
+/** Base 64 for URLs with its padding, without which engines pass over it. */
+function forUrls(text: string): string {
+  return Buffer.from(text).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
+}

@@ -1,0 +1,247 @@
+import {
+  isAlias,
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  Composer,
+  LineCounter,
+  Parser,
+  type Document,
+  type Node,
+  type YAMLMap,
+} from "yaml";
+import { err, ok, type Result } from "../../base/result.ts";
+import type { Located, LocatedEntry, MergeMark, Position } from "../compose/located.ts";
+
+/**
+ * Values that a file may have more because of its aliases. Real files stay far below; nested aliases that repeat each
+ * other pass any limit within a few lines.
+ */
+const MAX_ALIASED_NODES = 1_000_000;
+const MAX_DEPTH = 100;
+const TOO_DEEP = `the file is nested too deep: at most ${MAX_DEPTH} levels`;
+
+const MARKS = ["!reset", "!override"].flatMap((tag) => [
+  { tag, collection: "map" as const, default: false },
+  { tag, collection: "seq" as const, default: false },
+  { tag, resolve: (value: string) => value, default: false },
+]);
+
+/** A YAML document whose values know where they stand; or its first mistake, with the place. */
+export function readYaml(text: string, file: string): Result<Located, string> {
+  const lines = new LineCounter();
+  const at = (offset: number): Position => {
+    const { line, col } = lines.linePos(offset);
+    return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
+  };
+  try {
+    const [document, second] = documentsIn(text, lines, at);
+    const start = at(0);
+    if (!document) {
+      throw new Unreadable(start, 'the file is empty: a Compose file begins with "services:"');
+    }
+    const [mistake] = document.errors;
+    if (mistake) {
+      const place = at(mistake.pos[0]);
+      throw new Unreadable(place, explain(mistake.message, text, place.line));
+    }
+    if (second?.contents) {
+      throw new Unreadable(at(second.range[0]), "a second document begins: one file holds one");
+    }
+    return ok(new Converter(at).convert(document.contents, 0).value);
+  } catch (error) {
+    if (error instanceof Unreadable) return err(error.message);
+    throw error;
+  }
+}
+
+function documentsIn(
+  text: string,
+  lines: LineCounter,
+  at: (offset: number) => Position,
+): readonly Document.Parsed[] {
+  const parser = new ShallowParser(lines.addNewLine, at);
+  const composer = new Composer({
+    merge: true,
+    // The parser compares each key with all before it; the converter does it with a map.
+    uniqueKeys: false,
+    customTags: MARKS,
+  });
+  return [...composer.compose(parser.parse(text))];
+}
+
+/** Ends at a file that is nested too deep: the composer calls itself for each level, until the process crashes. */
+class ShallowParser extends Parser {
+  readonly #at: (offset: number) => Position;
+
+  constructor(onNewLine: (offset: number) => void, at: (offset: number) => Position) {
+    super(onNewLine);
+    this.#at = at;
+  }
+
+  override *next(source: string): ReturnType<Parser["next"]> {
+    yield* super.next(source);
+    // Some levels take two places; the converter counts exactly.
+    if (this.stack.length > 2 * MAX_DEPTH + 10)
+      throw new Unreadable(this.#at(this.offset), TOO_DEEP);
+  }
+}
+
+/** What the parser says, with the remedy for mistakes that people make often. */
+function explain(message: string, text: string, line: number): string {
+  if (message.includes("flow-map-start")) {
+    return `${message}: inside {…} and […] put values with "\${…}" in quotes`;
+  }
+  const lines = text.split("\n").slice(Math.max(0, line - 2), line + 1);
+  const hasNoBreakSpace = lines.some((each) => each.includes("\u00A0"));
+  return hasNoBreakSpace
+    ? `${message}: here is a no-break space, as in text from web pages: type an ordinary one`
+    : message;
+}
+
+/** What YAML allows and a Compose file cannot be. */
+class Unreadable extends Error {
+  override readonly name = "Unreadable";
+
+  constructor({ file, line, column }: Position, message: string) {
+    super(`${file}:${line}:${column}: ${message}`);
+  }
+}
+
+/** A converted value, and how many values it has itself. An alias shares its anchor's. */
+interface Converted {
+  readonly value: Located;
+  readonly size: number;
+}
+
+class Converter {
+  readonly #at: (offset: number) => Position;
+  /** The latest value of each anchor so far; undefined inside that value. */
+  readonly #anchors = new Map<string, Converted | undefined>();
+  #aliasedNodes = 0;
+
+  constructor(at: (offset: number) => Position) {
+    this.#at = at;
+  }
+
+  convert(node: unknown, depth: number): Converted {
+    const at = this.#place(node);
+    if (depth > MAX_DEPTH) {
+      throw new Unreadable(at, TOO_DEEP);
+    }
+    if (isAlias(node)) return this.#aliased(node.source, at);
+    const anchor = isNode(node) && "anchor" in node ? node.anchor : undefined;
+    if (anchor === undefined) return this.#convertPlain(node, at, depth);
+    this.#anchors.set(anchor, undefined);
+    const converted = this.#convertPlain(node, at, depth);
+    this.#anchors.set(anchor, converted);
+    return converted;
+  }
+
+  #aliased(source: string, at: Position): Converted {
+    const target = this.#anchors.get(source);
+    if (!target) {
+      const why = this.#anchors.has(source)
+        ? "is inside the value that it names"
+        : "has no anchor before it";
+      throw new Unreadable(at, `the alias *${source} ${why}`);
+    }
+    this.#aliasedNodes += target.size;
+    if (this.#aliasedNodes <= MAX_ALIASED_NODES) return target;
+    throw new Unreadable(
+      at,
+      `the file is too large: its aliases repeat each other, up to *${source}`,
+    );
+  }
+
+  #convertPlain(node: unknown, at: Position, depth: number): Converted {
+    const mark = markOf(node);
+    const marked = mark ? { mark } : {};
+    if (isMap(node)) {
+      const { entries, size } = this.#entries(node, depth);
+      return { value: { kind: "map", at, entries, ...marked }, size };
+    }
+    if (isSeq(node)) {
+      const converted = node.items.map((item) => this.convert(item, depth + 1));
+      const items = converted.map(({ value }) => value);
+      const size = converted.reduce((sum, item) => sum + item.size, 1);
+      return { value: { kind: "list", at, items, ...marked }, size };
+    }
+    return { value: { kind: "scalar", at, ...scalarOf(node), ...marked }, size: 1 };
+  }
+
+  #entries(
+    map: YAMLMap,
+    depth: number,
+  ): { readonly entries: ReadonlyMap<string, LocatedEntry>; readonly size: number } {
+    const merged = new Map<string, LocatedEntry>();
+    const own = new Map<string, LocatedEntry>();
+    let size = 1;
+    for (const pair of map.items) {
+      if (!isPair(pair)) continue;
+      const keyAt = this.#place(pair.key);
+      const key = keyOf(pair.key);
+      if (key === "") throw new Unreadable(keyAt, "a key must be a text");
+      const converted: Converted = pair.value
+        ? this.convert(pair.value, depth + 1)
+        : { value: { kind: "scalar", at: keyAt, value: null, text: "" }, size: 1 };
+      size += converted.size;
+      const { value } = converted;
+      const before = own.get(key);
+      if (before) {
+        throw new Unreadable(keyAt, `"${key}" is already defined at line ${before.keyAt.line}`);
+      }
+      if (key !== "<<") own.set(key, { keyAt, value });
+      else this.#mergeInto(merged, value);
+    }
+    return { entries: new Map([...merged, ...own]), size };
+  }
+
+  /** What `<<` names: of several maps the first that has a key counts. */
+  #mergeInto(merged: Map<string, LocatedEntry>, value: Located): void {
+    for (const each of value.kind === "list" ? value.items : [value]) {
+      if (each.kind !== "map")
+        throw new Unreadable(value.at, "<< must be followed by a map or an alias of one");
+      for (const [key, entry] of each.entries) {
+        if (!merged.has(key)) merged.set(key, entry);
+      }
+    }
+  }
+
+  #place(node: unknown): Position {
+    const range = isNode(node) ? node.range : undefined;
+    return this.#at(range?.[0] ?? 0);
+  }
+}
+
+function isNode(node: unknown): node is Node {
+  return isAlias(node) || isMap(node) || isSeq(node) || isScalar(node);
+}
+
+function markOf(node: unknown): MergeMark | undefined {
+  const tag = isNode(node) && "tag" in node ? node.tag : undefined;
+  return tag === "!reset" ? "reset" : tag === "!override" ? "override" : undefined;
+}
+
+/** The text of a key as it is written, of `NULL` too; empty for what is no text. */
+function keyOf(key: unknown): string {
+  return scalarOf(key).text || (isScalar(key) ? (key.source ?? "") : "");
+}
+
+interface Written {
+  readonly value: string | number | boolean | null;
+  readonly text: string;
+}
+
+function scalarOf(node: unknown): Written {
+  if (!isScalar(node)) return { value: null, text: "" };
+  const { value, source } = node;
+  if (value === null || value === undefined) return { value: null, text: "" };
+  if (typeof value === "string") return { value, text: value };
+  if (typeof value === "number" || typeof value === "boolean") {
+    return { value, text: source ?? String(value) };
+  }
+  const text = source ?? "";
+  return { value: text, text };
+}
