@@ -30,7 +30,7 @@ import { serviceStatus } from "./service-status.ts";
 import { checkReferences } from "../validation/validate-references.ts";
 import { checkTaskCount } from "../validation/validate-task-count.ts";
 import { checkPorts, validateServiceSpec } from "../validation/validate-service.ts";
-import { checkSize } from "../validation/validate-size.ts";
+import { checkSize } from "./validate-size.ts";
 
 /** Services: declared, changed, rolled back and removed. Checks run inside the transaction. */
 export function serviceRoutes(deps: ControlDeps): readonly Route[] {
