@@ -3,7 +3,7 @@ import { PURE } from "./layers.mjs";
 
 const pureFiles = Object.keys(PURE).map((layer) => `src/${layer}/**/*.ts`);
 
-const AMBIENT_TIME_AND_CHANCE = [
+const AMBIENT_TIME_AND_RANDOMNESS = [
   { object: "Date", property: "now", message: "Take a Clock." },
   { object: "Math", property: "random", message: "Take a Prng." },
   { object: "performance", property: "now", message: "Take a Clock." },
@@ -71,7 +71,7 @@ export default tseslint.config(
         "error",
         { allowNumber: true, allowBoolean: true },
       ],
-      // Narrowing survives an await, so this rule calls every second look at signal.aborted useless.
+      // Narrowing survives an await, so this rule wrongly flags a repeated check of signal.aborted.
       "@typescript-eslint/no-unnecessary-condition": "off",
       // An async method may satisfy an interface without awaiting anything itself.
       "@typescript-eslint/require-await": "off",
@@ -91,7 +91,7 @@ export default tseslint.config(
         ...TIMERS,
         { name: "process", message: "Only system/real and bin/ see the process." },
       ],
-      "no-restricted-properties": ["error", ...AMBIENT_TIME_AND_CHANCE],
+      "no-restricted-properties": ["error", ...AMBIENT_TIME_AND_RANDOMNESS],
       "no-restricted-syntax": ["error", ...CLOCKLESS_SYNTAX],
     },
   },

@@ -1,5 +1,5 @@
-// The one table of layers: who may import whom. Read by .dependency-cruiser.mjs, eslint.config.js,
-// test/tidy.test.ts and people. A folder may import itself, what it lists here, and nothing else under src/.
+// Import rules between layers. Read by .dependency-cruiser.mjs, eslint.config.js and
+// test/tidy.test.ts. A folder may import only itself and the folders listed for it.
 // Adding an edge is an architectural change: it needs a sentence in the commit body.
 
 /** Pure: deterministic, synchronous, no Node.js, no npm packages. */
@@ -20,13 +20,13 @@ export const PURE = {
   "cli/compose": ["base", "cli/notation"],
 };
 
-/** Seams: interfaces to the outside world, and what can be built on those alone. */
+/** Seams: interfaces to the outside world, and utilities that depend only on them. */
 export const SEAMS = { system: ["base", "model"] };
 
-/** Codecs: pure but for one protobuf runtime. */
+/** Codecs: pure except for the protobuf runtime. */
 export const CODEC = { wire: ["base", "model", "system"] };
 
-/** Shells: own the sockets, disks, timers and loops; ask the pure layers what to do. */
+/** Shells: own the sockets, disks, timers and loops; the pure layers make the decisions. */
 export const SHELL = {
   "system/real": ["base", "model", "system"],
   raft: ["base", "model", "system", "wire", "raft/core"],

@@ -3,9 +3,8 @@
 #   docker run -d --name skeind --network host --restart always \
 #     -v /var/run/docker.sock:/var/run/docker.sock -v skein:/var/lib/skein -v /run/skein:/run/skein \
 #     -v /dev/shm/skein:/dev/shm/skein skein
-# (the last is where tasks' secrets are, in memory: the host's engine must find them at the same path)
-# It carries none of the cluster's networks, which are the host's to make: tasks on these go to other
-# nodes. For a node that carries them install skeind on the host, with the unit beside this file.
+# /dev/shm/skein holds the tasks' secrets. The host's engine must see it at the same path.
+# This node cannot create overlay networks. For those, install skeind on the host (docs/install.md).
 FROM node:20-bookworm-slim AS build
 WORKDIR /skein
 COPY package.json package-lock.json .npmrc ./

@@ -1,6 +1,6 @@
 # A trial cluster of three managers on one machine, each a container beside the host's engine.
-# deploy/trial.sh brings it up and joins the three. All share one engine, which is fine for a trial
-# and pointless in production: there, one skeind a host (deploy/skeind.service).
+# deploy/trial.sh brings it up and joins the three. They share one engine.
+# In production, run one skeind per host (deploy/skeind.service).
 
 x-manager: &manager
   image: skein

@@ -1,8 +1,8 @@
-# A stack to begin with: a web server behind a port, a cache that only it reaches, one config, one secret.
+# Example stack: a published web server, an internal cache, one config and one secret.
 #
 #   SHOP_KEY=anything skein stack deploy -c stack.example.yaml shop
 #
-# Deploy again with another GREETING or SHOP_KEY: the config or secret is made anew, and web follows.
+# Deploy again with another GREETING or SHOP_KEY: Skein rotates the config or secret and updates web.
 services:
   web:
     image: nginx:${NGINX_VERSION:-1.27}-alpine
