@@ -6,7 +6,7 @@ import { Writable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { decodeText } from "../src/cli/decode-text.ts";
 import { runSkein } from "../src/cli/program.ts";
-import { runProgram } from "../src/cli/run-program.ts";
+import { runProgram } from "../src/cli/client/run-program.ts";
 import type { TextOutput, World } from "../src/cli/cli-environment.ts";
 import { realClock } from "../src/system/real/clock.ts";
 

@@ -1,5 +1,5 @@
 import { runSkein } from "../../src/cli/program.ts";
-import { runProgram } from "../../src/cli/run-program.ts";
+import { runProgram } from "../../src/cli/client/run-program.ts";
 import type { TextOutput, Timekeeper, World } from "../../src/cli/cli-environment.ts";
 import { RecordedDaemon, type Routes } from "./recorded-daemon.ts";
 

@@ -1,7 +1,7 @@
 import { errorCodeOf } from "../../base/errors.ts";
 import type { EngineClient } from "./client.ts";
 import type { Node, Service, Task } from "../engine-api.ts";
-import type { NamedTask } from "../format/task-rows.ts";
+import type { NamedTask } from "../format/objects/task-rows.ts";
 
 /** Gives tasks the names of their services and nodes, each looked up once; ids with `resolve` false. */
 export async function nameTasks(

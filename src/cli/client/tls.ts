@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { messageOf } from "../../base/errors.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import { configFolder } from "../docker-config.ts";
+import { configFolder } from "./docker-config.ts";
 import type { World } from "../cli-environment.ts";
 
 /** What a client shows a daemon over TCP, and whom it believes; PEM each. */

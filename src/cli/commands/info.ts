@@ -2,7 +2,7 @@ import { linesFor } from "../format/terminal-text.ts";
 import { defineCommand, orRefuse } from "../command.ts";
 import type { Info } from "../engine-api.ts";
 import { textFlag } from "../flags/flag.ts";
-import { infoPretty } from "../format/info-pretty.ts";
+import { infoPretty } from "../format/objects/info-pretty.ts";
 import { renderValue } from "../format/inspect.ts";
 
 export const info = defineCommand({

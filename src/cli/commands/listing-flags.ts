@@ -1,8 +1,8 @@
 import { type CommandContext } from "../command.ts";
 import { switchFlag, textFlag } from "../flags/flag.ts";
 import { printListing } from "../format/listing.ts";
-import type { NamedTask } from "../format/task-rows.ts";
-import { sortTasks, taskRows, TASK_STYLE } from "../format/task-rows.ts";
+import type { NamedTask } from "../format/objects/task-rows.ts";
+import { sortTasks, taskRows, TASK_STYLE } from "../format/objects/task-rows.ts";
 
 /** The flags of every list. */
 export const LISTING_FLAGS = {

@@ -1,7 +1,7 @@
 import { messageOf } from "../../base/errors.ts";
 import { refuse } from "../command.ts";
-import { askHelper, type Credentials } from "../credential-helper.ts";
-import { configFolder } from "../docker-config.ts";
+import { askHelper, type Credentials } from "../client/credential-helper.ts";
+import { configFolder } from "../client/docker-config.ts";
 import { isRecord } from "../../base/is-record.ts";
 import type { World } from "../cli-environment.ts";
 

@@ -5,7 +5,7 @@ import { familiarImage } from "../../../src/cli/format/image-name.ts";
 import { renderListing } from "../../../src/cli/format/listing.ts";
 import { naturalOrder } from "../../../src/cli/format/natural-order.ts";
 import { formatBytes, formatCpus, formatDuration } from "../../../src/cli/format/quantity.ts";
-import { portsText } from "../../../src/cli/format/service-rows.ts";
+import { portsText } from "../../../src/cli/format/objects/service-rows.ts";
 import { alignColumns } from "../../../src/cli/format/table.ts";
 import { holds } from "../../support/properties.ts";
 

@@ -2,7 +2,12 @@ import { defineCommand, entryOf, type CommandGroup } from "../../command.ts";
 import type { Config } from "../../engine-api.ts";
 import { listFlag, textFlag } from "../../flags/flag.ts";
 import { parseLabel } from "../../notation/key-value.ts";
-import { CONFIG_STYLE, configPretty, configRow, sortByName } from "../../format/stored-data.ts";
+import {
+  CONFIG_STYLE,
+  configPretty,
+  configRow,
+  sortByName,
+} from "../../format/objects/stored-data.ts";
 import {
   createData,
   inspectCommand,

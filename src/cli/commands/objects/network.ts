@@ -8,7 +8,7 @@ import { listFlag, switchFlag, textFlag } from "../../flags/flag.ts";
 import { cut, parseLabel } from "../../notation/key-value.ts";
 import { renderInspection } from "../../format/inspect.ts";
 import { printListing } from "../../format/listing.ts";
-import { NETWORK_STYLE, networkRow, sortNetworks } from "../../format/network-rows.ts";
+import { NETWORK_STYLE, networkRow, sortNetworks } from "../../format/objects/network-rows.ts";
 import { LISTING_FLAGS } from "../listing-flags.ts";
 import { check } from "./network-check.ts";
 

@@ -2,7 +2,12 @@ import { defineCommand, entryOf, refuse, type CommandGroup } from "../../command
 import type { Secret } from "../../engine-api.ts";
 import { listFlag, textFlag } from "../../flags/flag.ts";
 import { parseLabel } from "../../notation/key-value.ts";
-import { SECRET_STYLE, secretPretty, secretRow, sortByName } from "../../format/stored-data.ts";
+import {
+  SECRET_STYLE,
+  secretPretty,
+  secretRow,
+  sortByName,
+} from "../../format/objects/stored-data.ts";
 import {
   createData,
   inspectCommand,

@@ -5,7 +5,7 @@ import { CREATE_FLAGS } from "../../flags/service-flags.ts";
 import { pinImage } from "../../client/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { addReferences } from "../../spec/references.ts";
-import { withCredentialSpec } from "../../credential-spec.ts";
+import { withCredentialSpec } from "../../spec/credential-spec.ts";
 import { registryAuthHeader } from "../../spec/registry-auth.ts";
 import { newServiceSpec } from "../../spec/create-spec.ts";
 import { newEnvironment, parseEnvironmentFile } from "../../spec/environment.ts";

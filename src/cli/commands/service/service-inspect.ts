@@ -6,7 +6,7 @@ import type { NetworkSummary, Service } from "../../engine-api.ts";
 import { ExitError, gather } from "../../exit.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { renderInspection } from "../../format/inspect.ts";
-import { servicePretty } from "../../format/service-pretty.ts";
+import { servicePretty } from "../../format/objects/service-pretty.ts";
 import { servicePath } from "../../client/services.ts";
 
 export const inspect = defineCommand({

@@ -6,7 +6,7 @@ import type { Service, Task } from "../../engine-api.ts";
 import { ExitError } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { printListing } from "../../format/listing.ts";
-import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/service-rows.ts";
+import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 

@@ -5,7 +5,7 @@ import { UPDATE_FLAGS, WAIT_FLAGS } from "../../flags/service-flags.ts";
 import { pinImage } from "../../client/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { changeReferences } from "../../spec/references.ts";
-import { withCredentialSpec } from "../../credential-spec.ts";
+import { withCredentialSpec } from "../../spec/credential-spec.ts";
 import { registryAuthHeader } from "../../spec/registry-auth.ts";
 import { servicePath, updateService } from "../../client/services.ts";
 import { changedServiceSpec, type UpdateFlags } from "../../spec/update-spec.ts";

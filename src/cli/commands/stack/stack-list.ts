@@ -5,7 +5,7 @@ import type { Service, Task } from "../../engine-api.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { printListing, type ListingStyle } from "../../format/listing.ts";
 import { naturalOrder } from "../../format/natural-order.ts";
-import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/service-rows.ts";
+import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { ofStack } from "../../stack/stack-labels.ts";
 import { nameTasks } from "../../client/task-names.ts";

@@ -1,6 +1,6 @@
-import type { Info, Node, TlsInfo } from "../engine-api.ts";
-import type { ListingStyle, Row } from "./listing.ts";
-import { naturalOrder } from "./natural-order.ts";
+import type { Info, Node, TlsInfo } from "../../engine-api.ts";
+import type { ListingStyle, Row } from "../listing.ts";
+import { naturalOrder } from "../natural-order.ts";
 
 /** Source: docker, cli/command/node/formatter.go. */
 export const NODE_STYLE: ListingStyle = {

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import type { ProgramResult } from "./cli-environment.ts";
+import type { ProgramResult } from "../cli-environment.ts";
 
 /** Runs a program found in PATH, with `input` as its standard input. Rejects if it cannot be started. */
 export async function runProgram(

@@ -1,7 +1,7 @@
-import type { PortConfig, Service, ServiceMode } from "../engine-api.ts";
-import { familiarImage } from "./image-name.ts";
-import type { ListingStyle, Row } from "./listing.ts";
-import { naturalOrder } from "./natural-order.ts";
+import type { PortConfig, Service, ServiceMode } from "../../engine-api.ts";
+import { familiarImage } from "../image-name.ts";
+import type { ListingStyle, Row } from "../listing.ts";
+import { naturalOrder } from "../natural-order.ts";
 
 const SHORT_ID = 12;
 

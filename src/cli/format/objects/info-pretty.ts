@@ -1,7 +1,7 @@
-import type { Integer } from "../../base/integer.ts";
-import type { Cluster, Info, SwarmInfo } from "../engine-api.ts";
-import { humanDuration } from "./ago.ts";
-import { formatBytes } from "./quantity.ts";
+import type { Integer } from "../../../base/integer.ts";
+import type { Cluster, Info, SwarmInfo } from "../../engine-api.ts";
+import { humanDuration } from "../ago.ts";
+import { formatBytes } from "../quantity.ts";
 
 /** The node and its part in the swarm, for people. Source of the layout: docker, system/info.go. */
 export function infoPretty(info: Info, host: string): string {

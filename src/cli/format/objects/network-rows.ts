@@ -1,7 +1,7 @@
-import type { NetworkResource } from "../engine-api.ts";
-import { LABEL_HEADING, labelField } from "./label-field.ts";
-import type { ListingStyle, Row } from "./listing.ts";
-import { naturalOrder } from "./natural-order.ts";
+import type { NetworkResource } from "../../engine-api.ts";
+import { LABEL_HEADING, labelField } from "../label-field.ts";
+import type { ListingStyle, Row } from "../listing.ts";
+import { naturalOrder } from "../natural-order.ts";
 
 const SHORT_ID = 12;
 

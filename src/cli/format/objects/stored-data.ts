@@ -1,9 +1,9 @@
-import type { Config, Secret } from "../engine-api.ts";
-import { ago } from "./ago.ts";
-import { LABEL_HEADING, labelField } from "./label-field.ts";
-import type { ListingStyle, Row } from "./listing.ts";
+import type { Config, Secret } from "../../engine-api.ts";
+import { ago } from "../ago.ts";
+import { LABEL_HEADING, labelField } from "../label-field.ts";
+import type { ListingStyle, Row } from "../listing.ts";
 import { capitalise } from "./node-rows.ts";
-import { naturalOrder } from "./natural-order.ts";
+import { naturalOrder } from "../natural-order.ts";
 
 const HEADINGS = {
   ID: "ID",

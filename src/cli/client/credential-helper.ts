@@ -1,6 +1,6 @@
-import { messageOf } from "../base/errors.ts";
-import { isRecord } from "../base/is-record.ts";
-import type { World } from "./cli-environment.ts";
+import { messageOf } from "../../base/errors.ts";
+import { isRecord } from "../../base/is-record.ts";
+import type { World } from "../cli-environment.ts";
 
 /** What a registry accepts from a user. The names are those of the X-Registry-Auth header. */
 export interface Credentials {

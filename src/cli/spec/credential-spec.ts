@@ -1,7 +1,7 @@
-import type { EngineClient } from "./client/client.ts";
-import type { ConfigReference, ServiceSpec } from "./engine-api.ts";
-import type { CredentialSpecFlag } from "./flags/credential-spec.ts";
-import { idsOf } from "./spec/references.ts";
+import type { EngineClient } from "../client/client.ts";
+import type { ConfigReference, ServiceSpec } from "../engine-api.ts";
+import type { CredentialSpecFlag } from "../flags/credential-spec.ts";
+import { idsOf } from "./references.ts";
 
 /**
  * Sets the credential spec of a service's containers; undefined leaves it as it is. One that is a config is

@@ -1,6 +1,6 @@
-import type { Node } from "../engine-api.ts";
+import type { Node } from "../../engine-api.ts";
 import { capitalise } from "./node-rows.ts";
-import { formatBytes, formatCpus } from "./quantity.ts";
+import { formatBytes, formatCpus } from "../quantity.ts";
 import { prettyTime } from "./stored-data.ts";
 
 /** A node for people to read. Source of the layout: docker, cli/command/node/formatter.go. */

@@ -1,4 +1,4 @@
-import type { Integer } from "../../base/integer.ts";
+import type { Integer } from "../../../base/integer.ts";
 import type {
   ContainerSpec,
   Healthcheck,
@@ -6,10 +6,10 @@ import type {
   ServiceMode,
   TaskSpec,
   UpdateConfig,
-} from "../engine-api.ts";
-import { ago, humanDuration, parseTime } from "./ago.ts";
-import { formatBytes, formatCpus, formatDuration } from "./quantity.ts";
-import { textOf } from "../../base/template/functions.ts";
+} from "../../engine-api.ts";
+import { ago, humanDuration, parseTime } from "../ago.ts";
+import { formatBytes, formatCpus, formatDuration } from "../quantity.ts";
+import { textOf } from "../../../base/template/functions.ts";
 
 /** What a service's description needs besides the service. */
 export interface PrettyContext {

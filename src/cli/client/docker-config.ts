@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { World } from "./cli-environment.ts";
+import type { World } from "../cli-environment.ts";
 
 /** The folder with docker's config.json and certificates. An empty DOCKER_CONFIG is none. */
 export function configFolder(env: World["env"]): string {

@@ -1,8 +1,8 @@
-import type { PortConfig, Task } from "../engine-api.ts";
-import { ago, timeOrder } from "./ago.ts";
-import { familiarImage } from "./image-name.ts";
-import type { ListingStyle, Row } from "./listing.ts";
-import { naturalOrder } from "./natural-order.ts";
+import type { PortConfig, Task } from "../../engine-api.ts";
+import { ago, timeOrder } from "../ago.ts";
+import { familiarImage } from "../image-name.ts";
+import type { ListingStyle, Row } from "../listing.ts";
+import { naturalOrder } from "../natural-order.ts";
 import { capitalise } from "./node-rows.ts";
 
 const SHORT_ID = 12;
