@@ -7,7 +7,7 @@ import { buffer, text } from "node:stream/consumers";
 import { decodeText } from "../src/cli/decode-text.ts";
 import { runSkein } from "../src/cli/program.ts";
 import { runProgram } from "../src/cli/client/run-program.ts";
-import type { TextOutput, World } from "../src/cli/cli-environment.ts";
+import type { TextOutput, CliEnvironment } from "../src/cli/cli-environment.ts";
 import { realClock } from "../src/system/real/clock.ts";
 
 const interrupt = new AbortController();
@@ -31,7 +31,7 @@ function textOutput(stream: NodeJS.WriteStream): TextOutput {
   };
 }
 
-const world: World = {
+const world: CliEnvironment = {
   stdout: textOutput(process.stdout),
   stderr: textOutput(process.stderr),
   env: process.env,

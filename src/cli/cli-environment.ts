@@ -10,7 +10,7 @@ export interface TextOutput {
 }
 
 /** The part of time that the command line needs; satisfied by the clock seam. */
-export interface Timekeeper {
+export interface CliClock {
   monotonicMs(): number;
   wallMs(): number;
   sleep(ms: number, signal: AbortSignal): Promise<void>;
@@ -27,11 +27,11 @@ export interface ProgramResult {
  * Everything a command may touch besides the daemon. Handed in, so that a test runs a command in its
  * own process, on its own clock, and reads what it printed.
  */
-export interface World {
+export interface CliEnvironment {
   readonly stdout: TextOutput;
   readonly stderr: TextOutput;
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly clock: Timekeeper;
+  readonly clock: CliClock;
   /** The folder that relative paths begin at. */
   readonly folder: string;
   /** Aborted when the user interrupts the command. */

@@ -3,10 +3,10 @@ import { isOlderApi, type EngineClient } from "./client/client.ts";
 import { EXIT, ExitError } from "./exit.ts";
 import type { Flag } from "./flags/flag.ts";
 import { parseFlags, type FlagTable, type FlagValues } from "./flags/parse-flags.ts";
-import type { World } from "./cli-environment.ts";
+import type { CliEnvironment } from "./cli-environment.ts";
 
 /** What a running command is handed. */
-export interface CommandContext extends World {
+export interface CommandContext extends CliEnvironment {
   /** How this program was called: the beginning of every command it prints for the user. */
   readonly program: string;
   readonly client: EngineClient;
@@ -19,7 +19,7 @@ export interface Arity {
 }
 
 /** One command of the program, as its author writes it. */
-export interface CommandText<Table extends FlagTable> {
+export interface CommandSpec<Table extends FlagTable> {
   readonly name: string;
   readonly aliases?: readonly string[];
   /** What stands after the name in "Usage:", such as "[OPTIONS] SERVICE". */
@@ -43,7 +43,7 @@ export interface CommandText<Table extends FlagTable> {
 }
 
 /** A command whose flags' types are sealed inside: takes a raw line, ends in an exit code or throws. */
-export interface CommandDefinition extends Omit<CommandText<FlagTable>, "run" | "flags"> {
+export interface CommandDefinition extends Omit<CommandSpec<FlagTable>, "run" | "flags"> {
   readonly flags: readonly Flag<unknown>[];
   /** Checks a command line; what it gives runs the command, or is undefined when help is wanted. */
   readonly prepare: (
@@ -82,9 +82,9 @@ export function entryOf(definition: CommandDefinition): CommandEntry {
 
 /** Seals a command: the flags it reads are those it declares, checked by the compiler. */
 export function defineCommand<const Table extends FlagTable>(
-  text: CommandText<Table>,
+  spec: CommandSpec<Table>,
 ): CommandDefinition {
-  const { flags, run, interspersed = true, ...rest } = text;
+  const { flags, run, interspersed = true, ...rest } = spec;
   return {
     ...rest,
     interspersed,
@@ -94,14 +94,14 @@ export function defineCommand<const Table extends FlagTable>(
       if (!parsed.ok) return err({ message: () => parsed.error, exitCode: EXIT.usage });
       if (parsed.value.helpAsked) return ok(undefined);
       const { flags: values, operands } = parsed.value;
-      const problem = arityProblem(text.arity, operands.length);
+      const problem = arityProblem(spec.arity, operands.length);
       if (problem !== undefined) {
         const message = (path: string): string => `skein: '${path}' ${problem}`;
         return err({ message, exitCode: EXIT.failed });
       }
-      const givenFlags = Object.keys(values).flatMap((key) => flags[key] ?? []);
+      const usedFlags = Object.keys(values).flatMap((key) => flags[key] ?? []);
       return ok(async (context) => {
-        await refuseTooNew(context.client, givenFlags);
+        await checkApiVersion(context.client, usedFlags);
         await run(context, values, operands);
       });
     },
@@ -109,7 +109,10 @@ export function defineCommand<const Table extends FlagTable>(
 }
 
 /** Refuses flags that the daemon is too old to obey: it would ignore them without a word. */
-async function refuseTooNew(client: EngineClient, flags: readonly Flag<unknown>[]): Promise<void> {
+async function checkApiVersion(
+  client: EngineClient,
+  flags: readonly Flag<unknown>[],
+): Promise<void> {
   for (const { name, since } of flags) {
     if (since === undefined) continue;
     const version = await client.version();

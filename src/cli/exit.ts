@@ -21,7 +21,7 @@ export function exitCodeOf(error: unknown): number {
 }
 
 /** What came of each item, and the failures joined into one. */
-export interface Gathered<T> {
+export interface BatchResult<T> {
   readonly found: readonly T[];
   readonly failure: ExitError | undefined;
 }
@@ -30,7 +30,7 @@ export interface Gathered<T> {
 export async function gather<T>(
   items: readonly string[],
   work: (item: string) => Promise<T>,
-): Promise<Gathered<T>> {
+): Promise<BatchResult<T>> {
   const found: T[] = [];
   const failures: unknown[] = [];
   for (const item of items) {

@@ -4,10 +4,10 @@ import { messageOf } from "../base/errors.ts";
 import { EngineClient } from "./client/client.ts";
 import {
   commandHelp,
-  takeFork,
+  runSubcommand,
   usageHint,
-  type Fork,
-  type GivenOptions,
+  type ParentCommand,
+  type GlobalOptions,
 } from "./commands/command-tree.ts";
 import { orRefuse, type CommandDefinition, type CommandGroup } from "./command.ts";
 import { ENTRIES, type Entry } from "./commands/entries.ts";
@@ -15,7 +15,7 @@ import { EXIT, ExitError, exitCodeOf } from "./exit.ts";
 import { chooseHost, DEFAULT_HOST, parseHost } from "./client/host.ts";
 import { clientTls } from "./client/tls.ts";
 import { SKEIN_VERSION } from "./version.ts";
-import type { World } from "./cli-environment.ts";
+import type { CliEnvironment } from "./cli-environment.ts";
 
 const PROGRAM = "skein";
 
@@ -35,26 +35,29 @@ Run 'skein COMMAND --help' for examples and all options of a command
 `;
 
 /** Carries out one command line: prints what it has to say, and resolves to the exit code. */
-export async function runSkein(args: readonly string[], outside: World): Promise<number> {
-  const { stdout, stderr } = outside;
-  const world = { ...outside, stdout: safeOutput(stdout), stderr: safeOutput(stderr) };
+export async function runSkein(
+  args: readonly string[],
+  environment: CliEnvironment,
+): Promise<number> {
+  const { stdout, stderr } = environment;
+  const cli = { ...environment, stdout: safeOutput(stdout), stderr: safeOutput(stderr) };
   try {
-    await takeFork(rootFork(world), args, world.stdout);
+    await runSubcommand(rootCommand(cli), args, cli.stdout);
     return EXIT.ok;
   } catch (error) {
     const message = messageOf(error);
-    if (message !== "") world.stderr.write(`${message}\n`);
+    if (message !== "") cli.stderr.write(`${message}\n`);
     return exitCodeOf(error);
   }
 }
 
-function rootFork(world: World): Fork {
+function rootCommand(cli: CliEnvironment): ParentCommand {
   const enter =
     (entry: Entry, more: readonly string[] = []) =>
-    async (line: readonly string[], options: GivenOptions): Promise<void> =>
-      enterEntry(entry, [...line, ...more], world, options);
+    async (line: readonly string[], options: GlobalOptions): Promise<void> =>
+      runEntry(entry, [...line, ...more], cli, options);
   const help = async (line: readonly string[]): Promise<void> =>
-    takeFork(rootFork(world), [...line, "--help"], world.stdout);
+    runSubcommand(rootCommand(cli), [...line, "--help"], cli.stdout);
   return {
     path: PROGRAM,
     summary: "Run services on a swarm of Docker hosts",
@@ -80,33 +83,38 @@ function rootFork(world: World): Fork {
     ],
     footer: FOOTER,
     otherwise: async (options, printHelp) => {
-      if (options["version"] === true) world.stdout.write(`skein version ${SKEIN_VERSION}\n`);
+      if (options["version"] === true) cli.stdout.write(`skein version ${SKEIN_VERSION}\n`);
       else printHelp();
     },
   };
 }
 
-async function enterEntry(
+async function runEntry(
   entry: Entry,
   line: readonly string[],
-  world: World,
-  options: GivenOptions,
+  cli: CliEnvironment,
+  options: GlobalOptions,
 ): Promise<void> {
   const loaded = await entry.load();
   const path = `${PROGRAM} ${entry.name}`;
   if ("commands" in loaded)
-    await takeFork(groupFork(path, loaded, world, options), line, world.stdout);
-  else await runCommand(path, loaded, line, { world, options });
+    await runSubcommand(groupCommand(path, loaded, cli, options), line, cli.stdout);
+  else await runCommand(path, loaded, line, { cli, options });
 }
 
-function groupFork(path: string, group: CommandGroup, world: World, options: GivenOptions): Fork {
+function groupCommand(
+  path: string,
+  group: CommandGroup,
+  cli: CliEnvironment,
+  options: GlobalOptions,
+): ParentCommand {
   return {
     path,
     summary: group.summary,
     branches: group.commands.map(({ load, ...command }) => ({
       ...command,
       enter: async (line) =>
-        runCommand(`${path} ${command.name}`, await load(), line, { world, options }),
+        runCommand(`${path} ${command.name}`, await load(), line, { cli, options }),
     })),
     footer: `Run '${path} COMMAND --help' for examples and all options of a command\n`,
   };
@@ -116,7 +124,7 @@ async function runCommand(
   path: string,
   definition: CommandDefinition,
   line: readonly string[],
-  { world, options }: { readonly world: World; readonly options: GivenOptions },
+  { cli, options }: { readonly cli: CliEnvironment; readonly options: GlobalOptions },
 ): Promise<void> {
   const prepared = definition.prepare(line);
   if (!prepared.ok) {
@@ -124,15 +132,15 @@ async function runCommand(
     throw new ExitError(`${message(path)}\n\n${usageHint(path, definition)}`, exitCode);
   }
   if (prepared.value === undefined) {
-    world.stdout.write(commandHelp(path, definition, world.stdout));
+    cli.stdout.write(commandHelp(path, definition, cli.stdout));
     return;
   }
   const host = typeof options["host"] === "string" ? options["host"] : undefined;
-  const tls = orRefuse(await clientTls(options, world));
-  const address = orRefuse(parseHost(chooseHost(host, world.env), tls !== undefined));
-  const client = new EngineClient(address, world.interrupt, tls);
+  const tls = orRefuse(await clientTls(options, cli));
+  const address = orRefuse(parseHost(chooseHost(host, cli.env), tls !== undefined));
+  const client = new EngineClient(address, cli.interrupt, tls);
   try {
-    await prepared.value({ ...world, program: PROGRAM, client });
+    await prepared.value({ ...cli, program: PROGRAM, client });
   } finally {
     client.close();
   }

@@ -1,6 +1,6 @@
 import { runSkein } from "../../src/cli/program.ts";
 import { runProgram } from "../../src/cli/client/run-program.ts";
-import type { TextOutput, Timekeeper, World } from "../../src/cli/cli-environment.ts";
+import type { TextOutput, CliClock, CliEnvironment } from "../../src/cli/cli-environment.ts";
 import { RecordedDaemon, type Routes } from "./recorded-daemon.ts";
 
 /** What a command printed and how it ended. */
@@ -11,7 +11,7 @@ export interface Outcome {
   readonly daemon: RecordedDaemon;
 }
 
-export interface Surroundings {
+export interface RunOptions {
   readonly routes?: Routes;
   /** A daemon to talk to instead of one with recorded answers. */
   readonly host?: string;
@@ -24,7 +24,7 @@ export interface Surroundings {
   /** What is piped into the command. */
   readonly input?: string;
   readonly isTerminal?: boolean;
-  readonly clock?: HastyClock;
+  readonly clock?: InstantClock;
   /** The user pressed Ctrl-C before anything was asked. */
   readonly isInterrupted?: boolean;
   /** Interrupts the command, as Ctrl-C does, once this much time has passed on the clock. */
@@ -32,7 +32,7 @@ export interface Surroundings {
 }
 
 /** A clock on which waiting takes no real time. */
-export class HastyClock implements Timekeeper {
+export class InstantClock implements CliClock {
   #nowMs: number;
   readonly #startMs: number;
   onTick: (elapsedMs: number) => void = () => undefined;
@@ -62,35 +62,35 @@ export class HastyClock implements Timekeeper {
 }
 
 /** Runs one command line against a daemon with recorded answers, without another process. */
-export async function skein(args: readonly string[], given: Surroundings = {}): Promise<Outcome> {
-  await using daemon = await new RecordedDaemon(given.routes ?? {}, given.apiVersion).listen();
-  const stdout = new CapturedOutput(given.isTerminal ?? false);
+export async function skein(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
+  await using daemon = await new RecordedDaemon(options.routes ?? {}, options.apiVersion).listen();
+  const stdout = new CapturedOutput(options.isTerminal ?? false);
   const stderr = new CapturedOutput(false);
-  const clock = given.clock ?? new HastyClock();
+  const clock = options.clock ?? new InstantClock();
   const interrupt = new AbortController();
-  if (given.isInterrupted === true) interrupt.abort();
+  if (options.isInterrupted === true) interrupt.abort();
   clock.onTick = (elapsedMs) => {
-    if (elapsedMs >= (given.interruptAfterMs ?? Infinity)) interrupt.abort();
+    if (elapsedMs >= (options.interruptAfterMs ?? Infinity)) interrupt.abort();
   };
-  const world: World = {
+  const cli: CliEnvironment = {
     stdout,
     stderr,
     clock,
-    folder: given.folder ?? "/",
-    env: { SKEIN_HOST: given.host ?? daemon.host, ...given.env },
+    folder: options.folder ?? "/",
+    env: { SKEIN_HOST: options.host ?? daemon.host, ...options.env },
     interrupt: interrupt.signal,
     readTextFile: async (path) => {
-      const text = given.files?.[path];
+      const text = options.files?.[path];
       if (text === undefined) throw new Error(`ENOENT: ${path}`);
       return Promise.resolve(text);
     },
-    readFile: async (path) => new TextEncoder().encode(await world.readTextFile(path)),
-    readInput: async () => Promise.resolve(new TextEncoder().encode(given.input ?? "")),
-    readSecret: async () => Promise.resolve((given.input ?? "").trim()),
+    readFile: async (path) => new TextEncoder().encode(await cli.readTextFile(path)),
+    readInput: async () => Promise.resolve(new TextEncoder().encode(options.input ?? "")),
+    readSecret: async () => Promise.resolve((options.input ?? "").trim()),
     runProgram: (program, args, input) =>
-      runProgram(program, args, input, { env: { ...world.env }, signal: interrupt.signal }),
+      runProgram(program, args, input, { env: { ...cli.env }, signal: interrupt.signal }),
   };
-  const code = await runSkein(args, world);
+  const code = await runSkein(args, cli);
   return { code, stdout: stdout.text, stderr: stderr.text, daemon };
 }
 

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import fc from "fast-check";
-import { parseFileWish, parseNetworkWish } from "../../src/cli/notation/attachment.ts";
+import { parseFileFlag, parseNetworkFlag } from "../../src/cli/notation/attachment.ts";
 import { parseCapability } from "../../src/cli/notation/capability.ts";
 import { parseCsvRecord } from "../../src/cli/notation/csv.ts";
 import { parseExtraHost, parseIp } from "../../src/cli/flags/extra-host.ts";
@@ -94,7 +94,7 @@ testParser({
 
 testParser({
   name: "parseNetworkWish",
-  parse: parseNetworkWish,
+  parse: parseNetworkFlag,
   valid: fc.record({ name: word, alias: anyText, key: word, value: fc.string() }).map((each) => {
     const { name, alias, key, value } = each;
     const driverOptions = Object.fromEntries([[key, value]]);
@@ -109,7 +109,7 @@ const id = fc.nat(70_000).map(String);
 
 testParser({
   name: "parseFileWish",
-  parse: parseFileWish,
+  parse: parseFileFlag,
   valid: fc
     .record({ source: anyText, target: anyText, uid: id, gid: id, mode: fc.nat(0o7777) })
     .map((wish) => {

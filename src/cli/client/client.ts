@@ -8,12 +8,12 @@ import type { ClientTls } from "./tls.ts";
 /** The newest Engine API version that this client knows. */
 const NEWEST_API = "1.51";
 /** What a daemon speaks that does not say. Source: docker client, NegotiateAPIVersion. */
-const UNKNOWN_API = "1.24";
-const MAX_ANSWER_BYTES = 512 * 1024 * 1024;
+const FALLBACK_API = "1.24";
+const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
-interface Call {
+interface ApiRequest {
   readonly method: "GET" | "POST" | "DELETE" | "HEAD";
   readonly path: string;
   readonly query?: Query;
@@ -21,7 +21,7 @@ interface Call {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-interface Answer {
+interface ApiResponse {
   readonly status: number;
   readonly apiVersion: string | undefined;
   readonly text: string;
@@ -46,7 +46,7 @@ export class EngineClient {
     this.#tls = address.kind === "tcp" ? tls : undefined;
     const options = { keepAlive: true, maxSockets: 8 };
     this.#agent = this.#tls
-      ? new TlsAgent({ ...options, ...secured(this.#tls) })
+      ? new TlsAgent({ ...options, ...tlsOptions(this.#tls) })
       : new Agent(options);
   }
 
@@ -62,7 +62,7 @@ export class EngineClient {
   }
 
   /** The JSON that a GET answers with. The caller names its type: the daemon is trusted to keep its API. */
-  async get<T>(path: string, query: Query = {}, headers: Call["headers"] = {}): Promise<T> {
+  async get<T>(path: string, query: Query = {}, headers: ApiRequest["headers"] = {}): Promise<T> {
     return this.#json<T>({ method: "GET", path, query, headers });
   }
 
@@ -70,25 +70,26 @@ export class EngineClient {
   async post<T = undefined>(
     path: string,
     body: unknown,
-    options: Pick<Call, "query" | "headers"> = {},
+    options: Pick<ApiRequest, "query" | "headers"> = {},
   ): Promise<T> {
     return this.#json<T>({ method: "POST", path, body, ...options });
   }
 
   async delete(path: string, query: Query = {}): Promise<void> {
-    await this.#versioned({ method: "DELETE", path, query });
+    await this.#sendVersioned({ method: "DELETE", path, query });
   }
 
   /** The bytes that a GET answers with, as they come. */
   async *stream(path: string, query: Query = {}): AsyncGenerator<Uint8Array> {
-    const call: Call = { method: "GET", path, query };
+    const call: ApiRequest = { method: "GET", path, query };
     const version = await this.version();
     const incoming = await this.#open({ ...call, path: `/v${version}${path}` });
     try {
-      if ((incoming.statusCode ?? 0) >= 400) throw refusal(await readAnswer(incoming), call);
+      if ((incoming.statusCode ?? 0) >= 400)
+        throw responseError(await readResponse(incoming), call);
       yield* incoming as AsyncIterable<Buffer>;
     } catch (error) {
-      throw this.#unreachable(error);
+      throw this.#connectionError(error);
     } finally {
       incoming.destroy();
     }
@@ -99,8 +100,8 @@ export class EngineClient {
     this.#agent.destroy();
   }
 
-  async #json<T>(call: Call): Promise<T> {
-    const { text } = await this.#versioned(call);
+  async #json<T>(call: ApiRequest): Promise<T> {
+    const { text } = await this.#sendVersioned(call);
     if (text.trim() === "") return undefined as T; // Only calls that answer nothing say T = undefined.
     try {
       return parseJson(text) as T; // The type that the API documents for this path.
@@ -113,23 +114,23 @@ export class EngineClient {
     }
   }
 
-  async #versioned(call: Call): Promise<Answer> {
+  async #sendVersioned(call: ApiRequest): Promise<ApiResponse> {
     const version = await this.version();
-    const answer = await this.#send({ ...call, path: `/v${version}${call.path}` });
-    if (answer.status >= 400) throw refusal(answer, call);
-    return answer;
+    const response = await this.#send({ ...call, path: `/v${version}${call.path}` });
+    if (response.status >= 400) throw responseError(response, call);
+    return response;
   }
 
   async #negotiate(): Promise<string> {
     const { apiVersion } = await this.#send({ method: "HEAD", path: "/_ping" });
-    const theirs = apiVersion ?? UNKNOWN_API;
-    return isOlderApi(theirs, NEWEST_API) ? theirs : NEWEST_API;
+    const daemonVersion = apiVersion ?? FALLBACK_API;
+    return isOlderApi(daemonVersion, NEWEST_API) ? daemonVersion : NEWEST_API;
   }
 
-  async #send(call: Call): Promise<Answer> {
+  async #send(call: ApiRequest): Promise<ApiResponse> {
     const incoming = await this.#open(call);
-    return readAnswer(incoming).catch((cause: unknown) => {
-      throw this.#unreachable(cause);
+    return readResponse(incoming).catch((cause: unknown) => {
+      throw this.#connectionError(cause);
     });
   }
 
@@ -138,7 +139,7 @@ export class EngineClient {
    * connection that is idle, perhaps just when it is used again: what only reads is then asked once
    * more, and what changes something never begins on a connection that was used before.
    */
-  async #open(call: Call): Promise<IncomingMessage> {
+  async #open(call: ApiRequest): Promise<IncomingMessage> {
     if (call.method !== "GET" && call.method !== "HEAD") return this.#openOn(false, call);
     try {
       return await this.#openOn(this.#agent, call);
@@ -148,7 +149,7 @@ export class EngineClient {
     }
   }
 
-  #openOn(agent: Agent | false, call: Call): Promise<IncomingMessage> {
+  #openOn(agent: Agent | false, call: ApiRequest): Promise<IncomingMessage> {
     const { method, body } = call;
     const json = body === undefined ? undefined : stringifyJson(body);
     const address = this.#address;
@@ -168,21 +169,21 @@ export class EngineClient {
         },
         agent,
         signal: this.#signal,
-        ...(tls && secured(tls)),
+        ...(tls && tlsOptions(tls)),
         ...(address.kind === "unix"
           ? { socketPath: address.path }
           : { host: address.hostname, port: address.port }),
       });
       outgoing.on("error", (cause) => {
         const isStale = outgoing.reusedSocket && isReset(cause) && !this.#signal.aborted;
-        reject(isStale ? new StaleConnection() : this.#unreachable(cause));
+        reject(isStale ? new StaleConnection() : this.#connectionError(cause));
       });
       outgoing.on("response", resolve);
       outgoing.end(json);
     });
   }
 
-  #unreachable(cause: unknown): OperationalError {
+  #connectionError(cause: unknown): OperationalError {
     if (this.#signal.aborted) return new OperationalError("cancelled", "Interrupted", { cause });
     const code = systemCode(cause);
     if (code === "EACCES" || code === "EPERM") {
@@ -193,7 +194,7 @@ export class EngineClient {
       );
     }
     if (cause instanceof OperationalError) return cause;
-    if (this.#tls && isTlsTrouble(cause)) {
+    if (this.#tls && isTlsError(cause)) {
       return new OperationalError(
         "unauthenticated",
         `The daemon at ${this.host} and this client do not trust each other: ${messageOf(cause)}. Look at --tlscacert, --tlscert and --tlskey`,
@@ -219,12 +220,12 @@ function systemCode(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }
 
-function secured({ ca, cert, key }: ClientTls): { ca: Buffer; cert: Buffer; key: Buffer } {
+function tlsOptions({ ca, cert, key }: ClientTls): { ca: Buffer; cert: Buffer; key: Buffer } {
   return { ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) };
 }
 
 /** Certificates that do not fit, and servers that speak no TLS. Source: Node.js, X.509 error codes. */
-function isTlsTrouble(error: unknown): boolean {
+function isTlsError(error: unknown): boolean {
   const code = systemCode(error);
   return (
     typeof code === "string" &&
@@ -240,18 +241,18 @@ function isReset(error: unknown): boolean {
 }
 
 /** True when an API version such as "1.41" comes before another. */
-export function isOlderApi(version: string, than: string): boolean {
+export function isOlderApi(version: string, other: string): boolean {
   const [major = 0, minor = 0] = version.split(".").map(Number);
-  const [thanMajor = 0, thanMinor = 0] = than.split(".").map(Number);
-  return major !== thanMajor ? major < thanMajor : minor < thanMinor;
+  const [otherMajor = 0, otherMinor = 0] = other.split(".").map(Number);
+  return major !== otherMajor ? major < otherMajor : minor < otherMinor;
 }
 
-async function readAnswer(incoming: IncomingMessage): Promise<Answer> {
+async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of incoming as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > MAX_ANSWER_BYTES) {
+    if (bytes > MAX_RESPONSE_BYTES) {
       throw new OperationalError("resourceExhausted", "The daemon's answer is too long to read");
     }
     chunks.push(chunk);
@@ -264,7 +265,7 @@ async function readAnswer(incoming: IncomingMessage): Promise<Answer> {
   };
 }
 
-function refusal({ status, text }: Answer, call: Call): OperationalError {
+function responseError({ status, text }: ApiResponse, call: ApiRequest): OperationalError {
   const message =
     messageIn(text) ?? (text.trim() || `${call.method} ${call.path} was answered with ${status}`);
   return new OperationalError(

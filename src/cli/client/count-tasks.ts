@@ -14,23 +14,26 @@ export async function withTaskCounts(
   const nodes = await client.get<Node[]>("/nodes");
   const up = new Set(nodes.filter(({ Status: s }) => s.State !== "down").map(({ ID: id }) => id));
   return services.map((service) => {
-    const own = tasks.filter(({ ServiceID: id }) => id === service.ID);
-    return { ...service, ServiceStatus: service.ServiceStatus ?? count(service, own, up) };
+    const serviceTasks = tasks.filter(({ ServiceID: id }) => id === service.ID);
+    return {
+      ...service,
+      ServiceStatus: service.ServiceStatus ?? countTasks(service, serviceTasks, up),
+    };
   });
 }
 
-function count(
+function countTasks(
   service: Service,
   tasks: readonly Task[],
   upNodeIds: ReadonlySet<string>,
 ): ServiceStatus {
-  const wanted = tasks.filter((task) => task.DesiredState !== "shutdown");
+  const desired = tasks.filter((task) => task.DesiredState !== "shutdown");
   const running = tasks.filter(
     (task) => task.Status.State === "running" && upNodeIds.has(task.NodeID ?? ""),
   );
   return {
     RunningTasks: running.length,
-    DesiredTasks: Number(service.Spec.Mode?.Replicated?.Replicas ?? wanted.length),
+    DesiredTasks: Number(service.Spec.Mode?.Replicated?.Replicas ?? desired.length),
     CompletedTasks: 0,
   };
 }

@@ -1,6 +1,6 @@
 import { messageOf } from "../../base/errors.ts";
 import { isRecord } from "../../base/is-record.ts";
-import type { World } from "../cli-environment.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
 
 /** What a registry accepts from a user. The names are those of the X-Registry-Auth header. */
 export interface Credentials {
@@ -18,14 +18,14 @@ const NOT_FOUND = /credentials not found/i;
  * Asks the program `docker-credential-NAME` for the credentials of a registry; undefined if it has none.
  * Throws an error with the program's own message if it fails. Source: docker-credential-helpers, README.
  */
-export async function askHelper(
+export async function queryCredentialHelper(
   name: string,
   registry: string,
-  world: Pick<World, "runProgram">,
+  cli: Pick<CliEnvironment, "runProgram">,
 ): Promise<Credentials | undefined> {
   const program = `docker-credential-${name}`;
   if (!/^[\w.-]+$/.test(name)) throw new Error(`"${name}" is not the name of a credential helper`);
-  const { exitCode, stdout, stderr } = await world
+  const { exitCode, stdout, stderr } = await cli
     .runProgram(program, ["get"], registry)
     .catch((error: unknown) => {
       throw new Error(`${program} cannot be run: ${messageOf(error)}`, { cause: error });
@@ -35,16 +35,16 @@ export async function askHelper(
     if (NOT_FOUND.test(message)) return undefined;
     throw new Error(`${program} failed: ${message || `exit status ${exitCode}`}`);
   }
-  const { Username: username, Secret: secret } = answerOf(program, stdout);
+  const { Username: username, Secret: secret } = parseHelperOutput(program, stdout);
   if (typeof username !== "string" || typeof secret !== "string" || secret === "") return undefined;
   return username === TOKEN_USER ? { identitytoken: secret } : { username, password: secret };
 }
 
 /** The answer is in no error: it holds the secret. */
-function answerOf(program: string, stdout: string): Readonly<Record<string, unknown>> {
+function parseHelperOutput(program: string, stdout: string): Readonly<Record<string, unknown>> {
   try {
-    const answer: unknown = JSON.parse(stdout);
-    if (isRecord(answer)) return answer;
+    const output: unknown = JSON.parse(stdout);
+    if (isRecord(output)) return output;
   } catch {
     // Reported below.
   }

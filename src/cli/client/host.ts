@@ -31,10 +31,10 @@ export function parseHost(text: string, overTls = false): Result<DaemonAddress, 
   if (authority === undefined || matched === undefined || Number(port ?? 1) > 65535) {
     return err(`invalid host "${text}": ${REMEDY}`);
   }
-  const named = bracketed ?? plain ?? "";
+  const hostname = bracketed ?? plain ?? "";
   return ok({
     kind: "tcp",
-    hostname: named === "" ? "127.0.0.1" : named,
+    hostname: hostname === "" ? "127.0.0.1" : hostname,
     port: Number(port ?? (overTls ? DEFAULT_TLS_PORT : DEFAULT_TCP_PORT)),
     text,
   });
@@ -45,6 +45,6 @@ export function chooseHost(
   flag: string | undefined,
   env: Readonly<Record<string, string | undefined>>,
 ): string {
-  const given = [flag, env["SKEIN_HOST"], env["DOCKER_HOST"]];
-  return given.find((host) => host !== undefined && host !== "") ?? DEFAULT_HOST;
+  const candidates = [flag, env["SKEIN_HOST"], env["DOCKER_HOST"]];
+  return candidates.find((host) => host !== undefined && host !== "") ?? DEFAULT_HOST;
 }

@@ -4,7 +4,7 @@ import type { CommandContext } from "../command.ts";
 import type { ServiceSpec } from "../engine-api.ts";
 
 /** The first API version whose daemon leaves looking up the digest to its client. */
-const CLIENT_RESOLVES = "1.30";
+const CLIENT_DIGEST_API = "1.30";
 
 /** Waits after a registry's rate limit (429), so that the service does not start without a digest. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000];
@@ -27,13 +27,13 @@ export async function pinImage(
 ): Promise<{ readonly spec: ServiceSpec; readonly warnings: readonly string[] }> {
   const { TaskTemplate: task } = spec;
   const image = task.ContainerSpec?.Image ?? "";
-  if (isOlderApi(await context.client.version(), CLIENT_RESOLVES)) return { spec, warnings: [] };
+  if (isOlderApi(await context.client.version(), CLIENT_DIGEST_API)) return { spec, warnings: [] };
   let distribution: Distribution;
   try {
-    distribution = await askRegistry(context, image, headers);
+    distribution = await queryRegistry(context, image, headers);
   } catch (error) {
     if (errorCodeOf(error) === "cancelled") throw error;
-    return { spec, warnings: [warningOf(image)] };
+    return { spec, warnings: [digestWarning(image)] };
   }
   const digest = distribution.Descriptor?.digest ?? "";
   const pinned = digest === "" || image.includes("@") ? image : `${image}@${digest}`;
@@ -58,7 +58,7 @@ export async function pinImage(
   };
 }
 
-async function askRegistry(
+async function queryRegistry(
   { client, clock, interrupt, stderr }: CommandContext,
   image: string,
   headers: Readonly<Record<string, string>>,
@@ -86,7 +86,7 @@ function withoutEmpty(platform: {
   };
 }
 
-function warningOf(image: string): string {
+function digestWarning(image: string): string {
   return (
     `image ${image} could not be accessed on a registry to record\nits digest. ` +
     `Each node will access ${image} independently,\npossibly leading to different nodes running ` +

@@ -1,7 +1,7 @@
 import type { EngineClient, Query } from "./client.ts";
 import type { Service, ServiceSpec } from "../engine-api.ts";
 
-interface Warned {
+interface UpdateResponse {
   readonly Warnings?: readonly string[] | null;
 }
 
@@ -20,9 +20,13 @@ export async function updateService(
   spec: ServiceSpec,
   options: { readonly query?: Query; readonly headers?: Readonly<Record<string, string>> } = {},
 ): Promise<readonly string[]> {
-  const answer = await client.post<Warned | undefined>(`${servicePath(current.ID)}/update`, spec, {
-    query: { version: current.Version.Index, ...options.query },
-    ...(options.headers && { headers: options.headers }),
-  });
-  return answer?.Warnings ?? [];
+  const response = await client.post<UpdateResponse | undefined>(
+    `${servicePath(current.ID)}/update`,
+    spec,
+    {
+      query: { version: current.Version.Index, ...options.query },
+      ...(options.headers && { headers: options.headers }),
+    },
+  );
+  return response?.Warnings ?? [];
 }

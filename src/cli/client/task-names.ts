@@ -24,10 +24,12 @@ export async function nameTasks(
   }
   return tasks.map((task) => {
     const { ServiceID: serviceId, NodeID: nodeId = "", Slot: slot = 0 } = task;
-    const place = slot === 0 ? nodeId : slot;
+    const suffix = slot === 0 ? nodeId : slot;
     return {
       task,
-      name: resolve ? `${services.get(serviceId) ?? serviceId}.${place}` : `${serviceId}.${place}`,
+      name: resolve
+        ? `${services.get(serviceId) ?? serviceId}.${suffix}`
+        : `${serviceId}.${suffix}`,
       node: nodes.get(nodeId) ?? nodeId,
     };
   });

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { messageOf } from "../../base/errors.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { configFolder } from "./docker-config.ts";
-import type { World } from "../cli-environment.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
 
 /** What a client shows a daemon over TCP, and whom it believes; PEM each. */
 export interface ClientTls {
@@ -32,24 +32,24 @@ const FILES = [
  */
 export async function clientTls(
   flags: TlsFlags,
-  { env, readFile }: Pick<World, "env" | "readFile">,
+  { env, readFile }: Pick<CliEnvironment, "env" | "readFile">,
 ): Promise<Result<ClientTls | undefined, string>> {
-  const isNamed = FILES.some(({ flag }) => flags[flag] !== undefined);
-  const wanted = flags.tlsverify === true || isNamed || isSet(env["DOCKER_TLS_VERIFY"]);
-  if (!wanted) return ok(undefined);
+  const hasFileFlag = FILES.some(({ flag }) => flags[flag] !== undefined);
+  const isEnabled = flags.tlsverify === true || hasFileFlag || isSet(env["DOCKER_TLS_VERIFY"]);
+  if (!isEnabled) return ok(undefined);
   const folder = isSet(env["DOCKER_CERT_PATH"]) ? env["DOCKER_CERT_PATH"] : configFolder(env);
-  const read: Partial<Record<keyof ClientTls, Uint8Array>> = {};
+  const contents: Partial<Record<keyof ClientTls, Uint8Array>> = {};
   for (const { member, flag, usual } of FILES) {
     const path = flags[flag] ?? join(folder, usual);
     try {
-      read[member] = await readFile(path);
+      contents[member] = await readFile(path);
     } catch (error) {
       return err(
         `--${flag} ${path}: it cannot be read: ${messageOf(error)}. Name the file by --${flag}, or its folder by DOCKER_CERT_PATH`,
       );
     }
   }
-  return ok(read as ClientTls); // Each of its members was read.
+  return ok(contents as ClientTls); // Each of its members was read.
 }
 
 function isSet(value: string | undefined): value is string {

@@ -6,54 +6,54 @@ import { nearest } from "../notation/nearest.ts";
 import type { TextOutput } from "../cli-environment.ts";
 
 /** One way on from a fork: a command, or a group of them. */
-export interface Branch {
+export interface Subcommand {
   readonly name: string;
   readonly aliases?: readonly string[];
   readonly summary: string;
   /** The heading that help lists it under. */
   readonly heading?: string;
   /** Goes on with what was typed after the name. */
-  readonly enter: (line: readonly string[], options: GivenOptions) => Promise<void>;
+  readonly enter: (line: readonly string[], options: GlobalOptions) => Promise<void>;
 }
 
 /** The options that stood before the name of a branch, by their long names. */
-export type GivenOptions = Readonly<Record<string, unknown>>;
+export type GlobalOptions = Readonly<Record<string, unknown>>;
 
 /** A command that only leads to others: the program itself, or a group. */
-export interface Fork {
+export interface ParentCommand {
   /** The words that lead here: "skein node". */
   readonly path: string;
   readonly summary: string;
-  readonly branches: readonly Branch[];
+  readonly branches: readonly Subcommand[];
   readonly options?: readonly Option[];
   /** Text below the list of commands in help. */
   readonly footer: string;
   /** What to do when no branch is named; default: print help. */
-  readonly otherwise?: (options: GivenOptions, printHelp: () => void) => Promise<void>;
+  readonly otherwise?: (options: GlobalOptions, printHelp: () => void) => Promise<void>;
 }
 
 /** Reads the name of a command and enters its branch; prints help when that is asked for. */
-export async function takeFork(
-  fork: Fork,
+export async function runSubcommand(
+  parent: ParentCommand,
   line: readonly string[],
   stdout: TextOutput,
 ): Promise<void> {
-  const command = newCommand(fork.path, stdout)
-    .usage(fork.options ? "[OPTIONS] COMMAND" : "COMMAND")
-    .description(fork.summary)
+  const command = newCommand(parent.path, stdout)
+    .usage(parent.options ? "[OPTIONS] COMMAND" : "COMMAND")
+    .description(parent.summary)
     .enablePositionalOptions()
     .helpCommand(false)
-    .addHelpText("after", `\n${fork.footer}`)
+    .addHelpText("after", `\n${parent.footer}`)
     .allowExcessArguments();
-  for (const option of fork.options ?? []) command.addOption(option);
-  for (const branch of fork.branches) {
-    command.addCommand(lineCommand(branch, () => command.opts()));
+  for (const option of parent.options ?? []) command.addOption(option);
+  for (const subcommand of parent.branches) {
+    command.addCommand(passThroughCommand(subcommand, () => command.opts()));
   }
   command.action(async () => {
     const [unknown] = command.args;
-    if (unknown !== undefined) throw new ExitError(unknownCommand(fork, unknown), EXIT.failed);
+    if (unknown !== undefined) throw new ExitError(unknownCommand(parent, unknown), EXIT.failed);
     const printHelp = (): void => command.outputHelp();
-    if (fork.otherwise) await fork.otherwise(command.opts(), printHelp);
+    if (parent.otherwise) await parent.otherwise(command.opts(), printHelp);
     else printHelp();
   });
   try {
@@ -62,7 +62,7 @@ export async function takeFork(
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === EXIT.ok) return; // Help was asked for and is printed.
     const problem = error.message.replace(/^error: /, "");
-    throw new ExitError(`${problem}\n\n${forkHint(fork)}`, EXIT.usage, { cause: error });
+    throw new ExitError(`${problem}\n\n${commandListHint(parent)}`, EXIT.usage, { cause: error });
   }
 }
 
@@ -102,31 +102,31 @@ function newCommand(path: string, stdout: TextOutput): Command {
 }
 
 /** Hands on what follows its name untouched: the branch reads that by pflag's rules. */
-class LineCommand extends Command {
+class PassThroughCommand extends Command {
   override parseOptions(line: string[]): { operands: string[]; unknown: string[] } {
     return { operands: [...line], unknown: [] };
   }
 }
 
-function lineCommand(branch: Branch, given: () => GivenOptions): Command {
-  const command = new LineCommand(branch.name)
-    .description(branch.summary)
+function passThroughCommand(subcommand: Subcommand, globalOptions: () => GlobalOptions): Command {
+  const command = new PassThroughCommand(subcommand.name)
+    .description(subcommand.summary)
     .helpOption(false)
     .argument("[line...]")
-    .aliases([...(branch.aliases ?? [])])
-    .action(async (line: string[]) => branch.enter(line, given()));
-  return branch.heading === undefined ? command : command.helpGroup(branch.heading);
+    .aliases([...(subcommand.aliases ?? [])])
+    .action(async (line: string[]) => subcommand.enter(line, globalOptions()));
+  return subcommand.heading === undefined ? command : command.helpGroup(subcommand.heading);
 }
 
-function unknownCommand(fork: Fork, word: string): string {
-  const names = fork.branches.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
-  const near = nearest(word, names);
-  const suggestion = near === undefined ? "" : `\nDid you mean '${fork.path} ${near}'?`;
-  return `skein: unknown command: ${fork.path} ${word}${suggestion}\n\n${forkHint(fork)}`;
+function unknownCommand(parent: ParentCommand, word: string): string {
+  const names = parent.branches.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
+  const closest = nearest(word, names);
+  const suggestion = closest === undefined ? "" : `\nDid you mean '${parent.path} ${closest}'?`;
+  return `skein: unknown command: ${parent.path} ${word}${suggestion}\n\n${commandListHint(parent)}`;
 }
 
-function forkHint(fork: Fork): string {
-  return `Run '${fork.path} --help' for the list of commands`;
+function commandListHint(parent: ParentCommand): string {
+  return `Run '${parent.path} --help' for the list of commands`;
 }
 
 function helpOption({ name, short, takes, describe, heading }: Flag<unknown>): Option {
@@ -139,7 +139,7 @@ function helpFooter({ examples, seeAlso = [], aliases = [] }: CommandDefinition)
   const sections: string[] = [];
   if (aliases.length > 0) sections.push(`Aliases:\n  ${aliases.join(", ")}`);
   if (examples.length > 0) {
-    const lines = examples.map(([line, what]) => `  # ${what}\n  ${line}`);
+    const lines = examples.map(([line, description]) => `  # ${description}\n  ${line}`);
     sections.push(`Examples:\n${lines.join("\n\n")}`);
   }
   if (seeAlso.length > 0) {

@@ -1,4 +1,4 @@
-import { linesFor } from "../format/terminal-text.ts";
+import { escapeForTerminal } from "../format/terminal-text.ts";
 import { defineCommand, orRefuse } from "../command.ts";
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { ExitError, gather } from "../exit.ts";
@@ -51,7 +51,7 @@ export const explain = defineCommand({
     });
     stdout.write(
       format === undefined || format === "table"
-        ? linesFor(stdout, found).map(paragraph).join("\n")
+        ? escapeForTerminal(stdout, found).map(paragraph).join("\n")
         : orRefuse(renderInspection(found, format)),
     );
     if (failure) throw failure;

@@ -1,4 +1,4 @@
-import { linesFor } from "../format/terminal-text.ts";
+import { escapeForTerminal } from "../format/terminal-text.ts";
 import { defineCommand, orRefuse } from "../command.ts";
 import type { Info } from "../engine-api.ts";
 import { textFlag } from "../flags/flag.ts";
@@ -17,12 +17,12 @@ export const info = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { format: textFlag("format", "Print with a Go template, or json", { short: "f" }) },
   run: async ({ client, stdout, stderr }, { format }) => {
-    const answer = await client.get<Info>("/info");
+    const response = await client.get<Info>("/info");
     if (format !== undefined) {
-      stdout.write(orRefuse(renderValue(answer, format)));
+      stdout.write(orRefuse(renderValue(response, format)));
       return;
     }
-    stdout.write(infoPretty(linesFor(stdout, answer), client.host));
-    for (const warning of answer.Warnings ?? []) stderr.write(`${warning}\n`);
+    stdout.write(infoPretty(escapeForTerminal(stdout, response), client.host));
+    for (const warning of response.Warnings ?? []) stderr.write(`${warning}\n`);
   },
 });

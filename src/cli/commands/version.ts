@@ -18,15 +18,16 @@ export const version = defineCommand({
   flags: { format: textFlag("format", "Print with a Go template, or json", { short: "f" }) },
   run: async ({ client, stdout }, { format }) => {
     const api = await client.version().catch(() => undefined);
-    const own = { Version: SKEIN_VERSION, ApiVersion: api ?? "", Host: client.host };
-    if (format === undefined) stdout.write(lines("Client:", own.Version, own.ApiVersion));
+    const clientInfo = { Version: SKEIN_VERSION, ApiVersion: api ?? "", Host: client.host };
+    if (format === undefined)
+      stdout.write(lines("Client:", clientInfo.Version, clientInfo.ApiVersion));
     // The client's half is printed first: it is known even when the daemon does not answer.
     const server = await client.get<Version>("/version");
     if (format === undefined) {
       stdout.write(`\n${lines("Server:", server.Version ?? "", server.ApiVersion ?? "")}`);
       stdout.write(` OS/Arch:      ${server.Os ?? ""}/${server.Arch ?? ""}\n`);
     } else {
-      stdout.write(orRefuse(renderValue({ Client: own, Server: server }, format)));
+      stdout.write(orRefuse(renderValue({ Client: clientInfo, Server: server }, format)));
     }
   },
 });

@@ -40,8 +40,8 @@ function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | u
   return pattern.exec(text) ?? undefined;
 }
 
-function withoutComment(written: string): string {
-  return written.replace(/(^|\s)#[^]*$/, "").trim();
+function withoutComment(raw: string): string {
+  return raw.replace(/(^|\s)#[^]*$/, "").trim();
 }
 
 function unescape(value: string): string {

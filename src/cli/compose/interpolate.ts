@@ -6,7 +6,7 @@ import type { Report } from "./report.ts";
 export type Lookup = (name: string) => string | undefined;
 
 /** A text with its variables replaced. */
-export interface Interpolated {
+export interface InterpolationResult {
   readonly text: string;
   /** Variables that are not set and have no default: blanks stand in their place. */
   readonly unset: readonly string[];
@@ -21,7 +21,7 @@ const NAME = /[A-Za-z_][A-Za-z0-9_]*/y;
  * `${A:+instead}`, `${A+instead}`; `$$` is a dollar. What follows an operator is interpolated itself.
  * Source: Compose Specification, interpolation.
  */
-export function interpolate(text: string, lookup: Lookup): Result<Interpolated, string> {
+export function interpolate(text: string, lookup: Lookup): Result<InterpolationResult, string> {
   const reader = new Interpolator(text, lookup);
   const replaced = reader.read(false);
   return replaced.ok ? ok({ text: replaced.value, unset: [...reader.unset] }) : replaced;
@@ -34,7 +34,7 @@ class Interpolator {
   #at = 0;
   #depth = 0;
   /** More than 0 where nothing is looked up: in the default of a variable that has a value. */
-  #unused = 0;
+  #skipDepth = 0;
 
   constructor(text: string, lookup: Lookup) {
     this.#text = text;
@@ -52,7 +52,7 @@ class Interpolator {
         this.#at++;
         continue;
       }
-      const value = this.#dollar();
+      const value = this.#readVariable();
       if (!value.ok) return value;
       replaced += value.value;
     }
@@ -61,7 +61,7 @@ class Interpolator {
       : ok(replaced);
   }
 
-  #dollar(): Result<string, string> {
+  #readVariable(): Result<string, string> {
     const next = this.#text.charAt(++this.#at);
     if (next === "$") {
       this.#at++;
@@ -69,7 +69,7 @@ class Interpolator {
     }
     if (next === "{") {
       this.#at++;
-      return this.#braced();
+      return this.#readBraced();
     }
     const name = this.#name();
     if (name === undefined) {
@@ -78,7 +78,7 @@ class Interpolator {
     return ok(this.#value(name));
   }
 
-  #braced(): Result<string, string> {
+  #readBraced(): Result<string, string> {
     const name = this.#name();
     if (name === undefined) {
       return err('"${" is not followed by the name of a variable: write "$$" for a dollar');
@@ -94,26 +94,26 @@ class Interpolator {
       return ok(this.#value(name));
     }
     this.#at += operator.length;
-    return this.#operated(name, operator);
+    return this.#applyOperator(name, operator);
   }
 
-  #operated(name: string, operator: string): Result<string, string> {
+  #applyOperator(name: string, operator: string): Result<string, string> {
     if (this.#depth >= MAX_DEPTH) {
       return err(`the variables are nested too deep: at most ${MAX_DEPTH} levels`);
     }
     const value = this.#lookup(name);
-    const isGiven = operator.startsWith(":") ? (value ?? "") !== "" : value !== undefined;
-    const isWordUsed = operator.endsWith("+") ? isGiven : !isGiven;
-    if (!isWordUsed) this.#unused++;
+    const isSet = operator.startsWith(":") ? (value ?? "") !== "" : value !== undefined;
+    const isWordUsed = operator.endsWith("+") ? isSet : !isSet;
+    if (!isWordUsed) this.#skipDepth++;
     this.#depth++;
     const word = this.read(true);
     this.#depth--;
-    if (!isWordUsed) this.#unused--;
+    if (!isWordUsed) this.#skipDepth--;
     if (!word.ok) return word;
     this.#at++; // The closing brace.
-    if (operator.endsWith("+")) return ok(isGiven ? word.value : "");
-    if (isGiven) return ok(value ?? "");
-    if (operator.endsWith("-") || this.#unused > 0) return ok(word.value);
+    if (operator.endsWith("+")) return ok(isSet ? word.value : "");
+    if (isSet) return ok(value ?? "");
+    if (operator.endsWith("-") || this.#skipDepth > 0) return ok(word.value);
     return err(
       `required variable ${name} is missing a value${word.value === "" ? "" : `: ${word.value}`}: ` +
         "set it in the environment or in .env",
@@ -129,7 +129,7 @@ class Interpolator {
 
   #value(name: string): string {
     const value = this.#lookup(name);
-    if (value === undefined && this.#unused === 0) this.unset.add(name);
+    if (value === undefined && this.#skipDepth === 0) this.unset.add(name);
     return value ?? "";
   }
 }

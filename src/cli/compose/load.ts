@@ -1,7 +1,7 @@
 import { interpolateAll, type Lookup } from "./interpolate.ts";
 import type { Located, LocatedEntry, LocatedMap } from "./located.ts";
 import { mergeFiles } from "./merge.ts";
-import { mapOf, record, text, type ReadBy } from "./read.ts";
+import { mapOf, record, text, type ReadResult } from "./read.ts";
 import type { ComposeModel } from "./model.ts";
 import { configs, networks, secrets, volumes } from "./read-resources.ts";
 import { readService } from "./read-service.ts";
@@ -15,7 +15,7 @@ export interface LoadOptions {
   readonly profiles: readonly string[];
 }
 
-export interface Loaded {
+export interface LoadResult {
   /** Not to be used when there are errors. */
   readonly model: ComposeModel;
   /** All files as one, variables replaced. */
@@ -51,7 +51,7 @@ const file = record(
 );
 
 /** Reads Compose files, later ones over earlier ones. Source: Compose Specification. */
-export function loadCompose(files: readonly Located[], options: LoadOptions): Loaded {
+export function loadCompose(files: readonly Located[], options: LoadOptions): LoadResult {
   const report = new Report();
   let merged: LocatedMap | undefined;
   for (const each of files) {
@@ -64,8 +64,8 @@ export function loadCompose(files: readonly Located[], options: LoadOptions): Lo
   }
   const at = files[0]?.at ?? { file: "", line: 1, column: 1 };
   merged ??= { kind: "map", at, entries: new Map() };
-  const read = file(merged, { path: "", report });
-  const model = activeModel(read, options.profiles, report);
+  const document = file(merged, { path: "", report });
+  const model = activeModel(document, options.profiles, report);
   if (report.errors.length === 0) {
     if (model.services.size === 0)
       report.error(at, "services", "has none: name one, with its image");
@@ -85,22 +85,24 @@ function interpolateSections(node: LocatedMap, lookup: Lookup, report: Report): 
 }
 
 function activeModel(
-  read: ReadBy<typeof file> | undefined,
+  document: ReadResult<typeof file> | undefined,
   profiles: readonly string[],
   report: Report,
 ): ComposeModel {
-  const active = [...(read?.services ?? [])].filter(([name, { at, profiles: own = [] }]) => {
-    if (own.length === 0 || profiles.includes("*")) return true;
-    if (own.some((profile) => profiles.includes(profile))) return true;
-    const message = `is left out: none of its profiles (${own.join(", ")}) is chosen with --profile`;
-    report.warn(at, `services.${name}`, message);
-    return false;
-  });
+  const active = [...(document?.services ?? [])].filter(
+    ([name, { at, profiles: serviceProfiles = [] }]) => {
+      if (serviceProfiles.length === 0 || profiles.includes("*")) return true;
+      if (serviceProfiles.some((profile) => profiles.includes(profile))) return true;
+      const message = `is left out: none of its profiles (${serviceProfiles.join(", ")}) is chosen with --profile`;
+      report.warn(at, `services.${name}`, message);
+      return false;
+    },
+  );
   return {
     services: new Map(active),
-    networks: read?.networks ?? new Map(),
-    volumes: read?.volumes ?? new Map(),
-    secrets: read?.secrets ?? new Map(),
-    configs: read?.configs ?? new Map(),
+    networks: document?.networks ?? new Map(),
+    volumes: document?.volumes ?? new Map(),
+    secrets: document?.secrets ?? new Map(),
+    configs: document?.configs ?? new Map(),
   };
 }

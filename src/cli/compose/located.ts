@@ -11,24 +11,24 @@ export interface Position {
 /** `!reset` takes away what earlier files say, `!override` takes its place unmerged. Source: Compose Specification, merge. */
 export type MergeMark = "reset" | "override";
 
-interface Placed {
+interface NodeBase {
   readonly at: Position;
   readonly mark?: MergeMark;
 }
 
-export interface LocatedScalar extends Placed {
+export interface LocatedScalar extends NodeBase {
   readonly kind: "scalar";
   readonly value: string | number | boolean | null;
   /** The value as it is written, without quotes: of `1.10` it keeps the zero. */
   readonly text: string;
 }
 
-export interface LocatedList extends Placed {
+export interface LocatedList extends NodeBase {
   readonly kind: "list";
   readonly items: readonly Located[];
 }
 
-export interface LocatedMap extends Placed {
+export interface LocatedMap extends NodeBase {
   readonly kind: "map";
   readonly entries: ReadonlyMap<string, LocatedEntry>;
 }

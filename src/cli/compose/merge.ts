@@ -68,15 +68,15 @@ function merge(earlier: Located, later: Located, path: readonly string[]): Locat
     case "replacing":
       return later;
     case "key":
-      return mergeMaps(keyed(earlier, rule.separator), keyed(later, rule.separator), path);
+      return mergeMaps(toMap(earlier, rule.separator), toMap(later, rule.separator), path);
     case "identity":
-      return mergeItems(listed(earlier), listed(later), rule.identity);
+      return mergeItems(toList(earlier), toList(later), rule.identity);
     case undefined:
       break;
   }
   if (earlier.kind === "map" && later.kind === "map") return mergeMaps(earlier, later, path);
   if (earlier.kind === "list" || later.kind === "list") {
-    const [first, second] = [listed(earlier), listed(later)];
+    const [first, second] = [toList(earlier), toList(later)];
     return { ...second, items: [...first.items, ...second.items] };
   }
   return later;
@@ -104,15 +104,15 @@ function mergeItems(
 }
 
 /** A value that may be one or many, as many. */
-function listed(node: Located): LocatedList {
+function toList(node: Located): LocatedList {
   if (node.kind === "list") return node;
   return { kind: "list", at: node.at, items: isNull(node) ? [] : [node] };
 }
 
 /** A list of `KEY=value` as a map. */
-function keyed(node: Located, separator: string): LocatedMap {
+function toMap(node: Located, separator: string): LocatedMap {
   if (node.kind === "map") return node;
-  const items = listed(node).items.flatMap((item): [string, LocatedEntry][] => {
+  const items = toList(node).items.flatMap((item): [string, LocatedEntry][] => {
     if (item.kind !== "scalar") return [];
     const at = item.text.indexOf(separator);
     const key = at === -1 ? item.text : item.text.slice(0, at);

@@ -1,4 +1,4 @@
-import type { ComposeNetwork, ComposeStored, ComposeVolume } from "./read-resources.ts";
+import type { ComposeNetwork, ComposeSecretOrConfig, ComposeVolume } from "./read-resources.ts";
 import type { ComposeService } from "./read-service.ts";
 
 /** What Compose files say, checked. */
@@ -6,6 +6,6 @@ export interface ComposeModel {
   readonly services: ReadonlyMap<string, ComposeService>;
   readonly networks: ReadonlyMap<string, ComposeNetwork>;
   readonly volumes: ReadonlyMap<string, ComposeVolume>;
-  readonly secrets: ReadonlyMap<string, ComposeStored>;
-  readonly configs: ReadonlyMap<string, ComposeStored>;
+  readonly secrets: ReadonlyMap<string, ComposeSecretOrConfig>;
+  readonly configs: ReadonlyMap<string, ComposeSecretOrConfig>;
 }

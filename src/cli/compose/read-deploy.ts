@@ -9,7 +9,7 @@ import {
   pairs,
   record,
   text,
-  type ReadBy,
+  type ReadResult,
 } from "./read.ts";
 
 const duration = notation(parsePositiveDuration);
@@ -59,4 +59,4 @@ export const deploy = record({
   }),
 });
 
-export type Deploy = NonNullable<ReadBy<typeof deploy>>;
+export type Deploy = NonNullable<ReadResult<typeof deploy>>;

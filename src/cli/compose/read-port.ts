@@ -1,5 +1,5 @@
 import type { Located, Position } from "./located.ts";
-import { choice, integer, record, text, type Place } from "./read.ts";
+import { choice, integer, record, text, type FieldContext } from "./read.ts";
 
 /** A port that is published: on every node ("ingress") or on those that run a task ("host"). */
 export interface PublishedPort {
@@ -29,29 +29,31 @@ const longPort = record(
 );
 
 /** Ports, each of which may be written short or long; a short one with ranges is many. */
-export function ports(node: Located, place: Place): readonly PublishedPort[] | undefined {
+export function ports(node: Located, context: FieldContext): readonly PublishedPort[] | undefined {
   if (node.kind !== "list") {
-    place.report.error(node.at, place.path, `must be a list: ${REMEDY}`);
+    context.report.error(node.at, context.path, `must be a list: ${REMEDY}`);
     return undefined;
   }
   return node.items.flatMap((item, index) => {
-    const here = { ...place, path: `${place.path}.${index}` };
-    return item.kind === "scalar" ? short(item.text, item.at, here) : long(item, here);
+    const itemContext = { ...context, path: `${context.path}.${index}` };
+    return item.kind === "scalar"
+      ? readShortPort(item.text, item.at, itemContext)
+      : readLongPort(item, itemContext);
   });
 }
 
-function long(node: Located, place: Place): readonly PublishedPort[] {
-  const port = longPort(node, place);
+function readLongPort(node: Located, context: FieldContext): readonly PublishedPort[] {
+  const port = longPort(node, context);
   if (!port) return [];
   const { at, target, published, protocol = "tcp", mode = "ingress", name, host_ip: ip } = port;
   if (target === undefined) {
-    place.report.error(at, `${place.path}.target`, "is missing: the port inside the container");
+    context.report.error(at, `${context.path}.target`, "is missing: the port inside the container");
     return [];
   }
-  if (ip !== undefined) warnOfAddress(ip, at, place);
+  if (ip !== undefined) warnHostIpIgnored(ip, at, context);
   const range = published === undefined || published === "" ? undefined : portRange(published);
   if (target > MAX_PORT || (published && range?.length !== 1)) {
-    place.report.error(at, place.path, `ports are single numbers from 1 to ${MAX_PORT} here`);
+    context.report.error(at, context.path, `ports are single numbers from 1 to ${MAX_PORT} here`);
     return [];
   }
   return [
@@ -60,8 +62,8 @@ function long(node: Located, place: Place): readonly PublishedPort[] {
 }
 
 /** Source: Compose Specification, ports, short syntax. */
-function short(written: string, at: Position, place: Place): readonly PublishedPort[] {
-  const [numbers = "", protocolText = "tcp", ...rest] = written.split("/");
+function readShortPort(raw: string, at: Position, context: FieldContext): readonly PublishedPort[] {
+  const [numbers = "", protocolText = "tcp", ...rest] = raw.split("/");
   const protocol = protocolText.toLowerCase();
   const [, ip, publishedText, targetText = ""] =
     /^(?:(\[[^\]]*\]|\d+\.\d+\.\d+\.\d+):)?(?:([\d-]*):)?([\d-]+)$/.exec(numbers.trim()) ?? [];
@@ -73,28 +75,29 @@ function short(written: string, at: Position, place: Place): readonly PublishedP
     rest.length > 0 ||
     !PROTOCOLS.includes(protocol)
   ) {
-    place.report.error(at, place.path, `${JSON.stringify(written)} is no port: ${REMEDY}`);
+    context.report.error(at, context.path, `${JSON.stringify(raw)} is no port: ${REMEDY}`);
     return [];
   }
-  if (ip !== undefined) warnOfAddress(ip, at, place);
-  const port = (target: number, onNodes: number | undefined): PublishedPort => ({
+  if (ip !== undefined) warnHostIpIgnored(ip, at, context);
+  const port = (target: number, publishedPort: number | undefined): PublishedPort => ({
     at,
     target,
-    published: onNodes,
+    published: publishedPort,
     protocol,
     mode: "ingress",
   });
   const [only = 0] = targets;
-  if (published && targets.length === 1) return published.map((onNodes) => port(only, onNodes));
+  if (published && targets.length === 1)
+    return published.map((publishedPort) => port(only, publishedPort));
   if (published && published.length !== targets.length) {
-    const message = `the ranges of ${JSON.stringify(written)} differ in length: make them alike`;
-    place.report.error(at, place.path, message);
+    const message = `the ranges of ${JSON.stringify(raw)} differ in length: make them alike`;
+    context.report.error(at, context.path, message);
     return [];
   }
   return targets.map((target, index) => port(target, published?.[index]));
 }
 
-function warnOfAddress(ip: string, at: Position, { report, path }: Place): void {
+function warnHostIpIgnored(ip: string, at: Position, { report, path }: FieldContext): void {
   report.warn(
     at,
     path,
@@ -102,8 +105,8 @@ function warnOfAddress(ip: string, at: Position, { report, path }: Place): void 
   );
 }
 
-function portRange(written: string): readonly number[] | undefined {
-  const [, first = "", last = first] = /^(\d{1,5})(?:-(\d{1,5}))?$/.exec(written) ?? [];
+function portRange(raw: string): readonly number[] | undefined {
+  const [, first = "", last = first] = /^(\d{1,5})(?:-(\d{1,5}))?$/.exec(raw) ?? [];
   const [from, to] = [Number(first), Number(last)];
   if (first === "" || from < 1 || to > MAX_PORT || to < from) return undefined;
   return Array.from({ length: to - from + 1 }, (_, offset) => from + offset);

@@ -7,9 +7,9 @@ import {
   pairs,
   record,
   text,
-  type Place,
+  type FieldContext,
   type Read,
-  type ReadBy,
+  type ReadResult,
 } from "./read.ts";
 
 interface External {
@@ -21,16 +21,16 @@ interface External {
 const externalName = record({ name: text });
 
 /** `external: true`, or the old `external: {name: …}`. */
-const external: Read<External | false> = (node, place) => {
+const external: Read<External | false> = (node, context) => {
   if (node.kind === "map") {
-    const named = externalName(node, place);
+    const named = externalName(node, context);
     return named && { at: node.at, ...(named.name !== undefined && { name: named.name }) };
   }
-  const is = flag(node, place);
-  return is === true ? { at: node.at } : is;
+  const isEnabled = flag(node, context);
+  return isEnabled === true ? { at: node.at } : isEnabled;
 };
 
-const NAMED = { name: text, labels: pairs(""), external };
+const COMMON_FIELDS = { name: text, labels: pairs(""), external };
 
 const ipam = record({
   driver: text,
@@ -44,7 +44,7 @@ const ipam = record({
 });
 
 const network = record({
-  ...NAMED,
+  ...COMMON_FIELDS,
   driver: text,
   driver_opts: mapOf(text),
   attachable: flag,
@@ -54,10 +54,10 @@ const network = record({
   enable_ipv6: flag,
 });
 
-const volume = record({ ...NAMED, driver: text, driver_opts: mapOf(text) });
+const volume = record({ ...COMMON_FIELDS, driver: text, driver_opts: mapOf(text) });
 
-const stored = record({
-  ...NAMED,
+const secretOrConfig = record({
+  ...COMMON_FIELDS,
   file: text,
   environment: text,
   content: text,
@@ -66,16 +66,16 @@ const stored = record({
   driver_opts: mapOf(text),
 });
 
-export type ComposeNetwork = NonNullable<ReadBy<typeof network>>;
-export type ComposeVolume = NonNullable<ReadBy<typeof volume>>;
+export type ComposeNetwork = NonNullable<ReadResult<typeof network>>;
+export type ComposeVolume = NonNullable<ReadResult<typeof volume>>;
 /** A secret or a config. */
-export type ComposeStored = NonNullable<ReadBy<typeof stored>>;
+export type ComposeSecretOrConfig = NonNullable<ReadResult<typeof secretOrConfig>>;
 
 /** Everything beside `external` that an external thing cannot have: the stack does not make it. */
 function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read<T> {
-  return (node, place) => {
-    if (isNull(node)) return read({ kind: "map", at: node.at, entries: new Map() }, place);
-    const value = read(node, place);
+  return (node, context) => {
+    if (isNull(node)) return read({ kind: "map", at: node.at, entries: new Map() }, context);
+    const value = read(node, context);
     if (!value || !isExternal(value)) return value;
     const others = Object.keys(value).filter(
       (key) => !["at", "keysAt", "external", "name"].includes(key),
@@ -83,7 +83,7 @@ function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read
     const [other] = others;
     if (other !== undefined) {
       const message = `cannot be set here: what is external is not made by this stack`;
-      place.report.error(keyAt(value, other), `${place.path}.${other}`, message);
+      context.report.error(keyAt(value, other), `${context.path}.${other}`, message);
     }
     return value;
   };
@@ -95,8 +95,11 @@ export function isExternal(value: object): boolean {
 }
 
 /** A secret or config with exactly one source of its data. */
-function readStored(node: Located, place: Place): ComposeStored | undefined {
-  const value = checkExternal(stored)(node, place);
+function readSecretOrConfig(
+  node: Located,
+  context: FieldContext,
+): ComposeSecretOrConfig | undefined {
+  const value = checkExternal(secretOrConfig)(node, context);
   if (!value || isExternal(value)) return value;
   const sources = (["file", "environment", "content", "driver"] as const).filter(
     (key) => value[key] !== undefined,
@@ -107,12 +110,12 @@ function readStored(node: Located, place: Place): ComposeStored | undefined {
         ? "has no data: set file, environment or content, or external: true"
         : `takes its data from ${sources.join(" and ")}: leave one`;
     const [, second] = sources;
-    place.report.error(second ? keyAt(value, second) : value.at, place.path, message);
+    context.report.error(second ? keyAt(value, second) : value.at, context.path, message);
   }
   return value;
 }
 
 export const networks = mapOf(checkExternal(network));
 export const volumes = mapOf(checkExternal(volume));
-export const secrets = mapOf<ComposeStored>(readStored);
-export const configs = mapOf<ComposeStored>(readStored);
+export const secrets = mapOf<ComposeSecretOrConfig>(readSecretOrConfig);
+export const configs = mapOf<ComposeSecretOrConfig>(readSecretOrConfig);

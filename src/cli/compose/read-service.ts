@@ -14,12 +14,12 @@ import {
   oneOrMany,
   pairs,
   record,
-  shortOr,
+  shortOrLong,
   text,
-  within,
-  type Place,
+  childContext,
+  type FieldContext,
   type Read,
-  type ReadBy,
+  type ReadResult,
   type RecordOf,
 } from "./read.ts";
 
@@ -27,12 +27,12 @@ const duration = notation(parsePositiveDuration);
 const shellWords = notation(parseShellWords);
 
 /** A command: words, or one text that is split as a shell does. */
-const command: Read<readonly string[]> = (node, place) =>
-  node.kind === "list" ? list(text)(node, place) : shellWords(node, place);
+const command: Read<readonly string[]> = (node, context) =>
+  node.kind === "list" ? list(text)(node, context) : shellWords(node, context);
 
 const ENV_FILE_FIELDS = { path: text, required: flag, format: choice("raw") };
 
-const envFile = shortOr<RecordOf<typeof ENV_FILE_FIELDS>>(
+const envFile = shortOrLong<RecordOf<typeof ENV_FILE_FIELDS>>(
   (path, at) => ({ at, path, required: true }),
   record(ENV_FILE_FIELDS),
 );
@@ -40,12 +40,12 @@ const envFile = shortOr<RecordOf<typeof ENV_FILE_FIELDS>>(
 const FILE_FIELDS = { source: text, target: text, uid: text, gid: text, mode: integer() };
 
 /** A secret or config that the service's containers find as a file. */
-const fileUse = shortOr<RecordOf<typeof FILE_FIELDS>>(
+const fileUse = shortOrLong<RecordOf<typeof FILE_FIELDS>>(
   (source, at) => ({ at, source }),
   record(FILE_FIELDS),
 );
 
-export type FileUse = NonNullable<ReadBy<typeof fileUse>>;
+export type FileUse = NonNullable<ReadResult<typeof fileUse>>;
 
 const networkUse = record(
   { aliases: list(text), driver_opts: mapOf(text) },
@@ -63,69 +63,71 @@ const networkUse = record(
 );
 
 /** The networks of a service: names, or names with how the service is on them. */
-const networks: Read<ReadonlyMap<string, NetworkUse>> = (node, place) => {
+const networks: Read<ReadonlyMap<string, NetworkUse>> = (node, context) => {
   const uses = new Map<string, NetworkUse>();
   if (node.kind === "list") {
     for (const [index, item] of node.items.entries()) {
-      const name = text(item, within(place, index));
+      const name = text(item, childContext(context, index));
       if (name !== undefined) uses.set(name, { at: item.at });
     }
     return uses;
   }
   if (node.kind !== "map") {
-    place.report.error(node.at, place.path, "must be a list of networks, or a map of them");
+    context.report.error(node.at, context.path, "must be a list of networks, or a map of them");
     return undefined;
   }
   for (const [name, { keyAt, value }] of node.entries) {
     const isBare = value.kind === "scalar" && value.value === null;
-    const use = isBare ? { at: keyAt } : networkUse(value, within(place, name));
+    const use = isBare ? { at: keyAt } : networkUse(value, childContext(context, name));
     if (use) uses.set(name, use);
   }
   return uses;
 };
 
-export type NetworkUse = NonNullable<ReadBy<typeof networkUse>>;
+export type NetworkUse = NonNullable<ReadResult<typeof networkUse>>;
 
 /** `host:ip` and `host=ip` texts, or a map; as pairs of host and address. */
-const extraHosts: Read<readonly (readonly [host: string, address: string])[]> = (node, place) => {
+const extraHosts: Read<readonly (readonly [host: string, address: string])[]> = (node, context) => {
   if (node.kind === "map") {
     return [...node.entries].flatMap(([host, { value }]) =>
-      (oneOrMany(text)(value, within(place, host)) ?? []).map((ip) => [host, bare(ip)] as const),
+      (oneOrMany(text)(value, childContext(context, host)) ?? []).map(
+        (ip) => [host, stripBrackets(ip)] as const,
+      ),
     );
   }
-  return list((item, here) => {
-    const written = text(item, here);
-    const [, host, address] = /^([^:=]+)[:=](.+)$/.exec(written ?? "") ?? [];
-    if (host !== undefined && address !== undefined) return [host, bare(address)] as const;
+  return list((item, itemContext) => {
+    const raw = text(item, itemContext);
+    const [, host, address] = /^([^:=]+)[:=](.+)$/.exec(raw ?? "") ?? [];
+    if (host !== undefined && address !== undefined) return [host, stripBrackets(address)] as const;
     const message = 'is no entry of a hosts file: use "HOST:IP", such as "db:10.0.0.5"';
-    if (written !== undefined) here.report.error(item.at, here.path, message);
+    if (raw !== undefined) itemContext.report.error(item.at, itemContext.path, message);
     return undefined;
-  })(node, place);
+  })(node, context);
 };
 
-function bare(address: string): string {
+function stripBrackets(address: string): string {
   return address.replace(/^\[(.*)\]$/, "$1");
 }
 
 const LIMIT_FIELDS = { soft: integer(-1), hard: integer(-1) };
 
-const ulimit = shortOr<RecordOf<typeof LIMIT_FIELDS>>((written, at, place) => {
-  const value = integer(-1)({ kind: "scalar", at, value: written, text: written }, place);
+const ulimit = shortOrLong<RecordOf<typeof LIMIT_FIELDS>>((raw, at, context) => {
+  const value = integer(-1)({ kind: "scalar", at, value: raw, text: raw }, context);
   return value === undefined ? undefined : { at, soft: value, hard: value };
 }, record(LIMIT_FIELDS));
 
 const TESTS = ["NONE", "CMD", "CMD-SHELL"];
 
 /** The words of a health check; a text alone is for the shell. */
-const healthTest: Read<readonly string[]> = (node, place) => {
+const healthTest: Read<readonly string[]> = (node, context) => {
   if (node.kind !== "list") {
-    const line = text(node, place);
+    const line = text(node, context);
     return line === undefined ? undefined : line === "" ? [] : ["CMD-SHELL", line];
   }
-  const words = list(text)(node, place) ?? [];
+  const words = list(text)(node, context) ?? [];
   const [first] = words;
   if (first !== undefined && !TESTS.includes(first)) {
-    place.report.error(node.at, place.path, `must begin with one of ${TESTS.join(", ")}`);
+    context.report.error(node.at, context.path, `must begin with one of ${TESTS.join(", ")}`);
   }
   return words;
 };
@@ -142,17 +144,21 @@ const healthcheck = record({
 
 const RESTARTS = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
 
-const restart: Read<string> = (node, place) => {
+const restart: Read<string> = (node, context) => {
   // Without quotes it is a switch to some writers of YAML.
-  const written = node.kind === "scalar" && node.value === false ? "no" : text(node, place);
-  if (written === undefined || RESTARTS.test(written)) return written;
-  place.report.error(node.at, place.path, "must be no, always, on-failure[:N] or unless-stopped");
+  const raw = node.kind === "scalar" && node.value === false ? "no" : text(node, context);
+  if (raw === undefined || RESTARTS.test(raw)) return raw;
+  context.report.error(
+    node.at,
+    context.path,
+    "must be no, always, on-failure[:N] or unless-stopped",
+  );
   return undefined;
 };
 
-const OF_DEPLOY = "use deploy.resources";
-const ON_THE_NETWORK = "services reach each other by name on a network they share";
-const OF_THE_NODE = "a swarm's containers keep apart from their node";
+const RESOURCES_HINT = "use deploy.resources";
+const NETWORK_HINT = "services reach each other by name on a network they share";
+const ISOLATION_HINT = "a swarm's containers keep apart from their node";
 
 /** What a service is. Source: Compose Specification, services; docker, cli/compose/types. */
 export const service = record(
@@ -201,31 +207,31 @@ export const service = record(
       annotations: "use labels",
       attach: "it is for docker compose",
       build: "build and push the image first: nodes pull it",
-      cgroup: OF_THE_NODE,
-      cgroup_parent: OF_THE_NODE,
-      cgroupns_mode: OF_THE_NODE,
+      cgroup: ISOLATION_HINT,
+      cgroup_parent: ISOLATION_HINT,
+      cgroupns_mode: ISOLATION_HINT,
       container_name: "tasks are named by the swarm, such as web.1.x",
-      cpu_count: OF_DEPLOY,
-      cpu_percent: OF_DEPLOY,
-      cpus: OF_DEPLOY,
+      cpu_count: RESOURCES_HINT,
+      cpu_percent: RESOURCES_HINT,
+      cpus: RESOURCES_HINT,
       depends_on: "services start together: make each wait for what it needs",
       develop: "it is for docker compose",
-      device_cgroup_rules: OF_THE_NODE,
+      device_cgroup_rules: ISOLATION_HINT,
       devices: "declare the device as a generic resource of its nodes",
       domainname: "use hostname",
       expose: "all ports are open between services of one network",
-      external_links: ON_THE_NETWORK,
+      external_links: NETWORK_HINT,
       gpus: "declare them as generic resources of their nodes",
-      ipc: OF_THE_NODE,
+      ipc: ISOLATION_HINT,
       label_file: "use labels",
-      links: ON_THE_NETWORK,
+      links: NETWORK_HINT,
       mac_address: "addresses are given by the swarm",
-      mem_reservation: OF_DEPLOY,
-      mem_swappiness: OF_DEPLOY,
+      mem_reservation: RESOURCES_HINT,
+      mem_swappiness: RESOURCES_HINT,
       network_mode: "use networks; the networks host and none can be named there as external ones",
-      oom_kill_disable: OF_DEPLOY,
-      pid: OF_THE_NODE,
-      pids_limit: OF_DEPLOY,
+      oom_kill_disable: RESOURCES_HINT,
+      pid: ISOLATION_HINT,
+      pids_limit: RESOURCES_HINT,
       platform: "use deploy.placement.constraints with node.platform.arch",
       post_start: "services of a swarm have no such hook",
       pre_stop: "services of a swarm have no such hook",
@@ -233,24 +239,24 @@ export const service = record(
       pull_policy: "use --resolve-image",
       runtime: "containers run in their engine's default runtime",
       scale: "use deploy.replicas",
-      security_opt: OF_THE_NODE,
+      security_opt: ISOLATION_HINT,
       shm_size: "use a tmpfs volume at /dev/shm",
-      storage_opt: OF_THE_NODE,
-      use_api_socket: OF_THE_NODE,
-      userns_mode: OF_THE_NODE,
-      uts: OF_THE_NODE,
+      storage_opt: ISOLATION_HINT,
+      use_api_socket: ISOLATION_HINT,
+      userns_mode: ISOLATION_HINT,
+      uts: ISOLATION_HINT,
     },
     refused: {
-      blkio_config: OF_DEPLOY,
-      cpu_period: OF_DEPLOY,
-      cpu_quota: OF_DEPLOY,
-      cpu_rt_period: OF_DEPLOY,
-      cpu_rt_runtime: OF_DEPLOY,
-      cpu_shares: OF_DEPLOY,
-      cpuset: OF_DEPLOY,
+      blkio_config: RESOURCES_HINT,
+      cpu_period: RESOURCES_HINT,
+      cpu_quota: RESOURCES_HINT,
+      cpu_rt_period: RESOURCES_HINT,
+      cpu_rt_runtime: RESOURCES_HINT,
+      cpu_shares: RESOURCES_HINT,
+      cpuset: RESOURCES_HINT,
       extends: "use YAML anchors, or several files",
-      mem_limit: OF_DEPLOY,
-      memswap_limit: OF_DEPLOY,
+      mem_limit: RESOURCES_HINT,
+      memswap_limit: RESOURCES_HINT,
       models: "run the model as a service of its own",
       provider: "run it as a service of its own",
       volume_driver: "name the driver in the top-level volumes",
@@ -260,17 +266,21 @@ export const service = record(
 );
 
 /** A service as Compose files describe it, under their own key names. */
-export type ComposeService = NonNullable<ReadBy<typeof service>>;
+export type ComposeService = NonNullable<ReadResult<typeof service>>;
 
 /** Reads a service, which is at least an image. */
-export function readService(node: Located, place: Place): ComposeService | undefined {
+export function readService(node: Located, context: FieldContext): ComposeService | undefined {
   if (isNull(node)) {
-    place.report.error(node.at, place.path, "is empty: a service needs at least an image");
+    context.report.error(node.at, context.path, "is empty: a service needs at least an image");
     return undefined;
   }
-  const read = service(node, place);
+  const read = service(node, context);
   if (read && (read.image ?? "") === "") {
-    place.report.error(read.at, place.path, "has no image: build and push one, and name it here");
+    context.report.error(
+      read.at,
+      context.path,
+      "has no image: build and push one, and name it here",
+    );
   }
   return read;
 }

@@ -8,13 +8,13 @@ import {
   notation,
   oneOrMany,
   record,
-  shortOr,
+  shortOrLong,
   text,
-  type Place,
+  type FieldContext,
   type RecordOf,
 } from "./read.ts";
 
-const WHERE_TASKS_RUN = "nodes are prepared by their owner: the path must be there where tasks run";
+const HOST_PATH_HINT = "nodes are prepared by their owner: the path must be there where tasks run";
 
 const longVolume = record(
   {
@@ -27,7 +27,7 @@ const longVolume = record(
       { propagation: choice("private", "rprivate", "shared", "rshared", "slave", "rslave") },
       {
         ignored: {
-          create_host_path: WHERE_TASKS_RUN,
+          create_host_path: HOST_PATH_HINT,
           recursive: "set it with skein service update --mount-add",
           selinux: "a swarm does not relabel files",
         },
@@ -57,15 +57,15 @@ export type VolumeUse = RecordOf<{
 };
 
 /** A use of a volume, short (`SOURCE:TARGET:ro`) or long. */
-export const volumeUse = shortOr<VolumeUse>(shortVolume, (node, place) => {
-  const volume = longVolume(node, place);
+export const volumeUse = shortOrLong<VolumeUse>(shortVolume, (node, context) => {
+  const volume = longVolume(node, context);
   if (!volume) return undefined;
   const { at, target, type, bind, volume: options, tmpfs, cluster: _cluster, ...rest } = volume;
   if (target === undefined || type === undefined) {
     const missing = target === undefined ? "target" : "type";
-    place.report.error(
+    context.report.error(
       at,
-      `${place.path}.${missing}`,
+      `${context.path}.${missing}`,
       "is missing: a volume needs type and target",
     );
     return undefined;
@@ -75,13 +75,13 @@ export const volumeUse = shortOr<VolumeUse>(shortVolume, (node, place) => {
     at,
     type,
     target,
-    ...without(bind),
-    ...without(options),
-    ...without(tmpfs),
+    ...withoutPositions(bind),
+    ...withoutPositions(options),
+    ...withoutPositions(tmpfs),
   };
 });
 
-function without<T extends { readonly at: Position; readonly keysAt?: unknown }>(
+function withoutPositions<T extends { readonly at: Position; readonly keysAt?: unknown }>(
   options: T | undefined,
 ): Omit<T, "at" | "keysAt"> | undefined {
   if (options === undefined) return undefined;
@@ -94,11 +94,11 @@ const CONSISTENCIES = new Set(["cached", "delegated", "consistent"]);
 const REMEDY = 'use "SOURCE:TARGET[:ro]", such as "data:/var/lib/data" or "./site:/site:ro"';
 
 /** Source: Compose Specification, volumes, short syntax. */
-function shortVolume(written: string, at: Position, place: Place): VolumeUse | undefined {
-  const parts = splitPaths(written);
+function shortVolume(raw: string, at: Position, context: FieldContext): VolumeUse | undefined {
+  const parts = splitPaths(raw);
   const [first = "", second, options, ...rest] = parts;
   if (rest.length > 0 || parts.some((part) => part === "")) {
-    place.report.error(at, place.path, `${JSON.stringify(written)} is no volume: ${REMEDY}`);
+    context.report.error(at, context.path, `${JSON.stringify(raw)} is no volume: ${REMEDY}`);
     return undefined;
   }
   if (second === undefined) return { at, type: "volume", target: first };
@@ -110,15 +110,15 @@ function shortVolume(written: string, at: Position, place: Place): VolumeUse | u
     else if (PROPAGATIONS.has(option)) use = { ...use, propagation: option };
     else if (CONSISTENCIES.has(option)) use = { ...use, consistency: option };
     else if (["z", "Z"].includes(option)) {
-      place.report.warn(
+      context.report.warn(
         at,
-        place.path,
+        context.path,
         `option ${option} is left out: a swarm does not relabel files`,
       );
     } else if (option !== "rw") {
-      place.report.error(
+      context.report.error(
         at,
-        place.path,
+        context.path,
         `option ${JSON.stringify(option)} is not known: ${REMEDY}`,
       );
     }
@@ -127,9 +127,9 @@ function shortVolume(written: string, at: Position, place: Place): VolumeUse | u
 }
 
 /** Paths between colons; a single letter before one is a drive of Windows. */
-function splitPaths(written: string): readonly string[] {
+function splitPaths(raw: string): readonly string[] {
   const parts: string[] = [];
-  for (const part of written.split(":")) {
+  for (const part of raw.split(":")) {
     const last = parts.at(-1);
     if (last !== undefined && /^[A-Za-z]$/.test(last) && /^[\\/]/.test(part)) {
       parts[parts.length - 1] = `${last}:${part}`;
@@ -139,10 +139,10 @@ function splitPaths(written: string): readonly string[] {
 }
 
 /** What `tmpfs:` lists: `/run`, or `/run:size=64m,mode=1777`. */
-export const tmpfs = oneOrMany<VolumeUse>((node, place) => {
-  const written = text(node, place);
-  if (written === undefined) return undefined;
-  const [target = "", options = ""] = written.split(":");
+export const tmpfs = oneOrMany<VolumeUse>((node, context) => {
+  const raw = text(node, context);
+  if (raw === undefined) return undefined;
+  const [target = "", options = ""] = raw.split(":");
   let use: VolumeUse = { at: node.at, type: "tmpfs", target };
   for (const option of options === "" ? [] : options.split(",")) {
     const [key = "", value = ""] = option.split("=");
@@ -151,7 +151,7 @@ export const tmpfs = oneOrMany<VolumeUse>((node, place) => {
     else if (key === "mode" && /^[0-7]+$/.test(value)) use = { ...use, mode: parseInt(value, 8) };
     else {
       const message = `option ${JSON.stringify(option)} is left out: size=64m and mode=1777 are known`;
-      place.report.warn(node.at, place.path, message);
+      context.report.warn(node.at, context.path, message);
     }
   }
   return use;

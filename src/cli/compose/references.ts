@@ -28,10 +28,12 @@ function checkNames(
     at: Position,
   ): void => {
     if (name !== undefined && model[kind].has(name)) return;
-    const near = name === undefined ? undefined : nearest(name, [...model[kind].keys()]);
-    const what = name === undefined ? "one without a source" : `undefined ${JSON.stringify(name)}`;
-    const remedy = near === undefined ? `add it to the top-level ${kind}` : `did you mean ${near}?`;
-    report.error(at, `${path}.${kind}`, `${what}: ${remedy}`);
+    const closest = name === undefined ? undefined : nearest(name, [...model[kind].keys()]);
+    const problem =
+      name === undefined ? "one without a source" : `undefined ${JSON.stringify(name)}`;
+    const remedy =
+      closest === undefined ? `add it to the top-level ${kind}` : `did you mean ${closest}?`;
+    report.error(at, `${path}.${kind}`, `${problem}: ${remedy}`);
   };
   for (const [name, { at }] of service.networks ?? []) {
     if (name !== "default") check("networks", name, at);
@@ -78,7 +80,7 @@ function checkHealth({ healthcheck }: ComposeService, path: string, report: Repo
 
 /** Two files, or two file systems, in one place. */
 function checkTargets(service: ComposeService, path: string, report: Report): void {
-  const twice = <T>(
+  const checkDuplicates = <T>(
     key: string,
     uses: readonly T[],
     target: (use: T) => [string, Position],
@@ -95,8 +97,8 @@ function checkTargets(service: ComposeService, path: string, report: Report): vo
     target,
     at,
   ];
-  twice("secrets", service.secrets ?? [], fileTarget);
-  twice("configs", service.configs ?? [], fileTarget);
+  checkDuplicates("secrets", service.secrets ?? [], fileTarget);
+  checkDuplicates("configs", service.configs ?? [], fileTarget);
   const mounts = [...(service.volumes ?? []), ...(service.tmpfs ?? [])];
-  twice("volumes", mounts, ({ target, at }) => [target, at]);
+  checkDuplicates("volumes", mounts, ({ target, at }) => [target, at]);
 }

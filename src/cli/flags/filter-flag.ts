@@ -1,5 +1,5 @@
 import { err, ok } from "../../base/result.ts";
-import { inWords, listFlag, type Flag } from "./flag.ts";
+import { formatChoices, listFlag, type Flag } from "./flag.ts";
 import { parseFilter } from "../notation/key-value.ts";
 
 /** Filters as they are typed: pairs of key and value. */
@@ -16,7 +16,7 @@ export function filterFlag(keys: readonly string[]): Flag<Filters> {
       const [key] = parsed.value;
       return keys.includes(key)
         ? ok(parsed.value)
-        : err(`invalid filter '${key}': the key must be ${inWords(keys)}`);
+        : err(`invalid filter '${key}': the key must be ${formatChoices(keys)}`);
     },
     { short: "f", takes: "filter" },
   );

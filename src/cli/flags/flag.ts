@@ -29,7 +29,7 @@ export interface Flag<T> {
   accept(text: string, before: T | undefined): Result<T, string>;
 }
 
-export interface FlagNotes {
+export interface FlagOptions {
   readonly short?: string;
   readonly takes?: string;
   readonly heading?: string;
@@ -37,8 +37,12 @@ export interface FlagNotes {
 }
 
 /** A flag that is either given or not: `--force`, `--force=false`. */
-export function switchFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<boolean> {
-  return { name, describe, ...notes, accept: (text) => parseSwitch(text) };
+export function switchFlag(
+  name: string,
+  describe: string,
+  options: FlagOptions = {},
+): Flag<boolean> {
+  return { name, describe, ...options, accept: (text) => parseSwitch(text) };
 }
 
 /** A flag with one value; given twice, the last one wins. */
@@ -46,9 +50,9 @@ export function valueFlag<T>(
   name: string,
   describe: string,
   parse: ParseValue<T>,
-  notes: FlagNotes & { readonly takes: string },
+  options: FlagOptions & { readonly takes: string },
 ): Flag<T> {
-  return { name, describe, ...notes, accept: (text) => parse(text) };
+  return { name, describe, ...options, accept: (text) => parse(text) };
 }
 
 /** A flag that may be given many times, each time with one value. */
@@ -56,13 +60,13 @@ export function listFlag<T>(
   name: string,
   describe: string,
   parse: ParseValue<T>,
-  notes: FlagNotes = {},
+  options: FlagOptions = {},
 ): Flag<readonly T[]> {
   return {
     name,
     describe,
     takes: "list",
-    ...notes,
+    ...options,
     accept: (text, before = []) => {
       const parsed = parse(text);
       return parsed.ok ? ok([...before, parsed.value]) : parsed;
@@ -70,32 +74,40 @@ export function listFlag<T>(
   };
 }
 
-export function textFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<string> {
-  return valueFlag(name, describe, ok, { takes: "string", ...notes });
+export function textFlag(name: string, describe: string, options: FlagOptions = {}): Flag<string> {
+  return valueFlag(name, describe, ok, { takes: "string", ...options });
 }
 
-export function countFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<number> {
-  return valueFlag(name, describe, parseCount, { takes: "uint", ...notes });
+export function countFlag(name: string, describe: string, options: FlagOptions = {}): Flag<number> {
+  return valueFlag(name, describe, parseCount, { takes: "uint", ...options });
 }
 
-export function integerFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<number> {
-  return valueFlag(name, describe, parseInteger, { takes: "int", ...notes });
+export function integerFlag(
+  name: string,
+  describe: string,
+  options: FlagOptions = {},
+): Flag<number> {
+  return valueFlag(name, describe, parseInteger, { takes: "int", ...options });
 }
 
-export function durationFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<number> {
-  return valueFlag(name, describe, parsePositiveDuration, { takes: "duration", ...notes });
+export function durationFlag(
+  name: string,
+  describe: string,
+  options: FlagOptions = {},
+): Flag<number> {
+  return valueFlag(name, describe, parsePositiveDuration, { takes: "duration", ...options });
 }
 
-export function bytesFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<number> {
-  return valueFlag(name, describe, parseBytes, { takes: "bytes", ...notes });
+export function bytesFlag(name: string, describe: string, options: FlagOptions = {}): Flag<number> {
+  return valueFlag(name, describe, parseBytes, { takes: "bytes", ...options });
 }
 
-export function cpusFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<number> {
-  return valueFlag(name, describe, parseCpus, { takes: "decimal", ...notes });
+export function cpusFlag(name: string, describe: string, options: FlagOptions = {}): Flag<number> {
+  return valueFlag(name, describe, parseCpus, { takes: "decimal", ...options });
 }
 
-export function ratioFlag(name: string, describe: string, notes: FlagNotes = {}): Flag<number> {
-  return valueFlag(name, describe, parseRatio, { takes: "float", ...notes });
+export function ratioFlag(name: string, describe: string, options: FlagOptions = {}): Flag<number> {
+  return valueFlag(name, describe, parseRatio, { takes: "float", ...options });
 }
 
 /** A flag that takes one word of a few. */
@@ -103,20 +115,20 @@ export function choiceFlag<const T extends string>(
   name: string,
   describe: string,
   choices: readonly T[],
-  notes: FlagNotes = {},
+  options: FlagOptions = {},
 ): Flag<T> {
   const parse = (text: string): Result<T, string> => {
     const choice = choices.find((candidate) => candidate === text.toLowerCase());
-    return choice === undefined ? err(`it must be ${inWords(choices)}`) : ok(choice);
+    return choice === undefined ? err(`it must be ${formatChoices(choices)}`) : ok(choice);
   };
   return valueFlag(name, `${describe} (${choices.join("|")})`, parse, {
     takes: "string",
-    ...notes,
+    ...options,
   });
 }
 
 /** "a", "a or b", "a, b or c". */
-export function inWords(choices: readonly string[]): string {
+export function formatChoices(choices: readonly string[]): string {
   const quoted = choices.map((choice) => `"${choice}"`);
   const last = quoted.pop() ?? "";
   return quoted.length === 0 ? last : `${quoted.join(", ")} or ${last}`;

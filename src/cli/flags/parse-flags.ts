@@ -33,19 +33,19 @@ export function parseFlags<const Table extends FlagTable>(
 ): Result<ParsedLine<Table>, string> {
   const values: Record<string, unknown> = {};
   const operands: string[] = [];
-  const waiting = [...line];
-  for (let word = waiting.shift(); word !== undefined; word = waiting.shift()) {
+  const remaining = [...line];
+  for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
     if (word === "--") {
-      operands.push(...waiting.splice(0));
+      operands.push(...remaining.splice(0));
     } else if (!word.startsWith("-") || word === "-") {
       operands.push(word);
-      if (!interspersed) operands.push(...waiting.splice(0));
+      if (!interspersed) operands.push(...remaining.splice(0));
     } else {
       if (word === "--help" || word === "-h") return parsedLine(values, operands, true);
-      const taken = word.startsWith("--")
-        ? takeLong(table, word, waiting, values)
-        : takeShorts(table, word, waiting, values);
-      if (!taken.ok) return taken;
+      const result = word.startsWith("--")
+        ? parseLongFlag(table, word, remaining, values)
+        : parseShortFlags(table, word, remaining, values);
+      if (!result.ok) return result;
     }
   }
   return parsedLine(values, operands, false);
@@ -62,10 +62,10 @@ function parsedLine<Table extends FlagTable>(
 
 type Entry = readonly [key: string, flag: Flag<unknown>];
 
-function takeLong(
+function parseLongFlag(
   table: FlagTable,
   word: string,
-  waiting: string[],
+  remaining: string[],
   values: Record<string, unknown>,
 ): Result<void, string> {
   const equals = word.indexOf("=");
@@ -75,15 +75,15 @@ function takeLong(
 
   if (equals !== -1) return store(entry, word.slice(equals + 1), values);
   if (entry[1].takes === undefined) return store(entry, "true", values);
-  const text = waiting.shift();
+  const text = remaining.shift();
   if (text === undefined) return err(`flag needs an argument: --${name}`);
   return store(entry, text, values);
 }
 
-function takeShorts(
+function parseShortFlags(
   table: FlagTable,
   word: string,
-  waiting: string[],
+  remaining: string[],
   values: Record<string, unknown>,
 ): Result<void, string> {
   let letters = word.slice(1);
@@ -98,7 +98,7 @@ function takeShorts(
       letters = rest;
       continue;
     }
-    const text = rest === "" ? waiting.shift() : rest.replace(/^=/, "");
+    const text = rest === "" ? remaining.shift() : rest.replace(/^=/, "");
     if (text === undefined) return err(`flag needs an argument: '${letter}' in ${word}`);
     return store(entry, text, values);
   }
@@ -123,6 +123,6 @@ function store(
 
 function suggestion(table: FlagTable, name: string): string {
   const names = Object.values(table).map((flag) => flag.name);
-  const near = nearest(name, names);
-  return near === undefined ? "" : `\nDid you mean --${near}?`;
+  const closest = nearest(name, names);
+  return closest === undefined ? "" : `\nDid you mean --${closest}?`;
 }

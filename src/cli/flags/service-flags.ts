@@ -1,5 +1,5 @@
 import { ok } from "../../base/result.ts";
-import { parseFileWish, parseNetworkWish } from "../notation/attachment.ts";
+import { parseFileFlag, parseNetworkFlag } from "../notation/attachment.ts";
 import { parseCapability } from "../notation/capability.ts";
 import { parseCredentialSpec } from "./credential-spec.ts";
 import { parseExtraHost, parseIp } from "./extra-host.ts";
@@ -252,15 +252,15 @@ export const CREATE_FLAGS = {
     ...CONTAINER,
     since: "1.41",
   }),
-  network: listFlag("network", "Network to be on: NAME, or name=…,alias=…", parseNetworkWish, {
+  network: listFlag("network", "Network to be on: NAME, or name=…,alias=…", parseNetworkFlag, {
     takes: "network",
     ...NETWORK,
   }),
-  secret: listFlag("secret", "Secret to show: NAME, or source=…,target=…", parseFileWish, {
+  secret: listFlag("secret", "Secret to show: NAME, or source=…,target=…", parseFileFlag, {
     takes: "secret",
     ...STORAGE,
   }),
-  config: listFlag("config", "Config to show: NAME, or source=…,target=…", parseFileWish, {
+  config: listFlag("config", "Config to show: NAME, or source=…,target=…", parseFileFlag, {
     takes: "config",
     ...STORAGE,
   }),
@@ -343,17 +343,17 @@ export const UPDATE_FLAGS = {
     ...CONTAINER,
     since: "1.41",
   }),
-  networkAdd: listFlag("network-add", "Add a network", parseNetworkWish, {
+  networkAdd: listFlag("network-add", "Add a network", parseNetworkFlag, {
     takes: "network",
     ...NETWORK,
   }),
   networkRm: listFlag("network-rm", "Remove a network", ok<string>, NETWORK),
-  secretAdd: listFlag("secret-add", "Add or replace a secret", parseFileWish, {
+  secretAdd: listFlag("secret-add", "Add or replace a secret", parseFileFlag, {
     takes: "secret",
     ...STORAGE,
   }),
   secretRm: listFlag("secret-rm", "Remove a secret by its name", ok<string>, STORAGE),
-  configAdd: listFlag("config-add", "Add or replace a config", parseFileWish, {
+  configAdd: listFlag("config-add", "Add or replace a config", parseFileFlag, {
     takes: "config",
     ...STORAGE,
   }),

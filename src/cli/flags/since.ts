@@ -2,9 +2,9 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { parseIsoTime } from "../../base/iso-time.ts";
 import { parseDuration } from "../notation/duration.ts";
 
-const NANOSECONDS_A_MS = 1e6;
+const NS_PER_MS = 1e6;
 const DATE = /^\d{4}-\d{2}-\d{2}$/;
-const MOMENT =
+const DATE_TIME =
   /^(\d{4}-\d{2}-\d{2}T\d{2}(?::\d{2}(?::\d{2})?)?)(?:\.(\d{1,9}))?(Z|[+-]\d{2}:\d{2})?$/;
 
 /**
@@ -15,22 +15,22 @@ const MOMENT =
 export function sinceQuery(text: string, nowMs: number): Result<string, string> {
   if (/^\d+(\.\d{1,9})?$/.test(text)) return ok(text);
   const span = parseDuration(text);
-  if (span.ok) return ok(seconds(nowMs - span.value / NANOSECONDS_A_MS));
-  if (DATE.test(text)) return moment(`${text}T00:00:00`, "", text);
-  const [, whole, fraction = "", zone = ""] = MOMENT.exec(text) ?? [];
-  if (whole === undefined) return refused(text);
+  if (span.ok) return ok(seconds(nowMs - span.value / NS_PER_MS));
+  if (DATE.test(text)) return unixTimestamp(`${text}T00:00:00`, "", text);
+  const [, whole, fraction = "", zone = ""] = DATE_TIME.exec(text) ?? [];
+  if (whole === undefined) return invalidTime(text);
   // What is left out of the time of day is zero.
   const missing = ":00:00".slice(whole.length - "2013-01-02T15".length);
-  return moment(`${whole}${missing}${zone}`, fraction, text);
+  return unixTimestamp(`${whole}${missing}${zone}`, fraction, text);
 }
 
-function moment(iso: string, fraction: string, text: string): Result<string, string> {
+function unixTimestamp(iso: string, fraction: string, text: string): Result<string, string> {
   const ms = parseIsoTime(iso);
-  if (ms === undefined) return refused(text);
+  if (ms === undefined) return invalidTime(text);
   return ok(`${ms / 1000}${fraction === "" ? "" : `.${fraction.padEnd(9, "0")}`}`);
 }
 
-function refused(text: string): Result<string, string> {
+function invalidTime(text: string): Result<string, string> {
   return err(
     `invalid value for "since": "${text}" is no time: use "42m" for 42 minutes ago, or "2013-01-02T13:23:37Z"`,
   );
@@ -38,6 +38,6 @@ function refused(text: string): Result<string, string> {
 
 function seconds(ms: number): string {
   const whole = Math.floor(ms / 1000);
-  const rest = Math.floor((ms - whole * 1000) * NANOSECONDS_A_MS);
+  const rest = Math.floor((ms - whole * 1000) * NS_PER_MS);
   return `${whole}.${String(rest).padStart(9, "0")}`;
 }

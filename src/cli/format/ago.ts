@@ -1,5 +1,5 @@
 const SECOND_MS = 1000;
-const MINUTES_A_DAY = 24 * 60;
+const MINUTES_PER_DAY = 24 * 60;
 
 /**
  * A length of time in words, roughly: "5 seconds", "About a minute", "3 weeks".
@@ -19,7 +19,7 @@ export function humanDuration(ms: number): string {
   if (hours < 24 * 7 * 2) return `${Math.floor(hours / 24)} days`;
   if (hours < 24 * 30 * 2) return `${Math.floor(hours / 24 / 7)} weeks`;
   if (hours < 24 * 365 * 2) return `${Math.floor(hours / 24 / 30)} months`;
-  return `${Math.floor(minutes / MINUTES_A_DAY / 365)} years`;
+  return `${Math.floor(minutes / MINUTES_PER_DAY / 365)} years`;
 }
 
 /** How long ago an RFC 3339 time was: "5 seconds ago". Empty for a time that never was. */

@@ -2,7 +2,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { orRefuse } from "../command.ts";
 import type { TextOutput } from "../cli-environment.ts";
 import { alignColumns } from "./table.ts";
-import { linesFor } from "./terminal-text.ts";
+import { escapeForTerminal } from "./terminal-text.ts";
 import { executeTemplate, type TemplateMethod } from "../../base/template/execute.ts";
 import { parseTemplate } from "../../base/template/parse.ts";
 
@@ -29,7 +29,7 @@ export function renderListing(
 
   const isTable = format === "" || format.startsWith(TABLE);
   const custom = format.startsWith(TABLE) ? format.slice(TABLE.length).trim() : format;
-  const source = isTable && custom === "" ? style.table : unescapeBlanks(custom);
+  const source = isTable && custom === "" ? style.table : unescapeWhitespace(custom);
   const template = parseTemplate(source);
   if (!template.ok) return err(`template parsing error: ${template.error}`);
 
@@ -50,12 +50,12 @@ export function printListing(
   style: ListingStyle,
   format?: string,
 ): void {
-  const shown = format === "json" ? rows : linesFor(output, rows);
-  output.write(orRefuse(renderListing(shown, style, format)));
+  const escapedRows = format === "json" ? rows : escapeForTerminal(output, rows);
+  output.write(orRefuse(renderListing(escapedRows, style, format)));
 }
 
 /** What people type for a tab and a new line in a shell's quotes. */
-function unescapeBlanks(template: string): string {
+function unescapeWhitespace(template: string): string {
   return template.replaceAll("\\t", "\t").replaceAll("\\n", "\n");
 }
 

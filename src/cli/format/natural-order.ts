@@ -3,13 +3,13 @@
  * Source: fvbommel/sortorder NaturalLess, which docker sorts its lists by.
  */
 export function naturalOrder(first: string, second: string): number {
-  const ones = chunks(first);
-  const others = chunks(second);
-  for (let at = 0; at < Math.min(ones.length, others.length); at++) {
-    const order = compareChunks(ones[at] ?? "", others[at] ?? "");
+  const firstChunks = chunks(first);
+  const secondChunks = chunks(second);
+  for (let at = 0; at < Math.min(firstChunks.length, secondChunks.length); at++) {
+    const order = compareChunks(firstChunks[at] ?? "", secondChunks[at] ?? "");
     if (order !== 0) return order;
   }
-  return ones.length - others.length;
+  return firstChunks.length - secondChunks.length;
 }
 
 function chunks(name: string): readonly string[] {
@@ -18,9 +18,9 @@ function chunks(name: string): readonly string[] {
 
 function compareChunks(one: string, other: string): number {
   if (/^\d/.test(one) && /^\d/.test(other)) {
-    const [short, long] = [one.replace(/^0+/, ""), other.replace(/^0+/, "")];
-    if (short.length !== long.length) return short.length - long.length;
-    if (short !== long) return short < long ? -1 : 1;
+    const [digits, otherDigits] = [one.replace(/^0+/, ""), other.replace(/^0+/, "")];
+    if (digits.length !== otherDigits.length) return digits.length - otherDigits.length;
+    if (digits !== otherDigits) return digits < otherDigits ? -1 : 1;
     return one.length - other.length; // Equal numbers: fewer leading zeros first.
   }
   if (one === other) return 0;

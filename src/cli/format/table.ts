@@ -1,4 +1,4 @@
-const LEAST_WIDTH = 10;
+const MIN_WIDTH = 10;
 const PADDING = 3;
 
 /**
@@ -32,7 +32,7 @@ function alignBlock(
     let end = at;
     while (end < to && column < (lines[end]?.length ?? 0) - 1) end++;
     const block = lines.slice(at, end).map((line) => line[column] ?? "");
-    const width = Math.max(LEAST_WIDTH, ...block.map((cell) => lengthOf(cell) + PADDING));
+    const width = Math.max(MIN_WIDTH, ...block.map((cell) => lengthOf(cell) + PADDING));
     block.forEach((cell, offset) => {
       padded[at + offset] = (padded[at + offset] ?? "") + cell + " ".repeat(width - lengthOf(cell));
     });

@@ -8,14 +8,14 @@ const UNSAFE_IN_LINE = /\p{Cc}|[\u202A-\u202E\u2066-\u2069]/gu;
 const STYLE = /(\u001B\[[\d;:]*m)/u;
 /** Certificates have several lines by nature, and cannot say anything else. */
 const PEM = /^(?:-----BEGIN [A-Z ]+-----\n[\w+/=\n]+-----END [A-Z ]+-----\n*)+$/;
-const SHORT: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
+const SHORT_ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
 /**
  * Text that users, containers and other nodes wrote, so that it can only be read: a terminal carries out what is
  * written to it, and a hostname could erase a line or forge one.
  */
 export function escapeControls(text: string): string {
-  return text.replace(UNSAFE, escaped);
+  return text.replace(UNSAFE, escapeCharacter);
 }
 
 /** A line of a container's log, with its colours. */
@@ -28,28 +28,28 @@ export function escapeLogLine(line: string): string {
 }
 
 /** A value to print line by line: on a terminal each of its texts stays on one line. */
-export function linesFor<T>({ isTerminal }: TextOutput, value: T): T {
-  return isTerminal ? (escapeTexts(value) as T) : value; // Of the same shape.
+export function escapeForTerminal<T>({ isTerminal }: TextOutput, value: T): T {
+  return isTerminal ? (escapeStrings(value) as T) : value; // Of the same shape.
 }
 
-function escapeTexts(value: unknown): unknown {
+function escapeStrings(value: unknown): unknown {
   if (typeof value === "string") {
-    return PEM.test(value) ? value : value.replace(UNSAFE_IN_LINE, escaped);
+    return PEM.test(value) ? value : value.replace(UNSAFE_IN_LINE, escapeCharacter);
   }
-  if (Array.isArray(value)) return value.map(escapeTexts);
+  if (Array.isArray(value)) return value.map(escapeStrings);
   if (typeof value === "function") {
     const method = value as TemplateMethod; // Values that are printed have no other functions.
-    return (argument: string) => escapeTexts(method(argument));
+    return (argument: string) => escapeStrings(method(argument));
   }
   if (typeof value !== "object" || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, each]) => [escapeTexts(key), escapeTexts(each)]),
+    Object.entries(value).map(([key, each]) => [escapeStrings(key), escapeStrings(each)]),
   );
 }
 
-function escaped(character: string): string {
+function escapeCharacter(character: string): string {
   const code = character.codePointAt(0) ?? 0;
-  if (code < 0x100) return SHORT[character] ?? `\\x${code.toString(16).padStart(2, "0")}`;
+  if (code < 0x100) return SHORT_ESCAPES[character] ?? `\\x${code.toString(16).padStart(2, "0")}`;
   return `\\u${code.toString(16)}`;
 }
 

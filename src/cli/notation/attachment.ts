@@ -3,14 +3,14 @@ import { parseCsvRecord } from "./csv.ts";
 import { cut } from "./key-value.ts";
 
 /** A network that a service is to be on, by its name as the user gave it. */
-export interface NetworkWish {
+export interface NetworkFlag {
   readonly name: string;
   readonly aliases: readonly string[];
   readonly driverOptions: Readonly<Record<string, string>>;
 }
 
 /** `NETWORK`, or `name=NETWORK,alias=WEB,driver-opt=key=value`. Source: docker, opts/network.go. */
-export function parseNetworkWish(text: string): Result<NetworkWish, string> {
+export function parseNetworkFlag(text: string): Result<NetworkFlag, string> {
   if (!text.includes("=")) {
     return text === ""
       ? err("the network has no name")
@@ -47,7 +47,7 @@ export function parseNetworkWish(text: string): Result<NetworkWish, string> {
 }
 
 /** A secret or config that a container is to find as a file. */
-export interface FileWish {
+export interface FileFlag {
   readonly source: string;
   readonly target: string;
   readonly uid: string;
@@ -58,11 +58,11 @@ export interface FileWish {
 const READABLE_BY_ALL = 0o444;
 
 /** `NAME`, or `source=NAME,target=FILE,uid=0,gid=0,mode=0444`. Source: docker, opts/swarmopts/secret.go. */
-export function parseFileWish(text: string): Result<FileWish, string> {
+export function parseFileFlag(text: string): Result<FileFlag, string> {
   const fields = parseCsvRecord(text);
   if (!fields.ok) return fields;
-  const given: Record<string, string> = {};
-  if (fields.value.length === 1 && !text.includes("=")) given["source"] = text;
+  const values: Record<string, string> = {};
+  if (fields.value.length === 1 && !text.includes("=")) values["source"] = text;
   else {
     for (const field of fields.value) {
       const [key, value] = cut(field, "=");
@@ -71,10 +71,10 @@ export function parseFileWish(text: string): Result<FileWish, string> {
       if (!["source", "target", "uid", "gid", "mode"].includes(name)) {
         return err(`invalid field '${key}': use source, target, uid, gid or mode`);
       }
-      given[name] = value;
+      values[name] = value;
     }
   }
-  const { source = "", target = source, uid = "0", gid = "0", mode: modeText } = given;
+  const { source = "", target = source, uid = "0", gid = "0", mode: modeText } = values;
   if (source === "") return err("source is required: the name of the secret or config");
   const mode = modeText === undefined ? READABLE_BY_ALL : parseMode(modeText);
   if (mode === undefined)

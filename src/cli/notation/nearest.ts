@@ -13,8 +13,8 @@ export function nearest(word: string, candidates: readonly string[]): string | u
       bestDistance = distance;
     }
   }
-  const tolerated = Math.max(1, Math.floor((best?.length ?? 0) / 3));
-  return bestDistance <= tolerated ? best : undefined;
+  const maxDistance = Math.max(1, Math.floor((best?.length ?? 0) / 3));
+  return bestDistance <= maxDistance ? best : undefined;
 }
 
 /** Insertions, deletions, replacements and swaps of neighbours. Source: optimal string alignment. */

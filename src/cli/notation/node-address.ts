@@ -9,8 +9,8 @@ export function parseListenAddress(text: string): Result<string, string> {
   if (matched === undefined || Number(port ?? 1) > 65535 || (host === "" && !port)) {
     return err('it is not an address: use "<ip|interface>[:port]", such as "0.0.0.0:2377"');
   }
-  const given = port === undefined || port === "" ? DEFAULT_CLUSTER_PORT : port;
-  return ok(`${host === "" ? "0.0.0.0" : host}:${given}`);
+  const effectivePort = port === undefined || port === "" ? DEFAULT_CLUSTER_PORT : port;
+  return ok(`${host === "" ? "0.0.0.0" : host}:${effectivePort}`);
 }
 
 /** `HOST:PORT` of a manager. The daemon looks the host up. */

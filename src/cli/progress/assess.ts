@@ -60,10 +60,13 @@ export function assess(
   const isJob = mode.ReplicatedJob !== undefined || mode.GlobalJob !== undefined;
   const isGlobal = mode.Global !== undefined || mode.GlobalJob !== undefined;
   const iteration = service.JobStatus?.JobIteration?.Index ?? 0;
-  const able = new Set(nodes.filter((node) => isAble(node, isGlobal)).map((node) => node.ID));
+  const eligibleNodeIds = new Set(
+    nodes.filter((node) => isEligibleNode(node, isGlobal)).map((node) => node.ID),
+  );
   const eligible = tasks.filter(
     ({ NodeID: nodeId = "", JobIteration: job }) =>
-      (nodeId === "" ? !isGlobal : able.has(nodeId)) && (!isJob || (job?.Index ?? 0) === iteration),
+      (nodeId === "" ? !isGlobal : eligibleNodeIds.has(nodeId)) &&
+      (!isJob || (job?.Index ?? 0) === iteration),
   );
   const bySlot = currentTasks(eligible, isGlobal);
   const goal = isJob ? "complete" : "running";
@@ -75,11 +78,11 @@ export function assess(
     done,
     wanted,
     slots: [...bySlot]
-      .filter(([, task]) => isWanted(task, goal))
+      .filter(([, task]) => isDisplayed(task, goal))
       .map(([key, task]) => viewOf(key, task, eligible, { goal, isGlobal })),
     converged: done === wanted,
     isJob,
-    isStuck: isJob && done !== wanted && eligible.length > 0 && eligible.every(isOver),
+    isStuck: isJob && done !== wanted && eligible.length > 0 && eligible.every(isTerminated),
   };
 }
 
@@ -103,7 +106,7 @@ function currentTasks(tasks: readonly Task[], isGlobal: boolean): ReadonlyMap<st
 }
 
 /** A slot worth showing: one that should have a task, or whose task failed and was not replaced. */
-function isWanted(task: Task, goal: Goal): boolean {
+function isDisplayed(task: Task, goal: Goal): boolean {
   const { State: state } = task.Status;
   return rankOf(task.DesiredState) <= rankOf(goal) || state === "failed" || state === "rejected";
 }
@@ -132,7 +135,7 @@ function slotKey(task: Task, isGlobal: boolean): string {
 }
 
 /** A node whose tasks count. One that is drained will never run its task of a global service. */
-function isAble({ Status: status, Spec: spec }: Node, isGlobal: boolean): boolean {
+function isEligibleNode({ Status: status, Spec: spec }: Node, isGlobal: boolean): boolean {
   return status.State !== "down" && !(isGlobal && spec.Availability === "drain");
 }
 
@@ -141,7 +144,7 @@ function isDone(task: Task, goal: Goal): boolean {
   return task.Status.State === "running" && rankOf(task.DesiredState) <= rankOf("running");
 }
 
-function isOver({ Status: status }: Task): boolean {
+function isTerminated({ Status: status }: Task): boolean {
   return rankOf(status.State) === -1 || rankOf(status.State) >= rankOf("complete");
 }
 
@@ -150,7 +153,7 @@ function rankOf(state: string): number {
 }
 
 /** Why a slot does not run, in words; undefined when nothing is wrong as far as one can tell. */
-export function complaint({ state, error, earlierError }: SlotView): string | undefined {
+export function slotProblem({ state, error, earlierError }: SlotView): string | undefined {
   if (error !== undefined) return `${state}: ${error}`;
   return earlierError === undefined ? undefined : `${state} (task before it: ${earlierError})`;
 }

@@ -1,17 +1,17 @@
-import { linesFor } from "../format/terminal-text.ts";
+import { escapeForTerminal } from "../format/terminal-text.ts";
 import type { TextOutput } from "../cli-environment.ts";
-import { complaint, type Assessment, type SlotView } from "./assess.ts";
+import { slotProblem, type Assessment, type SlotView } from "./assess.ts";
 
 /** More slots than this are told as one number. Source: docker, progress.go maxProgressBars. */
 const MAX_BARS = 20;
 const MAX_BAR_WIDTH = 50;
 const STATE_WIDTH = "preparing".length;
-const MAX_COMPLAINT = 90;
+const MAX_ERROR_LENGTH = 90;
 const UP = (lines: number): string => `\u001B[${lines}A`;
 const CLEAR_LINE = "\u001B[2K";
 
 /** What the board shows besides the tasks. */
-export interface BoardNotes {
+export interface ProgressNotes {
   readonly rollingBack: boolean;
   /** What is being waited for once all tasks run, or what went wrong meanwhile. */
   readonly verify?: string;
@@ -21,17 +21,17 @@ export interface BoardNotes {
  * Shows how far a service is: on a terminal a bar for each replica, redrawn in place; elsewhere a
  * line for whatever changed.
  */
-export class Board {
+export class ProgressDisplay {
   readonly #output: TextOutput;
   /** Where each slot stands, by its key: it keeps its line while others come and go. */
   readonly #positions = new Map<string, number>();
-  #shown: readonly Line[] = [];
+  #displayedLines: readonly Line[] = [];
 
   constructor(output: TextOutput) {
     this.#output = output;
   }
 
-  show(assessment: Assessment, notes: BoardNotes): void {
+  show(assessment: Assessment, notes: ProgressNotes): void {
     const lines = [headline(assessment, notes), ...this.#bars(assessment), ...verifyLines(notes)];
     if (this.#output.isTerminal) this.#redraw(lines);
     else this.#append(lines);
@@ -40,7 +40,7 @@ export class Board {
   /** A last line below all others. */
   end(line: string): void {
     this.#output.write(`${line}\n`);
-    this.#shown = [];
+    this.#displayedLines = [];
   }
 
   #bars({ slots, wanted = 0 }: Assessment): readonly Line[] {
@@ -62,26 +62,27 @@ export class Board {
 
   #redraw(lines: readonly Line[]): void {
     const width = this.#output.columns - 1;
-    const up = this.#shown.length === 0 ? "" : UP(this.#shown.length);
+    const up = this.#displayedLines.length === 0 ? "" : UP(this.#displayedLines.length);
     const drawn = lines.map(
-      (line) => CLEAR_LINE + cut(linesFor(this.#output, drawLine(line, width)), width),
+      (line) =>
+        CLEAR_LINE + truncate(escapeForTerminal(this.#output, drawLine(line, width)), width),
     );
     // Lines that are no longer needed are emptied, so that the cursor stays below the board.
-    const spare = Math.max(0, this.#shown.length - lines.length);
+    const spare = Math.max(0, this.#displayedLines.length - lines.length);
     const emptied = Array.from({ length: spare }, () => CLEAR_LINE);
     const board = `${up}${[...drawn, ...emptied].join("\n")}\n${spare > 0 ? UP(spare) : ""}`;
     void this.#output.writeBytes(Buffer.from(board)); // As text its cursor movements would be escaped.
-    this.#shown = lines;
+    this.#displayedLines = lines;
   }
 
   #append(lines: readonly Line[]): void {
     for (const line of lines) {
-      const before = this.#shown.find(({ id }) => id === line.id);
+      const before = this.#displayedLines.find(({ id }) => id === line.id);
       const isCountdown = line.isCountdown === true && before?.isCountdown === true;
       if (line.text === "" || before?.text === line.text || isCountdown) continue;
       this.#output.write(`${line.id}: ${line.text}\n`);
     }
-    this.#shown = lines;
+    this.#displayedLines = lines;
   }
 }
 
@@ -94,34 +95,34 @@ interface Line {
   readonly isCountdown?: boolean;
 }
 
-function headline({ done, wanted, isJob }: Assessment, { rollingBack }: BoardNotes): Line {
+function headline({ done, wanted, isJob }: Assessment, { rollingBack }: ProgressNotes): Line {
   if (isJob) return { id: "job progress", text: `${done} out of ${wanted ?? 0} complete` };
   if (wanted === undefined) return { id: "overall progress", text: "waiting for new tasks" };
   const text = `${done} out of ${wanted} tasks`;
   return { id: "overall progress", text: rollingBack ? `rolling back update: ${text}` : text };
 }
 
-function verifyLines({ verify }: BoardNotes): readonly Line[] {
+function verifyLines({ verify }: ProgressNotes): readonly Line[] {
   if (verify === undefined) return [];
   return [{ id: "verify", text: verify, isCountdown: verify.startsWith("Waiting") }];
 }
 
 function barOf(slot: SlotView): Pick<Line, "text" | "share"> {
-  const wrong = complaint(slot);
-  if (wrong === undefined) return { text: slot.state, share: slot.share };
-  return { text: cut(wrong.replace(/\s+/g, " "), MAX_COMPLAINT) };
+  const problem = slotProblem(slot);
+  if (problem === undefined) return { text: slot.state, share: slot.share };
+  return { text: truncate(problem.replace(/\s+/g, " "), MAX_ERROR_LENGTH) };
 }
 
 function drawLine({ id, text, share }: Line, width: number): string {
   if (share === undefined) return `${id}: ${text}`;
   const label = `${id}: ${text.padEnd(STATE_WIDTH)}`;
-  const room = Math.min(MAX_BAR_WIDTH, width - label.length - " [>] ".length);
-  if (room < STATE_WIDTH) return label;
-  const filled = Math.round(share * room);
-  return `${label} [${"=".repeat(filled)}>${" ".repeat(room - filled)}]`;
+  const barWidth = Math.min(MAX_BAR_WIDTH, width - label.length - " [>] ".length);
+  if (barWidth < STATE_WIDTH) return label;
+  const filled = Math.round(share * barWidth);
+  return `${label} [${"=".repeat(filled)}>${" ".repeat(barWidth - filled)}]`;
 }
 
-function cut(text: string, length: number): string {
+function truncate(text: string, length: number): string {
   const characters = Array.from(text);
   return characters.length <= length ? text : `${characters.slice(0, length - 1).join("")}…`;
 }

@@ -6,17 +6,17 @@ import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { formatDuration } from "../format/quantity.ts";
 import type { TextOutput } from "../cli-environment.ts";
-import { assess, complaint, type Assessment } from "./assess.ts";
-import { Board } from "./board.ts";
+import { assess, slotProblem, type Assessment } from "./assess.ts";
+import { ProgressDisplay } from "./board.ts";
 
 /** Source: docker, cli/command/service/progress/progress.go. */
 const POLL_MS = 200;
 const DEFAULT_MONITOR_MS = 5000;
 /** How long the daemon may fail to answer before waiting is given up: an election takes seconds. */
-const PATIENCE_MS = 15_000;
+const MAX_OUTAGE_MS = 15_000;
 /** How long no task of a job may be under way before it has failed: the next ones take a moment. */
 const STUCK_MS = 5000;
-const NANOSECONDS_A_MS = 1e6;
+const NS_PER_MS = 1e6;
 
 export interface WaitOptions {
   readonly quiet: boolean;
@@ -35,9 +35,9 @@ export async function waitForService(
   reference: string,
   options: WaitOptions,
 ): Promise<void> {
-  const watch = new Watch(context, reference, options);
+  const watch = new ServiceWatcher(context, reference, options);
   try {
-    while (!(await watch.look())) await context.clock.sleep(POLL_MS, context.interrupt);
+    while (!(await watch.poll())) await context.clock.sleep(POLL_MS, context.interrupt);
   } catch (error) {
     if (errorCodeOf(error) !== "cancelled") throw error;
     throw new ExitError(
@@ -49,19 +49,19 @@ export async function waitForService(
   }
 }
 
-interface Situation {
+interface Observation {
   readonly service: Service;
   readonly assessment: Assessment;
 }
 
 /** One wait: what it has seen so far. */
-class Watch {
+class ServiceWatcher {
   readonly #context: CommandContext;
   readonly #reference: string;
   readonly #options: WaitOptions;
-  readonly #board: Board;
+  readonly #display: ProgressDisplay;
   readonly #startMs: number;
-  #answeredMs: number;
+  #lastResponseMs: number;
   #convergedMs: number | undefined;
   #hasConverged = false;
   #stuckMs: number | undefined;
@@ -76,9 +76,9 @@ class Watch {
     this.#reference = reference;
     this.#name = reference;
     this.#options = options;
-    this.#board = new Board(options.quiet ? SILENCE : context.stdout);
+    this.#display = new ProgressDisplay(options.quiet ? NULL_OUTPUT : context.stdout);
     this.#startMs = context.clock.monotonicMs();
-    this.#answeredMs = this.#startMs;
+    this.#lastResponseMs = this.#startMs;
   }
 
   /** What to call the service in a message. */
@@ -87,12 +87,12 @@ class Watch {
   }
 
   /** Looks once; true when the wait is over. */
-  async look(): Promise<boolean> {
+  async poll(): Promise<boolean> {
     if (this.#context.interrupt.aborted) throw new OperationalError("cancelled", "Interrupted");
     this.#checkTimeout();
-    const situation = await this.#situation();
-    if (situation === undefined) return false;
-    const { service, assessment } = situation;
+    const observation = await this.#tryObserve();
+    if (observation === undefined) return false;
+    const { service, assessment } = observation;
     this.#last = assessment;
     this.#name = service.Spec.Name ?? this.#reference;
     const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
@@ -102,23 +102,23 @@ class Watch {
     if (state === "completed" && this.#convergedMs === undefined && !assessment.converged) {
       return true; // The orchestrator is content: it counts tasks that are not for us to see.
     }
-    return this.#judge(situation, state);
+    return this.#checkConverged(observation, state);
   }
 
-  #judge({ service, assessment }: Situation, state: string): boolean {
+  #checkConverged({ service, assessment }: Observation, state: string): boolean {
     const nowMs = this.#context.clock.monotonicMs();
     const rollingBack = state.startsWith("rollback");
     const rolledBack = rollingBack && this.#options.rollbackAsked !== true;
     if (!assessment.converged) {
       this.#convergedMs = undefined;
       const verify = this.#hasConverged ? { verify: "Detected task failure" } : {};
-      this.#board.show(assessment, { rollingBack, ...verify });
+      this.#display.show(assessment, { rollingBack, ...verify });
       this.#checkStuck(assessment, nowMs);
       return false;
     }
     if (assessment.isJob) {
-      this.#board.show(assessment, { rollingBack });
-      this.#board.end("job complete");
+      this.#display.show(assessment, { rollingBack });
+      this.#display.end("job complete");
       return true;
     }
     this.#hasConverged = true;
@@ -127,25 +127,25 @@ class Watch {
     if (leftMs > 0) {
       const seconds = Math.ceil(Math.round(leftMs) / 1000);
       const verify = `Waiting ${seconds} seconds to verify that tasks are stable...`;
-      this.#board.show(assessment, { rollingBack, verify });
+      this.#display.show(assessment, { rollingBack, verify });
       return false;
     }
     // The swarm verifies too, from a moment that it knows better.
     if (state === "updating" || state === "rollback_started") return false;
-    this.#board.show(assessment, { rollingBack, verify: `Service ${service.ID} converged` });
+    this.#display.show(assessment, { rollingBack, verify: `Service ${service.ID} converged` });
     if (rolledBack) throw new ExitError(`service update rolled back: ${this.#rollbackReason}`);
     return true;
   }
 
   /** What the daemon says now; undefined when it cannot say, as while a leader is elected. */
-  async #situation(): Promise<Situation | undefined> {
+  async #tryObserve(): Promise<Observation | undefined> {
     try {
-      const situation = await observe(this.#context.client, this.#reference);
-      this.#answeredMs = this.#context.clock.monotonicMs();
-      return situation;
+      const observation = await observe(this.#context.client, this.#reference);
+      this.#lastResponseMs = this.#context.clock.monotonicMs();
+      return observation;
     } catch (error) {
-      const silentMs = this.#context.clock.monotonicMs() - this.#answeredMs;
-      if (!isPassing(error) || silentMs > PATIENCE_MS) throw error;
+      const outageMs = this.#context.clock.monotonicMs() - this.#lastResponseMs;
+      if (!isTransient(error) || outageMs > MAX_OUTAGE_MS) throw error;
       return undefined;
     }
   }
@@ -155,28 +155,28 @@ class Watch {
     if (!assessment.isStuck) this.#stuckMs = undefined;
     else this.#stuckMs ??= nowMs;
     if (this.#stuckMs === undefined || nowMs - this.#stuckMs < STUCK_MS) return;
-    throw new ExitError(`job ${this.#name} will not complete: ${missing(assessment)}`);
+    throw new ExitError(`job ${this.#name} will not complete: ${describeShortfall(assessment)}`);
   }
 
   #checkTimeout(): void {
     const { timeout } = this.#options;
     const elapsedMs = this.#context.clock.monotonicMs() - this.#startMs;
-    if (timeout === undefined || elapsedMs < timeout / NANOSECONDS_A_MS) return;
+    if (timeout === undefined || elapsedMs < timeout / NS_PER_MS) return;
     throw new ExitError(
-      `service ${this.#name} has not converged after ${formatDuration(timeout)}: ${missing(this.#last)}\n` +
+      `service ${this.#name} has not converged after ${formatDuration(timeout)}: ${describeShortfall(this.#last)}\n` +
         `The operation continues in background: use '${this.#context.program} service ps ${this.#name}' to check progress.`,
     );
   }
 }
 
-const SILENCE: TextOutput = {
+const NULL_OUTPUT: TextOutput = {
   write: () => undefined,
   writeBytes: () => Promise.resolve(),
   isTerminal: false,
   columns: 80,
 };
 
-async function observe(client: EngineClient, reference: string): Promise<Situation> {
+async function observe(client: EngineClient, reference: string): Promise<Observation> {
   const service = await client.get<Service>(`/services/${encodeURIComponent(reference)}`);
   const filters = filterQuery([
     ["service", service.ID],
@@ -189,22 +189,22 @@ async function observe(client: EngineClient, reference: string): Promise<Situati
 
 function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {
   const monitor = Number(policy?.Monitor ?? 0);
-  return monitor === 0 ? DEFAULT_MONITOR_MS : monitor / NANOSECONDS_A_MS;
+  return monitor === 0 ? DEFAULT_MONITOR_MS : monitor / NS_PER_MS;
 }
 
 /** Failures that an election or a restart of the daemon explains. */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return (
     errorCodeOf(error) === "unavailable" || messageOf(error).includes("does not have a leader")
   );
 }
 
-function missing(assessment: Assessment | undefined): string {
+function describeShortfall(assessment: Assessment | undefined): string {
   if (assessment === undefined) return "the daemon did not answer";
   const { done, wanted, slots, converged, isJob } = assessment;
   if (converged) return "all tasks run, but not yet for the whole monitor period";
   if (wanted === undefined) return "no tasks were made: does a node meet the constraints?";
   const count = `${done} out of ${wanted} tasks ${isJob ? "complete" : "running"}`;
-  const reasons = new Set(slots.flatMap((slot) => complaint(slot) ?? []));
+  const reasons = new Set(slots.flatMap((slot) => slotProblem(slot) ?? []));
   return [count, ...reasons].join("; ");
 }

@@ -37,10 +37,10 @@ export function changedCapabilities(
 }
 
 function effective(add: ReadonlySet<string>, drop: ReadonlySet<string>): Capabilities {
-  const kept = (names: ReadonlySet<string>): readonly string[] =>
+  const normalize = (names: ReadonlySet<string>): readonly string[] =>
     names.has(ALL) ? [ALL] : [...names].filter((name) => name !== RESET).sort();
   return {
-    CapabilityAdd: kept(add),
-    CapabilityDrop: kept(drop).filter((name) => !add.has(name)),
+    CapabilityAdd: normalize(add),
+    CapabilityDrop: normalize(drop).filter((name) => !add.has(name)),
   };
 }

@@ -15,12 +15,12 @@ export function changedLabels(
   removed: readonly string[] = [],
 ): Labels | undefined {
   if (added.length === 0 && removed.length === 0) return current;
-  const kept = Object.entries(current ?? {}).filter(([key]) => !removed.includes(key));
-  return Object.fromEntries([...kept, ...added]);
+  const remaining = Object.entries(current ?? {}).filter(([key]) => !removed.includes(key));
+  return Object.fromEntries([...remaining, ...added]);
 }
 
 /** A list of texts after an update: additions that are not there yet come last. */
-export function changedTexts(
+export function changedStrings(
   current: readonly string[] = [],
   added: readonly string[] = [],
   removed: readonly string[] = [],
@@ -45,10 +45,10 @@ export function changedPreferences(
   added: readonly string[] = [],
   removed: readonly string[] = [],
 ): readonly Preference[] {
-  const kept = current.filter(
+  const remaining = current.filter(
     ({ Spread: spread }) => spread === undefined || !removed.includes(spread.SpreadDescriptor),
   );
-  return [...kept, ...added.map((SpreadDescriptor) => ({ Spread: { SpreadDescriptor } }))];
+  return [...remaining, ...added.map((SpreadDescriptor) => ({ Spread: { SpreadDescriptor } }))];
 }
 
 /**
@@ -60,11 +60,11 @@ export function changedPorts(
   added: readonly PortConfig[] = [],
   removed: readonly PortConfig[] = [],
 ): readonly PortConfig[] {
-  const kept = current.filter(
+  const remaining = current.filter(
     (port) => !removed.some((other) => targetKey(other) === targetKey(port)),
   );
-  const keys = new Set(current.map(wholeKey));
-  return [...kept, ...added.filter((port) => !keys.has(wholeKey(port)))];
+  const keys = new Set(current.map(fullKey));
+  return [...remaining, ...added.filter((port) => !keys.has(fullKey(port)))];
 }
 
 function targetKey(port: PortConfig): string {
@@ -76,7 +76,7 @@ function targetKey(port: PortConfig): string {
   return `${target}/${protocol}/${mode}`;
 }
 
-function wholeKey(port: PortConfig): string {
+function fullKey(port: PortConfig): string {
   return `${port.PublishedPort ?? 0}:${targetKey(port)}`;
 }
 
@@ -100,11 +100,11 @@ export function changedHosts(
   added: readonly string[] = [],
   removed: readonly string[] = [],
 ): readonly string[] {
-  const kept = current.filter((entry) => {
+  const remaining = current.filter((entry) => {
     const [ip = "", ...names] = entry.split(/\s+/);
     return !names.some((name) => removed.includes(name) || removed.includes(`${name}:${ip}`));
   });
-  return [...new Set([...kept, ...added])];
+  return [...new Set([...remaining, ...added])];
 }
 
 type Dns = NonNullable<ContainerSpec["DNSConfig"]>;
@@ -112,9 +112,9 @@ type Dns = NonNullable<ContainerSpec["DNSConfig"]>;
 /** One list of the DNS settings after an update; undefined when it is empty. */
 export function changedDns(current: Dns, changes: DnsChanges): Dns {
   const lists = {
-    Nameservers: changedTexts(current.Nameservers, changes.dnsAdd, changes.dnsRm),
-    Search: changedTexts(current.Search, changes.dnsSearchAdd, changes.dnsSearchRm),
-    Options: changedTexts(current.Options, changes.dnsOptionAdd, changes.dnsOptionRm),
+    Nameservers: changedStrings(current.Nameservers, changes.dnsAdd, changes.dnsRm),
+    Search: changedStrings(current.Search, changes.dnsSearchAdd, changes.dnsSearchRm),
+    Options: changedStrings(current.Options, changes.dnsOptionAdd, changes.dnsOptionRm),
   };
   return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
 }

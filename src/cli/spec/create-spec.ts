@@ -7,7 +7,7 @@ import { changedUlimits } from "./changed-lists.ts";
 import { withDefaultTag } from "./image.ts";
 import { newMode } from "./mode.ts";
 import {
-  given,
+  omitUndefined,
   healthcheck,
   resources,
   restartPolicy,
@@ -47,7 +47,7 @@ export function newServiceSpec(request: CreateRequest): Result<ServiceSpec, stri
     Labels: labelsOf(flags.label ?? []),
     TaskTemplate: taskSpec(flags, container.value),
     Mode: mode.value,
-    ...given({ UpdateConfig: update, RollbackConfig: rollback }),
+    ...omitUndefined({ UpdateConfig: update, RollbackConfig: rollback }),
     EndpointSpec: {
       Mode: flags.endpointMode ?? "vip",
       ...(ports.length > 0 && { Ports: ports }),
@@ -59,7 +59,7 @@ function taskSpec(flags: CreateFlags, container: ContainerSpec): TaskSpec {
   return {
     ContainerSpec: container,
     Resources: newResources(flags),
-    ...given({ RestartPolicy: restartPolicy(flags, undefined) }),
+    ...omitUndefined({ RestartPolicy: restartPolicy(flags, undefined) }),
     Placement: placement(flags),
     ...(flags.logDriver !== undefined && {
       LogDriver: { Name: flags.logDriver, ...nonEmpty({ Options: labelsOf(flags.logOpt ?? []) }) },
@@ -86,7 +86,7 @@ function containerSpec(request: CreateRequest): Result<ContainerSpec, string> {
       Ulimits: changedUlimits([], flags.ulimit),
       ...newCapabilities(flags.capAdd, flags.capDrop),
     }),
-    ...given({
+    ...omitUndefined({
       Hostname: flags.hostname,
       Dir: flags.workdir,
       User: flags.user,

@@ -1,5 +1,5 @@
 import { ownValue } from "../../base/own-value.ts";
-import { NotText } from "../decode-text.ts";
+import { InvalidTextError } from "../decode-text.ts";
 import { cut } from "../notation/key-value.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -11,10 +11,13 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export function newEnvironment(
   fromFiles: readonly string[],
   fromFlags: readonly string[],
-  own: Environment,
+  callerEnv: Environment,
 ): readonly string[] {
   const variables: string[] = [];
-  for (const variable of [...fromFiles, ...fromFlags.map((each) => withOwnValue(each, own))]) {
+  for (const variable of [
+    ...fromFiles,
+    ...fromFlags.map((each) => withInheritedValue(each, callerEnv)),
+  ]) {
     if (variables.includes(variable)) continue;
     const earlier = variables.findIndex((each) => nameOf(each) === nameOf(variable));
     if (earlier !== -1) variables.splice(earlier, 1);
@@ -28,12 +31,12 @@ export function changedEnvironment(
   current: readonly string[],
   added: readonly string[],
   removed: readonly string[],
-  own: Environment,
+  callerEnv: Environment,
 ): readonly string[] {
   const byName = new Map(
     current.filter((each) => !removed.includes(nameOf(each))).map((each) => [nameOf(each), each]),
   );
-  for (const each of added) byName.set(nameOf(each), withOwnValue(each, own));
+  for (const each of added) byName.set(nameOf(each), withInheritedValue(each, callerEnv));
   return [...byName.values()];
 }
 
@@ -44,7 +47,7 @@ export function changedEnvironment(
 export function parseEnvironmentFile(
   text: string,
   file: string,
-  own: Environment,
+  callerEnv: Environment,
 ): readonly string[] {
   const lines = text.replace(/^\uFEFF/, "").split(/\r?\n/);
   return lines.flatMap((untrimmed, index) => {
@@ -53,9 +56,9 @@ export function parseEnvironmentFile(
     // The line itself may hold a password.
     if (!/^[^=\s]+(?:=|$)/.test(line)) {
       const message = `${file}: line ${index + 1} must be NAME=value, without blanks in or behind the name`;
-      throw new NotText("invalidArgument", message);
+      throw new InvalidTextError("invalidArgument", message);
     }
-    const variable = withOwnValue(line, own);
+    const variable = withInheritedValue(line, callerEnv);
     return line.includes("=") || variable !== line ? [variable] : [];
   });
 }
@@ -64,8 +67,8 @@ function nameOf(variable: string): string {
   return cut(variable, "=")[0];
 }
 
-function withOwnValue(variable: string, own: Environment): string {
+function withInheritedValue(variable: string, callerEnv: Environment): string {
   if (variable.includes("=")) return variable;
-  const value = ownValue(own, variable);
+  const value = ownValue(callerEnv, variable);
   return value === undefined ? variable : `${variable}=${value}`;
 }

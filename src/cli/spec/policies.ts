@@ -30,7 +30,7 @@ export function updatePolicy(
   flags: CommonFlags,
   current: UpdateConfig | undefined,
 ): UpdateConfig | undefined {
-  return changed(current, DEFAULT_UPDATE, {
+  return applyFlags(current, DEFAULT_UPDATE, {
     Parallelism: flags.updateParallelism,
     Delay: flags.updateDelay,
     Monitor: flags.updateMonitor,
@@ -45,7 +45,7 @@ export function rollbackPolicy(
   flags: CommonFlags,
   current: UpdateConfig | undefined,
 ): UpdateConfig | undefined {
-  return changed(current, DEFAULT_UPDATE, {
+  return applyFlags(current, DEFAULT_UPDATE, {
     Parallelism: flags.rollbackParallelism,
     Delay: flags.rollbackDelay,
     Monitor: flags.rollbackMonitor,
@@ -60,7 +60,7 @@ export function restartPolicy(
   flags: CommonFlags,
   current: RestartPolicy | undefined,
 ): RestartPolicy | undefined {
-  return changed(current, DEFAULT_RESTART, {
+  return applyFlags(current, DEFAULT_RESTART, {
     Condition: flags.restartCondition,
     Delay: flags.restartDelay,
     MaxAttempts: flags.restartMaxAttempts,
@@ -75,7 +75,7 @@ export function resources(
 ): NonNullable<TaskSpec["Resources"]> {
   const limits: Limits = {
     ...current.Limits,
-    ...given({
+    ...omitUndefined({
       NanoCPUs: flags.limitCpu,
       MemoryBytes: flags.limitMemory,
       Pids: flags.limitPids,
@@ -83,7 +83,7 @@ export function resources(
   };
   const reservations: Reservations = {
     ...current.Reservations,
-    ...given({ NanoCPUs: flags.reserveCpu, MemoryBytes: flags.reserveMemory }),
+    ...omitUndefined({ NanoCPUs: flags.reserveCpu, MemoryBytes: flags.reserveMemory }),
   };
   return { ...current, Limits: limits, Reservations: reservations };
 }
@@ -93,7 +93,7 @@ export function healthcheck(
   flags: CommonFlags,
   current: Healthcheck | undefined,
 ): Result<Healthcheck | undefined, string> {
-  const timing = given({
+  const timing = omitUndefined({
     Interval: flags.healthInterval,
     Timeout: flags.healthTimeout,
     Retries: flags.healthRetries,
@@ -121,18 +121,20 @@ function healthTest(command: string): readonly string[] {
 }
 
 /** The flags that were given, without those that were not. */
-export function given<T extends object>(values: T): { [Key in keyof T]?: NonNullable<T[Key]> } {
+export function omitUndefined<T extends object>(
+  values: T,
+): { [Key in keyof T]?: NonNullable<T[Key]> } {
   const entries = Object.entries(values).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as { [Key in keyof T]?: NonNullable<T[Key]> }; // Same keys, less some.
 }
 
 /** With a flag given: the current policy, or the whole default, changed by it. */
-function changed<T extends object>(
+function applyFlags<T extends object>(
   current: T | undefined,
-  whole: T,
+  defaults: T,
   flags: { readonly [Key in keyof T]?: T[Key] | undefined },
 ): T | undefined {
-  const change = given(flags);
+  const change = omitUndefined(flags);
   if (Object.keys(change).length === 0) return current;
-  return { ...(current ?? whole), ...change };
+  return { ...(current ?? defaults), ...change };
 }

@@ -7,11 +7,11 @@ import type {
   SecretReference,
   ServiceSpec,
 } from "../engine-api.ts";
-import type { FileWish, NetworkWish } from "../notation/attachment.ts";
+import type { FileFlag, NetworkFlag } from "../notation/attachment.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { nonEmpty } from "./create-spec.ts";
 
-interface Stored {
+interface NamedObject {
   readonly ID: string;
   readonly Spec: { readonly Name: string };
 }
@@ -27,16 +27,16 @@ interface References {
 export async function addReferences(
   client: EngineClient,
   spec: ServiceSpec,
-  wishes: {
-    readonly network?: readonly NetworkWish[];
-    readonly secret?: readonly FileWish[];
-    readonly config?: readonly FileWish[];
+  flags: {
+    readonly network?: readonly NetworkFlag[];
+    readonly secret?: readonly FileFlag[];
+    readonly config?: readonly FileFlag[];
   },
 ): Promise<ServiceSpec> {
   return withReferences(spec, {
-    networks: sorted(await resolveNetworks(client, wishes.network ?? [])),
-    secrets: await resolveSecrets(client, wishes.secret ?? []),
-    configs: await resolveConfigs(client, wishes.config ?? []),
+    networks: sortByTarget(await resolveNetworks(client, flags.network ?? [])),
+    secrets: await resolveSecrets(client, flags.secret ?? []),
+    configs: await resolveConfigs(client, flags.config ?? []),
   });
 }
 
@@ -44,23 +44,23 @@ export async function addReferences(
 export async function changeReferences(
   client: EngineClient,
   spec: ServiceSpec,
-  wishes: {
-    readonly networkAdd?: readonly NetworkWish[];
+  flags: {
+    readonly networkAdd?: readonly NetworkFlag[];
     readonly networkRm?: readonly string[];
-    readonly secretAdd?: readonly FileWish[];
+    readonly secretAdd?: readonly FileFlag[];
     readonly secretRm?: readonly string[];
-    readonly configAdd?: readonly FileWish[];
+    readonly configAdd?: readonly FileFlag[];
     readonly configRm?: readonly string[];
   },
 ): Promise<ServiceSpec> {
   const { Networks: networks, ContainerSpec: container = {} } = spec.TaskTemplate;
-  const { secretRm = [], configRm = [] } = wishes;
+  const { secretRm = [], configRm = [] } = flags;
   const secrets = (container.Secrets ?? []).filter((each) => !secretRm.includes(each.SecretName));
   const configs = (container.Configs ?? []).filter((each) => !configRm.includes(each.ConfigName));
   return withReferences(spec, {
-    networks: await changedNetworks(client, networks ?? spec.Networks ?? [], wishes),
-    secrets: [...secrets, ...(await resolveSecrets(client, wishes.secretAdd ?? []))],
-    configs: [...configs, ...(await resolveConfigs(client, wishes.configAdd ?? []))],
+    networks: await changedNetworks(client, networks ?? spec.Networks ?? [], flags),
+    secrets: [...secrets, ...(await resolveSecrets(client, flags.secretAdd ?? []))],
+    configs: [...configs, ...(await resolveConfigs(client, flags.configAdd ?? []))],
   });
 }
 
@@ -86,19 +86,19 @@ async function changedNetworks(
   {
     networkAdd = [],
     networkRm = [],
-  }: { networkAdd?: readonly NetworkWish[]; networkRm?: readonly string[] },
+  }: { networkAdd?: readonly NetworkFlag[]; networkRm?: readonly string[] },
 ): Promise<readonly NetworkAttachment[]> {
   if (networkAdd.length + networkRm.length === 0) return current;
   const removed = new Set<string>();
   for (const name of networkRm) removed.add(await networkId(client, name));
-  const kept = current.filter(({ Target: target }) => !removed.has(target));
+  const remaining = current.filter(({ Target: target }) => !removed.has(target));
   const added = await resolveNetworks(client, networkAdd);
   for (const [index, { Target: target }] of added.entries()) {
-    if (kept.some((each) => each.Target === target)) {
+    if (remaining.some((each) => each.Target === target)) {
       refuse(`service is already attached to network ${networkAdd[index]?.name ?? target}`);
     }
   }
-  return sorted([...kept, ...added]);
+  return sortByTarget([...remaining, ...added]);
 }
 
 /** The id of a network that services can be on. */
@@ -110,10 +110,10 @@ async function networkId(client: EngineClient, name: string): Promise<string> {
 
 async function resolveNetworks(
   client: EngineClient,
-  wishes: readonly NetworkWish[],
+  flags: readonly NetworkFlag[],
 ): Promise<readonly NetworkAttachment[]> {
   const attachments: NetworkAttachment[] = [];
-  for (const { name, aliases, driverOptions } of wishes) {
+  for (const { name, aliases, driverOptions } of flags) {
     attachments.push({
       Target: await networkId(client, name),
       ...nonEmpty({ Aliases: aliases, DriverOpts: driverOptions }),
@@ -123,37 +123,37 @@ async function resolveNetworks(
 }
 
 /** The order that docker keeps, so that an update that changes no network changes nothing. */
-function sorted(attachments: readonly NetworkAttachment[]): readonly NetworkAttachment[] {
+function sortByTarget(attachments: readonly NetworkAttachment[]): readonly NetworkAttachment[] {
   return [...attachments].sort((a, b) => (a.Target < b.Target ? -1 : 1));
 }
 
 /** Secrets by name and id, as a container's spec wants them. */
 async function resolveSecrets(
   client: EngineClient,
-  wishes: readonly FileWish[],
+  flags: readonly FileFlag[],
 ): Promise<readonly SecretReference[]> {
-  const ids = await idsByName(client, "secret", wishes);
-  return wishes.map((wish) => ({
-    File: fileOf(wish),
-    SecretID: ids.get(wish.source) ?? "",
-    SecretName: wish.source,
+  const ids = await idsByName(client, "secret", flags);
+  return flags.map((flag) => ({
+    File: fileOf(flag),
+    SecretID: ids.get(flag.source) ?? "",
+    SecretName: flag.source,
   }));
 }
 
 /** Configs by name and id, as a container's spec wants them. */
 async function resolveConfigs(
   client: EngineClient,
-  wishes: readonly FileWish[],
+  flags: readonly FileFlag[],
 ): Promise<readonly ConfigReference[]> {
-  const ids = await idsByName(client, "config", wishes);
-  return wishes.map((wish) => ({
-    File: fileOf(wish),
-    ConfigID: ids.get(wish.source) ?? "",
-    ConfigName: wish.source,
+  const ids = await idsByName(client, "config", flags);
+  return flags.map((flag) => ({
+    File: fileOf(flag),
+    ConfigID: ids.get(flag.source) ?? "",
+    ConfigName: flag.source,
   }));
 }
 
-function fileOf({ target, uid, gid, mode }: FileWish): NonNullable<SecretReference["File"]> {
+function fileOf({ target, uid, gid, mode }: FileFlag): NonNullable<SecretReference["File"]> {
   return { Name: target, UID: uid, GID: gid, Mode: mode };
 }
 
@@ -161,18 +161,20 @@ function fileOf({ target, uid, gid, mode }: FileWish): NonNullable<SecretReferen
 async function idsByName(
   client: EngineClient,
   kind: "secret" | "config",
-  wishes: readonly FileWish[],
+  flags: readonly FileFlag[],
 ): Promise<ReadonlyMap<string, string>> {
-  if (wishes.length === 0) return new Map();
-  const targets = wishes.map(({ target }) => target);
-  const twice = wishes.find(({ target }, index) => targets.indexOf(target) !== index);
-  if (twice)
-    refuse(`duplicate ${kind} target for ${twice.source} not allowed: give each its own target=`);
+  if (flags.length === 0) return new Map();
+  const targets = flags.map(({ target }) => target);
+  const duplicate = flags.find(({ target }, index) => targets.indexOf(target) !== index);
+  if (duplicate)
+    refuse(
+      `duplicate ${kind} target for ${duplicate.source} not allowed: give each its own target=`,
+    );
 
   return idsOf(
     client,
     kind,
-    wishes.map(({ source }) => source),
+    flags.map(({ source }) => source),
   );
 }
 
@@ -184,7 +186,7 @@ export async function idsOf(
 ): Promise<ReadonlyMap<string, string>> {
   const filters = filterQuery(names.map((name) => ["name", name]));
   // The filter matches beginnings of names: what is meant is the whole name.
-  const stored = await client.get<Stored[]>(`/${kind}s`, { filters });
+  const stored = await client.get<NamedObject[]>(`/${kind}s`, { filters });
   const ids = new Map(stored.map(({ ID: id, Spec: spec }) => [spec.Name, id]));
   for (const name of names) {
     if (!ids.has(name)) refuse(`${kind} not found: ${name}`);

@@ -1,9 +1,9 @@
 import { messageOf } from "../../base/errors.ts";
 import { refuse } from "../command.ts";
-import { askHelper, type Credentials } from "../client/credential-helper.ts";
+import { queryCredentialHelper, type Credentials } from "../client/credential-helper.ts";
 import { configFolder } from "../client/docker-config.ts";
 import { isRecord } from "../../base/is-record.ts";
-import type { World } from "../cli-environment.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -22,19 +22,19 @@ const DOCKER_HUB_HOSTS: readonly string[] = [
  */
 export async function registryAuthHeader(
   image: string,
-  world: World,
+  cli: CliEnvironment,
 ): Promise<Readonly<Record<string, string>>> {
   const registry = registryOf(image);
   const credentials =
-    credentialsIn(entryFor(registry, environmentAuths(world))) ??
-    (await configuredCredentials(registry, await readConfig(world), world));
+    credentialsIn(entryFor(registry, environmentAuths(cli))) ??
+    (await configuredCredentials(registry, await readConfig(cli), cli));
   if (!credentials) return {};
-  const header = forUrls(JSON.stringify({ ...credentials, serveraddress: registry }));
+  const header = base64Url(JSON.stringify({ ...credentials, serveraddress: registry }));
   return { "X-Registry-Auth": header };
 }
 
 /** CI systems give jobs their credentials in this variable, in the form of config.json. */
-function environmentAuths({ env }: World): JsonObject {
+function environmentAuths({ env }: CliEnvironment): JsonObject {
   const text = env["DOCKER_AUTH_CONFIG"] ?? "";
   if (text === "") return {};
   const { auths } = parseConfig(text, "the variable DOCKER_AUTH_CONFIG");
@@ -44,7 +44,7 @@ function environmentAuths({ env }: World): JsonObject {
 async function configuredCredentials(
   registry: string,
   { auths, credHelpers, credsStore }: JsonObject,
-  world: World,
+  cli: CliEnvironment,
 ): Promise<Credentials | undefined> {
   const entry = entryFor(registry, isRecord(auths) ? auths : {});
   const stored = credentialsIn(entry);
@@ -52,13 +52,13 @@ async function configuredCredentials(
   const helper = ownHelper ?? credsStore;
   if (typeof helper !== "string" || helper === "") return stored;
   try {
-    const found = await askHelper(helper, registry, world);
+    const found = await queryCredentialHelper(helper, registry, cli);
     if (found) return found;
     // `docker login https://host` stored them under that name.
     const isOtherName = entry !== undefined && entry.key !== registry && !stored;
-    return isOtherName ? await askHelper(helper, entry.key, world) : stored;
+    return isOtherName ? await queryCredentialHelper(helper, entry.key, cli) : stored;
   } catch (error) {
-    if (world.interrupt.aborted) throw error;
+    if (cli.interrupt.aborted) throw error;
     // Without a login to this registry, its images are public as far as docker knows.
     if (stored || (ownHelper === undefined && !entry)) return stored;
     return refuse(
@@ -91,21 +91,21 @@ function credentialsIn(entry: Entry | undefined): Credentials | undefined {
   if (!isRecord(entry?.value)) return undefined;
   const { auth, identitytoken, registrytoken } = entry.value;
   let { username, password } = entry.value;
-  if (isFilled(auth)) {
+  if (isNonEmptyString(auth)) {
     const [name = "", ...rest] = Buffer.from(auth, "base64").toString("utf8").split(":");
     [username, password] = [name, rest.join(":").replace(/\0+$/, "")];
   }
   const credentials: Credentials = {
-    ...(isFilled(username) && { username }),
-    ...(isFilled(password) && { password }),
-    ...(isFilled(identitytoken) && { identitytoken }),
-    ...(isFilled(registrytoken) && { registrytoken }),
+    ...(isNonEmptyString(username) && { username }),
+    ...(isNonEmptyString(password) && { password }),
+    ...(isNonEmptyString(identitytoken) && { identitytoken }),
+    ...(isNonEmptyString(registrytoken) && { registrytoken }),
   };
   const { password: secret = credentials.identitytoken ?? credentials.registrytoken } = credentials;
   return secret === undefined ? undefined : credentials;
 }
 
-function isFilled(value: unknown): value is string {
+function isNonEmptyString(value: unknown): value is string {
   return typeof value === "string" && value !== "";
 }
 
@@ -116,11 +116,11 @@ function registryOf(image: string): string {
   return isHost && !DOCKER_HUB_HOSTS.includes(first) ? first : DOCKER_HUB;
 }
 
-async function readConfig(world: World): Promise<JsonObject> {
-  const path = `${configFolder(world.env)}/config.json`;
+async function readConfig(cli: CliEnvironment): Promise<JsonObject> {
+  const path = `${configFolder(cli.env)}/config.json`;
   let text: string;
   try {
-    text = await world.readTextFile(path);
+    text = await cli.readTextFile(path);
   } catch {
     return {}; // No file: nobody has logged in.
   }
@@ -138,6 +138,6 @@ function parseConfig(text: string, source: string): JsonObject {
 }
 
 /** Base 64 for URLs with its padding, without which engines pass over it. */
-function forUrls(text: string): string {
+function base64Url(text: string): string {
   return Buffer.from(text).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
 }

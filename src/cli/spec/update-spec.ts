@@ -10,7 +10,7 @@ import type {
 } from "../engine-api.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
 import type { UPDATE_FLAGS } from "../flags/service-flags.ts";
-import type { World } from "../cli-environment.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
 import { changedCapabilities } from "./capabilities.ts";
 import {
   changedDns,
@@ -20,14 +20,14 @@ import {
   changedMounts,
   changedPorts,
   changedPreferences,
-  changedTexts,
+  changedStrings,
   changedUlimits,
 } from "./changed-lists.ts";
 import { labelsOf, nonEmpty } from "./create-spec.ts";
 import { changedEnvironment } from "./environment.ts";
 import { withDefaultTag } from "./image.ts";
 import {
-  given,
+  omitUndefined,
   healthcheck,
   resources,
   restartPolicy,
@@ -41,7 +41,7 @@ export type UpdateFlags = FlagValues<typeof UPDATE_FLAGS>;
 export function changedServiceSpec(
   current: ServiceSpec,
   flags: UpdateFlags,
-  env: World["env"],
+  env: CliEnvironment["env"],
 ): Result<ServiceSpec, string> {
   const task = changedTask(current.TaskTemplate, flags, env);
   if (!task.ok) return task;
@@ -49,7 +49,7 @@ export function changedServiceSpec(
   if (!mode.ok) return mode;
   return ok({
     ...current,
-    ...given({
+    ...omitUndefined({
       Labels: changedLabels(current.Labels, flags.labelAdd, flags.labelRm),
       UpdateConfig: updatePolicy(flags, current.UpdateConfig),
       RollbackConfig: rollbackPolicy(flags, current.RollbackConfig),
@@ -63,7 +63,7 @@ export function changedServiceSpec(
 function changedTask(
   current: TaskSpec,
   flags: UpdateFlags,
-  env: World["env"],
+  env: CliEnvironment["env"],
 ): Result<TaskSpec, string> {
   const container = changedContainer(current.ContainerSpec ?? {}, flags, env);
   if (!container.ok) return container;
@@ -71,7 +71,7 @@ function changedTask(
   return ok({
     ...current,
     ContainerSpec: container.value,
-    ...given({
+    ...omitUndefined({
       Resources: changedResources(current.Resources, flags),
       RestartPolicy: restartPolicy(flags, current.RestartPolicy),
       Placement: changedPlacement(current.Placement, flags),
@@ -86,14 +86,14 @@ function changedTask(
 function changedContainer(
   current: ContainerSpec,
   flags: UpdateFlags,
-  env: World["env"],
+  env: CliEnvironment["env"],
 ): Result<ContainerSpec, string> {
   const health = healthcheck(flags, current.Healthcheck);
   if (!health.ok) return health;
   const { image, envAdd = [], envRm = [] } = flags;
   return ok({
     ...current,
-    ...given({
+    ...omitUndefined({
       Image: image === undefined ? undefined : withDefaultTag(image),
       Labels: changedLabels(current.Labels, flags.containerLabelAdd, flags.containerLabelRm),
       Args: flags.args,
@@ -118,17 +118,17 @@ function changedContainer(
       Isolation: flags.isolation,
       OomScoreAdj: flags.oomScoreAdj,
     }),
-    ...changedSurroundings(current, flags),
+    ...changedRuntimeOptions(current, flags),
   });
 }
 
 /** What a container finds around it: who its user is to the kernel, and how it resolves names. */
-function changedSurroundings(current: ContainerSpec, flags: UpdateFlags): ContainerSpec {
+function changedRuntimeOptions(current: ContainerSpec, flags: UpdateFlags): ContainerSpec {
   const { capAdd, capDrop, groupAdd, groupRm, hostAdd, hostRm } = flags;
   const { sysctlAdd, sysctlRm, ulimitAdd, ulimitRm } = flags;
   return {
     ...((capAdd ?? capDrop) && changedCapabilities(current, capAdd, capDrop)),
-    ...((groupAdd ?? groupRm) && { Groups: changedTexts(current.Groups, groupAdd, groupRm) }),
+    ...((groupAdd ?? groupRm) && { Groups: changedStrings(current.Groups, groupAdd, groupRm) }),
     ...((hostAdd ?? hostRm) && { Hosts: changedHosts(current.Hosts, hostAdd, hostRm) }),
     ...((sysctlAdd ?? sysctlRm) && {
       Sysctls: changedLabels(current.Sysctls, sysctlAdd, sysctlRm) ?? {},
@@ -146,10 +146,10 @@ function changedPlacement(
 ): Placement | undefined {
   const { constraintAdd, constraintRm, placementPrefAdd, placementPrefRm, replicasMaxPerNode } =
     flags;
-  const change = given({
+  const change = omitUndefined({
     Constraints:
       (constraintAdd ?? constraintRm)
-        ? changedTexts(current?.Constraints, constraintAdd, constraintRm)
+        ? changedStrings(current?.Constraints, constraintAdd, constraintRm)
         : undefined,
     Preferences:
       (placementPrefAdd ?? placementPrefRm)
@@ -163,7 +163,7 @@ function changedPlacement(
 function changedMode(current: ServiceMode, flags: UpdateFlags): Result<ServiceMode, string> {
   const { replicas, maxConcurrent } = flags;
   if (current.ReplicatedJob) {
-    const change = given({ TotalCompletions: replicas, MaxConcurrent: maxConcurrent });
+    const change = omitUndefined({ TotalCompletions: replicas, MaxConcurrent: maxConcurrent });
     return ok({ ReplicatedJob: { ...current.ReplicatedJob, ...change } });
   }
   if (maxConcurrent !== undefined) {
@@ -181,7 +181,7 @@ function changedEndpoint(
   flags: UpdateFlags,
 ): EndpointSpec | undefined {
   const { endpointMode, publishAdd, publishRm } = flags;
-  const change = given({
+  const change = omitUndefined({
     Mode: endpointMode,
     Ports:
       (publishAdd ?? publishRm)

@@ -16,9 +16,9 @@ import { parseCapability } from "../notation/capability.ts";
 import { newCapabilities } from "../spec/capabilities.ts";
 import { nonEmpty } from "../spec/create-spec.ts";
 import { withDefaultTag } from "../spec/image.ts";
-import { given } from "../spec/policies.ts";
-import type { World } from "../cli-environment.ts";
-import { homePath } from "./stack-data.ts";
+import { omitUndefined } from "../spec/policies.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
+import { expandHome } from "./stack-data.ts";
 import { stackLabels } from "./stack-labels.ts";
 
 /** A secret or config as it is in the swarm. */
@@ -28,11 +28,11 @@ export interface StoredId {
 }
 
 /** What a service's spec is made from, besides the service itself. */
-export interface StackScene {
+export interface StackContext {
   readonly stack: string;
   readonly model: ComposeModel;
   readonly folder: string;
-  readonly world: Pick<World, "env">;
+  readonly world: Pick<CliEnvironment, "env">;
   readonly environments: ReadonlyMap<string, readonly string[]>;
   readonly secrets: ReadonlyMap<string, StoredId>;
   readonly configs: ReadonlyMap<string, StoredId>;
@@ -44,7 +44,7 @@ export interface StackScene {
 export function containerSpec(
   name: string,
   service: ComposeService,
-  scene: StackScene,
+  context: StackContext,
 ): ContainerSpec {
   const dns = nonEmpty({
     Nameservers: service.dns ?? [],
@@ -54,22 +54,22 @@ export function containerSpec(
   const mounts = [...(service.volumes ?? []), ...(service.tmpfs ?? [])];
   return {
     Image: withDefaultTag(service.image ?? ""),
-    Labels: stackLabels(scene.stack, service.labels),
+    Labels: stackLabels(context.stack, service.labels),
     ...nonEmpty({
       Command: service.entrypoint ?? [],
       Args: service.command ?? [],
-      Env: scene.environments.get(name) ?? [],
+      Env: context.environments.get(name) ?? [],
       Groups: service.group_add ?? [],
       Hosts: (service.extra_hosts ?? []).map(([host, ip]) => `${ip} ${host}`),
       DNSConfig: dns,
-      Mounts: mounts.map((use) => mountOf(use, scene)),
-      Secrets: secretsOf(service, scene),
-      Configs: configsOf(service, scene),
+      Mounts: mounts.map((use) => mountOf(use, context)),
+      Secrets: secretsOf(service, context),
+      Configs: configsOf(service, context),
       Sysctls: Object.fromEntries(service.sysctls ?? []),
       Ulimits: ulimitsOf(service),
       ...newCapabilities(capabilities(service.cap_add), capabilities(service.cap_drop)),
     }),
-    ...given({
+    ...omitUndefined({
       Hostname: service.hostname,
       Dir: service.working_dir,
       User: service.user,
@@ -79,7 +79,7 @@ export function containerSpec(
       Isolation: service.isolation,
       OomScoreAdj: service.oom_score_adj,
       Healthcheck: healthcheckOf(service),
-      Privileges: privilegesOf(service, scene),
+      Privileges: privilegesOf(service, context),
     }),
     ...(service.tty === true && { TTY: true }),
     ...(service.stdin_open === true && { OpenStdin: true }),
@@ -97,7 +97,7 @@ function capabilities(names: readonly string[] = []): readonly string[] {
 function healthcheckOf({ healthcheck }: ComposeService): Healthcheck | undefined {
   if (healthcheck === undefined) return undefined;
   if (healthcheck.disable === true) return { Test: ["NONE"] };
-  return given({
+  return omitUndefined({
     Test: healthcheck.test,
     Interval: healthcheck.interval,
     Timeout: healthcheck.timeout,
@@ -130,22 +130,22 @@ function fileTarget({
 
 function secretsOf(
   { secrets = [] }: ComposeService,
-  scene: StackScene,
+  context: StackContext,
 ): readonly SecretReference[] {
   return secrets
     .map((use) => {
-      const { id, name } = scene.secrets.get(use.source ?? "") ?? { id: "", name: "" };
+      const { id, name } = context.secrets.get(use.source ?? "") ?? { id: "", name: "" };
       return { File: fileTarget(use), SecretID: id, SecretName: name };
     })
     .sort((a, b) => (a.SecretName < b.SecretName ? -1 : a.SecretName > b.SecretName ? 1 : 0));
 }
 
-function configsOf(service: ComposeService, scene: StackScene): readonly ConfigReference[] {
+function configsOf(service: ComposeService, context: StackContext): readonly ConfigReference[] {
   const references: ConfigReference[] = (service.configs ?? []).map((use) => {
-    const { id, name } = scene.configs.get(use.source ?? "") ?? { id: "", name: "" };
+    const { id, name } = context.configs.get(use.source ?? "") ?? { id: "", name: "" };
     return { File: fileTarget(use), ConfigID: id, ConfigName: name };
   });
-  const credentials = scene.configs.get(service.credential_spec?.config ?? "");
+  const credentials = context.configs.get(service.credential_spec?.config ?? "");
   if (credentials) {
     references.push({ Runtime: {}, ConfigID: credentials.id, ConfigName: credentials.name });
   }
@@ -156,69 +156,73 @@ function configsOf(service: ComposeService, scene: StackScene): readonly ConfigR
 
 function privilegesOf(
   { credential_spec: credentials }: ComposeService,
-  scene: StackScene,
+  context: StackContext,
 ): ContainerSpec["Privileges"] {
   if (credentials === undefined) return undefined;
   const { config, file, registry } = credentials;
   return {
-    CredentialSpec: given({
-      Config: config === undefined ? undefined : scene.configs.get(config)?.id,
+    CredentialSpec: omitUndefined({
+      Config: config === undefined ? undefined : context.configs.get(config)?.id,
       File: file,
       Registry: registry,
     }),
   };
 }
 
-function mountOf(use: VolumeUse, scene: StackScene): Mount {
+function mountOf(use: VolumeUse, context: StackContext): Mount {
   const { type, source, target, read_only: readOnly, consistency } = use;
   const base = {
     Type: type,
     Target: target,
     ...(readOnly === true && { ReadOnly: true }),
-    ...given({ Consistency: consistency }),
+    ...omitUndefined({ Consistency: consistency }),
   };
   if (type === "tmpfs") {
-    const options = given({ SizeBytes: use.size, Mode: use.mode });
+    const options = omitUndefined({ SizeBytes: use.size, Mode: use.mode });
     return { ...base, ...nonEmpty({ TmpfsOptions: options }) };
   }
   if (type === "bind") {
     return {
       ...base,
-      Source: bindSource(source ?? "", scene),
-      ...nonEmpty({ BindOptions: given({ Propagation: use.propagation }) }),
+      Source: bindSource(source ?? "", context),
+      ...nonEmpty({ BindOptions: omitUndefined({ Propagation: use.propagation }) }),
     };
   }
-  if (type !== "volume" || source === undefined) return { ...base, ...given({ Source: source }) };
-  return { ...base, ...volumeMount(use, source, scene) };
+  if (type !== "volume" || source === undefined)
+    return { ...base, ...omitUndefined({ Source: source }) };
+  return { ...base, ...volumeMount(use, source, context) };
 }
 
 /** A path as nodes know it: relative ones begin at the Compose file's folder. */
-function bindSource(path: string, { folder, world }: StackScene): string {
+function bindSource(path: string, { folder, world }: StackContext): string {
   const isWindows = /^([A-Za-z]:[\\/]|\\\\)/.test(path);
-  return isWindows ? path : resolve(folder, homePath(path, world));
+  return isWindows ? path : resolve(folder, expandHome(path, world));
 }
 
 function volumeMount(
   use: VolumeUse,
   source: string,
-  { stack, model }: StackScene,
+  { stack, model }: StackContext,
 ): Pick<Mount, "Source" | "VolumeOptions"> {
   const volume = model.volumes.get(source);
   const name = volume ? scopedName(stack, source, volume) : source;
-  const own = {
+  const mountOptions = {
     ...(use.nocopy === true && { NoCopy: true }),
-    ...given({ Subpath: use.subpath }),
+    ...omitUndefined({ Subpath: use.subpath }),
   };
-  if (!volume || isExternal(volume)) return { Source: name, VolumeOptions: own };
+  if (!volume || isExternal(volume)) return { Source: name, VolumeOptions: mountOptions };
   const { driver, driver_opts: options } = volume;
   const labels = new Map([...(volume.labels ?? []), ...(use.labels ?? [])]);
   return {
     Source: name,
     VolumeOptions: {
-      ...own,
+      ...mountOptions,
       Labels: stackLabels(stack, labels),
       ...((driver ?? options) && {
-        DriverConfig: given({ Name: driver, Options: options && Object.fromEntries(options) }),
+        DriverConfig: omitUndefined({
+          Name: driver,
+          Options: options && Object.fromEntries(options),
+        }),
       }),
     },
   };

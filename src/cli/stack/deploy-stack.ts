@@ -1,6 +1,6 @@
 import type { CommandContext } from "../command.ts";
 import { scopedName } from "../compose/names.ts";
-import { isExternal, type ComposeStored } from "../compose/read-resources.ts";
+import { isExternal, type ComposeSecretOrConfig } from "../compose/read-resources.ts";
 import { findingText, Report } from "../compose/report.ts";
 import type { Config, Secret, Service, ServiceSpec } from "../engine-api.ts";
 import { ExitError } from "../exit.ts";
@@ -8,14 +8,14 @@ import { filterQuery } from "../flags/filter-flag.ts";
 import { pinImage } from "../client/image-digest.ts";
 import { registryAuthHeader } from "../spec/registry-auth.ts";
 import { servicePath, updateService } from "../client/services.ts";
-import type { StackScene, StoredId } from "./container-spec.ts";
+import type { StackContext, StoredId } from "./container-spec.ts";
 import { stackServiceSpec } from "./service-spec.ts";
 import { readStackData } from "./stack-data.ts";
 import type { StackFiles } from "./stack-files.ts";
-import { IMAGE_LABEL, ofStack } from "./stack-labels.ts";
+import { IMAGE_LABEL, listStackObjects } from "./stack-labels.ts";
 import { createNetworks, missingExternalNetworks, networkNames } from "./stack-networks.ts";
 import { isSameSpec } from "./same-spec.ts";
-import { applyStored, removeUnused, type Applied } from "./stored-versions.ts";
+import { applyVersions, removeUnused, type AppliedVersions } from "./stored-versions.ts";
 
 export interface DeployOptions {
   /** Removes what the stack has and its files no longer name. */
@@ -42,15 +42,15 @@ export async function deployStack(
   const warn = (line: string): void => stderr.write(`${line}\n`);
   checkNames(stack, files);
   const data = await readStackData(context, stack, files);
-  const present = await ofStack<Service>(client, "services", stack);
+  const existing = await listStackObjects<Service>(client, "services", stack);
   const externals = await findExternals(context, stack, files);
 
   const names = new Set([...files.model.services.keys()].map((name) => `${stack}_${name}`));
-  if (options.prune) await pruneServices(context, present, names);
+  if (options.prune) await pruneServices(context, existing, names);
   const missingNetworks = await createNetworks(client, stack, files.model, { say, warn });
-  const secrets = await applyStored(client, "secrets", stack, { wishes: data.secrets, say });
-  const configs = await applyStored(client, "configs", stack, { wishes: data.configs, say });
-  const scene: StackScene = {
+  const secrets = await applyVersions(client, "secrets", stack, { wishes: data.secrets, say });
+  const configs = await applyVersions(client, "configs", stack, { wishes: data.configs, say });
+  const stackContext: StackContext = {
     stack,
     model: files.model,
     folder: files.folder,
@@ -62,8 +62,8 @@ export async function deployStack(
   };
   const namesOfNetworks = await networkNames(client);
   for (const [name, service] of files.model.services) {
-    const spec = stackServiceSpec(name, service, scene);
-    const current = present.find((each) => each.Spec.Name === spec.Name);
+    const spec = stackServiceSpec(name, service, stackContext);
+    const current = existing.find((each) => each.Spec.Name === spec.Name);
     await deployService(context, spec, current, { ...options, namesOfNetworks });
   }
   await removeOld(context, data, { secrets, configs, prune: options.prune });
@@ -98,11 +98,11 @@ async function findExternals(
     const names = externals.map(([key, stored]) => scopedName(stack, key, stored));
     const filters = filterQuery(names.map((name) => ["name", name]));
     const stored = await client.get<(Secret | Config)[]>(`/${kind}`, { filters });
-    for (const [index, [key, wish]] of externals.entries()) {
+    for (const [index, [key, desired]] of externals.entries()) {
       const name = names[index] ?? "";
-      const there = stored.find(({ Spec: spec }) => spec.Name === name);
-      if (there) found.set(key, { id: there.ID, name });
-      else reportMissing(report, kind, key, { name, wish });
+      const match = stored.find(({ Spec: spec }) => spec.Name === name);
+      if (match) found.set(key, { id: match.ID, name });
+      else reportMissing(report, kind, key, { name, desired });
     }
     return found;
   };
@@ -121,21 +121,21 @@ function reportMissing(
   report: Report,
   kind: "secrets" | "configs",
   key: string,
-  { name, wish }: { readonly name: string; readonly wish: ComposeStored },
+  { name, desired }: { readonly name: string; readonly desired: ComposeSecretOrConfig },
 ): void {
   const one = kind.slice(0, -1);
   const message = `${one} ${name} is not there: create it with skein ${one} create ${name} FILE`;
-  report.error(wish.at, `${kind}.${key}`, message);
+  report.error(desired.at, `${kind}.${key}`, message);
 }
 
 async function pruneServices(
   { client, stdout }: CommandContext,
-  present: readonly Service[],
-  kept: ReadonlySet<string>,
+  existing: readonly Service[],
+  desiredNames: ReadonlySet<string>,
 ): Promise<void> {
-  for (const { ID: id, Spec: spec } of present) {
+  for (const { ID: id, Spec: spec } of existing) {
     const { Name: name = id } = spec;
-    if (kept.has(name)) continue;
+    if (desiredNames.has(name)) continue;
     stdout.write(`Removing service ${name}\n`);
     await client.delete(servicePath(id));
   }
@@ -151,33 +151,33 @@ async function deployService(
   const { client, stdout, stderr } = context;
   const image = spec.TaskTemplate.ContainerSpec?.Image ?? "";
   const headers = options.withRegistryAuth ? await registryAuthHeader(image, context) : {};
-  const imageStays = current?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
-  const isAsked =
-    options.resolveImage === "always" || (options.resolveImage === "changed" && !imageStays);
-  const pinned = isAsked
+  const isImageUnchanged = current?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
+  const shouldResolve =
+    options.resolveImage === "always" || (options.resolveImage === "changed" && !isImageUnchanged);
+  const pinned = shouldResolve
     ? await pinImage(context, spec, headers)
-    : { spec: current && imageStays ? withImageOf(spec, current.Spec) : spec, warnings: [] };
+    : { spec: current && isImageUnchanged ? withImageOf(spec, current.Spec) : spec, warnings: [] };
   for (const warning of pinned.warnings) stderr.write(`${warning}\n`);
   if (!current) {
     stdout.write(`Creating service ${spec.Name ?? ""}\n`);
-    const created = await client.post<Created>("/services/create", pinned.spec, { headers });
+    const created = await client.post<CreateResponse>("/services/create", pinned.spec, { headers });
     for (const warning of created.Warnings ?? []) stderr.write(`${warning}\n`);
     return;
   }
-  const kept = keepForced(pinned.spec, current.Spec);
-  const isSame = isSameSpec(kept, current.Spec, options.namesOfNetworks);
+  const nextSpec = keepForceUpdate(pinned.spec, current.Spec);
+  const isSame = isSameSpec(nextSpec, current.Spec, options.namesOfNetworks);
   if (!options.withRegistryAuth && isSame) {
     stdout.write(`Service ${spec.Name ?? ""} is up to date\n`);
     return;
   }
   stdout.write(`Updating service ${spec.Name ?? ""} (id: ${current.ID})\n`);
   const query = { registryAuthFrom: "spec" };
-  for (const warning of await updateService(client, current, kept, { query, headers })) {
+  for (const warning of await updateService(client, current, nextSpec, { query, headers })) {
     stderr.write(`${warning}\n`);
   }
 }
 
-interface Created {
+interface CreateResponse {
   readonly Warnings?: readonly string[] | null;
 }
 
@@ -199,7 +199,7 @@ function withImageOf(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
 }
 
 /** A deployment forces nothing: without this every forced update would be followed by another. */
-function keepForced(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+function keepForceUpdate(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   const { ForceUpdate: force = 0 } = current.TaskTemplate;
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: force } };
 }
@@ -213,11 +213,15 @@ async function removeOld(
   {
     prune,
     ...applied
-  }: { readonly secrets: Applied; readonly configs: Applied; readonly prune: boolean },
+  }: {
+    readonly secrets: AppliedVersions;
+    readonly configs: AppliedVersions;
+    readonly prune: boolean;
+  },
 ): Promise<void> {
   for (const kind of ["secrets", "configs"] as const) {
-    const wanted = new Set(data[kind].map(({ base }) => base));
-    const old = applied[kind].old.filter(({ base }) => prune || wanted.has(base));
+    const baseNames = new Set(data[kind].map(({ base }) => base));
+    const old = applied[kind].old.filter(({ base }) => prune || baseNames.has(base));
     for (const name of await removeUnused(client, kind, old)) {
       stdout.write(`Removing ${kind.slice(0, -1)} ${name}\n`);
     }

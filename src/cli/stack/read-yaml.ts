@@ -39,19 +39,19 @@ export function readYaml(text: string, file: string): Result<Located, string> {
     const [document, second] = documentsIn(text, lines, at);
     const start = at(0);
     if (!document) {
-      throw new Unreadable(start, 'the file is empty: a Compose file begins with "services:"');
+      throw new YamlError(start, 'the file is empty: a Compose file begins with "services:"');
     }
-    const [mistake] = document.errors;
-    if (mistake) {
-      const place = at(mistake.pos[0]);
-      throw new Unreadable(place, explain(mistake.message, text, place.line));
+    const [parseError] = document.errors;
+    if (parseError) {
+      const position = at(parseError.pos[0]);
+      throw new YamlError(position, explain(parseError.message, text, position.line));
     }
     if (second?.contents) {
-      throw new Unreadable(at(second.range[0]), "a second document begins: one file holds one");
+      throw new YamlError(at(second.range[0]), "a second document begins: one file holds one");
     }
     return ok(new Converter(at).convert(document.contents, 0).value);
   } catch (error) {
-    if (error instanceof Unreadable) return err(error.message);
+    if (error instanceof YamlError) return err(error.message);
     throw error;
   }
 }
@@ -61,7 +61,7 @@ function documentsIn(
   lines: LineCounter,
   at: (offset: number) => Position,
 ): readonly Document.Parsed[] {
-  const parser = new ShallowParser(lines.addNewLine, at);
+  const parser = new DepthLimitedParser(lines.addNewLine, at);
   const composer = new Composer({
     merge: true,
     // The parser compares each key with all before it; the converter does it with a map.
@@ -72,7 +72,7 @@ function documentsIn(
 }
 
 /** Ends at a file that is nested too deep: the composer calls itself for each level, until the process crashes. */
-class ShallowParser extends Parser {
+class DepthLimitedParser extends Parser {
   readonly #at: (offset: number) => Position;
 
   constructor(onNewLine: (offset: number) => void, at: (offset: number) => Position) {
@@ -84,7 +84,7 @@ class ShallowParser extends Parser {
     yield* super.next(source);
     // Some levels take two places; the converter counts exactly.
     if (this.stack.length > 2 * MAX_DEPTH + 10)
-      throw new Unreadable(this.#at(this.offset), TOO_DEEP);
+      throw new YamlError(this.#at(this.offset), TOO_DEEP);
   }
 }
 
@@ -101,7 +101,7 @@ function explain(message: string, text: string, line: number): string {
 }
 
 /** What YAML allows and a Compose file cannot be. */
-class Unreadable extends Error {
+class YamlError extends Error {
   override readonly name = "Unreadable";
 
   constructor({ file, line, column }: Position, message: string) {
@@ -110,7 +110,7 @@ class Unreadable extends Error {
 }
 
 /** A converted value, and how many values it has itself. An alias shares its anchor's. */
-interface Converted {
+interface ConvertedNode {
   readonly value: Located;
   readonly size: number;
 }
@@ -118,19 +118,19 @@ interface Converted {
 class Converter {
   readonly #at: (offset: number) => Position;
   /** The latest value of each anchor so far; undefined inside that value. */
-  readonly #anchors = new Map<string, Converted | undefined>();
+  readonly #anchors = new Map<string, ConvertedNode | undefined>();
   #aliasedNodes = 0;
 
   constructor(at: (offset: number) => Position) {
     this.#at = at;
   }
 
-  convert(node: unknown, depth: number): Converted {
-    const at = this.#place(node);
+  convert(node: unknown, depth: number): ConvertedNode {
+    const at = this.#positionOf(node);
     if (depth > MAX_DEPTH) {
-      throw new Unreadable(at, TOO_DEEP);
+      throw new YamlError(at, TOO_DEEP);
     }
-    if (isAlias(node)) return this.#aliased(node.source, at);
+    if (isAlias(node)) return this.#resolveAlias(node.source, at);
     const anchor = isNode(node) && "anchor" in node ? node.anchor : undefined;
     if (anchor === undefined) return this.#convertPlain(node, at, depth);
     this.#anchors.set(anchor, undefined);
@@ -139,23 +139,23 @@ class Converter {
     return converted;
   }
 
-  #aliased(source: string, at: Position): Converted {
+  #resolveAlias(source: string, at: Position): ConvertedNode {
     const target = this.#anchors.get(source);
     if (!target) {
-      const why = this.#anchors.has(source)
+      const problem = this.#anchors.has(source)
         ? "is inside the value that it names"
         : "has no anchor before it";
-      throw new Unreadable(at, `the alias *${source} ${why}`);
+      throw new YamlError(at, `the alias *${source} ${problem}`);
     }
     this.#aliasedNodes += target.size;
     if (this.#aliasedNodes <= MAX_ALIASED_NODES) return target;
-    throw new Unreadable(
+    throw new YamlError(
       at,
       `the file is too large: its aliases repeat each other, up to *${source}`,
     );
   }
 
-  #convertPlain(node: unknown, at: Position, depth: number): Converted {
+  #convertPlain(node: unknown, at: Position, depth: number): ConvertedNode {
     const mark = markOf(node);
     const marked = mark ? { mark } : {};
     if (isMap(node)) {
@@ -180,17 +180,17 @@ class Converter {
     let size = 1;
     for (const pair of map.items) {
       if (!isPair(pair)) continue;
-      const keyAt = this.#place(pair.key);
+      const keyAt = this.#positionOf(pair.key);
       const key = keyOf(pair.key);
-      if (key === "") throw new Unreadable(keyAt, "a key must be a text");
-      const converted: Converted = pair.value
+      if (key === "") throw new YamlError(keyAt, "a key must be a text");
+      const converted: ConvertedNode = pair.value
         ? this.convert(pair.value, depth + 1)
         : { value: { kind: "scalar", at: keyAt, value: null, text: "" }, size: 1 };
       size += converted.size;
       const { value } = converted;
       const before = own.get(key);
       if (before) {
-        throw new Unreadable(keyAt, `"${key}" is already defined at line ${before.keyAt.line}`);
+        throw new YamlError(keyAt, `"${key}" is already defined at line ${before.keyAt.line}`);
       }
       if (key !== "<<") own.set(key, { keyAt, value });
       else this.#mergeInto(merged, value);
@@ -202,14 +202,14 @@ class Converter {
   #mergeInto(merged: Map<string, LocatedEntry>, value: Located): void {
     for (const each of value.kind === "list" ? value.items : [value]) {
       if (each.kind !== "map")
-        throw new Unreadable(value.at, "<< must be followed by a map or an alias of one");
+        throw new YamlError(value.at, "<< must be followed by a map or an alias of one");
       for (const [key, entry] of each.entries) {
         if (!merged.has(key)) merged.set(key, entry);
       }
     }
   }
 
-  #place(node: unknown): Position {
+  #positionOf(node: unknown): Position {
     const range = isNode(node) ? node.range : undefined;
     return this.#at(range?.[0] ?? 0);
   }
@@ -229,12 +229,12 @@ function keyOf(key: unknown): string {
   return scalarOf(key).text || (isScalar(key) ? (key.source ?? "") : "");
 }
 
-interface Written {
+interface ScalarValue {
   readonly value: string | number | boolean | null;
   readonly text: string;
 }
 
-function scalarOf(node: unknown): Written {
+function scalarOf(node: unknown): ScalarValue {
   if (!isScalar(node)) return { value: null, text: "" };
   const { value, source } = node;
   if (value === null || value === undefined) return { value: null, text: "" };

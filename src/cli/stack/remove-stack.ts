@@ -3,15 +3,22 @@ import type { CommandContext } from "../command.ts";
 import type { Config, NetworkSummary, Secret, Service, Task } from "../engine-api.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../exit.ts";
 import { formatDuration } from "../format/quantity.ts";
-import { isPassing } from "../progress/wait.ts";
+import { isTransient } from "../progress/wait.ts";
 import { servicePath } from "../client/services.ts";
-import { ofStack } from "./stack-labels.ts";
-import { cannotMakeNetworks } from "./stack-networks.ts";
+import { listStackObjects } from "./stack-labels.ts";
+import { isNetworkApiMissing } from "./stack-networks.ts";
 
 const POLL_MS = 200;
-const PATIENCE_MS = 15_000;
-const NANOSECONDS_A_MS = 1e6;
-const OVER = new Set(["complete", "shutdown", "failed", "rejected", "remove", "orphaned"]);
+const MAX_OUTAGE_MS = 15_000;
+const NS_PER_MS = 1e6;
+const TERMINAL_STATES = new Set([
+  "complete",
+  "shutdown",
+  "failed",
+  "rejected",
+  "remove",
+  "orphaned",
+]);
 
 export interface RemoveOptions {
   /** True does not wait for the tasks to end. */
@@ -30,13 +37,13 @@ export async function removeStack(
   options: RemoveOptions,
 ): Promise<boolean> {
   const { client, stdout } = context;
-  const services = [...(await ofStack<Service>(client, "services", stack))];
-  const secrets = await ofStack<Secret>(client, "secrets", stack);
-  const configs = await ofStack<Config>(client, "configs", stack);
+  const services = [...(await listStackObjects<Service>(client, "services", stack))];
+  const secrets = await listStackObjects<Secret>(client, "secrets", stack);
+  const configs = await listStackObjects<Config>(client, "configs", stack);
   const networks = await networksOf(context, stack);
   if (services.length + secrets.length + configs.length + networks.length === 0) return false;
 
-  const tasks = await ofStack<Task>(client, "tasks", stack);
+  const tasks = await listStackObjects<Task>(client, "tasks", stack);
   services.sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1));
   const removed = await gather(
     services.map(({ ID: id, Spec: { Name: name = id } }) => name),
@@ -46,15 +53,15 @@ export async function removeStack(
     },
   );
   if (!options.detach) await waitForTasks(context, stack, tasks, options.timeout);
-  const things = [
+  const objects = [
     ...configs.map(({ ID: id, Spec: { Name: name } }) => ({ kind: "config", id, name })),
     ...secrets.map(({ ID: id, Spec: { Name: name } }) => ({ kind: "secret", id, name })),
     ...networks.map(({ Id: id, Name: name }) => ({ kind: "network", id, name })),
   ];
   const rest = await gather(
-    things.map(({ id }) => id),
+    objects.map(({ id }) => id),
     async (id) => {
-      const { kind = "", name = id } = things.find((thing) => thing.id === id) ?? {};
+      const { kind = "", name = id } = objects.find((object) => object.id === id) ?? {};
       stdout.write(`Removing ${kind} ${name}\n`);
       await client.delete(`/${kind}s/${id}`);
     },
@@ -68,9 +75,9 @@ async function networksOf(
   stack: string,
 ): Promise<readonly NetworkSummary[]> {
   try {
-    return await ofStack<NetworkSummary>(client, "networks", stack);
+    return await listStackObjects<NetworkSummary>(client, "networks", stack);
   } catch (error) {
-    if (cannotMakeNetworks(error)) return [];
+    if (isNetworkApiMissing(error)) return [];
     throw error;
   }
 }
@@ -83,29 +90,29 @@ async function waitForTasks(
   timeout: number | undefined,
 ): Promise<void> {
   const startMs = clock.monotonicMs();
-  let answeredMs = startMs;
-  let waiting = before.filter(({ Status: status }) => !OVER.has(status.State));
-  let shown = 0;
+  let lastResponseMs = startMs;
+  let waiting = before.filter(({ Status: status }) => !TERMINAL_STATES.has(status.State));
+  let lastCount = 0;
   while (waiting.length > 0) {
     if (interrupt.aborted) {
       const message = `Operation continuing in background.\nUse '${program} stack rm ${stack}' to finish it.`;
       throw new ExitError(message, EXIT.interrupted);
     }
-    if (waiting.length !== shown)
+    if (waiting.length !== lastCount)
       stdout.write(`Waiting for ${tasksText(waiting.length)} to stop\n`);
-    shown = waiting.length;
-    if (timeout !== undefined && clock.monotonicMs() - startMs >= timeout / NANOSECONDS_A_MS) {
+    lastCount = waiting.length;
+    if (timeout !== undefined && clock.monotonicMs() - startMs >= timeout / NS_PER_MS) {
       throw new ExitError(
-        `${tasksText(shown)} of stack ${stack} still run after ${formatDuration(timeout)}: ` +
+        `${tasksText(lastCount)} of stack ${stack} still run after ${formatDuration(timeout)}: ` +
           `its networks, secrets and configs are left; run '${program} stack rm ${stack}' again later`,
       );
     }
     await clock.sleep(POLL_MS, interrupt);
-    const left = await stillThere(client, waiting).catch((error: unknown) => {
-      if (!isPassing(error) || clock.monotonicMs() - answeredMs > PATIENCE_MS) throw error;
+    const remaining = await remainingTasks(client, waiting).catch((error: unknown) => {
+      if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS) throw error;
       return undefined; // An election.
     });
-    if (left) [answeredMs, waiting] = [clock.monotonicMs(), left];
+    if (remaining) [lastResponseMs, waiting] = [clock.monotonicMs(), remaining];
   }
 }
 
@@ -114,18 +121,18 @@ function tasksText(count: number): string {
 }
 
 /** Tasks of removed services have no label to be found by: they are asked for one by one. */
-async function stillThere(
+async function remainingTasks(
   client: CommandContext["client"],
   waiting: readonly Task[],
 ): Promise<Task[]> {
-  const left: Task[] = [];
+  const remaining: Task[] = [];
   for (const task of waiting) {
     try {
       const now = await client.get<Task>(`/tasks/${task.ID}`);
-      if (!OVER.has(now.Status.State)) left.push(now);
+      if (!TERMINAL_STATES.has(now.Status.State)) remaining.push(now);
     } catch (error) {
       if (errorCodeOf(error) !== "notFound") throw error;
     }
   }
-  return left;
+  return remaining;
 }

@@ -12,12 +12,12 @@ export function isSameSpec(
   namesOfNetworks: ReadonlyMap<string, string>,
 ): boolean {
   const [first, second] = [one, other].map((spec) =>
-    stringifyJson(withoutEmpty(whole(spec, namesOfNetworks))),
+    stringifyJson(withoutEmpty(withDefaults(spec, namesOfNetworks))),
   );
   return first === second;
 }
 
-function whole(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, string>): unknown {
+function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, string>): unknown {
   const { TaskTemplate: task, Mode: mode, EndpointSpec: endpoint, ...rest } = spec;
   const { Runtime: _runtime, ContainerSpec: container, RestartPolicy: restart, ...template } = task;
   const networks = (task.Networks ?? []).map((network) => ({
@@ -27,8 +27,8 @@ function whole(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, string>):
   const replicated = mode?.Replicated && { Replicas: mode.Replicated.Replicas ?? 1 };
   return {
     ...rest,
-    UpdateConfig: wholePolicy(spec.UpdateConfig),
-    RollbackConfig: wholePolicy(spec.RollbackConfig),
+    UpdateConfig: policyWithDefaults(spec.UpdateConfig),
+    RollbackConfig: policyWithDefaults(spec.RollbackConfig),
     TaskTemplate: {
       ...template,
       Networks: networks,
@@ -39,13 +39,13 @@ function whole(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, string>):
     Mode: stringifyJson(replicated ?? mode),
     EndpointSpec: {
       Mode: endpoint?.Mode ?? "vip",
-      Ports: (endpoint?.Ports ?? []).map(wholePort),
+      Ports: (endpoint?.Ports ?? []).map(portWithDefaults),
     },
   };
 }
 
 /** Source: docker, daemon/cluster/convert: what a policy says that leaves it out. */
-function wholePolicy(policy: UpdateConfig | undefined): UpdateConfig | undefined {
+function policyWithDefaults(policy: UpdateConfig | undefined): UpdateConfig | undefined {
   return (
     policy && {
       ...policy,
@@ -57,21 +57,21 @@ function wholePolicy(policy: UpdateConfig | undefined): UpdateConfig | undefined
   );
 }
 
-function wholePort(port: PortConfig): PortConfig {
+function portWithDefaults(port: PortConfig): PortConfig {
   return { ...port, Protocol: port.Protocol ?? "tcp", PublishMode: port.PublishMode ?? "ingress" };
 }
 
 function withoutEmpty(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutEmpty);
   if (!isRecord(value)) return value;
-  const kept = Object.entries(value)
+  const entries = Object.entries(value)
     .map(([key, each]) => [key, withoutEmpty(each)] as const)
-    .filter(([, each]) => !isNothing(each))
+    .filter(([, each]) => !isEmpty(each))
     .sort(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(kept);
+  return Object.fromEntries(entries);
 }
 
-function isNothing(value: unknown): boolean {
+function isEmpty(value: unknown): boolean {
   if (typeof value === "object" && value !== null) return Object.keys(value).length === 0;
   return value === undefined || value === null || value === "" || value === 0;
 }

@@ -11,8 +11,8 @@ import type {
   UpdateConfig,
 } from "../engine-api.ts";
 import { nonEmpty } from "../spec/create-spec.ts";
-import { given } from "../spec/policies.ts";
-import { containerSpec, type StackScene } from "./container-spec.ts";
+import { omitUndefined } from "../spec/policies.ts";
+import { containerSpec, type StackContext } from "./container-spec.ts";
 import { IMAGE_LABEL, stackLabels } from "./stack-labels.ts";
 
 /** Networks that every engine has: names of services mean nothing on them. */
@@ -26,15 +26,15 @@ const DEFAULT_NETWORK = "default";
 export function stackServiceSpec(
   name: string,
   service: ComposeService,
-  scene: StackScene,
+  context: StackContext,
 ): ServiceSpec {
   const { deploy, image = "" } = service;
   return {
-    Name: `${scene.stack}_${name}`,
-    Labels: { ...stackLabels(scene.stack, deploy?.labels), [IMAGE_LABEL]: image },
-    TaskTemplate: taskSpec(name, service, scene),
+    Name: `${context.stack}_${name}`,
+    Labels: { ...stackLabels(context.stack, deploy?.labels), [IMAGE_LABEL]: image },
+    TaskTemplate: taskSpec(name, service, context),
     Mode: modeOf(deploy),
-    ...given({
+    ...omitUndefined({
       UpdateConfig: updateConfig(deploy?.update_config),
       RollbackConfig: updateConfig(deploy?.rollback_config),
     }),
@@ -42,27 +42,27 @@ export function stackServiceSpec(
   };
 }
 
-function taskSpec(name: string, service: ComposeService, scene: StackScene): TaskSpec {
+function taskSpec(name: string, service: ComposeService, context: StackContext): TaskSpec {
   const { deploy, logging } = service;
   const { placement } = deploy ?? {};
   const preferences = (placement?.preferences ?? []).map(({ spread = "" }) => ({
     Spread: { SpreadDescriptor: spread },
   }));
   return {
-    ContainerSpec: containerSpec(name, service, scene),
+    ContainerSpec: containerSpec(name, service, context),
     Resources: resourcesOf(deploy),
-    ...given({ RestartPolicy: restartPolicy(service) }),
+    ...omitUndefined({ RestartPolicy: restartPolicy(service) }),
     Placement: {
       ...nonEmpty({ Constraints: placement?.constraints ?? [], Preferences: preferences }),
-      ...given({ MaxReplicas: placement?.max_replicas_per_node }),
+      ...omitUndefined({ MaxReplicas: placement?.max_replicas_per_node }),
     },
     ...(logging && {
       LogDriver: {
-        ...given({ Name: logging.driver }),
+        ...omitUndefined({ Name: logging.driver }),
         ...nonEmpty({ Options: Object.fromEntries(logging.options ?? []) }),
       },
     }),
-    Networks: networksOf(name, service, scene),
+    Networks: networksOf(name, service, context),
     ForceUpdate: 0,
   };
 }
@@ -71,7 +71,7 @@ function taskSpec(name: string, service: ComposeService, scene: StackScene): Tas
 function networksOf(
   name: string,
   { networks }: ComposeService,
-  { stack, model, missingNetworks }: StackScene,
+  { stack, model, missingNetworks }: StackContext,
 ): readonly NetworkAttachment[] {
   const uses =
     networks && networks.size > 0 ? [...networks] : [[DEFAULT_NETWORK, undefined] as const];
@@ -96,9 +96,11 @@ function modeOf({ mode = "replicated", replicas }: Partial<Deploy> = {}): Servic
     case "global-job":
       return { GlobalJob: {} };
     case "replicated-job":
-      return { ReplicatedJob: given({ MaxConcurrent: replicas, TotalCompletions: replicas }) };
+      return {
+        ReplicatedJob: omitUndefined({ MaxConcurrent: replicas, TotalCompletions: replicas }),
+      };
     case "replicated":
-      return { Replicated: given({ Replicas: replicas }) };
+      return { Replicated: omitUndefined({ Replicas: replicas }) };
   }
 }
 
@@ -109,7 +111,7 @@ function updateConfig(
   return {
     Parallelism: policy.parallelism ?? 1,
     MaxFailureRatio: policy.max_failure_ratio ?? 0,
-    ...given({
+    ...omitUndefined({
       Delay: policy.delay,
       FailureAction: policy.failure_action,
       Monitor: policy.monitor,
@@ -127,11 +129,15 @@ function resourcesOf(deploy: Deploy | undefined): NonNullable<TaskSpec["Resource
   );
   return {
     ...(limits && {
-      Limits: given({ NanoCPUs: limits.cpus, MemoryBytes: limits.memory, Pids: limits.pids }),
+      Limits: omitUndefined({
+        NanoCPUs: limits.cpus,
+        MemoryBytes: limits.memory,
+        Pids: limits.pids,
+      }),
     }),
     ...(reservations && {
       Reservations: {
-        ...given({ NanoCPUs: reservations.cpus, MemoryBytes: reservations.memory }),
+        ...omitUndefined({ NanoCPUs: reservations.cpus, MemoryBytes: reservations.memory }),
         ...nonEmpty({ GenericResources: generic }),
       },
     }),
@@ -142,7 +148,7 @@ function resourcesOf(deploy: Deploy | undefined): NonNullable<TaskSpec["Resource
 function restartPolicy({ deploy, restart = "no" }: ComposeService): RestartPolicy | undefined {
   const policy = deploy?.restart_policy;
   if (policy) {
-    return given({
+    return omitUndefined({
       Condition: policy.condition,
       Delay: policy.delay,
       MaxAttempts: policy.max_attempts,
@@ -161,12 +167,15 @@ function restartPolicy({ deploy, restart = "no" }: ComposeService): RestartPolic
 function endpointSpec({ deploy, ports = [] }: ComposeService): EndpointSpec {
   const configs = ports
     .map(({ name, protocol, target, published, mode }) => ({
-      ...given({ Name: name }),
+      ...omitUndefined({ Name: name }),
       Protocol: protocol,
       TargetPort: target,
-      ...given({ PublishedPort: published }),
+      ...omitUndefined({ PublishedPort: published }),
       PublishMode: mode,
     }))
     .sort((a, b) => (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0));
-  return given({ Mode: deploy?.endpoint_mode, Ports: configs.length > 0 ? configs : undefined });
+  return omitUndefined({
+    Mode: deploy?.endpoint_mode,
+    Ports: configs.length > 0 ? configs : undefined,
+  });
 }

@@ -2,18 +2,18 @@ import { resolve } from "node:path";
 import type { Position } from "../compose/located.ts";
 import { scopedName } from "../compose/names.ts";
 import { keyAt } from "../compose/read.ts";
-import { isExternal, type ComposeStored } from "../compose/read-resources.ts";
+import { isExternal, type ComposeSecretOrConfig } from "../compose/read-resources.ts";
 import type { ComposeService } from "../compose/read-service.ts";
 import { findingText, Report } from "../compose/report.ts";
-import { NotText } from "../decode-text.ts";
+import { InvalidTextError } from "../decode-text.ts";
 import { ExitError } from "../exit.ts";
 import { cut } from "../notation/key-value.ts";
 import { parseEnvironmentFile } from "../spec/environment.ts";
-import type { World } from "../cli-environment.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
 import type { StackFiles } from "./stack-files.ts";
 
 /** A secret or config that the stack is to have. */
-export interface StoredWish {
+export interface DataSpec {
   /** The name in the Compose files. */
   readonly key: string;
   /** The name in the swarm, before anything about it changes. */
@@ -27,15 +27,15 @@ export interface StoredWish {
 
 /** What the files say that Compose files name. */
 export interface StackData {
-  readonly secrets: readonly StoredWish[];
-  readonly configs: readonly StoredWish[];
+  readonly secrets: readonly DataSpec[];
+  readonly configs: readonly DataSpec[];
   /** The variables of each service's containers, in order of their names. */
   readonly environments: ReadonlyMap<string, readonly string[]>;
 }
 
 /** Reads every file that the Compose files name; rejects with all that cannot be read. */
 export async function readStackData(
-  world: World,
+  cli: CliEnvironment,
   stack: string,
   files: StackFiles,
 ): Promise<StackData> {
@@ -43,33 +43,37 @@ export async function readStackData(
   const { model } = files;
   const environments = new Map<string, readonly string[]>();
   for (const [name, service] of model.services) {
-    environments.set(name, await environmentOf(world, name, service, { files, report }));
+    environments.set(name, await environmentOf(cli, name, service, { files, report }));
   }
-  const wishes = async (kind: "secrets" | "configs"): Promise<readonly StoredWish[]> => {
-    const made: StoredWish[] = [];
+  const readSpecs = async (kind: "secrets" | "configs"): Promise<readonly DataSpec[]> => {
+    const specs: DataSpec[] = [];
     for (const [key, stored] of model[kind]) {
       if (isExternal(stored)) continue;
-      const data = await dataOf(world, `${kind}.${key}`, stored, { files, report });
-      made.push(wishOf(stack, key, stored, data));
+      const data = await dataOf(cli, `${kind}.${key}`, stored, { files, report });
+      specs.push(dataSpecOf(stack, key, stored, data));
     }
-    return made;
+    return specs;
   };
-  const data = { secrets: await wishes("secrets"), configs: await wishes("configs"), environments };
+  const data = {
+    secrets: await readSpecs("secrets"),
+    configs: await readSpecs("configs"),
+    environments,
+  };
   if (report.errors.length > 0) throw new ExitError(report.errors.map(findingText).join("\n"));
   return data;
 }
 
-interface Reading {
+interface ReadContext {
   readonly files: StackFiles;
   readonly report: Report;
 }
 
-function wishOf(
+function dataSpecOf(
   stack: string,
   key: string,
-  stored: ComposeStored,
+  stored: ComposeSecretOrConfig,
   data: Uint8Array | undefined,
-): StoredWish {
+): DataSpec {
   const { driver, driver_opts: options, template_driver: templateDriver } = stored;
   return {
     key,
@@ -84,10 +88,10 @@ function wishOf(
 }
 
 async function dataOf(
-  world: World,
+  cli: CliEnvironment,
   path: string,
-  stored: ComposeStored,
-  { files: { folder, lookup }, report }: Reading,
+  stored: ComposeSecretOrConfig,
+  { files: { folder, lookup }, report }: ReadContext,
 ): Promise<Uint8Array | undefined> {
   const { file, environment, content } = stored;
   if (content !== undefined) return new TextEncoder().encode(content);
@@ -99,7 +103,7 @@ async function dataOf(
   }
   if (file === undefined) return undefined;
   try {
-    return await world.readFile(resolve(folder, homePath(file, world)));
+    return await cli.readFile(resolve(folder, expandHome(file, cli)));
   } catch {
     const message = `cannot read ${file}: is it there, and may this user read it?`;
     report.error(keyAt(stored, "file"), `${path}.file`, message);
@@ -108,7 +112,7 @@ async function dataOf(
 }
 
 /** `~` at the beginning of a path is the home of whoever deploys. */
-export function homePath(path: string, { env }: Pick<World, "env">): string {
+export function expandHome(path: string, { env }: Pick<CliEnvironment, "env">): string {
   return path.replace(/^~(?=\/|$)/, env["HOME"] ?? "~");
 }
 
@@ -117,19 +121,19 @@ export function homePath(path: string, { env }: Pick<World, "env">): string {
  * command's environment. Source: docker, cli/compose/loader resolveEnvironment.
  */
 async function environmentOf(
-  world: World,
+  cli: CliEnvironment,
   name: string,
   service: ComposeService,
-  { files: { folder, lookup }, report }: Reading,
+  { files: { folder, lookup }, report }: ReadContext,
 ): Promise<readonly string[]> {
   const byName = new Map<string, string | null>();
   for (const { path = "", required = true, at } of service.env_file ?? []) {
-    const text = await readOptional(world, resolve(folder, path));
+    const text = await readOptional(cli, resolve(folder, path));
     if (text === undefined) {
       if (required) reportMissing(report, at, `services.${name}.env_file`, path);
       continue;
     }
-    for (const variable of parseEnvironmentFile(text, path, world.env)) {
+    for (const variable of parseEnvironmentFile(text, path, cli.env)) {
       const [key, value = ""] = cut(variable, "=");
       byName.set(key, value);
     }
@@ -147,11 +151,11 @@ function reportMissing(report: Report, at: Position, field: string, path: string
   );
 }
 
-async function readOptional(world: World, path: string): Promise<string | undefined> {
+async function readOptional(cli: CliEnvironment, path: string): Promise<string | undefined> {
   try {
-    return await world.readTextFile(path);
+    return await cli.readTextFile(path);
   } catch (error) {
-    if (error instanceof NotText) throw error;
+    if (error instanceof InvalidTextError) throw error;
     return undefined;
   }
 }

@@ -6,10 +6,10 @@ import { loadCompose } from "../compose/load.ts";
 import type { Located, LocatedMap } from "../compose/located.ts";
 import type { ComposeModel } from "../compose/model.ts";
 import { findingText } from "../compose/report.ts";
-import { decodeText, NotText } from "../decode-text.ts";
+import { decodeText, InvalidTextError } from "../decode-text.ts";
 import { ExitError } from "../exit.ts";
 import { readYaml } from "./read-yaml.ts";
-import type { World } from "../cli-environment.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
 
 /** Files that are read when none is named. Source: Compose Specification, Compose file. */
 const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
@@ -33,15 +33,18 @@ export interface StackFiles {
 }
 
 /** Reads Compose files; tells warnings on stderr, and rejects with all errors, one a line. */
-export async function readStackFiles(world: World, options: StackFileOptions): Promise<StackFiles> {
-  const { stderr } = world;
-  const named = await readNamed(world, options.composeFile ?? []);
-  const [first] = named;
+export async function readStackFiles(
+  cli: CliEnvironment,
+  options: StackFileOptions,
+): Promise<StackFiles> {
+  const { stderr } = cli;
+  const sources = await readSources(cli, options.composeFile ?? []);
+  const [first] = sources;
   const isPiped = first === undefined || first.name === "stdin";
-  const folder = isPiped ? world.folder : resolve(world.folder, dirname(first.path));
-  const lookup = await variables(world, folder, options.envFile);
+  const folder = isPiped ? cli.folder : resolve(cli.folder, dirname(first.path));
+  const lookup = await variables(cli, folder, options.envFile);
   const documents: Located[] = [];
-  for (const { name, text } of named) {
+  for (const { name, text } of sources) {
     const read = readYaml(text, name);
     if (!read.ok) throw new ExitError(read.error);
     documents.push(read.value);
@@ -56,38 +59,41 @@ export async function readStackFiles(world: World, options: StackFileOptions): P
   return { model, merged, folder, lookup };
 }
 
-interface NamedText {
+interface SourceFile {
   /** As messages call it. */
   readonly name: string;
   readonly path: string;
   readonly text: string;
 }
 
-async function readNamed(world: World, paths: readonly string[]): Promise<readonly NamedText[]> {
-  if (paths.length === 0) return [await readDefault(world)];
-  const named: NamedText[] = [];
+async function readSources(
+  cli: CliEnvironment,
+  paths: readonly string[],
+): Promise<readonly SourceFile[]> {
+  if (paths.length === 0) return [await readDefault(cli)];
+  const sources: SourceFile[] = [];
   for (const path of paths) {
     if (path === "-") {
-      named.push({ name: "stdin", path, text: decodeText(await world.readInput(), "stdin") });
+      sources.push({ name: "stdin", path, text: decodeText(await cli.readInput(), "stdin") });
       continue;
     }
     try {
-      named.push({ name: path, path, text: await world.readTextFile(path) });
+      sources.push({ name: path, path, text: await cli.readTextFile(path) });
     } catch (cause) {
-      if (cause instanceof NotText) throw cause;
+      if (cause instanceof InvalidTextError) throw cause;
       const message = `cannot read the Compose file ${path}: is it there, and may this user read it?`;
       throw new ExitError(message, undefined, { cause });
     }
   }
-  return named;
+  return sources;
 }
 
-async function readDefault(world: World): Promise<NamedText> {
+async function readDefault(cli: CliEnvironment): Promise<SourceFile> {
   for (const path of DEFAULT_FILES) {
     try {
-      return { name: path, path, text: await world.readTextFile(path) };
+      return { name: path, path, text: await cli.readTextFile(path) };
     } catch (error) {
-      if (errorCodeOf(error) === "cancelled" || error instanceof NotText) throw error;
+      if (errorCodeOf(error) === "cancelled" || error instanceof InvalidTextError) throw error;
     }
   }
   throw new ExitError(
@@ -97,22 +103,22 @@ async function readDefault(world: World): Promise<NamedText> {
 
 /** The environment, over the files that are named, or over `.env` beside the first Compose file. */
 async function variables(
-  world: World,
+  cli: CliEnvironment,
   folder: string,
   files: readonly string[] | undefined,
 ): Promise<StackFiles["lookup"]> {
   const fromFiles = new Map<string, string>();
   for (const path of files ?? [join(folder, ".env")]) {
     try {
-      const text = await world.readTextFile(path);
+      const text = await cli.readTextFile(path);
       const parsed = parseDotEnv(text);
-      if (!parsed.ok) throw new NotText("invalidArgument", `${path}: ${parsed.error}`);
+      if (!parsed.ok) throw new InvalidTextError("invalidArgument", `${path}: ${parsed.error}`);
       for (const [name, value] of parsed.value) fromFiles.set(name, value);
     } catch (cause) {
-      if (cause instanceof NotText) throw cause;
+      if (cause instanceof InvalidTextError) throw cause;
       if (files === undefined) continue; // There need not be a .env.
       throw new ExitError(`cannot read --env-file ${path}: is it there?`, undefined, { cause });
     }
   }
-  return (name) => ownValue(world.env, name) ?? fromFiles.get(name);
+  return (name) => ownValue(cli.env, name) ?? fromFiles.get(name);
 }

@@ -14,7 +14,7 @@ export function stackLabels(
 }
 
 /** Everything of one kind that belongs to a stack. */
-export async function ofStack<T>(
+export async function listStackObjects<T>(
   client: EngineClient,
   kind: "services" | "tasks" | "secrets" | "configs" | "networks",
   stack: string,

@@ -5,8 +5,8 @@ import { scopedName } from "../compose/names.ts";
 import { isExternal, type ComposeNetwork } from "../compose/read-resources.ts";
 import type { NetworkSummary } from "../engine-api.ts";
 import { nonEmpty } from "../spec/create-spec.ts";
-import { given } from "../spec/policies.ts";
-import { ofStack, stackLabels } from "./stack-labels.ts";
+import { omitUndefined } from "../spec/policies.ts";
+import { listStackObjects, stackLabels } from "./stack-labels.ts";
 
 /** Networks of engines themselves, which need not be looked for. */
 const PREDEFINED = new Set(["host", "bridge", "none"]);
@@ -59,18 +59,18 @@ export async function createNetworks(
   model: ComposeModel,
   { say, warn }: { readonly say: (line: string) => void; readonly warn: (line: string) => void },
 ): Promise<ReadonlySet<string>> {
-  const wanted = [...usedNetworks(stack, model)].filter(
+  const desired = [...usedNetworks(stack, model)].filter(
     ([, network]) => !network || !isExternal(network),
   );
   const missing = new Set<string>();
-  const present = await presentNetworks(client, stack);
-  for (const [name, network] of wanted) {
-    if (present.has(name)) continue;
+  const existing = await existingNetworks(client, stack);
+  for (const [name, network] of desired) {
+    if (existing.has(name)) continue;
     try {
       await client.post("/networks/create", networkRequest(stack, name, network));
       say(`Creating network ${name}`);
     } catch (error) {
-      if (!cannotMakeNetworks(error)) throw error;
+      if (!isNetworkApiMissing(error)) throw error;
       missing.add(name);
     }
   }
@@ -92,23 +92,23 @@ export async function networkNames(client: EngineClient): Promise<ReadonlyMap<st
     const all = [...networks, ...predefined.filter((network) => network !== undefined)];
     return new Map(all.map(({ Id: id, Name: name }) => [id, name]));
   } catch (error) {
-    if (cannotMakeNetworks(error)) return new Map();
+    if (isNetworkApiMissing(error)) return new Map();
     throw error;
   }
 }
 
-async function presentNetworks(client: EngineClient, stack: string): Promise<ReadonlySet<string>> {
+async function existingNetworks(client: EngineClient, stack: string): Promise<ReadonlySet<string>> {
   try {
-    const present = await ofStack<NetworkSummary>(client, "networks", stack);
-    return new Set(present.map(({ Name: name }) => name));
+    const existing = await listStackObjects<NetworkSummary>(client, "networks", stack);
+    return new Set(existing.map(({ Name: name }) => name));
   } catch (error) {
-    if (cannotMakeNetworks(error)) return new Set();
+    if (isNetworkApiMissing(error)) return new Set();
     throw error;
   }
 }
 
 /** A daemon without networks does not know the path: that is not how it says that one is missing. */
-export function cannotMakeNetworks(error: unknown): boolean {
+export function isNetworkApiMissing(error: unknown): boolean {
   const code = errorCodeOf(error);
   return (
     code === "unimplemented" || (code === "notFound" && messageOf(error).includes("page not found"))
@@ -118,10 +118,10 @@ export function cannotMakeNetworks(error: unknown): boolean {
 function networkRequest(stack: string, name: string, network: ComposeNetwork | undefined): object {
   const { driver, driver_opts: options, ipam, labels } = network ?? {};
   const pools = (ipam?.config ?? []).map(({ subnet, gateway, ip_range: range }) =>
-    given({ Subnet: subnet, Gateway: gateway, IPRange: range }),
+    omitUndefined({ Subnet: subnet, Gateway: gateway, IPRange: range }),
   );
   const address = {
-    ...given({ Driver: ipam?.driver }),
+    ...omitUndefined({ Driver: ipam?.driver }),
     ...nonEmpty({ Config: pools, Options: Object.fromEntries(ipam?.options ?? []) }),
   };
   return {
@@ -129,7 +129,7 @@ function networkRequest(stack: string, name: string, network: ComposeNetwork | u
     Driver: driver ?? "overlay",
     Labels: stackLabels(stack, labels),
     ...nonEmpty({ Options: Object.fromEntries(options ?? []), IPAM: address }),
-    ...given({
+    ...omitUndefined({
       Internal: network?.internal,
       Attachable: network?.attachable,
       EnableIPv4: network?.enable_ipv4,

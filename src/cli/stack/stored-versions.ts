@@ -10,10 +10,10 @@ import {
   stackVersionName,
 } from "../../model/labels/stack-labels.ts";
 import type { StoredId } from "./container-spec.ts";
-import type { StoredWish } from "./stack-data.ts";
-import { ofStack } from "./stack-labels.ts";
+import type { DataSpec } from "./stack-data.ts";
+import { listStackObjects } from "./stack-labels.ts";
 
-type Stored = Secret | Config;
+type SecretOrConfig = Secret | Config;
 type Kind = "secrets" | "configs";
 
 /** A secret or config that another has taken the place of, or that is no longer asked for. */
@@ -23,7 +23,7 @@ export interface OldVersion extends StoredId {
 }
 
 /** Secrets or configs of a stack, as its services are to name them. */
-export interface Applied {
+export interface AppliedVersions {
   readonly byKey: ReadonlyMap<string, StoredId>;
   /** Those of the stack that are not of this deployment. */
   readonly old: readonly OldVersion[];
@@ -34,26 +34,30 @@ export interface Applied {
  * has changed is made anew under a name of its own, NAME-DIGEST: what is stored never changes, and the
  * tasks that use the old one keep it until they are replaced.
  */
-export async function applyStored(
+export async function applyVersions(
   client: EngineClient,
   kind: Kind,
   stack: string,
-  given: { readonly wishes: readonly StoredWish[]; readonly say: (line: string) => void },
-): Promise<Applied> {
-  const present = await ofStack<Stored>(client, kind, stack);
+  options: { readonly wishes: readonly DataSpec[]; readonly say: (line: string) => void },
+): Promise<AppliedVersions> {
+  const existing = await listStackObjects<SecretOrConfig>(client, kind, stack);
   const byKey = new Map<string, StoredId>();
-  for (const wish of given.wishes) {
-    const versions = present.filter(({ Spec: { Name: name, Labels: labels } }) =>
-      [name, labels?.[BASE_LABEL]].includes(wish.base),
+  for (const desired of options.wishes) {
+    const versions = existing.filter(({ Spec: { Name: name, Labels: labels } }) =>
+      [name, labels?.[BASE_LABEL]].includes(desired.base),
     );
-    const same = versions.find((version) => holdsTheSame(kind, version, wish));
+    const same = versions.find((version) => hasSameContent(kind, version, desired));
     const applied = same
-      ? await relabelled(client, kind, stack, same, wish)
-      : await create(client, kind, stack, { wish, isFirst: versions.length === 0, say: given.say });
-    byKey.set(wish.key, applied);
+      ? await updateLabels(client, kind, stack, same, desired)
+      : await create(client, kind, stack, {
+          desired,
+          isFirst: versions.length === 0,
+          say: options.say,
+        });
+    byKey.set(desired.key, applied);
   }
   const used = new Set([...byKey.values()].map(({ id }) => id));
-  const old = present
+  const old = existing
     .filter(({ ID: id }) => !used.has(id))
     .map(({ ID: id, Spec: { Name: name, Labels: labels } }) => ({
       id,
@@ -67,20 +71,20 @@ async function create(
   client: EngineClient,
   kind: Kind,
   stack: string,
-  { wish, isFirst, say }: { wish: StoredWish; isFirst: boolean; say: (line: string) => void },
+  { desired, isFirst, say }: { desired: DataSpec; isFirst: boolean; say: (line: string) => void },
 ): Promise<StoredId> {
-  const digest = digestOf(kind, wish);
-  const name = isFirst ? wish.base : stackVersionName(wish.base, digest);
+  const digest = digestOf(kind, desired);
+  const name = isFirst ? desired.base : stackVersionName(desired.base, digest);
   say(`Creating ${kind.slice(0, -1)} ${name}`);
   const { ID: id } = await client.post<{ readonly ID: string }>(`/${kind}/create`, {
     Name: name,
     Labels: {
-      ...labelsOf(kind, stack, wish, digest),
-      ...(!isFirst && { [BASE_LABEL]: wish.base }),
+      ...labelsOf(kind, stack, desired, digest),
+      ...(!isFirst && { [BASE_LABEL]: desired.base }),
     },
-    ...(wish.data && { Data: Buffer.from(wish.data).toString("base64") }),
-    ...(wish.driver && { Driver: wish.driver }),
-    ...(wish.templateDriver !== undefined && { Templating: { Name: wish.templateDriver } }),
+    ...(desired.data && { Data: Buffer.from(desired.data).toString("base64") }),
+    ...(desired.driver && { Driver: desired.driver }),
+    ...(desired.templateDriver !== undefined && { Templating: { Name: desired.templateDriver } }),
   });
   return { id, name };
 }
@@ -88,32 +92,32 @@ async function create(
 function labelsOf(
   kind: Kind,
   stack: string,
-  wish: StoredWish,
+  desired: DataSpec,
   digest: string,
 ): Readonly<Record<string, string>> {
   return {
-    ...wish.labels,
+    ...desired.labels,
     [STACK_LABEL]: stack,
     ...(kind === "secrets" && { [DIGEST_LABEL]: digest }),
   };
 }
 
 /** Labels are all that may change of what is stored. */
-async function relabelled(
+async function updateLabels(
   client: EngineClient,
   kind: Kind,
   stack: string,
-  { ID: id, Version: version, Spec: spec }: Stored,
-  wish: StoredWish,
+  { ID: id, Version: version, Spec: spec }: SecretOrConfig,
+  desired: DataSpec,
 ): Promise<StoredId> {
   const { Labels: labels = {}, Name: name } = spec;
   const base = labels[BASE_LABEL];
-  const wanted = {
-    ...labelsOf(kind, stack, wish, labels[DIGEST_LABEL] ?? ""),
+  const desiredLabels = {
+    ...labelsOf(kind, stack, desired, labels[DIGEST_LABEL] ?? ""),
     ...(base !== undefined && { [BASE_LABEL]: base }),
   };
-  if (sortedText(wanted) !== sortedText(labels)) {
-    const update = { ...spec, Labels: wanted };
+  if (sortedText(desiredLabels) !== sortedText(labels)) {
+    const update = { ...spec, Labels: desiredLabels };
     await client.post(`/${kind}/${id}/update`, update, { query: { version: version.Index } });
   }
   return { id, name };
@@ -123,20 +127,20 @@ function sortedText(labels: Readonly<Record<string, string>>): string {
   return JSON.stringify(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function holdsTheSame(kind: Kind, { Spec: spec }: Stored, wish: StoredWish): boolean {
-  if (spec.Templating?.Name !== wish.templateDriver) return false;
+function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: DataSpec): boolean {
+  if (spec.Templating?.Name !== desired.templateDriver) return false;
   if (kind === "secrets") {
-    if (!wish.data) return "Driver" in spec && spec.Driver?.Name === wish.driver?.Name;
-    return spec.Labels?.[DIGEST_LABEL] === digestOf(kind, wish);
+    if (!desired.data) return "Driver" in spec && spec.Driver?.Name === desired.driver?.Name;
+    return spec.Labels?.[DIGEST_LABEL] === digestOf(kind, desired);
   }
-  return (spec.Data ?? "") === Buffer.from(wish.data ?? []).toString("base64");
+  return (spec.Data ?? "") === Buffer.from(desired.data ?? []).toString("base64");
 }
 
 /**
  * A digest of the data. That of a secret stands where those who may not read the secret can see it: it
  * is made slowly, and with the secret's name, so that guessing a weak password is slow as well.
  */
-function digestOf(kind: Kind, { base, data, driver }: StoredWish): string {
+function digestOf(kind: Kind, { base, data, driver }: DataSpec): string {
   const bytes = data ?? new TextEncoder().encode(JSON.stringify(driver ?? {}));
   if (kind === "secrets") {
     return scryptSync(bytes, stackDigestSalt(base), STACK_DIGEST_BYTES).toString("hex");

@@ -15,7 +15,7 @@ import {
   makeTaskStatus,
   type LogMessage,
 } from "../../../src/model/generated/types.ts";
-import { HastyClock, skein, type Outcome } from "../../cli/run-in-process.ts";
+import { InstantClock, skein, type Outcome } from "../../cli/run-in-process.ts";
 import { ApiScene, openStream, type HttpAnswer } from "../support/api-scene.ts";
 import { docker, dockerTest } from "../support/docker-cli.ts";
 
@@ -62,7 +62,7 @@ function sends(scene: ApiScene, ...parts: readonly (readonly (LogMessage | Error
 }
 
 const run = (scene: ApiScene, ...args: readonly string[]): Promise<Outcome> =>
-  skein(args, { host: `unix://${scene.socket}`, clock: new HastyClock() });
+  skein(args, { host: `unix://${scene.socket}`, clock: new InstantClock() });
 
 test("logs: lines come in frames, with times and details in front if they are asked for", async (t) => {
   await using scene = await sceneWithTask();

@@ -1,6 +1,6 @@
 import test from "ava";
 import { makeAnnotations, makeSecret, makeSecretSpec } from "../../../src/model/generated/types.ts";
-import { HastyClock, skein } from "../../cli/run-in-process.ts";
+import { InstantClock, skein } from "../../cli/run-in-process.ts";
 import { ApiScene, type HttpAnswer } from "../support/api-scene.ts";
 import { docker, dockerTest, type Ran } from "../support/docker-cli.ts";
 
@@ -192,7 +192,7 @@ dockerTest("skein prints of secrets and configs what docker prints", async (t) =
       const theirs = await docker(scene, ...line);
       const ours = await skein(line, {
         host: `unix://${scene.socket}`,
-        clock: new HastyClock(Date.now()),
+        clock: new InstantClock(Date.now()),
       });
       t.is(withoutAges(ours.stdout.trim()), withoutAges(theirs.out), line.join(" "));
     }

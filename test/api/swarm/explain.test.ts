@@ -5,7 +5,7 @@ import {
   makeTaskStatus,
   makeAnnotations,
 } from "../../../src/model/generated/types.ts";
-import { HastyClock, skein } from "../../cli/run-in-process.ts";
+import { InstantClock, skein } from "../../cli/run-in-process.ts";
 import { ApiScene } from "../support/api-scene.ts";
 
 const ERR = "no suitable node (scheduling constraints not satisfied on 1 node)";
@@ -50,7 +50,7 @@ test("explain: a service by its name, and a task by its id or its place", async 
 
 test("explain: the command prints sentences, or JSON, and says what is not there", async (t) => {
   await using scene = await pendingScene();
-  const given = { host: `unix://${scene.socket}`, clock: new HastyClock() };
+  const given = { host: `unix://${scene.socket}`, clock: new InstantClock() };
 
   const table = await skein(["explain", "web", "nobody"], given);
   const json = await skein(["explain", "--format", "json", "old1"], given);

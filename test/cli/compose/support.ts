@@ -1,4 +1,4 @@
-import { loadCompose, type Loaded } from "../../../src/cli/compose/load.ts";
+import { loadCompose, type LoadResult } from "../../../src/cli/compose/load.ts";
 import type { Located } from "../../../src/cli/compose/located.ts";
 import { findingText } from "../../../src/cli/compose/report.ts";
 import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
@@ -18,7 +18,7 @@ export function yaml(text: string, file = "compose.yaml"): Located {
 }
 
 /** Compose files as one model. */
-export function load(texts: readonly string[], given: Given = {}): Loaded {
+export function load(texts: readonly string[], given: Given = {}): LoadResult {
   const { env = {}, profiles = [], interpolate = true } = given;
   const lookup = (name: string): string | undefined => env[name];
   return loadCompose(

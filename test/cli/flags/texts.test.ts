@@ -1,7 +1,7 @@
 import test from "ava";
 import fc from "fast-check";
 import type { Result } from "../../../src/base/result.ts";
-import { parseFileWish, parseNetworkWish } from "../../../src/cli/notation/attachment.ts";
+import { parseFileFlag, parseNetworkFlag } from "../../../src/cli/notation/attachment.ts";
 import { parseCapability } from "../../../src/cli/notation/capability.ts";
 import { parseCsvRecord } from "../../../src/cli/notation/csv.ts";
 import { parseCredentialSpec } from "../../../src/cli/flags/credential-spec.ts";
@@ -195,7 +195,7 @@ const TABLES: readonly (readonly [string, (text: string) => Result<unknown, stri
   ],
   [
     "parseNetworkWish",
-    parseNetworkWish,
+    parseNetworkFlag,
     [
       ["ov", { name: "ov", aliases: [], driverOptions: {} }],
       [
@@ -208,7 +208,7 @@ const TABLES: readonly (readonly [string, (text: string) => Result<unknown, stri
   ],
   [
     "parseFileWish",
-    parseFileWish,
+    parseFileFlag,
     [
       ["s", { source: "s", target: "s", uid: "0", gid: "0", mode: 0o444 }],
       [
@@ -313,12 +313,12 @@ for (const [name, parse, rows] of TABLES) {
 
 test("parseNetworkWish: fields are fields in every alphabet", (t) => {
   const expected = { name: "é", aliases: ["ü"], driverOptions: {} };
-  t.deepEqual(parseNetworkWish("name=é,alias=ü"), { ok: true, value: expected });
+  t.deepEqual(parseNetworkFlag("name=é,alias=ü"), { ok: true, value: expected });
 });
 
 test("parseMount, parseNetworkWish: a key that objects inherit is kept", (t) => {
   const mount = parseMount("target=/a,volume-label=__proto__=b");
-  const network = parseNetworkWish("name=a,driver-opt=__proto__=b");
+  const network = parseNetworkFlag("name=a,driver-opt=__proto__=b");
 
   t.is(JSON.stringify(mount.ok && mount.value.VolumeOptions), '{"Labels":{"__proto__":"b"}}');
   t.is(JSON.stringify(network.ok && network.value.driverOptions), '{"__proto__":"b"}');
@@ -328,7 +328,7 @@ test("parsePublish, parseNetworkWish, parseCpus: a text of a million characters 
   const digits = "1".repeat(1_000_000);
 
   t.false(parsePublish(digits).ok);
-  t.true(parseNetworkWish(digits).ok);
+  t.true(parseNetworkFlag(digits).ok);
   t.false(parseCpus(`${digits}x`).ok);
   t.false(parseCpus(`0.${digits.replaceAll("1", "0")}1`).ok);
 });

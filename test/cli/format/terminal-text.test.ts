@@ -2,7 +2,7 @@ import test from "ava";
 import {
   escapeControls,
   escapeLogLine,
-  linesFor,
+  escapeForTerminal,
   safeOutput,
 } from "../../../src/cli/format/terminal-text.ts";
 import type { TextOutput } from "../../../src/cli/cli-environment.ts";
@@ -37,10 +37,10 @@ test("escapeLogLine: colours stay, cursor movements do not", (t) => {
 test("linesFor: on a terminal each text stays on its line, certificates as they are", (t) => {
   const pem = "-----BEGIN CERTIFICATE-----\nAB+/=\n-----END CERTIFICATE-----\n";
   const value = { name: "web\nforged  1/1", labels: { "a\nb": ["c\td"] }, count: 3, pem };
-  t.deepEqual(linesFor(output(true), value), {
+  t.deepEqual(escapeForTerminal(output(true), value), {
     ...{ name: "web\\nforged  1/1", labels: { "a\\nb": ["c\\td"] }, count: 3, pem },
   });
-  t.is(linesFor(output(false), value), value);
+  t.is(escapeForTerminal(output(false), value), value);
 });
 
 test("safeOutput: texts are escaped on a terminal alone, bytes never", async (t) => {

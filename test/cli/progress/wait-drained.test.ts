@@ -2,13 +2,13 @@ import test from "ava";
 import type { Task } from "../../../src/cli/engine-api.ts";
 import { node, service, task } from "../cluster.ts";
 import type { Answer } from "../recorded-daemon.ts";
-import { HastyClock, skein, type Outcome } from "../run-in-process.ts";
+import { InstantClock, skein, type Outcome } from "../run-in-process.ts";
 
 function draining(
   flags: string,
   tasksAt: (elapsedMs: number) => readonly Task[] | Answer,
 ): Promise<Outcome> {
-  const clock = new HastyClock();
+  const clock = new InstantClock();
   return skein(["node", "update", ...flags.split(" "), "n1"], {
     clock,
     routes: {

@@ -2,7 +2,7 @@ import test from "ava";
 import type { Service, Task } from "../../../src/cli/engine-api.ts";
 import { node, service, task } from "../cluster.ts";
 import type { Answer, Routes } from "../recorded-daemon.ts";
-import { HastyClock, skein, type Outcome, type Surroundings } from "../run-in-process.ts";
+import { InstantClock, skein, type Outcome, type RunOptions } from "../run-in-process.ts";
 
 /** What the daemon says of the service from a moment on. */
 interface Moment {
@@ -16,9 +16,9 @@ const RUNNING = [task(1, "running"), task(2, "running")];
 
 async function waiting(
   moments: readonly Moment[],
-  given: Surroundings & { readonly line?: string; readonly more?: Routes } = {},
+  given: RunOptions & { readonly line?: string; readonly more?: Routes } = {},
 ): Promise<Outcome> {
-  const clock = given.clock ?? new HastyClock();
+  const clock = given.clock ?? new InstantClock();
   const now = (): Moment => moments.findLast(({ fromMs }) => fromMs <= clock.elapsedMs)!;
   const current = (): { json: Service } => ({ json: now().service ?? WEB });
   return skein((given.line ?? "service scale web=2").split(" "), {
@@ -211,7 +211,7 @@ test("waiting: an interruption leaves the operation to the swarm and exits with 
 test("waiting: sits out an election, but not a daemon that stays away", async (t) => {
   const leaderless = { status: 500, message: "rpc error: The swarm does not have a leader." };
   const lostUntil = async (endMs: number): Promise<Outcome> => {
-    const clock = new HastyClock();
+    const clock = new InstantClock();
     const nodes = (): Answer => {
       const isLost = clock.elapsedMs >= 1000 && clock.elapsedMs < endMs;
       return isLost ? leaderless : { json: [node("n1")] };

@@ -57,8 +57,8 @@ const create = defineCommand({
   },
   run: async (context, { label = [], templateDriver }, [name = "", file = ""]) => {
     const data = await readData(context, file);
-    const wish = { name, data, labels: label, templateDriver };
-    context.stdout.write(`${await createData(context.client, "config", wish)}\n`);
+    const request = { name, data, labels: label, templateDriver };
+    context.stdout.write(`${await createData(context.client, "config", request)}\n`);
   },
 });
 

@@ -34,18 +34,18 @@ export const check = defineCommand({
     format: textFlag("format", "Print with a Go template, or json"),
   },
   run: async ({ client, stdout }, { quiet = false, format }, names) => {
-    const wanted = names.length > 0 ? names : await allNames(() => client.get("/networks"));
+    const networks = names.length > 0 ? names : await allNames(() => client.get("/networks"));
     const nodes = await client.get<Node[]>("/nodes");
     const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname ?? node.ID]));
-    const { found, failure } = await gather(wanted, async (network) => {
+    const { found, failure } = await gather(networks, async (network) => {
       const path = `/networks/${encodeURIComponent(network)}/check`;
       return rowsOf(network, await client.post<NodeFindings[]>(path, {}), hosts);
     });
     const rows = found.flat();
-    const wrong = rows.filter(({ State }) => State === "wrong");
-    const shown = quiet ? wrong : rows;
-    if (shown.length > 0 || !quiet) printListing(stdout, shown, STYLE, format);
-    throwFailures(failure, wrong.length > 0 ? complaint(wrong.length) : undefined);
+    const problems = rows.filter(({ State }) => State === "wrong");
+    const visibleRows = quiet ? problems : rows;
+    if (visibleRows.length > 0 || !quiet) printListing(stdout, visibleRows, STYLE, format);
+    throwFailures(failure, problems.length > 0 ? problemsError(problems.length) : undefined);
   },
 });
 
@@ -83,6 +83,6 @@ function rowsOf(
   );
 }
 
-function complaint(count: number): ExitError {
+function problemsError(count: number): ExitError {
   return new ExitError(count === 1 ? "1 thing is wrong" : `${count} things are wrong`);
 }

@@ -147,7 +147,7 @@ function parseAddress(text: string): Result<string, string> {
 function parseSubnet(text: string): Result<string, string> {
   const [address, prefix] = cut(text, "/");
   const family = isIP(address);
-  const most = family === 4 ? 32 : 128;
-  const sound = family !== 0 && /^\d{1,3}$/.test(prefix ?? "") && Number(prefix) <= most;
-  return sound ? ok(text) : err("it is not a subnet: use CIDR notation, such as 10.9.0.0/24");
+  const maxPrefix = family === 4 ? 32 : 128;
+  const isValid = family !== 0 && /^\d{1,3}$/.test(prefix ?? "") && Number(prefix) <= maxPrefix;
+  return isValid ? ok(text) : err("it is not a subnet: use CIDR notation, such as 10.9.0.0/24");
 }

@@ -17,7 +17,7 @@ import { parseLabel } from "../../notation/key-value.ts";
 import { AVAILABILITIES } from "../../flags/swarm-flags.ts";
 import { renderInspection } from "../../format/inspect.ts";
 import { printListing } from "../../format/listing.ts";
-import { linesFor } from "../../format/terminal-text.ts";
+import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { nodePretty } from "../../format/objects/node-pretty.ts";
 import { nodeRow, NODE_STYLE, sortNodes } from "../../format/objects/node-rows.ts";
 import { waitUntilDrained } from "../../progress/wait-drained.ts";
@@ -79,7 +79,7 @@ const inspect = defineCommand({
     const { found, failure } = await gather(names, async (name) => findNode(client, name));
     stdout.write(
       pretty
-        ? linesFor(stdout, found).map(nodePretty).join("\n")
+        ? escapeForTerminal(stdout, found).map(nodePretty).join("\n")
         : orRefuse(renderInspection(found, format)),
     );
     if (failure) throw failure;

@@ -65,8 +65,8 @@ const create = defineCommand({
       refuse('secret file is required: name one, or "-" to read what is piped in');
     }
     const data = file === undefined ? undefined : await readData(context, file);
-    const wish = { name, data, labels: label, templateDriver, driver };
-    context.stdout.write(`${await createData(context.client, "secret", wish)}\n`);
+    const request = { name, data, labels: label, templateDriver, driver };
+    context.stdout.write(`${await createData(context.client, "secret", request)}\n`);
   },
 });
 

@@ -1,4 +1,4 @@
-import { linesFor } from "../../format/terminal-text.ts";
+import { escapeForTerminal } from "../../format/terminal-text.ts";
 import type { EngineClient } from "../../client/client.ts";
 import {
   defineCommand,
@@ -27,11 +27,11 @@ export interface DataKind<T> {
   readonly removalDetails: string;
 }
 
-interface Identified {
+interface HasId {
   readonly ID: string;
 }
 
-export function listCommand<T extends Identified>(kind: DataKind<T>): CommandDefinition {
+export function listCommand<T extends HasId>(kind: DataKind<T>): CommandDefinition {
   const { name } = kind;
   return defineCommand({
     name: "ls",
@@ -54,7 +54,7 @@ export function listCommand<T extends Identified>(kind: DataKind<T>): CommandDef
   });
 }
 
-export function inspectCommand<T extends Identified>(kind: DataKind<T>): CommandDefinition {
+export function inspectCommand<T extends HasId>(kind: DataKind<T>): CommandDefinition {
   const { name } = kind;
   const operand = name.toUpperCase();
   return defineCommand({
@@ -82,7 +82,7 @@ export function inspectCommand<T extends Identified>(kind: DataKind<T>): Command
       );
       stdout.write(
         pretty
-          ? linesFor(stdout, found).map(kind.pretty).join("\n")
+          ? escapeForTerminal(stdout, found).map(kind.pretty).join("\n")
           : orRefuse(renderInspection(found, format)),
       );
       if (failure) throw failure;
@@ -128,7 +128,7 @@ export async function createData(
   kind: "secret" | "config",
   { name, data, labels, templateDriver, driver }: NewData,
 ): Promise<string> {
-  const created = await client.post<Identified>(`/${kind}s/create`, {
+  const created = await client.post<HasId>(`/${kind}s/create`, {
     Name: name,
     Labels: Object.fromEntries(labels) satisfies Labels,
     ...(data !== undefined && { Data: Buffer.from(data).toString("base64") }),

@@ -7,7 +7,7 @@ export interface Frame {
 }
 
 const HEADER_BYTES = 8;
-const LENGTH_AT = 4;
+const LENGTH_OFFSET = 4;
 /** Far more than a line that an engine passes on in one piece. */
 const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 const SOURCES: Readonly<Record<number, Frame["from"]>> = {
@@ -25,8 +25,8 @@ export async function* framesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
     let at = 0;
     while (rest.length - at >= HEADER_BYTES) {
       const from = SOURCES[rest[at] ?? NaN];
-      const length = rest.readUInt32BE(at + LENGTH_AT);
-      if (from === undefined || length > MAX_FRAME_BYTES) throw garbled();
+      const length = rest.readUInt32BE(at + LENGTH_OFFSET);
+      if (from === undefined || length > MAX_FRAME_BYTES) throw malformedStreamError();
       const end = at + HEADER_BYTES + length;
       if (end > rest.length) break;
       yield { from, bytes: rest.subarray(at + HEADER_BYTES, end) };
@@ -42,7 +42,7 @@ export async function* framesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
   }
 }
 
-function garbled(): OperationalError {
+function malformedStreamError(): OperationalError {
   return new OperationalError(
     "internal",
     "Cannot read the daemon's stream of logs: it is not Docker's format",

@@ -44,14 +44,14 @@ export class LogLines {
     const { timestamps, details: wantsDetails } = this.#options;
     const [time, rest] = timestamps ? splitWord(line) : ["", line];
     const [details, text] = splitWord(rest);
-    const known = new Map(new URLSearchParams(details.replaceAll(",", "&")));
-    const prefix = await this.#prefix(known);
-    for (const key of ["node.id", "service.id", "task.id"]) known.delete(`${CONTEXT}.${key}`);
-    const shown = [...known].map(([key, value]) => `${key}=${value}`).sort();
+    const attributes = new Map(new URLSearchParams(details.replaceAll(",", "&")));
+    const prefix = await this.#prefix(attributes);
+    for (const key of ["node.id", "service.id", "task.id"]) attributes.delete(`${CONTEXT}.${key}`);
+    const pairs = [...attributes].map(([key, value]) => `${key}=${value}`).sort();
     const head =
       (timestamps ? `${time} ` : "") +
       `${prefix}    | ` +
-      (wantsDetails ? `${shown.join(",")} ` : "");
+      (wantsDetails ? `${pairs.join(",")} ` : "");
     if (!isTerminal) return Buffer.concat([Buffer.from(head, "utf8"), text]);
     return Buffer.from(escapeLogLine(head + Buffer.from(text).toString("utf8")));
   }
@@ -64,11 +64,11 @@ export class LogLines {
       );
     });
     const key = `${nodeId} ${taskId}`;
-    const known = this.#prefixes.get(key);
-    if (known !== undefined) return known;
-    const made = await this.#newPrefix(nodeId ?? "", serviceId ?? "", taskId ?? "");
+    const cached = this.#prefixes.get(key);
+    if (cached !== undefined) return cached;
+    const plainPrefix = await this.#newPrefix(nodeId ?? "", serviceId ?? "", taskId ?? "");
     const color = COLORS[this.#prefixes.size % COLORS.length] ?? 0;
-    const prefix = this.#options.colors ? `\u001B[${color}m${made}\u001B[0m` : made;
+    const prefix = this.#options.colors ? `\u001B[${color}m${plainPrefix}\u001B[0m` : plainPrefix;
     this.#prefixes.set(key, prefix);
     return prefix;
   }
@@ -83,27 +83,27 @@ export class LogLines {
       const { Spec } = await this.#client.get<Service>(`/services/${serviceId}`);
       return Spec.Name;
     });
-    const task = await orNothing(this.#client.get<Task>(`/tasks/${taskId}`));
+    const task = await ignoreNotFound(this.#client.get<Task>(`/tasks/${taskId}`));
     const slot = String(task?.Slot ?? 0);
     const id = truncate ? taskId.slice(0, SHORT_ID) : taskId;
     const name = `${service}.${slot}${taskIds ? `.${id}` : ""}`;
     return `${name}@${node}${" ".repeat(Math.max(0, slotDigits - slot.length))}`;
   }
 
-  async #nameOf(id: string, ask: () => Promise<string | undefined>): Promise<string> {
+  async #nameOf(id: string, fetchName: () => Promise<string | undefined>): Promise<string> {
     if (!this.#options.resolve) return id;
-    const known = this.#names.get(id);
-    if (known !== undefined) return known;
-    const name = (await orNothing(ask())) ?? id;
+    const cached = this.#names.get(id);
+    if (cached !== undefined) return cached;
+    const name = (await ignoreNotFound(fetchName())) ?? id;
     this.#names.set(id, name);
     return name;
   }
 }
 
 /** What was found; undefined where it is there no more: its lines may be. */
-async function orNothing<T>(asked: Promise<T>): Promise<T | undefined> {
+async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    return await asked;
+    return await request;
   } catch (error) {
     if (errorCodeOf(error) === "notFound") return undefined;
     throw error;

@@ -25,10 +25,10 @@ export const scale = defineCommand({
   flags: WAIT_FLAGS,
   run: async (context, flags, operands) => {
     const { client, stdout } = context;
-    const wanted = wantedReplicas(operands);
-    const scaled = await gather([...wanted.keys()], async (name) => {
+    const replicaCounts = parseReplicaCounts(operands);
+    const scaled = await gather([...replicaCounts.keys()], async (name) => {
       const current = await client.get<Service>(servicePath(name));
-      const replicas = wanted.get(name) ?? 0;
+      const replicas = replicaCounts.get(name) ?? 0;
       const mode = scaledMode(current.Spec.Mode ?? {}, replicas);
       if (!mode.ok) throw new ExitError(`${name}: ${mode.error}`);
       await updateService(client, current, { ...current.Spec, Mode: mode.value });
@@ -40,15 +40,15 @@ export const scale = defineCommand({
       return;
     }
     const { quiet = false, timeout } = flags;
-    const waited = await gather(scaled.found, async (name) =>
+    const waitResults = await gather(scaled.found, async (name) =>
       waitForService(context, name, { quiet, timeout }),
     );
-    throwFailures(scaled.failure, waited.failure);
+    throwFailures(scaled.failure, waitResults.failure);
   },
 });
 
 /** The number of tasks by service; the last one wins for a service named twice. */
-function wantedReplicas(operands: readonly string[]): ReadonlyMap<string, number> {
+function parseReplicaCounts(operands: readonly string[]): ReadonlyMap<string, number> {
   return new Map(
     operands.map((operand) => {
       const { service, replicas } = orRefuse(parseScale(operand));

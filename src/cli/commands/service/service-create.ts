@@ -1,6 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { defineCommand, orRefuse } from "../../command.ts";
-import { NotText } from "../../decode-text.ts";
+import { InvalidTextError } from "../../decode-text.ts";
 import { CREATE_FLAGS } from "../../flags/service-flags.ts";
 import { pinImage } from "../../client/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";
@@ -9,7 +9,7 @@ import { withCredentialSpec } from "../../spec/credential-spec.ts";
 import { registryAuthHeader } from "../../spec/registry-auth.ts";
 import { newServiceSpec } from "../../spec/create-spec.ts";
 import { newEnvironment, parseEnvironmentFile } from "../../spec/environment.ts";
-import type { World } from "../../cli-environment.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
 
 export const create = defineCommand({
   name: "create",
@@ -48,16 +48,16 @@ export const create = defineCommand({
     const environment = newEnvironment(fromFiles, flags.env ?? [], env);
     const spec = orRefuse(newServiceSpec({ flags, image, args, environment }));
     const headers = flags.withRegistryAuth === true ? await registryAuthHeader(image, context) : {};
-    const referring = await withCredentialSpec(
+    const resolvedSpec = await withCredentialSpec(
       client,
       await addReferences(client, spec, flags),
       flags.credentialSpec,
     );
     const pinned =
       flags.noResolveImage === true
-        ? { spec: referring, warnings: [] }
-        : await pinImage(context, referring, headers);
-    const created = await client.post<Created>("/services/create", pinned.spec, { headers });
+        ? { spec: resolvedSpec, warnings: [] }
+        : await pinImage(context, resolvedSpec, headers);
+    const created = await client.post<CreateResponse>("/services/create", pinned.spec, { headers });
     for (const warning of [...pinned.warnings, ...(created.Warnings ?? [])])
       stderr.write(`${warning}\n`);
     stdout.write(`${created.ID}\n`);
@@ -67,21 +67,21 @@ export const create = defineCommand({
   },
 });
 
-interface Created {
+interface CreateResponse {
   readonly ID: string;
   readonly Warnings?: readonly string[] | null;
 }
 
 async function readEnvironmentFiles(
   paths: readonly string[],
-  world: World,
+  cli: CliEnvironment,
 ): Promise<readonly string[]> {
   const variables: string[] = [];
   for (const path of paths) {
     try {
-      variables.push(...parseEnvironmentFile(await world.readTextFile(path), path, world.env));
+      variables.push(...parseEnvironmentFile(await cli.readTextFile(path), path, cli.env));
     } catch (cause) {
-      if (cause instanceof NotText) throw cause;
+      if (cause instanceof InvalidTextError) throw cause;
       throw new OperationalError("notFound", `Cannot read --env-file ${path}: is it there?`, {
         cause,
       });

@@ -1,4 +1,4 @@
-import { linesFor } from "../../format/terminal-text.ts";
+import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { errorCodeOf } from "../../../base/errors.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { defineCommand, orRefuse, refuse } from "../../command.ts";
@@ -40,8 +40,8 @@ export const inspect = defineCommand({
     if (pretty) {
       const networkNames = await namesOfNetworks(client, found);
       const context = { nowMs: clock.wallMs(), networkNames };
-      const shown = linesFor(stdout, found);
-      stdout.write(shown.map((service) => servicePretty(service, context)).join(""));
+      const escaped = escapeForTerminal(stdout, found);
+      stdout.write(escaped.map((service) => servicePretty(service, context)).join(""));
     } else {
       stdout.write(orRefuse(renderInspection(found, format)));
     }

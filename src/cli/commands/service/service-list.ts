@@ -11,7 +11,7 @@ import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 
 /** The first API version that counts a service's tasks for the client. */
-const COUNTS_TASKS = "1.41";
+const TASK_COUNTS_API = "1.41";
 const SHORT_ID = 12;
 
 export const list = defineCommand({
@@ -31,7 +31,7 @@ export const list = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { filter: filterFlag(["id", "label", "mode", "name", "runtime"]), ...LISTING_FLAGS },
   run: async ({ client, stdout }, { filter, quiet = false, format }) => {
-    const canCount = !quiet && !isOlderApi(await client.version(), COUNTS_TASKS);
+    const canCount = !quiet && !isOlderApi(await client.version(), TASK_COUNTS_API);
     const query = { filters: filterQuery(filter), ...(canCount && { status: true }) };
     const services = sortServices(await client.get<Service[]>("/services", query));
     if (quiet) {

@@ -33,22 +33,22 @@ export const update = defineCommand({
   run: async (context, flags, [name = ""]) => {
     const { client, env, stderr } = context;
     if (flags.rollback === true) {
-      checkRollbackAlone(flags);
+      checkRollbackFlags(flags);
       await rollBack(context, name, flags);
       return;
     }
     const current = await client.get<Service>(servicePath(name));
     const changed = orRefuse(changedServiceSpec(current.Spec, flags, env));
-    const referring = await withCredentialSpec(
+    const resolvedSpec = await withCredentialSpec(
       client,
       await changeReferences(client, changed, flags),
       flags.credentialSpec,
     );
-    const headers = await authHeaders(context, referring, flags);
+    const headers = await authHeaders(context, resolvedSpec, flags);
     const pinned =
       flags.image === undefined || flags.noResolveImage === true
-        ? { spec: referring, warnings: [] }
-        : await pinImage(context, referring, headers);
+        ? { spec: resolvedSpec, warnings: [] }
+        : await pinImage(context, resolvedSpec, headers);
     for (const warning of pinned.warnings) stderr.write(`${warning}\n`);
     await apply(context, name, current, { spec: pinned.spec, headers, flags });
   },
@@ -109,10 +109,10 @@ async function authHeaders(
   return withRegistryAuth ? registryAuthHeader(image, context) : {};
 }
 
-const WITH_ROLLBACK = new Set(["rollback", ...Object.keys(WAIT_FLAGS)]);
+const FLAGS_ALLOWED_WITH_ROLLBACK = new Set(["rollback", ...Object.keys(WAIT_FLAGS)]);
 
-function checkRollbackAlone(flags: UpdateFlags): void {
-  const other = Object.keys(flags).find((key) => !WITH_ROLLBACK.has(key));
+function checkRollbackFlags(flags: UpdateFlags): void {
+  const other = Object.keys(flags).find((key) => !FLAGS_ALLOWED_WITH_ROLLBACK.has(key));
   if (other !== undefined) {
     refuse("other flags may not be combined with --rollback: it restores the whole previous spec");
   }

@@ -7,13 +7,13 @@ import { printListing, type ListingStyle } from "../../format/listing.ts";
 import { naturalOrder } from "../../format/natural-order.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
-import { ofStack } from "../../stack/stack-labels.ts";
+import { listStackObjects } from "../../stack/stack-labels.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 import { checkStackName } from "./stack-flags.ts";
 
 /** The first API version that counts a service's tasks for the client. */
-const COUNTS_TASKS = "1.41";
+const TASK_COUNTS_API = "1.41";
 const SHORT_ID = 12;
 
 const STACK_STYLE: ListingStyle = {
@@ -61,8 +61,8 @@ export const services = defineCommand({
   flags: { filter: filterFlag(["id", "label", "mode", "name"]), ...LISTING_FLAGS },
   run: async ({ client, stdout, stderr }, { filter, quiet = false, format }, [stack = ""]) => {
     checkStackName(stack);
-    const canCount = !quiet && !isOlderApi(await client.version(), COUNTS_TASKS);
-    const found = await ofStack<Service>(client, "services", stack, {
+    const canCount = !quiet && !isOlderApi(await client.version(), TASK_COUNTS_API);
+    const found = await listStackObjects<Service>(client, "services", stack, {
       filters: filter ?? [],
       ...(canCount && { query: { status: true } }),
     });
@@ -99,7 +99,7 @@ export const ps = defineCommand({
   },
   run: async (context, flags, [stack = ""]) => {
     checkStackName(stack);
-    const tasks = await ofStack<Task>(context.client, "tasks", stack, {
+    const tasks = await listStackObjects<Task>(context.client, "tasks", stack, {
       filters: flags.filter ?? [],
     });
     if (tasks.length === 0) refuse(`nothing found in stack: ${stack}`);

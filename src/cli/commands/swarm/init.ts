@@ -83,7 +83,7 @@ export const init = defineCommand({
       .post<string>("/swarm/init", initRequest(flags))
       .catch(adviseAddress);
     if (forced) {
-      stdout.write(goneOnAlone(nodeId, program));
+      stdout.write(forceNewClusterMessage(nodeId, program));
       return;
     }
     stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`);
@@ -112,7 +112,7 @@ async function refuseWithoutSwarm(client: EngineClient): Promise<void> {
   );
 }
 
-function goneOnAlone(nodeId: string, program: string): string {
+function forceNewClusterMessage(nodeId: string, program: string): string {
   return `This node (${nodeId}) is now the only manager of its swarm.
 
 Services, secrets, nodes and keys are as this node knew them. Workers come back by themselves; tasks

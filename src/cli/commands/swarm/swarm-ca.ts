@@ -64,12 +64,12 @@ export const ca = defineCommand({
       },
     });
     if (flags.detach === true) return;
-    const say = (line: string): void => {
+    const print = (line: string): void => {
       if (flags.quiet !== true) stderr.write(`${line}\n`);
     };
-    const done = await waitForRoot(context, say);
+    const done = await waitForRoot(context, print);
     if (flags.quiet === true) return;
-    say(`The join tokens have changed: '${context.program} join-token' prints them.`);
+    print(`The join tokens have changed: '${context.program} join-token' prints them.`);
     printRoot(context, done);
   },
 });
@@ -82,8 +82,12 @@ function printRoot({ stdout }: CommandContext, { TLSInfo: tls }: Swarm): void {
 
 /** As docker does: without --rotate they would change nothing. */
 function refuseWithoutRotate({ caCert, caKey, certExpiry }: CaFlags): void {
-  const given = Object.entries({ "ca-cert": caCert, "ca-key": caKey, "cert-expiry": certExpiry });
-  const [first] = given.flatMap(([name, value]) => (value === undefined ? [] : name));
+  const rotationFlags = Object.entries({
+    "ca-cert": caCert,
+    "ca-key": caKey,
+    "cert-expiry": certExpiry,
+  });
+  const [first] = rotationFlags.flatMap(([name, value]) => (value === undefined ? [] : name));
   if (first !== undefined)
     refuse(`\`--${first}\` flag requires the \`--rotate\` flag to update the CA`);
 }

@@ -12,7 +12,7 @@ import {
 } from "../../flags/flag.ts";
 import { parseLabel } from "../../notation/key-value.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
-import { given } from "../../spec/policies.ts";
+import { omitUndefined } from "../../spec/policies.ts";
 import { printUnlockKey } from "./unlock-key.ts";
 
 const FLAGS = {
@@ -107,21 +107,24 @@ function changedSpec(spec: SwarmSpec, flags: SwarmFlags): SwarmSpec {
     ...labelsWith(spec, remoteContainers),
     Orchestration: {
       ...spec.Orchestration,
-      ...given({ TaskHistoryRetentionLimit: flags.taskHistoryLimit }),
+      ...omitUndefined({ TaskHistoryRetentionLimit: flags.taskHistoryLimit }),
     },
     Raft: {
       ...spec.Raft,
-      ...given({
+      ...omitUndefined({
         SnapshotInterval: flags.snapshotInterval,
         KeepOldSnapshots: flags.maxSnapshots,
         LogEntriesForSlowFollowers: flags.logEntries,
       }),
     },
-    Dispatcher: { ...spec.Dispatcher, ...given({ HeartbeatPeriod: flags.dispatcherHeartbeat }) },
-    CAConfig: { ...spec.CAConfig, ...given({ NodeCertExpiry: flags.certExpiry }) },
+    Dispatcher: {
+      ...spec.Dispatcher,
+      ...omitUndefined({ HeartbeatPeriod: flags.dispatcherHeartbeat }),
+    },
+    CAConfig: { ...spec.CAConfig, ...omitUndefined({ NodeCertExpiry: flags.certExpiry }) },
     EncryptionConfig: {
       ...spec.EncryptionConfig,
-      ...given({ AutoLockManagers: flags.autolock }),
+      ...omitUndefined({ AutoLockManagers: flags.autolock }),
     },
     ...(logDriver !== undefined && {
       TaskDefaults:

@@ -45,7 +45,7 @@ export const unlockKey = defineCommand({
     const { UnlockKey: key } = await client.get<UnlockKey>("/swarm/unlockkey");
     if (key === "") refuse("no unlock key is set");
     if (quiet) stdout.write(`${key}\n`);
-    else stdout.write(adviceOn(key, context.program));
+    else stdout.write(unlockInstructions(key, context.program));
   },
 });
 
@@ -76,10 +76,10 @@ export const unlock = defineCommand({
 /** What is printed where a swarm begins to lock its managers. */
 export async function printUnlockKey({ client, stdout, program }: CommandContext): Promise<void> {
   const { UnlockKey: key } = await client.get<UnlockKey>("/swarm/unlockkey");
-  stdout.write(adviceOn(key, program));
+  stdout.write(unlockInstructions(key, program));
 }
 
-function adviceOn(key: string, program: string): string {
+function unlockInstructions(key: string, program: string): string {
   return (
     `To unlock a swarm manager after it restarts, run the \`${program} swarm unlock\`\n` +
     `command and provide the following key:\n\n    ${key}\n\n` +

@@ -65,14 +65,14 @@ function clusterLines(cluster: Cluster, swarm: SwarmInfo): string[] {
     `  Heartbeat Tick: ${spec.Raft?.HeartbeatTick ?? 0}`,
     `  Election Tick: ${spec.Raft?.ElectionTick ?? 0}`,
     " Dispatcher:",
-    `  Heartbeat Period: ${inWords(spec.Dispatcher?.HeartbeatPeriod)}`,
+    `  Heartbeat Period: ${humanNanoseconds(spec.Dispatcher?.HeartbeatPeriod)}`,
     " CA Configuration:",
-    `  Expiry Duration: ${inWords(spec.CAConfig?.NodeCertExpiry)}`,
+    `  Expiry Duration: ${humanNanoseconds(spec.CAConfig?.NodeCertExpiry)}`,
     ` Autolock Managers: ${spec.EncryptionConfig?.AutoLockManagers === true}`,
     ` Root Rotation In Progress: ${cluster.RootRotationInProgress === true}`,
   ];
 }
 
-function inWords(nanoseconds: Integer = 0): string {
+function humanNanoseconds(nanoseconds: Integer = 0): string {
   return humanDuration(Number(nanoseconds) / 1e6);
 }

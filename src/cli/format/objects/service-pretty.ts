@@ -190,8 +190,8 @@ function networkLines(
   names: ReadonlyMap<string, string>,
 ): string[] {
   if (networks.length === 0) return [];
-  const listed = networks.map(({ Target: target }) => names.get(target) ?? target);
-  return [`Networks: ${listed.join(" ")} `];
+  const networkNames = networks.map(({ Target: target }) => names.get(target) ?? target);
+  return [`Networks: ${networkNames.join(" ")} `];
 }
 
 function endpointLines({ Spec: { EndpointSpec: endpoint } }: Service): string[] {
@@ -203,7 +203,7 @@ function endpointLines({ Spec: { EndpointSpec: endpoint } }: Service): string[] 
     `  PublishMode = ${port.PublishMode ?? "ingress"}`,
   ]);
   const heading = `Endpoint Mode:\t${endpoint?.Mode ?? ""}`;
-  return ports.length === 0 ? [heading] : [heading, "Ports:", ...blankAtEnd(lines)];
+  return ports.length === 0 ? [heading] : [heading, "Ports:", ...withTrailingSpace(lines)];
 }
 
 function healthLines(health: Healthcheck | undefined): string[] {
@@ -216,12 +216,12 @@ function healthLines(health: Healthcheck | undefined): string[] {
     `  StartPeriod =\t${formatDuration(health.StartPeriod ?? 0)}`,
     `  Timeout =\t${formatDuration(health.Timeout ?? 0)}`,
     ...(tests.length > 0
-      ? ["  Tests:", ...blankAtEnd(tests.map((test) => `\t Test = ${test}`))]
+      ? ["  Tests:", ...withTrailingSpace(tests.map((test) => `\t Test = ${test}`))]
       : []),
   ];
 }
 
-function blankAtEnd(lines: readonly string[]): string[] {
+function withTrailingSpace(lines: readonly string[]): string[] {
   return lines.map((line, index) => (index === lines.length - 1 ? `${line} ` : line));
 }
 

@@ -52,8 +52,8 @@ export function replicasText({ Spec: spec, ServiceStatus: status }: Service): st
     return `${count} (${completed}/${mode.ReplicatedJob.TotalCompletions ?? desired} completed)`;
   }
   if (mode.GlobalJob) return `${count} (${completed}/${desired + completed} completed)`;
-  const most = task.Placement?.MaxReplicas ?? 0;
-  return mode.Replicated && most > 0 ? `${count} (max ${most} per node)` : count;
+  const maxPerNode = task.Placement?.MaxReplicas ?? 0;
+  return mode.Replicated && maxPerNode > 0 ? `${count} (max ${maxPerNode} per node)` : count;
 }
 
 /**

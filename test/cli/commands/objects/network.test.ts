@@ -1,5 +1,5 @@
 import test from "ava";
-import { skein, type Surroundings } from "../../run-in-process.ts";
+import { skein, type RunOptions } from "../../run-in-process.ts";
 
 const NETWORK = {
   Id: "lhznf63e4k40xvyzsykdh3vf4",
@@ -94,7 +94,7 @@ test("network check: what each node finds, and a failure where something is wron
       ],
     },
   ];
-  const routes = (isFine: boolean): NonNullable<Surroundings["routes"]> => ({
+  const routes = (isFine: boolean): NonNullable<RunOptions["routes"]> => ({
     "GET /nodes": { json: nodes },
     "GET /networks": { json: [NETWORK, { ...NETWORK, Name: "host", Driver: "host" }] },
     "POST /networks/back/check": { json: findings(isFine) },

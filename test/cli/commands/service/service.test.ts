@@ -6,7 +6,7 @@ import test from "ava";
 import type { Service } from "../../../../src/cli/engine-api.ts";
 import { node, service, task } from "../../cluster.ts";
 import type { Answer, Routes } from "../../recorded-daemon.ts";
-import { HastyClock, skein, type Outcome } from "../../run-in-process.ts";
+import { InstantClock, skein, type Outcome } from "../../run-in-process.ts";
 
 const CREATED: Routes = { "POST /services/create": { json: { ID: "new" }, status: 201 } };
 const CREATE = ["service", "create", "-d"];
@@ -25,7 +25,7 @@ test("service inspect: prints what docker prints", async (t) => {
   const json = await skein(["service", "inspect", "zz"], { routes: DESCRIBED });
   const pretty = await skein(["service", "inspect", "--pretty", "zz"], {
     routes: DESCRIBED,
-    clock: new HastyClock(Date.parse("2026-11-21T05:44:40Z")),
+    clock: new InstantClock(Date.parse("2026-11-21T05:44:40Z")),
   });
 
   t.deepEqual(JSON.parse(json.stdout), [described]);
@@ -365,7 +365,7 @@ test("service create: --with-registry-auth asks credential helpers", async (t) =
 });
 
 test("service create: asks for the digest again after the registry's rate limit", async (t) => {
-  const clock = new HastyClock();
+  const clock = new InstantClock();
   let limited = 3;
   const message = "toomanyrequests: You have reached your pull rate limit";
   const { stderr, daemon } = await skein([...CREATE, "app:1"], {

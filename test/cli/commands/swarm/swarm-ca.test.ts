@@ -2,7 +2,7 @@ import test from "ava";
 import type { Node } from "../../../../src/cli/engine-api.ts";
 import { node } from "../../cluster.ts";
 import { recorded } from "../../recorded-daemon.ts";
-import { HastyClock, skein, type Outcome } from "../../run-in-process.ts";
+import { InstantClock, skein, type Outcome } from "../../run-in-process.ts";
 
 const swarm = recorded("swarm");
 const [OLD, NEW] = ["old root\n", "new root\n"];
@@ -36,7 +36,7 @@ function rotating(
   at: (elapsedMs: number) => Moment,
   files: Readonly<Record<string, string>> = {},
 ): Promise<Outcome> {
-  const clock = new HastyClock();
+  const clock = new InstantClock();
   const now = (): Moment => at(clock.elapsedMs);
   return skein(["swarm", "ca", ...flags.split(" ").filter((flag) => flag !== "")], {
     clock,
