@@ -1,11 +1,18 @@
-import { OperationalError, messageOf, type ErrorCode } from "../base/errors.ts";
+import {
+  OperationalError,
+  messageOf,
+  type ErrorCode,
+  ErrorWithReason,
+  reasonOf,
+  type ReasonOptions,
+} from "../base/errors.ts";
 
 /** A request that the HTTP API itself refuses, with the status and the text that Docker's has. */
-export class ApiError extends Error {
+export class ApiError extends ErrorWithReason {
   override readonly name = "ApiError";
   readonly status: number;
 
-  constructor(status: number, message: string, options?: { cause?: unknown }) {
+  constructor(status: number, message: string, options?: ReasonOptions) {
     super(message, options);
     this.status = status;
   }
@@ -56,5 +63,10 @@ export function fromControl(error: unknown): unknown {
   if (!(error instanceof OperationalError)) return error;
   const { grpc, status } = TRANSLATIONS[error.code];
   const message = `rpc error: code = ${grpc} desc = ${messageOf(error)}`;
-  return new ApiError(status, message, { cause: error });
+  return new ApiError(status, message, { reason: reasonOf(error), cause: error });
+}
+
+/** Removes the prefix that `fromControl` adds, and any that Docker's managers added before. */
+export function withoutRpcPrefix(message: string): string {
+  return message.replace(/^(rpc error: code = \w+ desc = )+/, "");
 }

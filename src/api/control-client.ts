@@ -1,13 +1,12 @@
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
 import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
 import type { UnaryMethod } from "../system/rpc.ts";
-import { ApiError, fromControl } from "./api-error.ts";
+import { ApiError, fromControl, withoutRpcPrefix } from "./api-error.ts";
 import type { NodeControl } from "./node-control.ts";
 
 /** How long the cluster may take over one call. Source: moby daemon/cluster swarmRequestTimeout. */
 const CALL_MS = 20_000;
-const NO_LEADER = "The swarm does not have a leader";
 
 /** Calls the leader's Control service; refusals come in the words that Docker's clients know. */
 export type ControlCall = <Request, Response>(
@@ -39,22 +38,17 @@ export function controlOf(
 
 /** Docker's managers answer a cluster without a leader as an error of no kind. */
 function leaderless(error: unknown): ApiError | undefined {
-  if (!(error instanceof Error)) return undefined;
-  const at = error.message.indexOf(NO_LEADER);
-  if (at < 0) return undefined;
-  const message = `rpc error: code = Unknown desc = ${error.message.slice(at)}`;
-  return new ApiError(500, message, { cause: error });
+  if (reasonOf(error) !== "noLeader") return undefined;
+  const message = `rpc error: code = Unknown desc = ${withoutRpcPrefix(messageOf(error))}`;
+  return new ApiError(500, message, { reason: "noLeader", cause: error });
 }
 
 /** A request whose objects do not fit one transaction: it never succeeds. */
 export class TooLargeError extends ApiError {}
 
-/** Also of Docker's managers. Source: swarmkit manager/state/raft ErrRequestTooLarge. */
-const TOO_LARGE = / too large: |raft message is too large|message larger than max/;
-
 function tooLarge(error: unknown): ApiError | undefined {
-  if (!(error instanceof Error) || !TOO_LARGE.test(error.message)) return undefined;
-  return new TooLargeError(400, error.message, { cause: error });
+  if (reasonOf(error) !== "tooLarge") return undefined;
+  return new TooLargeError(400, messageOf(error), { reason: "tooLarge", cause: error });
 }
 
 function late(error: unknown): ApiError | undefined {

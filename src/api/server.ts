@@ -6,7 +6,7 @@ import {
 } from "node:https";
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { OperationalError, messageOf } from "../base/errors.ts";
+import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
 import { ApiError, answerOf } from "./api-error.ts";
 import type { ApiDeps } from "./api-deps.ts";
 import { requestedVersion } from "./http/api-version.ts";
@@ -212,7 +212,7 @@ export class ApiServer {
     path: string,
     life: AbortController,
   ): Promise<void> {
-    if (isClusterPath(path)) throw new ApiError(404, "page not found");
+    if (isClusterPath(path)) throw new ApiError(404, "page not found", { reason: "unknownRoute" });
     const ask = this.#containerAsk(request);
     if (ask !== undefined) {
       requestedVersion(versionOf(path));
@@ -298,14 +298,14 @@ export class ApiServer {
     } else if (status >= 500) {
       log.debug("a request failed", { path, error: messageOf(error) });
     }
-    writeError(response, status, message);
+    writeError(response, status, message, reasonOf(error));
   }
 }
 
 function withLargestField(error: unknown, body: unknown): unknown {
   if (!(error instanceof TooLargeError)) return error;
   const message = `${error.message}. The largest field is ${largestField(body)}`;
-  return new ApiError(error.status, message, { cause: error });
+  return new ApiError(error.status, message, { reason: error.reason, cause: error });
 }
 
 function isForeign({ headers }: IncomingMessage, guard: BrowserGuard): boolean {

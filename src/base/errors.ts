@@ -21,14 +21,71 @@ export type ErrorCode =
   | "unauthenticated";
 
 /**
+ * Every reason, with the text that identifies it in an error without one. Docker and older versions of
+ * Skein send no reasons, and a custom `Channel` may drop them.
+ * Source: moby daemon/cluster; swarmkit manager/state/raft, manager/state/store, manager/controlapi.
+ */
+const REASONS = {
+  /** The connection failed; the peer did not reject the call. */
+  unreachable: /^Cannot reach /,
+  noLeader: /does not have a leader/,
+  notLeader: /does not lead/,
+  notInSwarm: /Use "docker swarm init"/,
+  nodeRemoved: /the node was removed from this cluster/,
+  unknownNode: /is not part of this cluster/,
+  memberRemoved: /raft: member was removed from the cluster/,
+  badToken: /^invalid join token/,
+  /** An update tried to change the name or data of a secret or config. */
+  labelsOnly: /only updates to Labels are allowed/,
+  /** The object has changed since the caller read it. */
+  outdated: /update out of sequence/,
+  noAddress: /could not (choose an IP address to advertise|find the system's IP address)/,
+  unknownRoute: /page not found/,
+  networkExists: /network with name \S+ already exists$/,
+  tooLarge: / too large: |raft message is too large|message larger than max/,
+};
+
+/** Identifies a failure that callers handle specially. These names are sent over the network. */
+export type Reason = keyof typeof REASONS;
+
+/** Name of the gRPC trailer and of the HTTP header that carry a reason. */
+export const REASON_HEADER = "skein-reason";
+
+export interface ReasonOptions {
+  readonly reason?: Reason | undefined;
+  readonly cause?: unknown;
+}
+
+export class ErrorWithReason extends Error {
+  declare readonly reason?: Reason;
+
+  constructor(message: string, options?: ReasonOptions) {
+    super(message, options);
+    if (options?.reason !== undefined) this.reason = options.reason;
+  }
+}
+
+/** Returns undefined for unknown values, which a newer peer may send. */
+export function parseReason(value: unknown): Reason | undefined {
+  return typeof value === "string" && Object.hasOwn(REASONS, value) ? (value as Reason) : undefined;
+}
+
+/** Returns the error's reason, or infers it from the message if the error carries none. */
+export function reasonOf(error: unknown): Reason | undefined {
+  if (!(error instanceof ErrorWithReason)) return undefined;
+  if (error.reason !== undefined) return error.reason;
+  return parseReason(Object.entries(REASONS).find(([, text]) => text.test(error.message))?.[0]);
+}
+
+/**
  * The world failing, or a request refused: carries a code that every surface can translate, and a
  * message for the person who reads it. Source of the codes: gRPC core, statuscodes.
  */
-export class OperationalError extends Error {
+export class OperationalError extends ErrorWithReason {
   override readonly name = "OperationalError";
   readonly code: ErrorCode;
 
-  constructor(code: ErrorCode, message: string, options?: { cause?: unknown }) {
+  constructor(code: ErrorCode, message: string, options?: ReasonOptions) {
     super(message, options);
     this.code = code;
   }

@@ -428,6 +428,7 @@ export class RaftNode {
       where
         ? `This manager does not lead the swarm: ask the leader, node ${where.nodeId} at ${where.address}`
         : "The swarm has no leader at the moment, as seen from this manager",
+      { reason: where ? "notLeader" : undefined },
     );
   }
 

@@ -1,4 +1,4 @@
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError, type Reason } from "../base/errors.ts";
 import { NodeRole } from "../model/generated/types.ts";
 import type { Identity, Metadata, Method } from "../system/rpc.ts";
 import { RaftService, RaftTransportService } from "../wire/generated/services.ts";
@@ -103,7 +103,7 @@ function authorize(
   if (caller.organization !== organization) {
     throw refusal(method, "the certificate is of another cluster");
   }
-  if (isRemoved(caller.nodeId)) throw refusal(method, NODE_REMOVED);
+  if (isRemoved(caller.nodeId)) throw refusal(method, NODE_REMOVED, "nodeRemoved");
   const isFormer = caller.role === NodeRole.MANAGER && isDemoted(caller.nodeId, issuedAtMs);
   const role = isFormer ? NodeRole.WORKER : caller.role;
   const isNoticed = isFormer && REMOVAL_NOTICES.has(method.path);
@@ -115,6 +115,8 @@ function authorize(
   return isFormer ? { ...caller, role } : caller;
 }
 
-function refusal({ path }: Called, reason: string): OperationalError {
-  return new OperationalError("permissionDenied", `Permission denied: ${path}: ${reason}`);
+function refusal({ path }: Called, detail: string, reason?: Reason): OperationalError {
+  return new OperationalError("permissionDenied", `Permission denied: ${path}: ${detail}`, {
+    reason,
+  });
 }

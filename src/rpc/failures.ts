@@ -1,5 +1,5 @@
 import type grpc from "@grpc/grpc-js";
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError, REASON_HEADER, parseReason } from "../base/errors.ts";
 import { codeOfStatus } from "./status.ts";
 
 /** A call's failure as our error; what the connection itself says is put in words and names the peer. */
@@ -16,12 +16,15 @@ export function errorOfStatus(
   if (signal.aborted && code === "cancelled") return cancelledBy(signal);
   if (code === "unavailable" && UNREACHED.test(error.details)) {
     const text = `Cannot reach ${address}: ${inWords(error.details)}`;
-    return new OperationalError(code, text, { cause: error });
+    return new OperationalError(code, text, { reason: "unreachable", cause: error });
   }
   const [, bytes, limit] = TOO_LARGE.exec(error.details) ?? [];
-  if (bytes === undefined) return new OperationalError(code, error.details);
+  if (bytes === undefined) {
+    const trailer = error.metadata?.get(REASON_HEADER)[0];
+    return new OperationalError(code, error.details, { reason: parseReason(trailer) });
+  }
   const text = `The message is too large: ${bytes} bytes; ${address} accepts at most ${limit}`;
-  return new OperationalError(code, text);
+  return new OperationalError(code, text, { reason: "tooLarge" });
 }
 
 /** The error of a call that its own caller gave up. */

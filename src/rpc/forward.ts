@@ -40,7 +40,7 @@ export function leadersOnly(routes: readonly Route[], leads: () => boolean): rea
     assert(method.kind === "unary", `leadersOnly: ${method.path} is a stream`);
     const answer = handler as UnaryHandler<unknown, unknown>; // By its kind.
     const guarded: UnaryHandler<unknown, unknown> = async (request, context) => {
-      if (!leads()) throw new OperationalError("unavailable", NO_LEADER);
+      if (!leads()) throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
       return answer(request, context);
     };
     return { method, handler: guarded };
@@ -54,7 +54,8 @@ function wrap(
 ): Route["handler"] {
   const elsewhere = (): Channel | undefined => {
     const address = leader();
-    if (address === undefined) throw new OperationalError("unavailable", NO_LEADER);
+    if (address === undefined)
+      throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
     return address === "self" ? undefined : address;
   };
   const options = (context: CallContext, signal = context.signal): CallOptions => ({

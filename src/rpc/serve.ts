@@ -1,6 +1,6 @@
 import { once, type EventEmitter } from "node:events";
 import grpc from "@grpc/grpc-js";
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError, REASON_HEADER } from "../base/errors.ts";
 import type { Log } from "../system/log.ts";
 import type {
   CallContext,
@@ -208,7 +208,9 @@ function toBuffer(method: AnyMethod, message: unknown): Buffer {
 /** What the caller is told; what is not ours to tell is logged instead. */
 function statusOf(error: unknown, path: string, log: Log): Partial<grpc.StatusObject> {
   if (error instanceof OperationalError) {
-    return { code: statusOfCode(error.code), details: detailsOf(error.message) };
+    const metadata = new grpc.Metadata();
+    if (error.reason !== undefined) metadata.set(REASON_HEADER, error.reason);
+    return { code: statusOfCode(error.code), details: detailsOf(error.message), metadata };
   }
   log.error("a call failed for an unexpected reason", { method: path, error });
   return { code: grpc.status.INTERNAL, details: "Internal error; the manager's log says more" };

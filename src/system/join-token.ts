@@ -49,6 +49,7 @@ export function parseJoinToken(text: string): JoinToken {
     throw new OperationalError(
       "invalidArgument",
       "invalid join token: it has the form SWMTKN-1-DIGEST-SECRET; a manager shows it with `skein join-token worker`",
+      { reason: "badToken" },
     );
   }
   if (fips === "1") {

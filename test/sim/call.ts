@@ -34,7 +34,7 @@ export class CallEnd {
           this.outgoing.discard();
           return;
         }
-        this.fail(new OperationalError(frame.code, frame.message));
+        this.fail(new OperationalError(frame.code, frame.message, { reason: frame.reason }));
         return;
       default:
         return;

@@ -1,4 +1,4 @@
-import { OperationalError, type ErrorCode } from "../../src/base/errors.ts";
+import { OperationalError, type ErrorCode, type Reason } from "../../src/base/errors.ts";
 import type { CertificateFacts } from "../../src/system/certificates.ts";
 import type { Metadata } from "../../src/system/rpc.ts";
 import type { Links } from "./links.ts";
@@ -20,6 +20,7 @@ export type Frame =
       readonly kind: "status";
       readonly call: number;
       readonly code?: ErrorCode;
+      readonly reason?: Reason | undefined;
       readonly message: string;
     }
   /** The client wants no more. */

@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf, messageOf } from "../../src/base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf, reasonOf } from "../../src/base/errors.ts";
 import { admit, whyRevoked, type AuthorizationRule, type Peer } from "../../src/rpc/authorize.ts";
 import { BACKDATED_MS } from "../../src/system/certificates.ts";
 import type {
@@ -125,7 +125,7 @@ export class ServedConnection {
     this.#endpoint.send({
       kind: "status",
       call: call.id,
-      ...(failed ? { code: errorCodeOf(error) } : {}),
+      ...(failed ? { code: errorCodeOf(error), reason: reasonOf(error) } : {}),
       message: failed ? messageOf(error) : "",
     });
   }

@@ -15,7 +15,8 @@ const OF_AN_ENGINE =
 /** What a node without a Docker Engine answers where the engine would. */
 export function withoutEngine(method: string, path: string): ApiAnswer {
   const plain = path.replace(/^\/v[0-9.]+(?=\/)/, "");
-  if (!OF_AN_ENGINE.test(plain)) throw new ApiError(404, "page not found");
+  if (!OF_AN_ENGINE.test(plain))
+    throw new ApiError(404, "page not found", { reason: "unknownRoute" });
   const empty = method === "GET" ? EMPTY.get(plain) : undefined;
   if (empty !== undefined) return json(empty);
   throw new ApiError(

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate } from "node:timers/promises";
+import { REASON_HEADER, type Reason } from "../../base/errors.ts";
 import { stringifyJson } from "../../base/json.ts";
 import { NEWEST } from "./api-version.ts";
 import { SKEIN_VERSION } from "../product.ts";
@@ -49,7 +50,13 @@ export async function writeAnswer(
   }
 }
 
-export function writeError(response: ServerResponse, status: number, message: string): void {
+export function writeError(
+  response: ServerResponse,
+  status: number,
+  message: string,
+  reason?: Reason,
+): void {
+  if (reason !== undefined) response.setHeader(REASON_HEADER, reason);
   writeText(response, status, `${JSON.stringify({ message })}\n`, JSON_TYPE);
 }
 

@@ -1,4 +1,4 @@
-import { messageOf } from "../../base/errors.ts";
+import { messageOf, reasonOf } from "../../base/errors.ts";
 import { shortened } from "../../base/text.ts";
 import {
   makeCheckNetworkRequest,
@@ -9,7 +9,7 @@ import {
   type ServiceSpec,
 } from "../../model/generated/types.ts";
 import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
-import { ApiError, badRequest } from "../api-error.ts";
+import { ApiError, badRequest, withoutRpcPrefix } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { EngineDoor } from "../engine/local-engine.ts";
 import { LocalNetworks, networkOf } from "./local-networks.ts";
@@ -194,11 +194,10 @@ async function create(
 /** Some of what the cluster refuses, an engine refuses before it asks its swarm, in other words. */
 function asEngine(error: unknown): ApiError | undefined {
   const message = messageOf(error);
-  if (message.includes('Use "docker swarm init"')) {
-    return new ApiError(403, message, { cause: error });
-  }
-  const [taken] = /network with name .* already exists$/.exec(message) ?? [];
-  return taken === undefined ? undefined : new ApiError(409, taken, { cause: error });
+  const reason = reasonOf(error);
+  if (reason === "notInSwarm") return new ApiError(403, message, { reason, cause: error });
+  if (reason !== "networkExists") return undefined;
+  return new ApiError(409, withoutRpcPrefix(message), { reason, cause: error });
 }
 
 /** Has every node that carries the network look at it. Not part of Docker's API. */

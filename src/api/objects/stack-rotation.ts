@@ -1,4 +1,5 @@
 import { scrypt } from "node:crypto";
+import { reasonOf } from "../../base/errors.ts";
 import { makeAnnotations, type Annotations, type Meta } from "../../model/generated/types.ts";
 import {
   STACK_BASE_LABEL as BASE_LABEL,
@@ -96,7 +97,7 @@ export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<S
 }
 
 function isDataChange(error: unknown): boolean {
-  return error instanceof ApiError && error.message.includes("only updates to Labels are allowed");
+  return reasonOf(error) === "labelsOnly";
 }
 
 async function rotate<Spec extends StoredSpec, T extends Stored<Spec>>(

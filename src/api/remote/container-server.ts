@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError, reasonOf } from "../../base/errors.ts";
 import type { PassageCall } from "../../model/generated/types.ts";
 import type { Log } from "../../system/log.ts";
 import { ApiError, answerOf } from "../api-error.ts";
@@ -89,7 +89,7 @@ export class ContainerServer {
       if (response.headersSent) response.destroy();
       else {
         const { status, message } = answerOf(error);
-        writeError(response, status, message);
+        writeError(response, status, message, reasonOf(error));
       }
     }
   }

@@ -7,7 +7,7 @@ import {
   makeVersion,
   type Cluster,
 } from "../../model/generated/types.ts";
-import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import { errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
 import { formatUnlockKey } from "../../system/unlock-key.ts";
 import { CAService, ControlService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest } from "../api-error.ts";
@@ -111,8 +111,8 @@ async function join(node: NodeControl, request: ApiRequest): Promise<ApiAnswer> 
     if (errorCodeOf(error) === "deadlineExceeded")
       throw new ApiError(503, message, { cause: error });
     // Docker's node fails over its token, and the API says only that.
-    if (message.startsWith("invalid join token"))
-      throw new ApiError(500, message, { cause: error });
+    if (reasonOf(error) === "badToken")
+      throw new ApiError(500, message, { reason: "badToken", cause: error });
     throw error;
   }
 }

@@ -1,6 +1,13 @@
 import { request as httpRequest, Agent, type IncomingMessage } from "node:http";
 import { request as httpsRequest, Agent as TlsAgent } from "node:https";
-import { OperationalError, messageOf, type ErrorCode } from "../../base/errors.ts";
+import {
+  OperationalError,
+  messageOf,
+  type ErrorCode,
+  REASON_HEADER,
+  parseReason,
+  type Reason,
+} from "../../base/errors.ts";
 import { parseJson, stringifyJson } from "../../base/json.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClientTls } from "./tls.ts";
@@ -24,6 +31,7 @@ interface ApiRequest {
 interface ApiResponse {
   readonly status: number;
   readonly apiVersion: string | undefined;
+  readonly reason: Reason | undefined;
   readonly text: string;
 }
 
@@ -261,16 +269,18 @@ async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
   return {
     status: incoming.statusCode ?? 0,
     apiVersion: typeof version === "string" && /^\d+\.\d+$/.test(version) ? version : undefined,
+    reason: parseReason(incoming.headers[REASON_HEADER]),
     text: Buffer.concat(chunks).toString("utf8"),
   };
 }
 
-function responseError({ status, text }: ApiResponse, call: ApiRequest): OperationalError {
+function responseError({ status, reason, text }: ApiResponse, call: ApiRequest): OperationalError {
   const message =
     messageIn(text) ?? (text.trim() || `${call.method} ${call.path} was answered with ${status}`);
   return new OperationalError(
     codeOfStatus(status),
     `Error response from daemon: ${message.trim()}`,
+    { reason },
   );
 }
 

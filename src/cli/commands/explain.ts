@@ -1,6 +1,6 @@
 import { escapeForTerminal } from "../format/terminal-text.ts";
 import { defineCommand, orRefuse } from "../command.ts";
-import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { ExitError, gather } from "../exit.ts";
 import { textFlag } from "../flags/flag.ts";
 import { renderInspection } from "../format/inspect.ts";
@@ -12,8 +12,6 @@ interface Explanation {
   readonly Name: string;
   readonly Sentences: readonly string[];
 }
-
-const PAGE_NOT_FOUND = "page not found";
 
 export const explain = defineCommand({
   name: "explain",
@@ -39,7 +37,7 @@ export const explain = defineCommand({
       try {
         return await client.get<Explanation>(`/skein/explain/${encodeURIComponent(name)}`);
       } catch (cause) {
-        if (!messageOf(cause).endsWith(PAGE_NOT_FOUND) || errorCodeOf(cause) !== "notFound") {
+        if (reasonOf(cause) !== "unknownRoute" || errorCodeOf(cause) !== "notFound") {
           throw cause;
         }
         throw new ExitError(

@@ -1,4 +1,4 @@
-import { errorCodeOf, messageOf, OperationalError } from "../../base/errors.ts";
+import { errorCodeOf, OperationalError, reasonOf } from "../../base/errors.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node, Service, Task } from "../engine-api.ts";
@@ -194,9 +194,7 @@ function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {
 
 /** Failures that an election or a restart of the daemon explains. */
 export function isTransient(error: unknown): boolean {
-  return (
-    errorCodeOf(error) === "unavailable" || messageOf(error).includes("does not have a leader")
-  );
+  return errorCodeOf(error) === "unavailable" || reasonOf(error) === "noLeader";
 }
 
 function describeShortfall(assessment: Assessment | undefined): string {

@@ -1,4 +1,4 @@
-import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { ComposeModel } from "../compose/model.ts";
 import { scopedName } from "../compose/names.ts";
@@ -110,9 +110,7 @@ async function existingNetworks(client: EngineClient, stack: string): Promise<Re
 /** A daemon without networks does not know the path: that is not how it says that one is missing. */
 export function isNetworkApiMissing(error: unknown): boolean {
   const code = errorCodeOf(error);
-  return (
-    code === "unimplemented" || (code === "notFound" && messageOf(error).includes("page not found"))
-  );
+  return code === "unimplemented" || (code === "notFound" && reasonOf(error) === "unknownRoute");
 }
 
 function networkRequest(stack: string, name: string, network: ComposeNetwork | undefined): object {

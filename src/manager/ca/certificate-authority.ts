@@ -43,7 +43,9 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
   let leadership: AbortSignal | undefined;
   const leading = (): AbortSignal => {
     if (leadership !== undefined) return leadership;
-    throw new OperationalError("unavailable", "This manager does not lead the cluster");
+    throw new OperationalError("unavailable", "This manager does not lead the cluster", {
+      reason: "notLeader",
+    });
   };
   return {
     routes: [

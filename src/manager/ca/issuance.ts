@@ -62,5 +62,7 @@ function isSettled({ certificate }: Node): boolean {
 }
 
 function unknownNode(nodeId: string): OperationalError {
-  return new OperationalError("notFound", `Node ${nodeId} is not part of this cluster`);
+  return new OperationalError("notFound", `Node ${nodeId} is not part of this cluster`, {
+    reason: "unknownNode",
+  });
 }

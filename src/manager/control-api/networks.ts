@@ -128,7 +128,9 @@ function validateAddresses(ipam: IPAMOptions | undefined): void {
 function checkCreation(tx: ReadTx, spec: NetworkSpec): void {
   const name = nameOf(spec.annotations);
   if (tx.networks.byName(name)) {
-    throw new OperationalError("alreadyExists", `network with name ${name} already exists`);
+    throw new OperationalError("alreadyExists", `network with name ${name} already exists`, {
+      reason: "networkExists",
+    });
   }
   const present = spec.ingress ? tx.networks.all().find(isIngress) : undefined;
   if (present) {

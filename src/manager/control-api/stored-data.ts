@@ -65,7 +65,7 @@ export function checkOnlyLabels(old: DataSpec | undefined, asked: DataSpec): voi
   const renamed = nameOf(old?.annotations) !== nameOf(asked.annotations);
   const given = asked.data.length > 0;
   if (renamed || (given && !sameBytes(asked.data, old?.data ?? new Uint8Array(0)))) {
-    invalid("only updates to Labels are allowed");
+    invalid("only updates to Labels are allowed", "labelsOnly");
   }
 }
 

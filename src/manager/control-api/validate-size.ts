@@ -11,6 +11,7 @@ export function checkSize({ spec, previousSpec }: Service): void {
   if (size > MAX_SPEC_BYTES) {
     invalid(
       `The service is too large: its spec has ${size} bytes, and at most ${MAX_SPEC_BYTES} are possible`,
+      "tooLarge",
     );
   }
   const both = size + sizeOf(previousSpec);
@@ -18,6 +19,7 @@ export function checkSize({ spec, previousSpec }: Service): void {
   invalid(
     `The service is too large: its spec and the previous one, which is kept for rollbacks, have ${both} bytes, ` +
       `and at most ${MAX_SPEC_BYTES} are possible`,
+    "tooLarge",
   );
 }
 

@@ -218,8 +218,8 @@ export class LeadingDispatcher {
   }
 
   #onNodeRemoved(nodeId: string): void {
-    const reason = `Node ${nodeId} is not part of this cluster`;
-    this.#endSession(nodeId, new OperationalError("notFound", reason));
+    const message = `Node ${nodeId} is not part of this cluster`;
+    this.#endSession(nodeId, new OperationalError("notFound", message, { reason: "unknownNode" }));
     this.#watch.forget(nodeId);
     this.#registrations.forget(nodeId);
   }
@@ -227,5 +227,7 @@ export class LeadingDispatcher {
 
 /** What every call is refused with where this manager does not lead. */
 export function notLeading(): OperationalError {
-  return new OperationalError("unavailable", "This manager does not lead the cluster");
+  return new OperationalError("unavailable", "This manager does not lead the cluster", {
+    reason: "notLeader",
+  });
 }

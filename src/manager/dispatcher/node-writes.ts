@@ -80,7 +80,9 @@ export const UNKNOWN_NODE = "is not part of this cluster";
 export function mustKnow(tx: ReadTx, nodeId: string): Node {
   const node = tx.nodes.get(nodeId);
   if (node !== undefined) return node;
-  throw new OperationalError("notFound", `Node ${nodeId} ${UNKNOWN_NODE}`);
+  throw new OperationalError("notFound", `Node ${nodeId} ${UNKNOWN_NODE}`, {
+    reason: "unknownNode",
+  });
 }
 
 /** Nodes written in one transaction. */

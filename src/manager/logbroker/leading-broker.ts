@@ -238,7 +238,9 @@ export class LeadingBroker {
 }
 
 export function notLeading(): OperationalError {
-  return new OperationalError("unavailable", "This manager does not lead the cluster");
+  return new OperationalError("unavailable", "This manager does not lead the cluster", {
+    reason: "notLeader",
+  });
 }
 
 function replaced(): OperationalError {

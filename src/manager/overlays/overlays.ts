@@ -42,7 +42,9 @@ export function createOverlays(deps: OverlaysDeps): Overlays {
   };
   const current = (): LeadingOverlays => {
     if (leading === undefined) {
-      throw new OperationalError("unavailable", "This manager does not lead the cluster");
+      throw new OperationalError("unavailable", "This manager does not lead the cluster", {
+        reason: "notLeader",
+      });
     }
     return leading;
   };

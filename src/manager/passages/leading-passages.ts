@@ -188,7 +188,9 @@ export class LeadingPassages {
 }
 
 export function notLeading(): OperationalError {
-  return new OperationalError("unavailable", "This manager does not lead the cluster");
+  return new OperationalError("unavailable", "This manager does not lead the cluster", {
+    reason: "notLeader",
+  });
 }
 
 function gone(passageId: string): OperationalError {

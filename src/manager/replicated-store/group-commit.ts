@@ -129,6 +129,7 @@ function encode(actions: readonly Action[], divisible: boolean): readonly Piece[
     throw new OperationalError(
       "resourceExhausted",
       `The transaction is too large: it has ${data.length} bytes, and at most ${MAX_ENTRY_BYTES} are possible`,
+      { reason: "tooLarge" },
     );
   }
   const half = Math.ceil(actions.length / 2);

@@ -64,7 +64,7 @@ export class Transaction implements WriteTx {
     if (stored === undefined) throw missing(kind, object.id);
     if (versionOf(object.meta) !== versionOf(stored.meta)) {
       // Source: swarmkit manager/state/store ErrSequenceConflict, whose text tools know.
-      throw new OperationalError("unknown", "update out of sequence");
+      throw new OperationalError("unknown", "update out of sequence", { reason: "outdated" });
     }
     const version = makeVersion({ index: this.#stamp.version });
     const meta: Meta = { ...(stored.meta ?? makeMeta()), version, updatedAt: this.#stamp.at };

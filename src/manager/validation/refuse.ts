@@ -1,8 +1,8 @@
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError, type Reason } from "../../base/errors.ts";
 
 /** The request itself is wrong: the message names the field. */
-export function invalid(message: string): never {
-  throw new OperationalError("invalidArgument", message);
+export function invalid(message: string, reason?: Reason): never {
+  throw new OperationalError("invalidArgument", message, { reason });
 }
 
 /** The request is sound and the cluster is not in the state for it. */
@@ -25,6 +25,6 @@ export function checkVersion(
   stored: { readonly version?: { readonly index: number } | undefined } | undefined,
 ): void {
   if (given?.index !== (stored?.version?.index ?? 0)) {
-    throw new OperationalError("unknown", "update out of sequence");
+    throw new OperationalError("unknown", "update out of sequence", { reason: "outdated" });
   }
 }

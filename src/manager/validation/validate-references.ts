@@ -1,8 +1,8 @@
-import {
-  type Annotations,
-  type ContainerSpec,
-  type FileTarget,
-  type TaskSpec,
+import type {
+  Annotations,
+  ContainerSpec,
+  FileTarget,
+  TaskSpec,
 } from "../../model/generated/types.ts";
 import { STACK_BASE_LABEL } from "../../model/labels/stack-labels.ts";
 import type { ReadTx } from "../store/store.ts";

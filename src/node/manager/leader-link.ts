@@ -45,7 +45,8 @@ export class LeaderLink {
   /** The channel to the leader: `local` if this member leads. */
   channel(local: Channel): Channel {
     const address = this.address();
-    if (address === undefined) throw new OperationalError("unavailable", NO_LEADER);
+    if (address === undefined)
+      throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
     return address === "self" ? local : address;
   }
 

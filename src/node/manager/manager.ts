@@ -329,7 +329,8 @@ export class Manager {
 
   /** A certificate outlives the role that it was issued for. */
   #whyNoManager(nodeId: string): string | undefined {
-    if (!this.status().leading) throw new OperationalError("unavailable", NO_LEADER);
+    if (!this.status().leading)
+      throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
     return this.#whyNotEntitled(nodeId);
   }
 

@@ -1,4 +1,4 @@
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError, type Reason } from "../../base/errors.ts";
 
 export const CLUSTER_PORT = 2377;
 
@@ -61,12 +61,13 @@ function onlyAddress(machine: readonly MachineAddress[], towardManager?: string)
   );
   const [first, second] = outside;
   if (towardManager !== undefined && (!first || second)) return towardManager;
-  if (!first) refuse("could not find the system's IP address");
+  if (!first) refuse("could not find the system's IP address", "noAddress");
   if (second) {
     const on = ({ address, interface: name }: MachineAddress): string => `${address} on ${name}`;
     refuse(
       "could not choose an IP address to advertise since this system has multiple addresses on " +
         `different interfaces (${on(first)} and ${on(second)})`,
+      "noAddress",
     );
   }
   return first.address;
@@ -119,8 +120,8 @@ export function isUnspecified(host: string): boolean {
   return host === "0.0.0.0" || host === "::";
 }
 
-function refuse(message: string): never {
-  throw new OperationalError("invalidArgument", message);
+function refuse(message: string, reason?: Reason): never {
+  throw new OperationalError("invalidArgument", message, { reason });
 }
 
 /** The host of `host:port`, an IPv6 address without brackets; empty if the text is not an address with a port. */

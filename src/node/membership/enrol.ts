@@ -1,5 +1,5 @@
 import type { JoinRequest } from "../../api/node-control.ts";
-import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
 import {
   IssuanceStatus_State,
   makeGetRootCACertificateRequest,
@@ -107,7 +107,7 @@ async function patiently<T>(clock: Clock, signal: AbortSignal, call: () => Promi
 
 /** The connection itself failed, and not whoever is at its other end. */
 function isUnreached(error: unknown): boolean {
-  return messageOf(error).startsWith("Cannot reach ");
+  return reasonOf(error) === "unreachable";
 }
 
 async function fetchRoot(enrolment: Enrolment, signal: AbortSignal): Promise<string> {

@@ -1,6 +1,5 @@
-import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf, reasonOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
-import { UNKNOWN_NODE } from "../../manager/dispatcher/node-writes.ts";
 import {
   NodeRole,
   makeNodeTLSInfo,
@@ -9,7 +8,6 @@ import {
 } from "../../model/generated/types.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
-import { NODE_REMOVED } from "../../rpc/authorize.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { RpcCarrier } from "../../rpc/rpc-transport.ts";
 import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
@@ -412,10 +410,10 @@ export class Member {
 
   /** A node that joined a cluster after the newer one was forced from its past is unknown there. */
   #isRemoval(error: unknown): boolean {
-    const [code, text] = [errorCodeOf(error), messageOf(error)];
-    if (code === "permissionDenied") return text.includes(NODE_REMOVED);
+    const [code, reason] = [errorCodeOf(error), reasonOf(error)];
+    if (code === "permissionDenied") return reason === "nodeRemoved";
     return (
-      code === "notFound" && text.includes(UNKNOWN_NODE) && (this.#state.current.seenEpoch ?? 0) > 0
+      code === "notFound" && reason === "unknownNode" && (this.#state.current.seenEpoch ?? 0) > 0
     );
   }
 

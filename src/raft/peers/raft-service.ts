@@ -67,7 +67,8 @@ function deliver(mailbox: Mailbox, wire: RaftpbMessage): void {
 function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolean {
   const order = mailbox.checkEpoch(term);
   if (order === "newer") return false;
-  if (order === "older") throw new OperationalError("notFound", MEMBER_REMOVED);
+  if (order === "older")
+    throw new OperationalError("notFound", MEMBER_REMOVED, { reason: "memberRemoved" });
   refuseRemoved(mailbox, from);
   return true;
 }
@@ -97,5 +98,6 @@ function refuseDemoted(mailbox: Mailbox, from: RaftId, { caller }: CallContext):
 
 /** A member learns its removal this way when it was away while it happened. */
 function refuseRemoved(mailbox: Mailbox, member: RaftId): void {
-  if (mailbox.isRemoved(member)) throw new OperationalError("notFound", MEMBER_REMOVED);
+  if (mailbox.isRemoved(member))
+    throw new OperationalError("notFound", MEMBER_REMOVED, { reason: "memberRemoved" });
 }

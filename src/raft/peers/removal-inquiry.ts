@@ -1,4 +1,4 @@
-import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { RaftpbMessageType, makeRaftpbMessage } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -14,7 +14,7 @@ const LOOK_MS = 1000;
 
 /** Whether a manager has said, by this refusal, that its caller's member was removed for ever. */
 export function saysRemoved(error: unknown): boolean {
-  return errorCodeOf(error) === "notFound" && messageOf(error).includes(MEMBER_REMOVED);
+  return errorCodeOf(error) === "notFound" && reasonOf(error) === "memberRemoved";
 }
 
 /**

@@ -1,4 +1,4 @@
-import { errorCodeOf, messageOf, type ErrorCode } from "../../base/errors.ts";
+import { errorCodeOf, messageOf, type ErrorCode, reasonOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
 import { makeHeartbeatRequest } from "../../model/generated/types.ts";
 import { attemptTimeoutMs, retryDelayLimitMs } from "../../model/reconnect.ts";
@@ -102,7 +102,7 @@ async function askRepeatedly(
     } catch (error) {
       if (signal.aborted) break;
       const reason = messageOf(error);
-      if (address === OWN_MANAGER || !NO_LEADER.test(reason)) {
+      if (address === OWN_MANAGER || !hasNoLeader(error)) {
         // This node's own manager may be replaced. A connection that hangs or is broken is too, because
         // TCP retries more and more rarely.
         channel?.close();
@@ -120,8 +120,10 @@ async function askRepeatedly(
   return undefined;
 }
 
-/** What managers answer that have no leader; the first text is Docker's. */
-const NO_LEADER = /does not have a leader|does not lead/;
+function hasNoLeader(error: unknown): boolean {
+  const reason = reasonOf(error);
+  return reason === "noLeader" || reason === "notLeader";
+}
 
 /** Codes of calls that did not get through to a leader. */
 const UNREACHED: ReadonlySet<ErrorCode> = new Set([

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../base/errors.ts";
+import { reasonOf } from "../../../base/errors.ts";
 import { ok } from "../../../base/result.ts";
 import type { EngineClient } from "../../client/client.ts";
 import {
@@ -256,7 +256,7 @@ async function updateNode(
       await client.post(`${nodePath(current.ID)}/update`, spec, { query });
       return;
     } catch (error) {
-      const isConflict = messageOf(error).includes("update out of sequence");
+      const isConflict = reasonOf(error) === "outdated";
       if (!isConflict || conflicts === MAX_CONFLICTS) throw error;
     }
   }
