@@ -5,7 +5,7 @@ import { errorCodeOf } from "../src/base/errors.ts";
 import { daemonCommand } from "../src/node/daemon-options.ts";
 import { runDaemon } from "../src/node/run-daemon.ts";
 import { describeFailure } from "../src/node/failure.ts";
-import { SKEIN_VERSION } from "../src/node/version.ts";
+import { SKEIN_VERSION } from "../src/base/version.ts";
 import { printFatalError } from "../src/system/real/log.ts";
 
 // One signal ends many loops and streams: that is no leak.

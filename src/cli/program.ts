@@ -14,7 +14,7 @@ import { ENTRIES, type Entry } from "./commands/entries.ts";
 import { EXIT, ExitError, exitCodeOf } from "./exit.ts";
 import { chooseHost, DEFAULT_HOST, parseHost } from "./client/host.ts";
 import { clientTls } from "./client/tls.ts";
-import { SKEIN_VERSION } from "./version.ts";
+import { SKEIN_VERSION } from "../base/version.ts";
 import type { CliEnvironment } from "./cli-environment.ts";
 
 const PROGRAM = "skein";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import test from "ava";
 import type { CommandDefinition } from "../../src/cli/command.ts";
 import { ENTRIES } from "../../src/cli/commands/entries.ts";
-import { SKEIN_VERSION } from "../../src/cli/version.ts";
+import { SKEIN_VERSION } from "../../src/base/version.ts";
 import { recorded } from "./recorded-daemon.ts";
 import { skein } from "./run-in-process.ts";
 

@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { REASON_HEADER, type Reason } from "../../base/errors.ts";
 import { stringifyJson } from "../../base/json.ts";
 import { NEWEST } from "./api-version.ts";
-import { SKEIN_VERSION } from "../product.ts";
+import { SKEIN_VERSION } from "../../base/version.ts";
 import type { ApiAnswer } from "./request.ts";
 
 /** On the answer to every request that a route was found for. Source: moby's version middleware. */

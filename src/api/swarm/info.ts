@@ -6,7 +6,7 @@ import { controlOf } from "../control-client.ts";
 import { clusterInfo } from "../json/swarm-json.ts";
 import { time } from "../json/time-json.ts";
 import type { NodeControl } from "../node-control.ts";
-import { SKEIN_VERSION } from "../product.ts";
+import { SKEIN_VERSION } from "../../base/version.ts";
 import { theCluster } from "./swarm.ts";
 import { timestampOf } from "../../model/time.ts";
 

@@ -4,7 +4,7 @@ import { commonVersion, type EngineDoor } from "../engine/local-engine.ts";
 import type { EngineFacts } from "../engine/engine-transport.ts";
 import { info } from "./info.ts";
 import type { NodeControl } from "../node-control.ts";
-import { SKEIN_VERSION } from "../product.ts";
+import { SKEIN_VERSION } from "../../base/version.ts";
 import { json, type ApiAnswer, type ApiRoute } from "../http/request.ts";
 
 interface Deps {

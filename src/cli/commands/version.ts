@@ -3,7 +3,7 @@ import { orRefuse } from "../command.ts";
 import type { Version } from "../engine-api.ts";
 import { textFlag } from "../flags/flag.ts";
 import { renderValue } from "../format/inspect.ts";
-import { SKEIN_VERSION } from "../version.ts";
+import { SKEIN_VERSION } from "../../base/version.ts";
 
 export const version = defineCommand({
   name: "version",

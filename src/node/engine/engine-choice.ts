@@ -17,7 +17,7 @@ import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../../model/labels/engine-kin
 import { REMOTE_CONTAINERS_LABEL } from "../../model/labels/remote-containers.ts";
 import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../../model/labels/wireguard-keys.ts";
 import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
-import { SKEIN_VERSION } from "../version.ts";
+import { SKEIN_VERSION } from "../../base/version.ts";
 
 /** The engine of one membership: what it holds is told apart by the node's id. */
 export function openEngine(
