@@ -2,7 +2,7 @@ import { X509Certificate, createPrivateKey, createPublicKey } from "node:crypto"
 import { OperationalError } from "../base/errors.ts";
 import type { NodeRole } from "../model/generated/types.ts";
 import type { CertificateFacts, RootFacts } from "../system/certificates.ts";
-import { subjectOf } from "./der.ts";
+import { subjectOf } from "../base/der.ts";
 import { splitBundle, withNewline } from "./pem.ts";
 import { identityOfSubject } from "./roles.ts";
 
