@@ -1,3 +1,4 @@
+import { isRecord } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
 import { badRequest } from "../api-error.ts";
 import { JSON_LIMITS } from "./body-limits.ts";
@@ -42,7 +43,7 @@ export function parseFilters(text: string): Filters {
   } catch {
     return refuse();
   }
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return refuse();
+  if (!isRecord(value)) return refuse();
   return new Map(Object.entries(value).map(([key, given]) => [key, parseValues(given as unknown)]));
 }
 

@@ -1,3 +1,4 @@
+import { isRecord } from "../../base/is-record.ts";
 import { badRequest } from "../api-error.ts";
 import { orNull, type Describe, type JsonSchema } from "./schema.ts";
 
@@ -132,7 +133,7 @@ export function shared<T extends object>(form: Form<T>): Form<T> {
 
 /** The members of a JSON object by their names in lower case; of two alike, the later counts. */
 export function membersOf(value: unknown, path: string): ReadonlyMap<string, unknown> {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+  if (!isRecord(value)) {
     return refuseKind(value, path, "an object");
   }
   return new Map(Object.entries(value).map(([name, member]) => [name.toLowerCase(), member]));

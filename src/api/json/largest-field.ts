@@ -1,3 +1,4 @@
+import { isRecord } from "../../base/is-record.ts";
 import { stringifyJson } from "../../base/json.ts";
 
 /** Path of the value that takes up most of a JSON value, such as `TaskTemplate.ContainerSpec.Env`. */
@@ -5,7 +6,7 @@ export function largestField(value: unknown): string {
   const path: string[] = [];
   let current = value;
   let size = sizeOf(value);
-  while (typeof current === "object" && current !== null && !Array.isArray(current)) {
+  while (isRecord(current)) {
     const members = Object.entries(current).map(([name, member]) => {
       const known: unknown = member;
       return { name, member: known, size: sizeOf(known) };

@@ -1,3 +1,4 @@
+import { isRecord } from "../../base/is-record.ts";
 import type { Integer } from "../../base/integer.ts";
 import type { Duration } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
@@ -144,7 +145,7 @@ export function listOf<T>(item: Form<T>): Form<readonly T[]> {
 /** Names and texts; written in the order of the names. */
 export const textMap: Form<Readonly<Record<string, string>>> = {
   read: (value, path) => {
-    if (typeof value !== "object" || value === null || Array.isArray(value)) {
+    if (!isRecord(value)) {
       return refuseKind(value, path, "map[string]string");
     }
     return Object.fromEntries(

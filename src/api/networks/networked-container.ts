@@ -1,3 +1,4 @@
+import { isRecord } from "../../base/is-record.ts";
 import type { Network } from "../../model/generated/types.ts";
 import {
   ASKING_LABEL,
@@ -79,8 +80,7 @@ function endpointsOf(body: Json): Json {
 
 /** The engine says what is wrong with anything else. */
 export function membersOf(value: unknown): Json {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isObject ? (value as Json) : {}; // Just seen to be one.
+  return isRecord(value) ? value : {};
 }
 
 export function textOf(value: unknown): string {

@@ -1,3 +1,5 @@
+import { isRecord } from "../../base/is-record.ts";
+
 /**
  * A way into JSON that another program wrote: what is missing or of another type reads as nothing,
  * because what an engine leaves out depends on its version.
@@ -53,8 +55,4 @@ export class JsonView {
     const entries = Object.entries(this.#value).sort(([a], [b]) => (a < b ? -1 : 1));
     return entries.map(([key, value]) => [key, new JsonView(value)]);
   }
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
