@@ -1,5 +1,12 @@
-import type { ClusterSpec, NodeSpec_Availability } from "../model/generated/types.ts";
-import type { ClusterChange } from "./cluster-change.ts";
+import type {
+  ClusterSpec,
+  NodeSpec_Availability,
+  Config,
+  Network,
+  Node,
+  Secret,
+  Service,
+} from "../model/generated/types.ts";
 import type { Channel } from "../system/rpc.ts";
 
 /** Whether this node is part of a cluster, as `docker info` names it. */
@@ -91,3 +98,24 @@ export interface NodeControl {
     signal: AbortSignal,
   ): Promise<Readonly<Record<string, unknown>> | undefined>;
 }
+
+/** What the events tell of. Tasks are told of by the engines that run them. */
+interface EventObjects {
+  readonly service: Service;
+  readonly node: Node;
+  readonly secret: Secret;
+  readonly config: Config;
+  readonly network: Network;
+}
+
+/** One of the cluster's objects created, updated or removed. */
+export type ClusterChange = {
+  readonly [K in keyof EventObjects]: {
+    readonly kind: K;
+    /** As it is now; as it last was when removed. */
+    readonly object: EventObjects[K];
+    readonly action: "create" | "update" | "remove";
+    /** As it was before an update. */
+    readonly previous?: EventObjects[K] | undefined;
+  };
+}[keyof EventObjects];

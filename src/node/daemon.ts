@@ -1,11 +1,11 @@
 import { arch, cpus, hostname, release, totalmem } from "node:os";
-import type { ClusterChange } from "../api/cluster-change.ts";
 import type {
   HostFacts,
   InitRequest,
   JoinRequest,
   NodeControl,
   NodeStatus,
+  ClusterChange,
 } from "../api/node-control.ts";
 import { InvariantError } from "../base/assert.ts";
 import { OperationalError, errorCodeOf, messageOf } from "../base/errors.ts";

@@ -1,3 +1,4 @@
+import type { ClusterChange } from "../node-control.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
@@ -8,7 +9,6 @@ import {
   type Service,
   type Timestamp,
 } from "../../model/generated/types.ts";
-import type { ClusterChange } from "../cluster-change.ts";
 
 /** An event as `docker events` shows it. */
 export interface SwarmEvent {

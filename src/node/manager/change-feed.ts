@@ -1,4 +1,4 @@
-import type { ClusterChange } from "../../api/cluster-change.ts";
+import type { ClusterChange } from "../../api/node-control.ts";
 import type { Change, Commit, Store } from "../../manager/store/store.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 

@@ -1,11 +1,11 @@
 import { OperationalError } from "../../../src/base/errors.ts";
-import type { ClusterChange } from "../../../src/api/cluster-change.ts";
 import type {
   HostFacts,
   InitRequest,
   JoinRequest,
   NodeControl,
   NodeStatus,
+  ClusterChange,
 } from "../../../src/api/node-control.ts";
 import { controlRoutes } from "../../../src/manager/control-api/control.ts";
 import type { ManagerMember } from "../../../src/manager/control-api/control-deps.ts";
