@@ -10,7 +10,7 @@ import { withDeadline } from "../system/async/deadline.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { GossipAddress, GossipListener, GossipPort } from "../system/gossip-port.ts";
 import type { Log } from "../system/log.ts";
-import { together } from "../system/async/run-concurrently.ts";
+import { runConcurrently } from "../system/async/run-concurrently.ts";
 import { Wake } from "../system/async/wake.ts";
 import {
   NetworkdbBulkSyncMessageCodec,
@@ -99,7 +99,7 @@ export class Gossip implements GossipListener {
   async run(port: GossipPort, signal: AbortSignal): Promise<void> {
     this.#port = port;
     try {
-      await together(signal, [
+      await runConcurrently(signal, [
         (inner) => this.#tellOn(inner),
         (inner) => this.#meetOthers(inner),
         (inner) => this.#publishing.run(inner),

@@ -10,7 +10,7 @@ import {
   type NetworkdbTableEvent,
 } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { together } from "../system/async/run-concurrently.ts";
+import { runConcurrently } from "../system/async/run-concurrently.ts";
 import { Wake } from "../system/async/wake.ts";
 import {
   NetworkdbBulkSyncMessageCodec,
@@ -81,7 +81,10 @@ export class Publishing {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await together(signal, [(inner) => this.#publish(inner), (inner) => this.#answer(inner)]);
+    await runConcurrently(signal, [
+      (inner) => this.#publish(inner),
+      (inner) => this.#answer(inner),
+    ]);
   }
 
   /** Takes all that an engine knows of networks, and notes that it waits for the same. */

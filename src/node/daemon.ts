@@ -16,7 +16,7 @@ import type { CertificateFacts } from "../system/certificates.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { StorageFailure } from "../system/storage.ts";
-import { Turns } from "../system/async/serial-queue.ts";
+import { SerialQueue } from "../system/async/serial-queue.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
 import { announceStop } from "./membership/announce-stop.ts";
 import { Backoff } from "./backoff.ts";
@@ -71,12 +71,12 @@ export class Daemon implements NodeControl {
   #error = "";
   /** Shown until a manager that is started again works. */
   #lastError = "";
-  readonly #turns = new Turns();
+  readonly #turns = new SerialQueue();
   readonly #backoff: Backoff;
 
   constructor(deps: DaemonDeps) {
     this.#deps = deps;
-    this.#backoff = new Backoff(deps.clock, () => void this.#turns.take(() => this.#retry()));
+    this.#backoff = new Backoff(deps.clock, () => void this.#turns.run(() => this.#retry()));
   }
 
   /** Starts the membership that the state directory describes, if any. In state `error` where that fails. */
@@ -182,7 +182,7 @@ export class Daemon implements NodeControl {
   }
 
   init(request: InitRequest, signal: AbortSignal): Promise<string> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       if (this.#locked && request.forceNewCluster)
         throw new OperationalError("unavailable", LOCKED);
       if (request.forceNewCluster && this.#running) {
@@ -218,7 +218,7 @@ export class Daemon implements NodeControl {
   }
 
   join(request: JoinRequest, signal: AbortSignal): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       this.#refuseMember();
       const token = parseJoinToken(request.joinToken);
       if (request.remoteAddresses.length === 0) {
@@ -255,7 +255,7 @@ export class Daemon implements NodeControl {
   }
 
   leave({ force }: { readonly force: boolean }, signal: AbortSignal): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       if (this.#locked) return this.#leaveLocked(this.#locked, force, signal);
       const running = this.#running;
       if (!running && this.#error !== "") return this.#leaveFromDisk(this.#stopped, signal);
@@ -307,7 +307,7 @@ export class Daemon implements NodeControl {
   }
 
   unlock(unlockKey: string, signal: AbortSignal): Promise<boolean> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       const state = this.#locked;
       if (!state) throw new OperationalError("failedPrecondition", "swarm is not locked");
       if (!(await this.#deps.directory.unlock(parseUnlockKey(unlockKey)))) return false;
@@ -406,7 +406,7 @@ export class Daemon implements NodeControl {
 
   /** After `init` or `join`, if one is in progress: it reports to its caller, and undoes what it did. */
   #diskFailed(member: Member): void {
-    void this.#turns.over().then(() => {
+    void this.#turns.idle().then(() => {
       if (this.#running?.member !== member) return;
       const retryInMs = this.#backoff.schedule();
       this.#deps.log.info("the disk is opened again later", { retryInMs });

@@ -1,5 +1,5 @@
 import type { Clock } from "../system/clock.ts";
-import { childOf } from "../system/async/deadline.ts";
+import { childController } from "../system/async/deadline.ts";
 import type { Log } from "../system/log.ts";
 
 /** What tells whether this member leads; raft's own observer fits. */
@@ -38,7 +38,7 @@ export async function followLeadership(
         wake = undefined;
         continue;
       }
-      const { controller, release } = childOf(signal);
+      const { controller, release } = childController(signal);
       reign = controller;
       log.info("leading");
       try {

@@ -2,7 +2,7 @@ import { assert } from "../base/assert.ts";
 import { OperationalError } from "../base/errors.ts";
 import type { RaftMember } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
-import { childOf } from "../system/async/deadline.ts";
+import { childController } from "../system/async/deadline.ts";
 import type { Route } from "../system/rpc.ts";
 import { encodeMembershipChange } from "./wire/membership-codec.ts";
 import { isVoter } from "./core/membership.ts";
@@ -135,7 +135,7 @@ export class RaftNode {
    * fails: nothing can be promised any more, and the process should end.
    */
   async run(signal: AbortSignal): Promise<RunOutcome> {
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     try {
       const [outcome] = await Promise.all([
         this.#driver.run(signal).finally(() => controller.abort()),

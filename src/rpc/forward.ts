@@ -10,7 +10,7 @@ import type {
   ServerStreamHandler,
   UnaryHandler,
 } from "../system/rpc.ts";
-import { childOf } from "../system/async/deadline.ts";
+import { childController } from "../system/async/deadline.ts";
 import { forwardedMetadata } from "./forwarded.ts";
 
 /** Who leads: this very member, another one to be reached through a channel, or nobody known. */
@@ -91,7 +91,7 @@ function wrap(
         const channel = elsewhere();
         if (!channel) return (handler as ClientStreamHandler<unknown, unknown>)(requests, context);
         // Ends the leader's side too when the caller's breaks off.
-        const { controller, release } = childOf(context.signal);
+        const { controller, release } = childController(context.signal);
         try {
           const stream = channel.clientStream(
             method as Method<unknown, unknown, "clientStream">,

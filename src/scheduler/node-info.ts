@@ -16,7 +16,7 @@ const FAULTY_WINDOW_MS = 5 * 60_000; // Source: swarmkit manager/scheduler monit
 const MAX_FAILING_GROUPS = 1000;
 
 /** What a task holds of its node. */
-export interface Holding {
+export interface Reservation {
   readonly task: Task;
   /** Which of the node's resources in particular. */
   readonly generic: readonly GenericResource[];
@@ -59,7 +59,7 @@ function portKey({ protocol, publishedPort }: PortConfig): string {
 export class NodeInfo {
   readonly id: string;
   #node: Node;
-  readonly #holdings = new Map<string, Holding>();
+  readonly #holdings = new Map<string, Reservation>();
   readonly #activeByService = new Map<string, number>();
   #activeCount = 0;
   #nanoCpus = 0;
@@ -104,7 +104,7 @@ export class NodeInfo {
     return Math.max(cpus, memoryBytes > 0 ? 1 - this.#memoryBytes / memoryBytes : 0);
   }
 
-  get holdings(): ReadonlyMap<string, Holding> {
+  get holdings(): ReadonlyMap<string, Reservation> {
     return this.#holdings;
   }
 
@@ -138,7 +138,7 @@ export class NodeInfo {
     return generic;
   }
 
-  add(holding: Holding): void {
+  add(holding: Reservation): void {
     const { task } = holding;
     this.#holdings.set(task.id, holding);
     this.#reserve(holding);
@@ -194,7 +194,7 @@ export class NodeInfo {
     return recent.length >= FAULTY_COUNT ? recent.length : 0;
   }
 
-  #reserve({ task, generic }: Holding): void {
+  #reserve({ task, generic }: Reservation): void {
     const reserved = task.spec?.resources?.reservations;
     this.#nanoCpus -= Number(reserved?.nanoCpus ?? 0);
     this.#memoryBytes -= Number(reserved?.memoryBytes ?? 0);

@@ -17,14 +17,14 @@ export interface Placement {
 }
 
 /** A task that fits nowhere, and why. */
-export interface Misfit {
+export interface UnschedulableTask {
   readonly taskId: string;
   readonly explanation: string;
 }
 
 export interface Round {
   readonly placements: readonly Placement[];
-  readonly misfits: readonly Misfit[];
+  readonly misfits: readonly UnschedulableTask[];
   /** More tasks wait than one round places. */
   readonly unfinished: boolean;
 }
@@ -40,7 +40,7 @@ export class Scheduler {
   /** Where each task that holds something holds it. */
   readonly #nodeOf = new Map<string, string>();
   /** Tasks whose node is not known, or not any more, by that node. */
-  readonly #homeless = new Map<string, Map<string, Task>>();
+  readonly #tasksOfUnknownNodes = new Map<string, Map<string, Task>>();
 
   #defaultPlacement: "spread" | "binpack" = "spread";
 
@@ -67,8 +67,8 @@ export class Scheduler {
       if (isAlike(before, node)) return;
     } else {
       this.#nodes.set(node.id, new NodeInfo(node));
-      const homeless = [...(this.#homeless.get(node.id)?.values() ?? [])];
-      this.#homeless.delete(node.id);
+      const homeless = [...(this.#tasksOfUnknownNodes.get(node.id)?.values() ?? [])];
+      this.#tasksOfUnknownNodes.delete(node.id);
       for (const task of homeless) this.#settle(task);
     }
     this.#waiting.retryAll();
@@ -110,7 +110,7 @@ export class Scheduler {
    */
   schedule(nowMs: number, limit: number): Round {
     const placements: Placement[] = [];
-    const misfits: Misfit[] = [];
+    const misfits: UnschedulableTask[] = [];
     while (placements.length < limit) {
       const tasks = this.#waiting.takeGroup(limit - placements.length);
       const [first] = tasks ?? [];
@@ -125,7 +125,7 @@ export class Scheduler {
   }
 
   /** Checks the node that a task was given beforehand. */
-  #confirm(task: Task, placements: Placement[], misfits: Misfit[]): void {
+  #confirm(task: Task, placements: Placement[], misfits: UnschedulableTask[]): void {
     const node = this.#nodes.get(task.nodeId);
     const checks = checksOf(task);
     if (node && admitsAll(checks, node)) {
@@ -143,7 +143,7 @@ export class Scheduler {
     round: {
       readonly nowMs: number;
       readonly placements: Placement[];
-      readonly misfits: Misfit[];
+      readonly misfits: UnschedulableTask[];
     },
   ): void {
     const [first] = tasks;
@@ -198,9 +198,9 @@ export class Scheduler {
     const nodeId = this.#nodeOf.get(taskId);
     if (nodeId === undefined) return undefined;
     this.#nodeOf.delete(taskId);
-    const homeless = this.#homeless.get(nodeId);
+    const homeless = this.#tasksOfUnknownNodes.get(nodeId);
     homeless?.delete(taskId);
-    if (homeless?.size === 0) this.#homeless.delete(nodeId);
+    if (homeless?.size === 0) this.#tasksOfUnknownNodes.delete(nodeId);
     const node = this.#nodes.get(nodeId);
     const holding = node?.holdings.get(taskId);
     node?.remove(taskId);
@@ -215,9 +215,9 @@ export class Scheduler {
       node.add({ task, generic: task.assignedGenericResources });
       return;
     }
-    const homeless = this.#homeless.get(task.nodeId) ?? new Map<string, Task>();
+    const homeless = this.#tasksOfUnknownNodes.get(task.nodeId) ?? new Map<string, Task>();
     homeless.set(task.id, task);
-    this.#homeless.set(task.nodeId, homeless);
+    this.#tasksOfUnknownNodes.set(task.nodeId, homeless);
   }
 
   /** A task that was given its node beforehand fails there or nowhere: it teaches nothing. */

@@ -4,14 +4,14 @@ import type { Entropy } from "./entropy.ts";
 import { digestText, newJoinToken } from "./join-token.ts";
 
 /** What a cluster keeps of its root. */
-export type KeptRoot = Pick<RootCA, "caKey" | "caCert" | "caCertHash" | "joinTokens">;
+export type RootRecord = Pick<RootCA, "caKey" | "caCert" | "caCertHash" | "joinTokens">;
 
 /** A root as its cluster keeps it from now on, with join tokens that nobody has seen. */
-export function keptRoot(
+export function newRootRecord(
   { certificate, key }: SigningRoot,
   certificates: Pick<Certificates, "rootDigest">,
   entropy: Entropy,
-): KeptRoot {
+): RootRecord {
   const digest = certificates.rootDigest(certificate);
   const hex = Array.from(digest, (byte) => byte.toString(16).padStart(2, "0")).join("");
   const token = (): string => newJoinToken(digestText(digest), entropy);

@@ -34,7 +34,7 @@ import type { Log } from "../../src/system/log.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import type { Channel, Route } from "../../src/system/rpc.ts";
-import { together } from "../../src/system/async/run-concurrently.ts";
+import { runConcurrently } from "../../src/system/async/run-concurrently.ts";
 import { LogsService } from "../../src/wire/generated/services.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { until } from "./rig/shell.ts";
@@ -142,7 +142,7 @@ export class LoneManager implements AsyncDisposable {
       clock: realClock,
     });
     this.#port = this.#server.port;
-    this.#life = together(this.#controller.signal, [
+    this.#life = runConcurrently(this.#controller.signal, [
       (signal) => dispatcher.run(signal),
       (signal) => authority.run(signal),
       (signal) => broker.run(signal),

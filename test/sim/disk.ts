@@ -8,7 +8,7 @@ import {
   type StorageChange,
   type StorageRange,
 } from "../../src/system/storage.ts";
-import { Turns } from "../../src/system/async/serial-queue.ts";
+import { SerialQueue } from "../../src/system/async/serial-queue.ts";
 import { LevelFiles, select } from "./level-files.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
@@ -287,7 +287,7 @@ class SimStorage implements Storage {
   readonly #process: SimProcess;
   readonly #release: () => void;
   /** As in `openLevelStorage`. */
-  readonly #writes = new Turns();
+  readonly #writes = new SerialQueue();
   readonly #failStop = new FailStop();
   #closed = false;
 
@@ -317,7 +317,7 @@ class SimStorage implements Storage {
       ...{ kind: this.#kind, process: this.#process },
     };
     const work = (): Promise<void> => this.#disk.write(write);
-    await this.#writes.take(() => (this.#kind === "files" ? work() : this.#failStop.write(work)));
+    await this.#writes.run(() => (this.#kind === "files" ? work() : this.#failStop.write(work)));
   }
 
   async *range(range: StorageRange): AsyncIterable<readonly [string, Uint8Array]> {
@@ -338,7 +338,7 @@ class SimStorage implements Storage {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await this.#writes.over();
+    await this.#writes.idle();
     this.#release();
   }
 

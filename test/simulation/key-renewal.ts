@@ -8,7 +8,7 @@ import type { Write } from "../../src/raft/core/ready.ts";
 import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { EncryptedStorage } from "../../src/system/encrypted-storage.ts";
 import { StorageFailure, type Storage, type StorageChange } from "../../src/system/storage.ts";
-import { Turns } from "../../src/system/async/serial-queue.ts";
+import { SerialQueue } from "../../src/system/async/serial-queue.ts";
 import { SimDisk } from "../sim/disk.ts";
 import { keyFiles } from "../sim/key-files.ts";
 import type { SimProcess } from "../sim/process.ts";
@@ -40,8 +40,8 @@ interface Life {
   readonly store: LogStore;
   readonly journal: EncryptedStore;
   /** `LogStore` takes one write at a time. */
-  readonly writes: Turns;
-  readonly locks: Turns;
+  readonly writes: SerialQueue;
+  readonly locks: SerialQueue;
   nextIndex: number;
 }
 
@@ -129,7 +129,7 @@ export class KeyRenewalSim {
       case "commit":
         this.#follow(
           life,
-          life.writes.take(() => this.#write(life, [])),
+          life.writes.run(() => this.#write(life, [])),
         );
         break;
       case "note": {
@@ -145,13 +145,13 @@ export class KeyRenewalSim {
       case "discard":
         this.#follow(
           life,
-          life.writes.take(() => stageAndDiscard(life.store, prng)),
+          life.writes.run(() => stageAndDiscard(life.store, prng)),
         );
         break;
       case "snapshot":
         this.#follow(
           life,
-          life.writes.take(() => this.#snapshot(life)),
+          life.writes.run(() => this.#snapshot(life)),
         );
         break;
       case "renew":
@@ -161,7 +161,7 @@ export class KeyRenewalSim {
       case "lock":
         this.#follow(
           life,
-          life.locks.take(() => this.#lock(life, prng)),
+          life.locks.run(() => this.#lock(life, prng)),
         );
     }
   }
@@ -178,7 +178,7 @@ export class KeyRenewalSim {
     const first = life.nextIndex;
     life.nextIndex += count;
     const entries = Array.from({ length: count }, (_, at) => entryAt(first + at));
-    await life.writes.take(() => this.#write(life, entries));
+    await life.writes.run(() => this.#write(life, entries));
     this.#acknowledged = Math.max(this.#acknowledged, first + count - 1);
   }
 
@@ -325,8 +325,8 @@ export class KeyRenewalSim {
       storage,
       store,
       journal,
-      writes: new Turns(),
-      locks: new Turns(),
+      writes: new SerialQueue(),
+      locks: new SerialQueue(),
       nextIndex: last + 1,
     };
   }

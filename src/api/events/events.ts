@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { timestampMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import type { EngineDoor } from "../engine/local-engine.ts";
@@ -105,7 +105,7 @@ async function* merged(
 ): AsyncGenerator<Uint8Array> {
   const waiting: (Uint8Array | string)[] = [];
   const wake = new Wake();
-  const { controller, release } = childOf(signal);
+  const { controller, release } = childController(signal);
   const inTime = ({ time }: SwarmEvent): boolean => {
     const atMs = timestampMs(time);
     return (sinceMs === undefined || atMs >= sinceMs) && (untilMs === undefined || atMs <= untilMs);

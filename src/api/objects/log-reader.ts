@@ -10,7 +10,7 @@ import {
 import { LogPosition, compareTimes } from "../../model/log-position.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { ControlService, LogsService } from "../../wire/generated/services.ts";
 import type { NodeControl } from "../node-control.ts";
@@ -45,7 +45,7 @@ export async function* readLogs(
   let wanted = options;
   let answeredMs = clock.monotonicMs();
   while (!signal.aborted) {
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     try {
       const channel = node.control();
       watchLeader(deps, channel, controller);

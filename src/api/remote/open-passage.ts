@@ -7,7 +7,7 @@ import {
   type PassageOpened,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";
 
@@ -38,7 +38,7 @@ export async function openPassage(
   request: Partial<OpenPassageRequest>,
   parent: AbortSignal,
 ): Promise<OpenedPassage> {
-  const { controller, release } = childOf(parent);
+  const { controller, release } = childController(parent);
   const { signal } = controller;
   const late = new OperationalError("unavailable", "The swarm's leader does not answer");
   const cancel = clock.after(OPEN_WITHIN_MS, () => controller.abort(late));

@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import { IssuanceStatus_State } from "../../model/generated/types.ts";
 import type { Certificate, Node } from "../../model/generated/types.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 
@@ -29,7 +29,7 @@ export class Issuances {
     const wake = new Wake();
     const wakes = this.#waiters.get(nodeId) ?? new Set();
     this.#waiters.set(nodeId, wakes.add(wake));
-    const { controller, release } = childOf(caller);
+    const { controller, release } = childController(caller);
     const onEnd = (): void => controller.abort();
     leadership.addEventListener("abort", onEnd, { once: true });
     try {

@@ -10,7 +10,7 @@ import type { Certificates, RootFacts } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
-import { keptRoot } from "../../system/new-root.ts";
+import { newRootRecord } from "../../system/new-root.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 import { theCluster } from "./admission.ts";
@@ -149,7 +149,7 @@ async function finish(
 ): Promise<boolean> {
   const { caCert, caKey } = rotation;
   const root = { certificate: textOf(caCert), key: textOf(caKey) };
-  const kept = keptRoot(root, certificates, entropy);
+  const kept = newRootRecord(root, certificates, entropy);
   const done = await store.update((tx) => {
     const cluster: Cluster = theCluster(tx);
     if (!deepEqual(cluster.rootCa?.rootRotation, rotation)) return false;

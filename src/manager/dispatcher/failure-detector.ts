@@ -5,7 +5,7 @@ import { engineReconnectLimitMs, reconnectLimitMs } from "../../model/reconnect.
 import { timestampMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 import { Liveness } from "./liveness.ts";
@@ -131,7 +131,7 @@ export class NodeWatch {
   async run(signal: AbortSignal): Promise<void> {
     try {
       this.#takeOver();
-      await together(signal, [
+      await runConcurrently(signal, [
         (inner) => this.#awaitMissing(inner),
         (inner) => this.#markDown(inner),
         (inner) => this.#giveUpTasks(inner),

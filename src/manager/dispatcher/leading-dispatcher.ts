@@ -4,7 +4,7 @@ import type { Duration, TaskStatus } from "../../model/generated/types.ts";
 import { withShortTexts } from "../../model/task-status.ts";
 import { durationOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { TaskStatusCodec } from "../../wire/generated/codecs.ts";
 import type { Change, Commit } from "../store/store.ts";
 import { ClusterNews } from "./cluster-updates.ts";
@@ -75,7 +75,7 @@ export class LeadingDispatcher {
       if (task) this.#sessions.get(task.nodeId)?.taskChanged(taskId);
     });
     try {
-      await together(signal, [
+      await runConcurrently(signal, [
         (inner) => this.#watch.run(inner),
         (inner) => this.#statuses.run(inner),
         (inner) => this.#news.run(inner),

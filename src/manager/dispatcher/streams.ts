@@ -12,7 +12,7 @@ import type {
   Task,
   TasksMessage,
 } from "../../model/generated/types.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { ReadTx } from "../store/store.ts";
 import { NodeAssignments } from "../assignment/node-assignments.ts";
 import type { Lookup } from "../assignment/node-assignments.ts";
@@ -175,7 +175,7 @@ interface Stream {
 }
 
 function openStream(session: Session, feed: Feed, caller: AbortSignal): Stream {
-  const { controller, release } = childOf(caller);
+  const { controller, release } = childController(caller);
   const onEnd = (): void => controller.abort();
   if (session.ended.aborted) onEnd();
   session.ended.addEventListener("abort", onEnd, { once: true });

@@ -8,7 +8,7 @@ import type {
   SubscriptionMessage,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted } from "../../system/async/deadline.ts";
+import { childController, untilAborted } from "../../system/async/deadline.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 import type { Change, Store } from "../store/store.ts";
 import { Listener } from "./listener.ts";
@@ -222,7 +222,7 @@ export class LeadingBroker {
     readonly end: (reason: Error) => void;
     readonly release: () => void;
   } {
-    const { controller, release } = childOf(caller);
+    const { controller, release } = childController(caller);
     const onEnd = (): void => controller.abort(notLeading());
     if (this.#life.aborted) onEnd();
     this.#life.addEventListener("abort", onEnd, { once: true });

@@ -9,7 +9,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted } from "../../system/async/deadline.ts";
+import { childController, untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, Store } from "../store/store.ts";
 import { Carriers, type Mark } from "../assignment/network-usage.ts";
 import { Checks } from "./checks.ts";
@@ -68,7 +68,7 @@ export class LeadingOverlays {
   /** Everything that concerns the node, and then what changes. A newer call of its ends the older. */
   async *watch(nodeId: string, caller: AbortSignal): AsyncGenerator<OverlayChange> {
     this.#watches.get(nodeId)?.controller.abort();
-    const { controller, release } = childOf(caller);
+    const { controller, release } = childController(caller);
     const watch: Watch = { watcher: new Watcher(nodeId), controller };
     this.#watches.set(nodeId, watch);
     const { signal } = controller;

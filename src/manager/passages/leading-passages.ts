@@ -10,7 +10,7 @@ import {
 } from "../../model/generated/types.ts";
 import { taskName } from "../../model/task-name.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted, withDeadline } from "../../system/async/deadline.ts";
+import { childController, untilAborted, withDeadline } from "../../system/async/deadline.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 import { callerIdOf, type CallContext } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -60,7 +60,7 @@ export class LeadingPassages {
   /** The passages that the node is asked to take up. A newer call of its ends the older. */
   async *listen(nodeId: string, caller: AbortSignal): AsyncGenerator<PassageCall> {
     this.#hangUp(nodeId);
-    const { controller, release } = childOf(caller);
+    const { controller, release } = childController(caller);
     const listener: Listener = { calls: [], wake: new Wake(), controller };
     this.#listeners.set(nodeId, listener);
     const { signal } = controller;

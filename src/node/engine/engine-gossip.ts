@@ -7,7 +7,7 @@ import type { ReplicatedStore } from "../../manager/replicated-store/replicated-
 import { Carriers } from "../../manager/assignment/network-usage.ts";
 import { NodeStatus_State } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { GossipAddress, GossipCipher, GossipNetwork } from "../../system/gossip-port.ts";
 import type { Log } from "../../system/log.ts";
@@ -58,7 +58,7 @@ export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSigna
     while (!signal.aborted) {
       const wanted = store.view((tx) => tx.nodes.all()).some(isDockerEngine);
       if (wanted && !life) {
-        const { controller, release } = childOf(signal);
+        const { controller, release } = childController(signal);
         const ended = takePart(deps, controller.signal).finally(release);
         life = { ended, end: () => controller.abort() };
       } else if (!wanted && life) {

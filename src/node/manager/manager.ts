@@ -32,12 +32,12 @@ import type { RaftStatus } from "../../raft/status.ts";
 import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
 import type { Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, withDeadline } from "../../system/async/deadline.ts";
+import { childController, withDeadline } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer, Route } from "../../system/rpc.ts";
 import { StallMonitor } from "../../system/async/stall-monitor.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { plantSeed, type ClusterSeed } from "./initial-objects.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { demoteOthers } from "./force-new-cluster.ts";
@@ -245,7 +245,7 @@ export class Manager {
   /** Works until `signal` aborts or the others have removed this member. */
   async run(signal: AbortSignal): Promise<RunOutcome> {
     const { raft, store, clock, log } = this.#deps;
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     const life = controller.signal;
     store.connect(raft, life);
     const unfollow = followCompactionSettings(
@@ -290,7 +290,7 @@ export class Manager {
     if (seed) await plantSeed(store, seed);
     if (this.#mourning) await demoteOthers(store, nodeId);
     this.#mourning = false;
-    await together(reign, [
+    await runConcurrently(reign, [
       // It holds stops back before the dispatcher looks at what a commit changed.
       (signal) => this.#overlays.run(signal),
       (signal) => this.#dispatcher.run(signal),

@@ -6,7 +6,7 @@ import { durationMs } from "../../model/time.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
-import { keptRoot } from "../../system/new-root.ts";
+import { newRootRecord } from "../../system/new-root.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
 
 /** A cluster of one: its root of trust, its first objects, and its first manager's credentials. */
@@ -40,7 +40,7 @@ export async function foundCluster(
       request.spec.encryptionConfig?.autoLockManagers === true
         ? [newManagerUnlockKey(entropy)]
         : [],
-    rootCa: makeRootCA(keptRoot(root, certificates, entropy)),
+    rootCa: makeRootCA(newRootRecord(root, certificates, entropy)),
   });
   const facts = await certificates.inspect(certificate, root.certificate);
   const credentials = { root: root.certificate, certificate, key };

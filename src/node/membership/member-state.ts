@@ -1,5 +1,5 @@
 import type { Log } from "../../system/log.ts";
-import { Turns } from "../../system/async/serial-queue.ts";
+import { SerialQueue } from "../../system/async/serial-queue.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState } from "../state/state-file.ts";
 
@@ -7,7 +7,7 @@ import type { NodeState } from "../state/state-file.ts";
 export class MemberState {
   readonly #directory: MemberFiles;
   readonly #log: Log;
-  readonly #writes = new Turns();
+  readonly #writes = new SerialQueue();
   #current: NodeState;
 
   constructor(current: NodeState, deps: { readonly directory: MemberFiles; readonly log: Log }) {
@@ -22,7 +22,7 @@ export class MemberState {
 
   async change(change: Partial<NodeState>): Promise<void> {
     this.#current = { ...this.#current, ...change };
-    await this.#writes.take(() => this.#directory.save(this.#current));
+    await this.#writes.run(() => this.#directory.save(this.#current));
   }
 
   async addFormerManagers(formerManagers: readonly string[]): Promise<void> {
@@ -51,7 +51,7 @@ export class MemberState {
     const { raftId: _gone, formerManagers: _former, ...rest } = this.#current;
     const kept = { ...this.#current, seenEpoch: epoch, formerManagers: managers };
     this.#current = { ...rest, seenEpoch: epoch, managers };
-    const replacedLog = await this.#writes.take(() =>
+    const replacedLog = await this.#writes.run(() =>
       this.#directory.setRaftAside(kept, this.#current),
     );
     await this.change({ replacedLog });

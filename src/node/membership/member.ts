@@ -12,12 +12,12 @@ import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { RpcCarrier } from "../../rpc/rpc-transport.ts";
 import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { StorageFailure, type Storage } from "../../system/storage.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { runAgent } from "../../worker/agent/agent.ts";
 import type { CarriedNetworks } from "../../worker/agent/carried-networks.ts";
@@ -212,7 +212,7 @@ export class Member {
   async run(signal: AbortSignal): Promise<void> {
     const tasks = await this.#deps.directory.openTasks();
     try {
-      await together(signal, [
+      await runConcurrently(signal, [
         (inner) => this.#runManager(inner),
         (inner) => this.#keeper.run(inner),
         (inner) => this.#failWithDisk(inner),
@@ -258,7 +258,7 @@ export class Member {
         await this.#roleChanged.wait(signal);
         continue;
       }
-      const { controller, release } = childOf(signal);
+      const { controller, release } = childController(signal);
       const watch = this.#endWhenDemoted(controller);
       try {
         await this.#runManagerOnce(controller.signal);

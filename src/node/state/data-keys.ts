@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import { LOG_REMEDY } from "../../raft/disk/records.ts";
 import { DATA_KEY_BYTES, aesCipher } from "../../security/value-cipher.ts";
-import { Turns } from "../../system/async/serial-queue.ts";
+import { SerialQueue } from "../../system/async/serial-queue.ts";
 import type { Keyring, ValueCipher } from "../../system/value-cipher.ts";
 import { REAL_KEY_FILES, type KeyFiles } from "./key-files.ts";
 import type { KeyVault } from "./key-vault.ts";
@@ -63,7 +63,7 @@ export class DataKeys implements Keyring {
   readonly #options: DataKeysOptions;
   readonly #files: KeyFiles;
   /** One change of the file begins with what the one before has left. */
-  readonly #turns = new Turns();
+  readonly #turns = new SerialQueue();
   #keys: readonly DataKey[];
   #ciphers = new Map<number, ValueCipher>();
 
@@ -133,7 +133,7 @@ export class DataKeys implements Keyring {
   }
 
   #change(change: (keys: readonly DataKey[]) => readonly DataKey[]): Promise<void> {
-    return this.#turns.take(() => this.#save(change(this.#keys)));
+    return this.#turns.run(() => this.#save(change(this.#keys)));
   }
 
   async #save(changed: readonly DataKey[]): Promise<void> {

@@ -16,7 +16,7 @@ import {
 } from "../../system/real/files.ts";
 import { openLevelStorage } from "../../system/real/storage.ts";
 import { StorageFailure, type Storage } from "../../system/storage.ts";
-import { Turns } from "../../system/async/serial-queue.ts";
+import { SerialQueue } from "../../system/async/serial-queue.ts";
 import { readCredentials, writeCredentials } from "./credential-files.ts";
 import { DataKeys, RAFT_LOG, TASK_JOURNAL, type DataKeysOptions } from "./data-keys.ts";
 import { openEncrypted, type EncryptedStore } from "./encrypted-store.ts";
@@ -51,7 +51,7 @@ export class StateDirectory {
   #tasks: EncryptedStore | undefined;
   #vault: Promise<KeyVault> | undefined;
   /** New credentials must not be overwritten with what was read before them. */
-  readonly #turns = new Turns();
+  readonly #turns = new SerialQueue();
   readonly #replaced: ReplacedLogs;
 
   private constructor(path: string) {
@@ -121,7 +121,7 @@ export class StateDirectory {
    * last step everything can be read as before, and that step is one file. True where it was open before.
    */
   setUnlockKey(unlockKey: Uint8Array | undefined): Promise<boolean> {
-    return this.#turns.take(() => this.#setUnlockKey(unlockKey));
+    return this.#turns.run(() => this.#setUnlockKey(unlockKey));
   }
 
   async #setUnlockKey(unlockKey: Uint8Array | undefined): Promise<boolean> {
@@ -175,7 +175,7 @@ export class StateDirectory {
   }
 
   saveCredentials(credentials: NodeCredentials): Promise<void> {
-    return this.#turns.take(() => this.#writeCredentials(credentials));
+    return this.#turns.run(() => this.#writeCredentials(credentials));
   }
 
   async #writeCredentials(credentials: NodeCredentials): Promise<void> {
@@ -247,7 +247,7 @@ export class StateDirectory {
 
   /** See `MemberFiles`. */
   setRaftAside(kept: NodeState, next: NodeState): Promise<string> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       const options = await this.#keysOptions(LOG_KEYS);
       const keys = await DataKeys.open(options, false);
       this.#raft = undefined;
@@ -268,7 +268,7 @@ export class StateDirectory {
    * next; `alone` is its state for that, but for what belongs to the log.
    */
   restoreReplaced(alone: NodeState): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       const certificates = await this.#replaced.certificates();
       if (certificates !== undefined) await this.#copyTaskKeys(certificates);
       this.#vault = undefined;

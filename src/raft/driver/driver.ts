@@ -22,7 +22,7 @@ import type { Ready, Write } from "../core/ready.ts";
 import { DiskQueue, type OwnSnapshot } from "../disk/disk-queue.ts";
 import { EpochWatch } from "../peers/epoch-watch.ts";
 import { Gatherer } from "./proposal-batcher.ts";
-import { Jobs } from "../../system/async/wait-group.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import type { LogStore } from "../disk/log-store.ts";
 import type { MemberBook } from "./member-registry.ts";
 import { memberFromWire } from "../wire/member-wire.ts";
@@ -82,7 +82,7 @@ export class Driver {
   readonly #disk: DiskQueue;
   readonly #proposals: Proposals;
   readonly #onTurn: () => void;
-  readonly #jobs = new Jobs((error) => {
+  readonly #jobs = new WaitGroup((error) => {
     if (!this.#life.signal.aborted) this.#fail(error);
   });
   readonly #snapshots: SnapshotTraffic;

@@ -11,7 +11,7 @@ import type {
 } from "../core/messages.ts";
 import type { Write } from "../core/ready.ts";
 import type { DiskQueue } from "../disk/disk-queue.ts";
-import type { Jobs } from "../../system/async/wait-group.ts";
+import type { WaitGroup } from "../../system/async/wait-group.ts";
 import type { LogStore } from "../disk/log-store.ts";
 import type { Peers } from "../peers/peers.ts";
 
@@ -19,7 +19,7 @@ export interface SnapshotTrafficDeps {
   readonly store: LogStore;
   readonly clock: Clock;
   readonly compaction: Compaction;
-  readonly jobs: Jobs;
+  readonly jobs: WaitGroup;
   readonly peers: () => Peers;
   readonly disk: () => DiskQueue;
   /** The member cannot go on. */

@@ -7,14 +7,14 @@ import { messageToWire } from "../wire/message-codec.ts";
 import { AppendQueue } from "./append-queue.ts";
 import { Calls } from "../calls.ts";
 import type { Message, RaftId } from "../core/messages.ts";
-import type { Jobs } from "../../system/async/wait-group.ts";
+import type { WaitGroup } from "../../system/async/wait-group.ts";
 import { Lane } from "./stream-writer.ts";
 
 export interface LinkOptions {
   readonly self: RaftId;
   readonly channel: Channel;
   readonly clock: Clock;
-  readonly jobs: Jobs;
+  readonly jobs: WaitGroup;
   readonly maxMessageBytes: number;
   /** The member has shown that it is there. */
   readonly onAnswer: () => void;

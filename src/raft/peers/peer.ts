@@ -8,7 +8,7 @@ import { messageToWire } from "../wire/message-codec.ts";
 import { Calls } from "../calls.ts";
 import { splitMessage } from "../wire/chunks.ts";
 import type { Message, RaftId, SnapshotRequest } from "../core/messages.ts";
-import type { Jobs } from "../../system/async/wait-group.ts";
+import type { WaitGroup } from "../../system/async/wait-group.ts";
 import { Link } from "./peer-connection.ts";
 import { saysRemoved } from "./removal-inquiry.ts";
 import type { SnapshotData } from "../disk/snapshot-store.ts";
@@ -31,7 +31,7 @@ export interface PeerDeps {
   readonly log: Log;
   readonly prng: Prng;
   readonly reports: PeerReports;
-  readonly jobs: Jobs;
+  readonly jobs: WaitGroup;
   readonly maxMessageBytes: number;
 }
 

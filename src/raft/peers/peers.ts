@@ -5,7 +5,7 @@ import type { Dialer } from "../../system/rpc.ts";
 import { RaftService } from "../../wire/generated/services.ts";
 import { Calls } from "../calls.ts";
 import type { Message, RaftId, SnapshotRequest } from "../core/messages.ts";
-import { Jobs } from "../../system/async/wait-group.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import { Peer, type PeerReports } from "./peer.ts";
 import { isKnownAsRemoved } from "./removal-inquiry.ts";
 import type { SnapshotData } from "../disk/snapshot-store.ts";
@@ -32,14 +32,14 @@ export class Peers {
   readonly #peers = new Map<RaftId, Peer>();
   readonly #leaving = new Map<RaftId, () => void>();
   readonly #resolving = new Set<RaftId>();
-  readonly #jobs: Jobs;
+  readonly #jobs: WaitGroup;
   readonly #life = new AbortController();
   readonly #calls: Calls;
 
   constructor(options: PeersOptions) {
     this.#options = options;
     this.#calls = new Calls(options.clock);
-    this.#jobs = new Jobs((error) => options.log.error("sending to a peer failed", { error }));
+    this.#jobs = new WaitGroup((error) => options.log.error("sending to a peer failed", { error }));
   }
 
   isReachable(member: RaftId): boolean {

@@ -32,7 +32,7 @@ export async function withDeadline<T>(
 }
 
 /** A controller that aborts with `parent`; call `release` when done with it. */
-export function childOf(parent: AbortSignal): {
+export function childController(parent: AbortSignal): {
   readonly controller: AbortController;
   readonly release: () => void;
 } {

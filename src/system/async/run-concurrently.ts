@@ -1,16 +1,16 @@
-import { childOf } from "./deadline.ts";
+import { childController } from "./deadline.ts";
 
 /**
  * Runs all of `works` at once, under one signal. When one throws, or returns before `parent` is
  * aborted where `untilFirst` is set, the others are aborted; resolves, or throws what was thrown
  * first, once every one of them has ended.
  */
-export async function together(
+export async function runConcurrently(
   parent: AbortSignal,
-  works: readonly ((signal: AbortSignal) => Promise<void>)[],
+  operations: readonly ((signal: AbortSignal) => Promise<void>)[],
   { untilFirst = false }: { readonly untilFirst?: boolean } = {},
 ): Promise<void> {
-  const { controller, release } = childOf(parent);
+  const { controller, release } = childController(parent);
   const failures: unknown[] = [];
   const run = async (work: (signal: AbortSignal) => Promise<void>): Promise<void> => {
     try {
@@ -22,7 +22,7 @@ export async function together(
     }
   };
   try {
-    await Promise.all(works.map(run));
+    await Promise.all(operations.map(run));
   } finally {
     release();
   }

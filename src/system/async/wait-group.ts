@@ -1,5 +1,5 @@
 /** Work that was started and not awaited on the spot; whoever owns it awaits all of it at the end. */
-export class Jobs {
+export class WaitGroup {
   readonly #running = new Set<Promise<void>>();
   readonly #onError: (error: unknown) => void;
 

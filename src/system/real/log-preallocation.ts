@@ -23,7 +23,7 @@ const [BATCH_BYTES, CHANGE_BYTES] = [40, 16] as const;
  * LevelDB takes zeros for the space of a preallocated file and skips them (its db/log_format.h), and
  * goes on writing where it was. Not to be used while it writes.
  */
-export class LogReserve {
+export class LogPreallocation {
   readonly #directory: string;
   #batches = 0;
   /** Bounds of what is left of the zeros, as the log's exact size is LevelDB's affair. */

@@ -4,10 +4,10 @@ import { Level } from "level";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import { FailStop } from "../fail-stop.ts";
 import { StorageFailure, type Storage, type StorageChange, type StorageRange } from "../storage.ts";
-import { Turns } from "../async/serial-queue.ts";
+import { SerialQueue } from "../async/serial-queue.ts";
 import { syncDirectory } from "./files.ts";
 import { DamagedFiles, checkLevelFiles, type TornTail } from "./level-check.ts";
-import { LogReserve } from "./log-preallocation.ts";
+import { LogPreallocation } from "./log-preallocation.ts";
 
 export interface OpenOptions {
   /** Create the database where there is none. A node that has been initialised says false. */
@@ -60,9 +60,9 @@ export async function openLevelStorage(
       throw describeFailure(doing, error, directory, remedy);
     };
   // LevelDB takes what is asked of it at once on several threads, of which any may come first.
-  const writes = new Turns();
+  const writes = new SerialQueue();
   const failStop = new FailStop();
-  const ahead = reserve ? new LogReserve(directory) : undefined;
+  const ahead = reserve ? new LogPreallocation(directory) : undefined;
   let isLow = false;
   const commit = async (changes: readonly StorageChange[], sync: boolean): Promise<void> => {
     if (isLow) await ahead?.extend();
@@ -71,7 +71,7 @@ export async function openLevelStorage(
   };
   const batch: Storage["batch"] = (changes, { sync }) => {
     const asCalled = [...changes];
-    return writes.take(() => failStop.write(() => commit(asCalled, sync)));
+    return writes.run(() => failStop.write(() => commit(asCalled, sync)));
   };
   const compact = (): Promise<void> =>
     compactable(level).compactRange(FIRST_KEY, LAST_KEY).catch(failOn("write"));
@@ -91,7 +91,7 @@ export async function openLevelStorage(
       await compact();
     },
     close: async () => {
-      await writes.over();
+      await writes.idle();
       await level.close();
     },
   };

@@ -6,7 +6,7 @@ import { attemptTimeoutMs } from "../../model/reconnect.ts";
 import { isTerminal } from "../../model/task-state.ts";
 import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { isTemporary } from "../engine/engine.ts";
 import type { Engine } from "../engine/engine.ts";
 import { AGENT_DEFAULTS } from "./agent-deps.ts";
@@ -51,7 +51,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
     { ...deps, log, options },
     { journal, reporter, tasks, logs, passages, managers },
   );
-  await together(signal, [
+  await runConcurrently(signal, [
     (inner) => journal.run(inner),
     (inner) => tasks.run(inner),
     (inner) => sessions.run(inner),
@@ -207,7 +207,7 @@ class Sessions {
             if (networks === undefined) return;
             const { containers } = networks;
             const call = { channel, networks, containers, sessionId, clock, log, rpcTimeoutMs };
-            await together(inner, [
+            await runConcurrently(inner, [
               (each) => followOverlays(call, each),
               (each) => askForNetworks(call, each),
             ]);

@@ -8,7 +8,7 @@ import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { ResourceAllocatorService } from "../../wire/generated/services.ts";
 import type { AskingContainer, AskingContainers } from "../engine/engine-networks.ts";
@@ -32,7 +32,7 @@ const REFUSED_RETRY_MS = 10_000;
 export async function askForNetworks(call: AttachmentCall, signal: AbortSignal): Promise<void> {
   const wake = new Wake();
   wake.set();
-  await together(signal, [
+  await runConcurrently(signal, [
     (inner) => follow(call, wake, inner),
     (inner) => askOverAndOver(call, wake, inner),
   ]);

@@ -13,7 +13,7 @@ import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
 import type { AskingContainers } from "../engine/engine-networks.ts";
@@ -73,7 +73,7 @@ export async function followOverlays(call: OverlayCall, signal: AbortSignal): Pr
         (inner: AbortSignal) => answerChecks(call, asked, inner),
         (inner: AbortSignal) => acknowledge(call, stream, inner),
       ];
-      await together(signal, works, { untilFirst: true });
+      await runConcurrently(signal, works, { untilFirst: true });
     } catch (error) {
       if (signal.aborted) return;
       if (errorCodeOf(error) === "unimplemented") {

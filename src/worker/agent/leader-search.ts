@@ -3,7 +3,7 @@ import type { Prng } from "../../base/prng.ts";
 import { makeHeartbeatRequest } from "../../model/generated/types.ts";
 import { attemptTimeoutMs, retryDelayLimitMs } from "../../model/reconnect.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -50,7 +50,7 @@ export async function findLeader(
   const known = managers.order(prng, justTried);
   const own = ownManager ? [OWN_MANAGER] : [];
   const addresses = justTried === OWN_MANAGER ? [...known, ...own] : [...own, ...known];
-  const { controller, release } = childOf(signal);
+  const { controller, release } = childController(signal);
   let found: Target | undefined;
   const ask = async (address: string, answered: Wake): Promise<void> => {
     const target = await askRepeatedly(deps, { address, lostAtMs, answered }, controller.signal);

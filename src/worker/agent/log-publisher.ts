@@ -16,11 +16,11 @@ import type {
 import { LogPosition } from "../../model/log-position.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, untilAborted } from "../../system/async/deadline.ts";
+import { childController, untilAborted } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import { LogQueue } from "../../system/log-queue.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { LogBrokerService } from "../../wire/generated/services.ts";
 import { Gate } from "../../system/async/semaphore.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
@@ -59,11 +59,11 @@ export class LogAnswers {
   /** Listens to one manager until `signal` aborts. Throws when the stream ends. */
   async run(channel: Channel, signal: AbortSignal): Promise<void> {
     const { log } = this.#deps;
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     const answers = new Map<string, AbortController>();
     const lives = new Set<Promise<void>>();
     const begin = (asked: SubscriptionMessage): void => {
-      const { controller: own, release: forget } = childOf(controller.signal);
+      const { controller: own, release: forget } = childController(controller.signal);
       answers.set(asked.id, own);
       const life: Promise<void> = this.#answer(asked, channel, own.signal)
         .catch((error: unknown) => {
@@ -116,7 +116,7 @@ export class LogAnswers {
       await this.#collect(asked, queue, inner);
       queue.end();
     };
-    await together(signal, [send, collect]);
+    await runConcurrently(signal, [send, collect]);
   }
 
   /** Puts all that is asked for into the queue; where the reader follows, until the signal aborts. */

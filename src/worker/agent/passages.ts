@@ -7,7 +7,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";
@@ -74,7 +74,7 @@ export class PassageAnswers {
 
   async #listen(channel: Channel, signal: AbortSignal): Promise<void> {
     const { log } = this.#deps;
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     const lives = new Set<Promise<void>>();
     try {
       const request = makeListenPassagesRequest();
@@ -101,7 +101,7 @@ export class PassageAnswers {
 
   async #takeUp(call: PassageCall, channel: Channel, parent: AbortSignal): Promise<void> {
     const { passageId } = call;
-    const { controller, release } = childOf(parent);
+    const { controller, release } = childController(parent);
     const { signal } = controller;
     try {
       const answers = channel.clientStream(PassagesService.Answer, { signal });

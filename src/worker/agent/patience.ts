@@ -1,6 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 
 /** Into how many waits a time is cut. */
 const SLICES = 4;
@@ -36,7 +36,7 @@ export async function withPatience<T>(
   parent: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const { controller, release } = childOf(parent);
+  const { controller, release } = childController(parent);
   const late = noAnswer(ms);
   const cancel = afterPatience(clock, ms, () => controller.abort(late));
   try {

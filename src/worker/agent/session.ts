@@ -13,11 +13,11 @@ import type {
 } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import type { Wake } from "../../system/async/wake.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { AgentOptions } from "./agent-deps.ts";
 import { afterPatience, noAnswer, withPatience } from "./patience.ts";
@@ -66,7 +66,7 @@ export class DescriptionChanged extends Error {
  */
 export async function holdSession(call: SessionCall, signal: AbortSignal): Promise<void> {
   const { channel, clock, sessionId, description, openTimeoutMs } = call;
-  const { controller, release } = childOf(signal);
+  const { controller, release } = childController(signal);
   const late = noAnswer(openTimeoutMs);
   const cancel = afterPatience(clock, openTimeoutMs, () => controller.abort(late));
   try {
@@ -103,7 +103,7 @@ async function holdOpened(
         controller.abort();
       }
     };
-  await together(controller.signal, [
+  await runConcurrently(controller.signal, [
     part(async () => {
       for (;;) call.onMessage(await readMessage(messages));
     }),

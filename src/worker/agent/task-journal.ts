@@ -3,7 +3,7 @@ import { TaskState } from "../../model/generated/types.ts";
 import type { Task } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Storage, StorageChange } from "../../system/storage.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { TaskCodec } from "../../wire/generated/codecs.ts";
 
@@ -83,7 +83,7 @@ export class TaskJournal {
 
   /** Writes until `signal` aborts, and what is left then. A disk that fails ends it. */
   run(signal: AbortSignal): Promise<void> {
-    return together(signal, [(inner) => this.#write(inner), (inner) => this.#purge(inner)]);
+    return runConcurrently(signal, [(inner) => this.#write(inner), (inner) => this.#purge(inner)]);
   }
 
   async #write(signal: AbortSignal): Promise<void> {

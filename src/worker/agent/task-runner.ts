@@ -3,7 +3,7 @@ import { messageOf } from "../../base/errors.ts";
 import { isTerminal, taskStateName } from "../../model/task-state.ts";
 import type { Task, TaskState, TaskStatus } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { isTemporary } from "../engine/engine.ts";
@@ -156,7 +156,7 @@ export class TaskRunner {
   }
 
   async #attempt(work: Work, task: Task, signal: AbortSignal): Promise<StepOutcome | undefined> {
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     this.#working = { work, controller };
     try {
       const exit = await this.#call(work, task, controller.signal);
@@ -226,7 +226,7 @@ export class TaskRunner {
   /** True when nothing is left. */
   async #remove(signal: AbortSignal): Promise<boolean> {
     const { engine, permits } = this.#deps;
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     this.#working = { work: "remove", controller };
     try {
       await permits.run(controller.signal, () => engine.remove(this.taskId, controller.signal));

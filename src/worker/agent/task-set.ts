@@ -2,10 +2,10 @@ import { messageOf } from "../../base/errors.ts";
 import { AssignmentsMessage_Type } from "../../model/generated/types.ts";
 import type { AssignmentsMessage, Task } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import { RepeatedWarning } from "../../system/repeated-warning.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { isTemporary } from "../engine/engine.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -110,11 +110,14 @@ export class TaskSet {
 
   /** Moves every task on until `signal` aborts; they run on without it. */
   run(signal: AbortSignal): Promise<void> {
-    return together(signal, [(inner) => this.#runAll(inner), (inner) => this.#sweepAll(inner)]);
+    return runConcurrently(signal, [
+      (inner) => this.#runAll(inner),
+      (inner) => this.#sweepAll(inner),
+    ]);
   }
 
   async #runAll(signal: AbortSignal): Promise<void> {
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     const lives = new Set<Promise<void>>();
     const failures: unknown[] = [];
     const begin = (runner: TaskRunner): void => {

@@ -21,7 +21,7 @@ import type {
 import { filePlaces, type TaskFile } from "../../model/task-file.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childOf, withDeadline } from "../../system/async/deadline.ts";
+import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { containerSpecOf } from "./docker/container-config.ts";
 import {
@@ -263,7 +263,7 @@ export class ProcessEngine implements Engine {
 
   /** Notes what the task prints while `work` waits for it. */
   async #recording<T>(taskId: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
-    const { controller, release } = childOf(signal);
+    const { controller, release } = childController(signal);
     const recorded = this.#logsOf(taskId).record(controller.signal);
     try {
       return await work();

@@ -2,7 +2,7 @@ import { deepEqual } from "../../base/deep-equal.ts";
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import type { NetworkFinding, OverlayChange } from "../../model/generated/types.ts";
 import type { Log } from "../../system/log.ts";
-import { together } from "../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { AskingContainers, AttachedContainer } from "../engine/engine-networks.ts";
 import { isIpv6 } from "../overlay/addresses.ts";
@@ -204,7 +204,7 @@ export class NodeNetworks {
    */
   async run(signal: AbortSignal, managers = this.#managers): Promise<void> {
     this.#managers = managers;
-    await together(signal, [
+    await runConcurrently(signal, [
       (inner) => this.#finder.run(inner),
       (inner) => this.#passAfterPass(inner),
       (inner) => this.#flows.run(inner),

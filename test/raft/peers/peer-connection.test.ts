@@ -1,7 +1,7 @@
 import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
 import type { Message } from "../../../src/raft/core/messages.ts";
-import { Jobs } from "../../../src/system/async/wait-group.ts";
+import { WaitGroup } from "../../../src/system/async/wait-group.ts";
 import { Link } from "../../../src/raft/peers/peer-connection.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import type { Channel } from "../../../src/system/rpc.ts";
@@ -41,7 +41,7 @@ function lab(unary: Channel["unary"], onAnswer: () => void): Lab {
     self: 1n,
     channel,
     clock: realClock,
-    jobs: new Jobs((error) => logged.push((error as Error).message)),
+    jobs: new WaitGroup((error) => logged.push((error as Error).message)),
     maxMessageBytes: 1000,
     onAnswer,
     onFormerManagers: () => undefined,

@@ -1,5 +1,5 @@
 import test from "ava";
-import { together } from "../../../src/system/async/run-concurrently.ts";
+import { runConcurrently } from "../../../src/system/async/run-concurrently.ts";
 
 function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) =>
@@ -15,7 +15,7 @@ test("together: one failure ends the others and is what is thrown", async (t) =>
     throw new Error("consequence");
   };
 
-  const all = together(new AbortController().signal, [
+  const all = runConcurrently(new AbortController().signal, [
     patient,
     async () => Promise.reject(new Error("cause")),
   ]);
@@ -27,7 +27,7 @@ test("together: one failure ends the others and is what is thrown", async (t) =>
 test("together: ends with its parent, and not before", async (t) => {
   const parent = new AbortController();
   let done = false;
-  const all = together(parent.signal, [untilAborted, async () => undefined]).then(() => {
+  const all = runConcurrently(parent.signal, [untilAborted, async () => undefined]).then(() => {
     done = true;
   });
   await new Promise((resolve) => setImmediate(resolve));
@@ -40,6 +40,6 @@ test("together: ends with its parent, and not before", async (t) => {
 
 test("together: untilFirst ends all when one returns", async (t) => {
   const { signal } = new AbortController();
-  await together(signal, [untilAborted, async () => undefined], { untilFirst: true });
+  await runConcurrently(signal, [untilAborted, async () => undefined], { untilFirst: true });
   t.pass();
 });

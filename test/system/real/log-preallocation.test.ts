@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { checkLevelFiles } from "../../../src/system/real/level-check.ts";
-import { LogReserve } from "../../../src/system/real/log-preallocation.ts";
+import { LogPreallocation } from "../../../src/system/real/log-preallocation.ts";
 import { openLevelStorage } from "../../../src/system/real/storage.ts";
 import type { Storage, StorageChange } from "../../../src/system/storage.ts";
 
@@ -114,7 +114,7 @@ test("log reserve: LevelDB's next log has it too, and large batches ask for none
 test("log reserve: says when a batch may come to lie on zeros", async (t) => {
   const path = directory(t);
   const storage = await openLevelStorage(join(path, "db"), { create: true });
-  const reserve = new LogReserve(join(path, "db"));
+  const reserve = new LogPreallocation(join(path, "db"));
   t.false(reserve.inUse);
   let asked = 0;
   for (let index = 0; index < 40; index++) asked += reserve.count([change(index)]) ? 1 : 0;
@@ -132,7 +132,7 @@ test("log reserve: says when a batch may come to lie on zeros", async (t) => {
 });
 
 test("log reserve: a file system that refuses it is not asked again", async (t) => {
-  const reserve = new LogReserve(join(directory(t), "nowhere"));
+  const reserve = new LogPreallocation(join(directory(t), "nowhere"));
   const ask = (): number =>
     Array.from({ length: 40 }, (_, index) => reserve.count([change(index)])).filter(Boolean).length;
   t.is(ask(), 1);

@@ -3,7 +3,7 @@ import { TaskState, makeTaskStatus, type Task } from "../../../model/generated/t
 import { PLACEMENT_LABEL } from "../../../model/labels/service-options.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { isReady } from "../../../scheduler/filters.ts";
-import { Scheduler, type Misfit, type Placement } from "../../../scheduler/scheduler.ts";
+import { Scheduler, type UnschedulableTask, type Placement } from "../../../scheduler/scheduler.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
@@ -168,7 +168,7 @@ function isPending(task: Task): boolean {
 }
 
 async function explainMisfits(
-  misfits: readonly Misfit[],
+  misfits: readonly UnschedulableTask[],
   { store, clock, log }: LeaderDeps,
   signal: AbortSignal,
 ): Promise<void> {
@@ -189,7 +189,7 @@ async function explainMisfits(
   }
 }
 
-function isNews(tx: ReadTx, { taskId, explanation }: Misfit, nowMs: number): boolean {
+function isNews(tx: ReadTx, { taskId, explanation }: UnschedulableTask, nowMs: number): boolean {
   const status = tx.tasks.get(taskId)?.status;
   if (status === undefined || status.err === explanation) return false;
   const fresh = nowMs - timestampMs(status.timestamp) < REFRESH_MS;
@@ -201,7 +201,7 @@ function reasonOf(explanation: string): string {
   return explanation.split(": ", 1)[0] ?? "";
 }
 
-function explain(tx: WriteTx, { taskId, explanation }: Misfit, nowMs: number): void {
+function explain(tx: WriteTx, { taskId, explanation }: UnschedulableTask, nowMs: number): void {
   const task = tx.tasks.get(taskId);
   if (!task || !isPending(task)) return;
   const timestamp = timestampOf(nowMs);

@@ -1,7 +1,7 @@
 import { messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
-import { together } from "../../../system/async/run-concurrently.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import type { AttachedContainer, EngineNetworks } from "../../engine/engine-networks.ts";
 import type { RulesKeeper } from "./rules-sync.ts";
 import { Waiters } from "../waiters.ts";
@@ -71,7 +71,7 @@ export class ContainerFinder {
   /** Asks until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const askers = Array.from({ length: AT_ONCE }, () => (inner: AbortSignal) => this.#ask(inner));
-    await together(signal, [
+    await runConcurrently(signal, [
       (inner) => this.#askForAll(inner),
       (inner) => this.#follow(inner),
       ...askers,
