@@ -1,5 +1,5 @@
 import type { Clock } from "../../system/clock.ts";
-import { Bell } from "../bell.ts";
+import { Wake } from "../../system/async/wake.ts";
 import type { EntryId, Snapshot, SnapshotMeta } from "../core/messages.ts";
 import type { Write } from "../core/ready.ts";
 import type { LogStore } from "./log-store.ts";
@@ -30,7 +30,7 @@ export class DiskQueue {
   readonly #store: LogStore;
   readonly #clock: Clock;
   readonly #events: DiskQueueEvents;
-  readonly #bell = new Bell();
+  readonly #wake = new Wake();
   #writes: Write[] = [];
   #snapshot: OwnSnapshot | undefined;
   #busy = false;
@@ -52,22 +52,22 @@ export class DiskQueue {
 
   push(write: Write): void {
     this.#writes.push(write);
-    this.#bell.ring();
+    this.#wake.set();
   }
 
   pushSnapshot(own: OwnSnapshot): void {
     this.#snapshot = own;
-    this.#bell.ring();
+    this.#wake.set();
   }
 
   /** Works until `signal` aborts; rejects when the disk fails, after which nothing can be promised. */
   async run(signal: AbortSignal): Promise<void> {
-    const wake = (): void => this.#bell.ring();
+    const wake = (): void => this.#wake.set();
     signal.addEventListener("abort", wake, { once: true });
     try {
       while (!signal.aborted) {
         await this.#work();
-        if (!this.busy && !this.#snapshot) await this.#bell.wait();
+        if (!this.busy && !this.#snapshot) await this.#wake.wait();
       }
     } finally {
       signal.removeEventListener("abort", wake);
@@ -110,7 +110,7 @@ export class DiskQueue {
     this.#cancelFlush ??= this.#clock.after(DEFER_MS, () => {
       this.#cancelFlush = undefined;
       this.#flushDue = true;
-      this.#bell.ring();
+      this.#wake.set();
     });
   }
 }

@@ -3,7 +3,7 @@ import { OperationalError } from "../../base/errors.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import { decodeMembershipChange, type EncodedChange } from "../wire/membership-codec.ts";
-import { Bell } from "../bell.ts";
+import { Wake } from "../../system/async/wake.ts";
 import { Compaction } from "../disk/compaction.ts";
 import { coreOptions } from "./core-options.ts";
 import {
@@ -86,7 +86,7 @@ export class Driver {
     if (!this.#life.signal.aborted) this.#fail(error);
   });
   readonly #snapshots: SnapshotTraffic;
-  readonly #bell = new Bell();
+  readonly #wake = new Wake();
   readonly #gatherer: Gatherer;
   readonly #life = new AbortController();
   #started = false;
@@ -166,7 +166,7 @@ export class Driver {
 
   /** Asks for a turn. */
   wake(): void {
-    this.#bell.ring();
+    this.#wake.set();
   }
 
   /** Takes a message from a peer; false when it is dropped, because too many wait. */
@@ -239,7 +239,7 @@ export class Driver {
     signal.addEventListener("abort", wake, { once: true });
     try {
       while (!signal.aborted) {
-        await this.#bell.wait();
+        await this.#wake.wait();
         if (signal.aborted) return;
         const ready = this.#turn();
         await this.#letOut(ready);

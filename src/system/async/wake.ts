@@ -1,28 +1,25 @@
-/**
- * How a producer wakes one waiting loop. A wake is remembered until the loop waits for it, and many
- * wakes before that are one: the loop looks at the state of things, never at what happened to it.
- */
+/** Wakes one waiting loop. A wake-up is remembered until the next wait; several count as one. */
 export class Wake {
   #set = false;
   #resolve: (() => void) | undefined;
 
-  /** Lets the current wait, or else the next one, return at once. */
+  /** Ends the current wait, or the next one if the loop is busy. */
   set(): void {
     this.#set = true;
     this.#resolve?.();
   }
 
-  /** Resolves once `set` was called since the last wait, or when `signal` is aborted. One at a time. */
-  async wait(signal: AbortSignal): Promise<void> {
-    if (!this.#set && !signal.aborted) {
+  /** Resolves after `set`, or when `signal` aborts. Hot loops omit `signal` to save a listener. */
+  async wait(signal?: AbortSignal): Promise<void> {
+    if (!this.#set && !signal?.aborted) {
       await new Promise<void>((resolve) => {
         const done = (): void => {
-          signal.removeEventListener("abort", done);
+          signal?.removeEventListener("abort", done);
           this.#resolve = undefined;
           resolve();
         };
         this.#resolve = done;
-        signal.addEventListener("abort", done, { once: true });
+        signal?.addEventListener("abort", done, { once: true });
       });
     }
     this.#set = false;

@@ -1,0 +1,7 @@
+import { Wake } from "../../src/system/async/wake.ts";
+
+export class Bell extends Wake {
+  ring(): void {
+    this.set();
+  }
+}
