@@ -14,8 +14,11 @@ import { HealthService, RaftMembershipService } from "../wire/generated/services
 import { reachableAddress } from "./address.ts";
 import { memberToWire } from "./wire/member-wire.ts";
 import type { RaftNode } from "./node.ts";
-import { OneAtATime } from "./one-at-a-time.ts";
+import { SerialQueue } from "../system/async/serial-queue.ts";
 import type { Member } from "./state-machine.ts";
+
+/** Further join and leave requests fail with `resourceExhausted`. */
+const MAX_QUEUED_CHANGES = 64;
 
 export interface MembershipServiceOptions {
   readonly node: RaftNode;
@@ -51,7 +54,7 @@ export function membershipRoutes(options: MembershipServiceOptions): readonly Ro
 class Gate {
   readonly #options: MembershipServiceOptions;
   /** One at a time, or a node that asks twice would become two members. */
-  readonly #turns = new OneAtATime();
+  readonly #turns = new SerialQueue(MAX_QUEUED_CHANGES);
 
   constructor(options: MembershipServiceOptions) {
     this.#options = options;
@@ -68,14 +71,14 @@ class Gate {
     }
     node.checkLeader();
     const address = reachableAddress(addr, remoteAddress);
-    return this.#turns.run(signal, async () => {
+    return this.#turns.run(async () => {
       node.checkLeader();
       const refusal = this.#options.refusal?.(caller.nodeId);
       if (refusal !== undefined) throw new OperationalError("permissionDenied", refusal);
       const known = node.membership().members.find(({ nodeId }) => nodeId === caller.nodeId);
       if (known) return this.#readmit(known, address, signal);
       return this.#admit({ raftId: this.#freshId(), nodeId: caller.nodeId, address }, signal);
-    });
+    }, signal);
   }
 
   async leave({ node: leaving }: LeaveRequest, { signal }: CallContext): Promise<object> {
@@ -85,7 +88,7 @@ class Gate {
       throw new OperationalError("invalidArgument", "Leaving needs the member's raft id");
     }
     node.checkLeader();
-    return this.#turns.run(signal, async () => {
+    return this.#turns.run(async () => {
       node.checkLeader();
       if (node.isRemoved(raftId)) return {}; // Asked again after a lost answer.
       if (!node.memberOf(raftId)) {
@@ -93,7 +96,7 @@ class Gate {
       }
       await node.removeMember(raftId, signal);
       return {};
-    });
+    }, signal);
   }
 
   async #admit(member: Member, signal: AbortSignal): Promise<JoinResponse> {

@@ -1,20 +1,42 @@
-/** Has pieces of work done one after the other, in the order of the calls, however each ends. */
-export class SerialQueue {
-  #last: Promise<void> | undefined;
+import { OperationalError } from "../../base/errors.ts";
 
-  /** Begins once those before have ended; at once where there are none. */
-  run<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#last === undefined ? work() : this.#last.then(work);
-    const settled = (): void => {
-      if (this.#last === mine) this.#last = undefined;
-    };
-    const mine = done.then(settled, settled);
-    this.#last = mine;
-    return done;
+/** Runs operations one at a time, in call order. A failure does not affect later operations. */
+export class SerialQueue {
+  readonly #maxWaiting: number;
+  #waiting = 0;
+  #tail: Promise<void> | undefined;
+
+  /** Calls beyond `maxWaiting` fail with `resourceExhausted`. */
+  constructor(maxWaiting = Infinity) {
+    this.#maxWaiting = maxWaiting;
   }
 
-  /** Resolves when everything that was asked for before has ended. */
+  /** Starts `work` synchronously if the queue is idle. Skips it if `signal` aborts while it waits. */
+  run<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    if (this.#waiting >= this.#maxWaiting) {
+      return Promise.reject(new OperationalError("resourceExhausted", "Too many queued calls"));
+    }
+    this.#waiting++;
+    const start = (): Promise<T> => {
+      this.#waiting--;
+      if (!signal?.aborted) return work();
+      return Promise.reject(
+        new OperationalError("cancelled", "Gave up before its turn in the queue", {
+          cause: signal.reason,
+        }),
+      );
+    };
+    const result = this.#tail === undefined ? start() : this.#tail.then(start);
+    const onSettled = (): void => {
+      if (this.#tail === tail) this.#tail = undefined;
+    };
+    const tail = result.then(onSettled, onSettled);
+    this.#tail = tail;
+    return result;
+  }
+
+  /** Resolves when all operations queued so far have settled. */
   async idle(): Promise<void> {
-    await this.#last;
+    await this.#tail;
   }
 }

@@ -1,19 +1,17 @@
 import test from "ava";
-import { OneAtATime } from "../../src/raft/one-at-a-time.ts";
+import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
 
-const never = new AbortController().signal;
-
-test("OneAtATime: the next begins when the one before has ended, however it ended", async (t) => {
-  const line = new OneAtATime();
+test("SerialQueue: the next begins when the one before has ended, however it ended", async (t) => {
+  const queue = new SerialQueue();
   const order: string[] = [];
   let release: () => void = () => undefined;
 
-  const first = line.run(never, async () => {
+  const first = queue.run(async () => {
     order.push("first begins");
     await new Promise<void>((resolve) => (release = resolve));
     throw new Error("first fails");
   });
-  const second = line.run(never, async () => {
+  const second = queue.run(async () => {
     order.push("second begins");
     return 2;
   });
@@ -26,13 +24,13 @@ test("OneAtATime: the next begins when the one before has ended, however it ende
   t.is(await second, 2);
 });
 
-test("OneAtATime: who gave up before its turn does not run", async (t) => {
-  const line = new OneAtATime();
-  const gone = new AbortController();
-  gone.abort();
+test("SerialQueue: who gave up before its turn does not run", async (t) => {
+  const queue = new SerialQueue();
+  const controller = new AbortController();
+  controller.abort();
 
   await t.throwsAsync(
-    line.run(gone.signal, async () => t.fail()),
+    queue.run(async () => t.fail(), controller.signal),
     { message: /Gave up before its turn/ },
   );
 });
