@@ -1,49 +1,66 @@
-/** Lets a limited number of jobs run at once; the others wait in the order they came. */
-export class Gate {
-  readonly #waiting = new Set<() => void>();
-  #free: number;
+import type { Clock } from "../clock.ts";
 
-  constructor(maxAtOnce: number) {
-    this.#free = maxAtOnce;
+/** Releases a permit after `holdMs`, so that a slow operation (an image pull) does not block others. */
+export interface PermitExpiry {
+  readonly clock: Clock;
+  readonly holdMs: number;
+}
+
+/** Limits the number of concurrent operations. Callers wait in FIFO order. */
+export class Semaphore {
+  readonly #waiters = new Set<() => void>();
+  readonly #expiry: PermitExpiry | undefined;
+  #available: number;
+
+  constructor(permits: number, expiry?: PermitExpiry) {
+    this.#available = permits;
+    this.#expiry = expiry;
   }
 
-  /** Runs `job` when its turn has come. Throws the signal's reason when that aborts before. */
-  async run<T>(job: () => Promise<T>, signal: AbortSignal): Promise<T> {
-    await this.#enter(signal);
+  /** Runs `work` with a permit. Throws the abort reason if `signal` aborts while waiting for one. */
+  async run<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+    await this.#acquire(signal);
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) this.#release();
+      isHeld = false;
+    };
+    const cancelExpiry = this.#expiry?.clock.after(this.#expiry.holdMs, release);
     try {
-      return await job();
+      return await work();
     } finally {
-      this.#leave();
+      cancelExpiry?.();
+      release();
     }
   }
 
-  async #enter(signal: AbortSignal): Promise<void> {
+  async #acquire(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    if (this.#free > 0) {
-      this.#free--;
+    if (this.#available > 0) {
+      this.#available--;
       return;
     }
     await new Promise<void>((resolve, reject) => {
-      const enter = (): void => {
-        signal.removeEventListener("abort", giveUp);
+      const grant = (): void => {
+        signal.removeEventListener("abort", onAbort);
         resolve();
       };
-      const giveUp = (): void => {
-        this.#waiting.delete(enter);
-        reject(signal.reason as Error); // Reasons are errors throughout.
+      const onAbort = (): void => {
+        this.#waiters.delete(grant);
+        reject(signal.reason as Error);
       };
-      this.#waiting.add(enter);
-      signal.addEventListener("abort", giveUp, { once: true });
+      this.#waiters.add(grant);
+      signal.addEventListener("abort", onAbort, { once: true });
     });
   }
 
-  /** Whoever waits longest takes the place over; nobody can slip in between. */
-  #leave(): void {
-    for (const enter of this.#waiting) {
-      this.#waiting.delete(enter);
-      enter();
+  /** Passes the permit directly to the oldest waiter, so that a new caller cannot overtake it. */
+  #release(): void {
+    for (const grant of this.#waiters) {
+      this.#waiters.delete(grant);
+      grant();
       return;
     }
-    this.#free++;
+    this.#available++;
   }
 }

@@ -22,7 +22,7 @@ import { LogQueue } from "../../system/log-queue.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { LogBrokerService } from "../../wire/generated/services.ts";
-import { Gate } from "../../system/async/semaphore.ts";
+import { Semaphore } from "../../system/async/semaphore.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
 
 /** The tasks whose logs this node may be asked for. */
@@ -124,10 +124,10 @@ export class LogAnswers {
     const { tasks } = this.#deps;
     const options = asked.options ?? makeLogSubscriptionOptions();
     if (!options.follow) {
-      const gate = new Gate(READ_AT_ONCE);
+      const semaphore = new Semaphore(READ_AT_ONCE);
       const selected = tasks.tasks.filter((task) => isSelected(task, asked));
       const read = (task: Task): Promise<void> => this.#read(task, options, queue, signal);
-      await Promise.all(selected.map((task) => gate.run(() => read(task), signal)));
+      await Promise.all(selected.map((task) => semaphore.run(signal, () => read(task))));
       return;
     }
     const reads = new Map<string, Promise<void>>();

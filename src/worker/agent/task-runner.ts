@@ -13,13 +13,13 @@ import type { Step, Work } from "../task/next-step.ts";
 import { statusAfter } from "../task/task-status.ts";
 import type { Observation, StepOutcome } from "../task/task-status.ts";
 import { stepRetryMs } from "../../system/async/retry.ts";
-import type { Permits } from "./permits.ts";
+import type { Semaphore } from "../../system/async/semaphore.ts";
 
 export interface TaskRunnerDeps {
   readonly engine: Engine;
   readonly clock: Clock;
   readonly log: Log;
-  readonly permits: Permits;
+  readonly permits: Semaphore;
   /** Throws if the task must not start on this node. */
   readonly checkStart: (task: Task) => void;
   /** Whether what the task refers to is here, or will not come. */

@@ -12,7 +12,7 @@ import type { Engine } from "../engine/engine.ts";
 import { planAssignments } from "../task/plan-assignments.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import type { HeldObjects } from "./dependency-store.ts";
-import { Permits } from "./permits.ts";
+import { Semaphore } from "../../system/async/semaphore.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
 import { TaskRunner } from "./task-runner.ts";
@@ -52,7 +52,7 @@ export class TaskSet {
       engine,
       clock,
       log,
-      permits: new Permits(clock, PERMITS),
+      permits: new Semaphore(PERMITS.count, { clock, holdMs: PERMITS.holdMs }),
       checkStart: (task) => deps.earlier.check(task),
       isProvided: (task) => (this.#complete || held.has(task)) && !awaitsCredentials(task),
       keep: (task) => deps.journal.put(task),

@@ -5,7 +5,7 @@ import { OperationalError, errorCodeOf, messageOf, type ErrorCode } from "../../
 import { stringifyJson } from "../../../base/json.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
-import { Gate } from "../../../system/async/semaphore.ts";
+import { Semaphore } from "../../../system/async/semaphore.ts";
 import { JsonView } from "../json-view.ts";
 
 /** The Engine API versions this code was written for; an older engine lacks what tasks may ask for. */
@@ -42,7 +42,7 @@ export class DockerHttp {
   /** For answers that wait for something: they must not keep the quick ones waiting. */
   readonly #slow = new Agent({ keepAlive: false });
   readonly #life = new AbortController();
-  readonly #changes = new Gate(MAX_CHANGES);
+  readonly #changes = new Semaphore(MAX_CHANGES);
   #prefix: Promise<string> | undefined;
 
   constructor({ socketPath, clock }: { socketPath: string; clock: Clock }) {
@@ -66,7 +66,7 @@ export class DockerHttp {
    * go on with it behind the back of a caller that has given up. Throws what `signal` says at last.
    */
   async change(wanted: DockerRequest, signal: AbortSignal): Promise<JsonView> {
-    const answer = await this.#changes.run(() => this.call(wanted, this.#life.signal), signal);
+    const answer = await this.#changes.run(signal, () => this.call(wanted, this.#life.signal));
     signal.throwIfAborted();
     return answer;
   }
