@@ -12,6 +12,7 @@ import type {
   UnaryHandler,
 } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
+import { unlessAborted } from "../../system/async/deadline.ts";
 
 /**
  * A channel to this very process: calls its routes as `caller`, with nothing encoded and nothing
@@ -151,15 +152,4 @@ class HandOver<T> {
     for (const { fail } of this.#waiting.splice(0)) fail(error);
     this.#wake.set();
   }
-}
-
-/** The answer, or the signal's reason as soon as that aborts. */
-function unlessAborted<T>(answer: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason as Error); // Reasons are errors throughout.
-    if (signal.aborted) abort();
-    else signal.addEventListener("abort", abort, { once: true });
-    const settled = (): void => signal.removeEventListener("abort", abort);
-    answer.then(resolve, reject).finally(settled);
-  });
 }

@@ -1,37 +1,90 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Clock } from "../clock.ts";
 
-/**
- * Runs `work` with a signal that aborts when `parent` does or after `ms`, whichever is first; the
- * listener on the parent is gone when the work ends, so a long-lived parent keeps nothing.
- * Throws `deadlineExceeded` when the time ran out, whatever the work made of the abort.
- */
+export interface DeadlineOptions {
+  /**
+   * Splits the timeout into this many consecutive timers. An event-loop stall then uses up only one
+   * of them, and a response that arrived during the stall is read before the deadline.
+   */
+  readonly slices: number;
+}
+
+/** For timeouts that decide whether a peer is down. */
+export const STALL_TOLERANT: DeadlineOptions = { slices: 4 };
+
+/** Runs `work` with a signal that aborts with `parent` or after `ms` (`deadlineExceeded`). */
 export async function withDeadline<T>(
   clock: Clock,
   ms: number,
   parent: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
+  options?: DeadlineOptions,
 ): Promise<T> {
-  const child = new AbortController();
-  let late: OperationalError | undefined;
-  const cancel = clock.after(ms, () => {
-    late = new OperationalError("deadlineExceeded", `Not done within ${ms} ms`);
-    child.abort(late);
-  });
-  const forward = (): void => child.abort(parent.reason);
-  if (parent.aborted) forward();
-  parent.addEventListener("abort", forward, { once: true });
+  const { controller, release } = childController(parent);
   try {
-    return await work(child.signal);
-  } catch (error) {
-    throw late !== undefined && child.signal.reason === late ? late : error;
+    return await abortOnDeadline(clock, ms, controller, work, options);
   } finally {
-    cancel();
-    parent.removeEventListener("abort", forward);
+    release();
   }
 }
 
-/** A controller that aborts with `parent`; call `release` when done with it. */
+/** Like `withDeadline`, for a caller that owns the controller. */
+export async function abortOnDeadline<T>(
+  clock: Clock,
+  ms: number,
+  controller: AbortController,
+  work: (signal: AbortSignal) => Promise<T>,
+  options?: DeadlineOptions,
+): Promise<T> {
+  let timeout: OperationalError | undefined;
+  const onTimeout = (): void => {
+    timeout = timeoutError(ms);
+    controller.abort(timeout);
+  };
+  const cancel = startTimeout(clock, ms, onTimeout, options);
+  try {
+    return await work(controller.signal);
+  } catch (error) {
+    // Report the timeout itself, not the error that the abort caused in `work`.
+    throw timeout !== undefined && controller.signal.reason === timeout ? timeout : error;
+  } finally {
+    cancel();
+  }
+}
+
+/** Calls `onTimeout` after `ms`. Returns a function that cancels the timer. */
+export function startTimeout(
+  clock: Clock,
+  ms: number,
+  onTimeout: () => void,
+  options?: DeadlineOptions,
+): () => void {
+  if (options === undefined) return clock.after(ms, onTimeout);
+  const sliceMs = ms / options.slices;
+  let remaining = options.slices;
+  const onSlice = (): void => {
+    if (--remaining > 0) cancel = clock.after(sliceMs, onSlice);
+    else onTimeout();
+  };
+  let cancel = clock.after(sliceMs, onSlice);
+  return () => cancel();
+}
+
+export function timeoutError(ms: number): OperationalError {
+  return new OperationalError("deadlineExceeded", `No answer within ${Math.round(ms)} ms`);
+}
+
+/** Settles like `work`, but rejects as soon as `signal` aborts. `work` itself keeps running. */
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) onAbort();
+    else signal.addEventListener("abort", onAbort, { once: true });
+    work.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
+  });
+}
+
+/** Creates a controller that aborts with `parent`. Call `release` to remove its listener. */
 export function childController(parent: AbortSignal): {
   readonly controller: AbortController;
   readonly release: () => void;

@@ -3,13 +3,12 @@ import type { Prng } from "../../base/prng.ts";
 import { makeHeartbeatRequest } from "../../model/generated/types.ts";
 import { attemptTimeoutMs, retryDelayLimitMs } from "../../model/reconnect.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childController } from "../../system/async/deadline.ts";
+import { STALL_TOLERANT, childController, withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { KnownManagers } from "./known-managers.ts";
-import { withPatience } from "./patience.ts";
 
 export interface LeaderSearchDeps {
   readonly dialer: Pick<Dialer, "certified">;
@@ -145,8 +144,12 @@ async function askForLeader(
 ): Promise<void> {
   const heartbeat = makeHeartbeatRequest({ sessionId: "" });
   try {
-    await withPatience(clock, timeoutMs, signal, (inTime) =>
-      channel.unary(DispatcherService.Heartbeat, heartbeat, { signal: inTime }),
+    await withDeadline(
+      clock,
+      timeoutMs,
+      signal,
+      (inTime) => channel.unary(DispatcherService.Heartbeat, heartbeat, { signal: inTime }),
+      STALL_TOLERANT,
     );
   } catch (error) {
     if (UNREACHED.has(errorCodeOf(error))) throw error;

@@ -13,14 +13,19 @@ import type {
 } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childController } from "../../system/async/deadline.ts";
+import {
+  STALL_TOLERANT,
+  childController,
+  startTimeout,
+  timeoutError,
+  withDeadline,
+} from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { AgentOptions } from "./agent-deps.ts";
-import { afterPatience, noAnswer, withPatience } from "./patience.ts";
 
 /** One session to be held with one manager. */
 export interface SessionCall {
@@ -67,8 +72,8 @@ export class DescriptionChanged extends Error {
 export async function holdSession(call: SessionCall, signal: AbortSignal): Promise<void> {
   const { channel, clock, sessionId, description, openTimeoutMs } = call;
   const { controller, release } = childController(signal);
-  const late = noAnswer(openTimeoutMs);
-  const cancel = afterPatience(clock, openTimeoutMs, () => controller.abort(late));
+  const late = timeoutError(openTimeoutMs);
+  const cancel = startTimeout(clock, openTimeoutMs, () => controller.abort(late), STALL_TOLERANT);
   try {
     const request = makeSessionRequest({ description, sessionId });
     const options = { signal: controller.signal };
@@ -137,10 +142,15 @@ async function beat(
 ): Promise<void> {
   let timeoutMs = openTimeoutMs;
   while (!signal.aborted) {
-    const { period } = await withPatience(clock, timeoutMs, signal, (inTime) =>
-      channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest({ sessionId }), {
-        signal: inTime,
-      }),
+    const { period } = await withDeadline(
+      clock,
+      timeoutMs,
+      signal,
+      (inTime) =>
+        channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest({ sessionId }), {
+          signal: inTime,
+        }),
+      STALL_TOLERANT,
     );
     const periodMs = durationMs(period, options.openTimeoutMs);
     const { beatTimeoutPeriods, rpcTimeoutMs } = options;

@@ -1,5 +1,6 @@
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
+import { unlessAborted } from "../../../system/async/deadline.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 
 /** Waits between the attempts of one pull. After the last the task fails, and its restart policy rules. */
@@ -126,15 +127,4 @@ export function referenceQuery(image: string): { fromImage: string; tag?: string
   const colon = image.indexOf(":", nameStart);
   if (colon < 0) return { fromImage: image, tag: "latest" };
   return { fromImage: image.slice(0, colon), tag: image.slice(colon + 1) };
-}
-
-/** The work's outcome, or the signal's reason as soon as that aborts; the work itself goes on. */
-function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason as Error); // Reasons are errors throughout.
-    if (signal.aborted) abort();
-    signal.addEventListener("abort", abort, { once: true });
-    const settled = (): void => signal.removeEventListener("abort", abort);
-    work.then(resolve, reject).finally(settled);
-  });
 }
