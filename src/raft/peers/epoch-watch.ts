@@ -4,7 +4,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import { serve, type Channel, type Dialer, type Identity, type Route } from "../../system/rpc.ts";
 import { RaftTransportService } from "../../wire/generated/services.ts";
-import { Calls } from "../calls.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import { FormerManagers } from "./former-managers.ts";
 import type { EpochOptions } from "../options.ts";
 import { compareEpochs, epochOf, type Epoch, type EpochOrder } from "../core/epoch.ts";
@@ -44,7 +44,7 @@ const MAX_CALLS = 16;
 export class EpochWatch {
   readonly former: FormerManagers;
   readonly #options: EpochWatchOptions;
-  readonly #calls: Calls;
+  readonly #calls = new WaitGroup();
   readonly #seen: Epoch;
   readonly #comparing = new Set<string>();
   /** Undefined for a new member: it belongs to the cluster whose leader calls first. */
@@ -53,7 +53,6 @@ export class EpochWatch {
 
   constructor(options: EpochWatchOptions) {
     this.#options = options;
-    this.#calls = new Calls(options.clock);
     const { formerManagers, onFormerManagers } = options.epochs;
     this.former = new FormerManagers(formerManagers, onFormerManagers);
     this.#epoch = options.term > 0 ? epochOf(options.term) : undefined;
@@ -121,7 +120,7 @@ export class EpochWatch {
   async #exchange(address: string, own: RaftEpoch): Promise<RaftEpoch> {
     const channel = this.#options.dialer.certified(address);
     try {
-      return await this.#calls.run(COMPARE_TIMEOUT_MS, (signal) =>
+      return await this.#calls.run(this.#options.clock, COMPARE_TIMEOUT_MS, (signal) =>
         exchangeEpochs(channel, own, signal),
       );
     } finally {
@@ -155,7 +154,7 @@ export class EpochWatch {
 
   /** Ends all calls. */
   stop(): void {
-    this.#calls.end();
+    this.#calls.abort();
   }
 
   /** Answers other managers, and agents that look for a manager of the newest cluster. */

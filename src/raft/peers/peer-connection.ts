@@ -5,9 +5,8 @@ import { RaftService, RaftTransportService } from "../../wire/generated/services
 import { CARRY } from "../wire/transport-codec.ts";
 import { messageToWire } from "../wire/message-codec.ts";
 import { AppendQueue } from "./append-queue.ts";
-import { Calls } from "../calls.ts";
 import type { Message, RaftId } from "../core/messages.ts";
-import type { WaitGroup } from "../../system/async/wait-group.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import { Lane } from "./stream-writer.ts";
 
 export interface LinkOptions {
@@ -44,7 +43,7 @@ const UPGRADE_MS = 60_000;
  */
 export class Link {
   readonly #options: LinkOptions;
-  readonly #calls: Calls;
+  readonly #calls = new WaitGroup();
   readonly #life = new AbortController();
   readonly #appends: AppendQueue;
   #urgent: Message[] = [];
@@ -56,7 +55,6 @@ export class Link {
 
   constructor(options: LinkOptions) {
     this.#options = options;
-    this.#calls = new Calls(options.clock);
     this.#appends = new AppendQueue({ maxBytes: MAX_QUEUED_BYTES, ...options });
   }
 
@@ -75,7 +73,7 @@ export class Link {
   }
 
   close(): void {
-    this.#calls.end();
+    this.#calls.abort();
     this.#life.abort();
     this.#appends.clear();
     this.#urgent = [];
@@ -85,7 +83,7 @@ export class Link {
   /** Unexpected errors end the connection too: the peer must not keep using it. */
   #start(work: Promise<void>): void {
     const onError = (error: unknown): void => {
-      if (this.#calls.ended) throw error; // Already failed: `jobs` logs what closing threw.
+      if (this.#calls.aborted) throw error; // Already failed: `jobs` logs what closing threw.
       this.#fail(error, []);
     };
     this.#options.jobs.start(work.catch(onError));
@@ -93,7 +91,7 @@ export class Link {
 
   #sendAppend(message: Extract<Message, { type: "appendRequest" }>): boolean {
     const hasRoom = this.#appends.push(message);
-    if (this.#callsAppends || this.#calls.ended) return hasRoom;
+    if (this.#callsAppends || this.#calls.aborted) return hasRoom;
     if (this.#lanes) this.#lanes.appends.wake();
     else this.#start(this.#callAppends());
     return hasRoom;
@@ -119,7 +117,7 @@ export class Link {
   async #call(message: Message): Promise<void> {
     const { channel, clock, onAnswer } = this.#options;
     try {
-      await this.#calls.run(CALL_TIMEOUT_MS, (signal) =>
+      await this.#calls.run(clock, CALL_TIMEOUT_MS, (signal) =>
         channel.unary(
           RaftService.ProcessRaftMessage,
           { message: messageToWire(message) },
@@ -139,11 +137,11 @@ export class Link {
     const { channel, clock, self, onAnswer, onFormerManagers } = this.#options;
     this.#probing = true;
     try {
-      const { formerManagers } = await this.#calls.run(CALL_TIMEOUT_MS, (signal) =>
+      const { formerManagers } = await this.#calls.run(clock, CALL_TIMEOUT_MS, (signal) =>
         channel.unary(RaftTransportService.Probe, { from: self }, { signal }),
       );
       this.#nextProbeMs = clock.monotonicMs() + PROBE_MS;
-      if (!this.#calls.ended) this.#lanes ??= this.#openLanes();
+      if (!this.#calls.aborted) this.#lanes ??= this.#openLanes();
       onAnswer();
       onFormerManagers(formerManagers);
     } catch (error) {
@@ -175,7 +173,7 @@ export class Link {
   }
 
   #fail(error: unknown, unsent: readonly Message[]): void {
-    if (this.#calls.ended) return;
+    if (this.#calls.aborted) return;
     const left = [...unsent, ...this.#urgent];
     try {
       this.close();

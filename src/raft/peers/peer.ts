@@ -5,10 +5,9 @@ import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { RaftService } from "../../wire/generated/services.ts";
 import { messageToWire } from "../wire/message-codec.ts";
-import { Calls } from "../calls.ts";
 import { splitMessage } from "../wire/chunks.ts";
 import type { Message, RaftId, SnapshotRequest } from "../core/messages.ts";
-import type { WaitGroup } from "../../system/async/wait-group.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import { Link } from "./peer-connection.ts";
 import { saysRemoved } from "./removal-inquiry.ts";
 import type { SnapshotData } from "../disk/snapshot-store.ts";
@@ -50,7 +49,7 @@ export class Peer {
   readonly #raftId: RaftId;
   readonly #address: string;
   readonly #deps: PeerDeps;
-  readonly #calls: Calls;
+  readonly #calls = new WaitGroup();
   #link: Link | undefined;
   #snapshotting = false;
   #failures = 0;
@@ -61,7 +60,6 @@ export class Peer {
     this.#raftId = raftId;
     this.#address = address;
     this.#deps = deps;
-    this.#calls = new Calls(deps.clock);
   }
 
   get address(): string {
@@ -83,7 +81,7 @@ export class Peer {
   }
 
   close(): void {
-    this.#calls.end();
+    this.#calls.abort();
     this.#link?.close();
     this.#link = undefined;
   }
@@ -119,7 +117,7 @@ export class Peer {
     } catch (error) {
       // The outcome is always reported: its receiver is fed nothing until then.
       reports.snapshot(this.#raftId, "failed");
-      if (!this.#calls.ended) {
+      if (!this.#calls.aborted) {
         log.warn("snapshot not sent", { peer: String(this.#raftId), error });
       }
     } finally {
@@ -130,7 +128,7 @@ export class Peer {
 
   async #stream(channel: Channel, message: RaftpbMessage, data: SnapshotData): Promise<void> {
     const limitMs = STREAM_TIMEOUT_MS + data.stored.count * PIECE_TIMEOUT_MS;
-    await this.#calls.run(limitMs, async (signal) => {
+    await this.#calls.run(this.#deps.clock, limitMs, async (signal) => {
       const stream = channel.clientStream(RaftService.StreamRaftMessage, { signal });
       const walk = new Walk(this.#deps.clock);
       for await (const piece of splitMessage(message, data)) {

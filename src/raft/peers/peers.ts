@@ -3,7 +3,6 @@ import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import type { Dialer } from "../../system/rpc.ts";
 import { RaftService } from "../../wire/generated/services.ts";
-import { Calls } from "../calls.ts";
 import type { Message, RaftId, SnapshotRequest } from "../core/messages.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
 import { Peer, type PeerReports } from "./peer.ts";
@@ -34,11 +33,10 @@ export class Peers {
   readonly #resolving = new Set<RaftId>();
   readonly #jobs: WaitGroup;
   readonly #life = new AbortController();
-  readonly #calls: Calls;
+  readonly #calls = new WaitGroup();
 
   constructor(options: PeersOptions) {
     this.#options = options;
-    this.#calls = new Calls(options.clock);
     this.#jobs = new WaitGroup((error) => options.log.error("sending to a peer failed", { error }));
   }
 
@@ -85,7 +83,7 @@ export class Peers {
     const { dialer, self } = this.#options;
     const channel = dialer.certified(address);
     try {
-      return await this.#calls.run(INQUIRY_TIMEOUT_MS, (signal) =>
+      return await this.#calls.run(this.#options.clock, INQUIRY_TIMEOUT_MS, (signal) =>
         isKnownAsRemoved(channel, self, signal),
       );
     } finally {
@@ -96,7 +94,7 @@ export class Peers {
   /** Ends everything that is under way. */
   async close(): Promise<void> {
     this.#life.abort();
-    this.#calls.end();
+    this.#calls.abort();
     for (const cancel of this.#leaving.values()) cancel();
     for (const peer of this.#peers.values()) peer.close();
     await this.#jobs.settled();
@@ -132,7 +130,7 @@ export class Peers {
     for (const { address } of [...this.#peers.values()]) {
       const channel = dialer.certified(address);
       try {
-        const { addr } = await this.#calls.run(RESOLVE_TIMEOUT_MS, (signal) =>
+        const { addr } = await this.#calls.run(this.#options.clock, RESOLVE_TIMEOUT_MS, (signal) =>
           channel.unary(RaftService.ResolveAddress, { raftId }, { signal }),
         );
         if (addr !== "" && !this.#peers.has(raftId)) this.#reach(raftId, addr);
