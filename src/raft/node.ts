@@ -24,7 +24,7 @@ import { runRemovalInquiry } from "./peers/removal-inquiry.ts";
 import { explainUnsafeRemoval } from "./removal.ts";
 import type { Member, Membership } from "./state-machine.ts";
 import type { RaftStatus } from "./status.ts";
-import { Watchers } from "../system/async/condition.ts";
+import { Watchers } from "./watchers.ts";
 
 /** One member of the cluster: what the rest of a manager sees of raft. */
 export class RaftNode {

@@ -1,52 +1,61 @@
-import { OperationalError } from "../../base/errors.ts";
+import type { Clock } from "../clock.ts";
 
-/** Those who want to know: of every change, or of one condition. */
-export class Watchers<T> {
-  readonly #listeners = new Set<(value: T) => void>();
-  readonly #waiting = new Set<() => void>();
-  #ended: Error | undefined;
-  #shown = "";
+/** Condition variable: any number of callers wait for shared state to change. */
+export class Condition {
+  readonly #waiters = new Set<() => void>();
+  #failure: Error | undefined;
 
-  observe(listener: (value: T) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+  /** Notifies the current waiters. Unlike a `Wake`, the notification is not remembered. */
+  changed(): void {
+    if (this.#waiters.size === 0) return;
+    for (const notify of [...this.#waiters]) notify();
   }
 
-  /** Looks at every awaited condition, and tells the listeners when `essence` is not as last time. */
-  notify(essence: string, value: () => T): void {
-    for (const look of [...this.#waiting]) look();
-    if (essence === this.#shown) return;
-    this.#shown = essence;
-    if (this.#listeners.size === 0) return;
-    const now = value();
-    for (const listener of [...this.#listeners]) listener(now);
-  }
-
-  /** Resolves when `condition` holds after some turn; rejects when `signal` aborts or at the end. */
-  async until(condition: () => boolean, signal: AbortSignal): Promise<void> {
-    if (condition()) return;
-    await new Promise<void>((resolve, reject) => {
-      const look = (): void => {
-        const problem = signal.aborted ? cancelled(signal.reason) : this.#ended;
-        if (problem === undefined && !condition()) return;
-        this.#waiting.delete(look);
-        signal.removeEventListener("abort", look);
-        if (problem === undefined) resolve();
-        else reject(problem);
+  /** Resolves on the next change, abort or timeout. The caller must recheck its state. */
+  wait(signal: AbortSignal, timeout?: { clock: Clock; ms: number }): Promise<void> {
+    if (signal.aborted) return Promise.resolve();
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        unsubscribe();
+        cancelTimer?.();
+        resolve();
       };
-      this.#waiting.add(look);
-      signal.addEventListener("abort", look, { once: true });
-      look();
+      const unsubscribe = this.#subscribe(finish, signal);
+      const cancelTimer = timeout?.clock.after(timeout.ms, finish);
     });
   }
 
-  /** Nothing will change any more. */
-  end(reason: Error): void {
-    this.#ended = reason;
-    for (const look of [...this.#waiting]) look();
+  /**
+   * Resolves once `predicate` is true; rejects with the reason if `signal` aborts first. The predicate
+   * runs inside `changed`, so it sees short-lived states and must not throw.
+   */
+  until(predicate: () => boolean, signal: AbortSignal): Promise<void> {
+    if (predicate()) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        const error = signal.aborted ? (signal.reason as Error) : this.#failure;
+        if (error === undefined && !predicate()) return;
+        unsubscribe();
+        if (error === undefined) resolve();
+        else reject(error);
+      };
+      const unsubscribe = this.#subscribe(check, signal);
+      check();
+    });
   }
-}
 
-function cancelled(reason: unknown): OperationalError {
-  return new OperationalError("cancelled", "Gave up waiting for raft", { cause: reason });
+  /** Marks the state as final: from now on, `until` rejects with `error` instead of waiting. */
+  fail(error: Error): void {
+    this.#failure = error;
+    this.changed();
+  }
+
+  #subscribe(notify: () => void, signal: AbortSignal): () => void {
+    this.#waiters.add(notify);
+    signal.addEventListener("abort", notify, { once: true });
+    return () => {
+      this.#waiters.delete(notify);
+      signal.removeEventListener("abort", notify);
+    };
+  }
 }

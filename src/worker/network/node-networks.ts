@@ -23,7 +23,7 @@ import { PendingChanges } from "./sync/pending-changes.ts";
 import { Repairs } from "./sync/repairs.ts";
 import { RulesKeeper } from "./sync/rules-sync.ts";
 import { SubnetGuard } from "./sync/subnet-guard.ts";
-import { Waiters } from "./waiters.ts";
+import { Condition } from "../../system/async/condition.ts";
 import { WireGuardKeeper, type Encryption } from "./sync/wireguard-sync.ts";
 
 /** What is in force. */
@@ -59,7 +59,7 @@ export class NodeNetworks {
   readonly #wireGuard: WireGuardKeeper;
   readonly #guard: SubnetGuard;
   readonly #wake = new Wake();
-  readonly #waiters = new Waiters();
+  readonly #condition = new Condition();
   #queue: { readonly change: OverlayChange; readonly stream: number }[] = [];
   #stream = 0;
   #inForceOf = 0;
@@ -136,7 +136,7 @@ export class NodeNetworks {
 
   /** Takes a manager's message; waits while too many are not in force. */
   async accept(change: OverlayChange, signal: AbortSignal): Promise<void> {
-    while (this.#queue.length >= MAX_WAITING && !signal.aborted) await this.#waiters.wait(signal);
+    while (this.#queue.length >= MAX_WAITING && !signal.aborted) await this.#condition.wait(signal);
     signal.throwIfAborted();
     // What comes before everything is of no use.
     if (change.complete) this.#queue = [];
@@ -151,14 +151,14 @@ export class NodeNetworks {
     for (;;) {
       signal.throwIfAborted();
       if (this.#applied !== undefined && this.#applied !== told) return this.#applied;
-      await this.#waiters.wait(signal);
+      await this.#condition.wait(signal);
     }
   }
 
   /** The manager of the moment says nothing of networks, as Docker's own do not. */
   unheard(): void {
     this.#unheard = true;
-    this.#waiters.wakeAll();
+    this.#condition.changed();
   }
 
   /**
@@ -168,7 +168,7 @@ export class NodeNetworks {
   async ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
     while (!this.#unheard && !networkIds.every((id) => this.#up.has(id)) && !signal.aborted) {
       this.#guard.refuseBlocked(networkIds);
-      await this.#waiters.wait(signal);
+      await this.#condition.wait(signal);
     }
     signal.throwIfAborted();
   }
@@ -230,7 +230,7 @@ export class NodeNetworks {
     while (!done() && !signal.aborted) {
       const leftMs = untilMs - clock.monotonicMs();
       if (leftMs <= 0) return;
-      await this.#waiters.waitFor(clock, leftMs, signal);
+      await this.#condition.wait(signal, { clock, ms: leftMs });
     }
   }
 
@@ -249,7 +249,7 @@ export class NodeNetworks {
           reason: messageOf(error),
         });
       }
-      this.#waiters.wakeAll();
+      this.#condition.changed();
       const cancel = clock.after(again, () => this.#wake.set());
       await this.#wake.wait(signal);
       cancel();
@@ -280,7 +280,7 @@ export class NodeNetworks {
     this.#namesUnderWay.allInForce();
     // Rules that an earlier life of this daemon has left may lead to tasks that are to stop.
     if (this.#finder.foundAll) this.#conclude(unserved);
-    this.#waiters.wakeAll();
+    this.#condition.changed();
     // Rules lead nobody to tasks that are gone any more: what is under way follows.
     this.#flows.follow(pending, (networkId) => this.#rules.on(networkId));
     await this.#lookAround(signal);
@@ -334,7 +334,7 @@ export class NodeNetworks {
       pending.add(planned);
     }
     this.#namesUnderWay.allPlanned();
-    this.#waiters.wakeAll();
+    this.#condition.changed();
   }
 
   /** Those that changed, or all of them now and then; of the others, the entries that changed. */

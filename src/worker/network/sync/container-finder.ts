@@ -4,7 +4,7 @@ import type { Log } from "../../../system/log.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import type { AttachedContainer, EngineNetworks } from "../../engine/engine-networks.ts";
 import type { RulesKeeper } from "./rules-sync.ts";
-import { Waiters } from "../waiters.ts";
+import { Condition } from "../../../system/async/condition.ts";
 
 export interface FinderDeps {
   readonly engine: EngineNetworks;
@@ -29,7 +29,7 @@ const RETRY_MS = 1_000;
  */
 export class ContainerFinder {
   readonly #deps: FinderDeps;
-  readonly #waiters = new Waiters();
+  readonly #condition = new Condition();
   readonly #wanted = new Set<string>();
   readonly #asking = new Set<string>();
   /** Of these an answer came while all were asked for: that answer may be the newer one. */
@@ -50,12 +50,12 @@ export class ContainerFinder {
 
   lookForAll(): void {
     this.#wantsAll = true;
-    this.#waiters.wakeAll();
+    this.#condition.changed();
   }
 
   look(containerId: string): void {
     this.#wanted.add(containerId);
-    this.#waiters.wakeAll();
+    this.#condition.changed();
   }
 
   /** Hands over what was found since. */
@@ -95,7 +95,7 @@ export class ContainerFinder {
   async #askForAll(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       if (!this.#wantsAll) {
-        await this.#waiters.wait(signal);
+        await this.#condition.wait(signal);
         continue;
       }
       this.#wantsAll = false;
@@ -117,7 +117,7 @@ export class ContainerFinder {
     while (!signal.aborted) {
       const id = [...this.#wanted].find((each) => !this.#asking.has(each));
       if (id === undefined) {
-        await this.#waiters.wait(signal);
+        await this.#condition.wait(signal);
         continue;
       }
       this.#wanted.delete(id);
@@ -132,7 +132,7 @@ export class ContainerFinder {
       }
       this.#asking.delete(id);
       // Somebody may have left it to whoever asks about it already.
-      this.#waiters.wakeAll();
+      this.#condition.changed();
     }
   }
 
