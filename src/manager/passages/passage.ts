@@ -1,7 +1,8 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { PassageBytes } from "../../model/generated/types.ts";
-import { BytePipe } from "../../system/async/bounded-queue.ts";
+import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import { Wake } from "../../system/async/wake.ts";
+import { BYTE_STREAM_LIMITS } from "../../system/async/queue-limits.ts";
 
 /** One of the four streams that meet in a passage. */
 export type End = "open" | "send" | "receive" | "answer";
@@ -21,8 +22,8 @@ export class Passage implements PassageFacts {
   readonly id: string;
   readonly managerId: string;
   readonly nodeId: string;
-  readonly #toNode = new BytePipe();
-  readonly #toManager = new BytePipe();
+  readonly #toNode = new BoundedQueue(BYTE_STREAM_LIMITS);
+  readonly #toManager = new BoundedQueue(BYTE_STREAM_LIMITS);
   readonly #begun = new Set<End>();
   readonly #ended = new Set<End>();
   readonly #takenUp = new Wake();

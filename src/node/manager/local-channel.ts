@@ -11,8 +11,9 @@ import type {
   ServerStreamHandler,
   UnaryHandler,
 } from "../../system/rpc.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import { unlessAborted } from "../../system/async/deadline.ts";
+import { UNBUFFERED } from "../../system/async/queue-limits.ts";
 
 /**
  * A channel to this very process: calls its routes as `caller`, with nothing encoded and nothing
@@ -62,94 +63,23 @@ export function localChannel(routes: readonly Route[], caller: Identity): Channe
   };
 }
 
-interface Waiting<T> {
-  readonly value: T;
-  readonly taken: () => void;
-  readonly fail: (error: Error) => void;
-}
-
 /** A client stream to a handler of this process. Ends on both sides when its signal aborts. */
 function streamTo<Request, Response>(
   handler: ClientStreamHandler<Request, Response>,
   context: CallContext,
 ): ClientStream<Request, Response> {
-  const queue = new HandOver<Request>(context.signal);
-  const answer = handler(queue.messages(), context);
+  const queue = new BoundedQueue<Request>(UNBUFFERED);
+  const answer = handler(queue.read(context.signal), context);
   // What the handler did not take by the time of its answer goes nowhere; finish() tells the answer.
   answer.then(
     () => queue.discard(),
-    (error: unknown) => queue.fail(error as Error), // What is thrown is an error throughout.
+    (error: unknown) => queue.fail((context.signal.reason ?? error) as Error),
   );
   return {
-    send: (value) => queue.send(value),
+    send: (value) => queue.write(value, context.signal),
     finish: () => {
-      queue.finish();
+      queue.end();
       return unlessAborted(answer, context.signal);
     },
   };
-}
-
-/** Hands each message over when the reader asks for it; a sender waits until then. */
-class HandOver<T> {
-  readonly #signal: AbortSignal;
-  readonly #waiting: Waiting<T>[] = [];
-  readonly #wake = new Wake();
-  readonly #release: () => void;
-  #end: { readonly error?: Error } | undefined;
-
-  constructor(signal: AbortSignal) {
-    this.#signal = signal;
-    const abort = (): void => this.fail(signal.reason as Error);
-    if (signal.aborted) abort();
-    else signal.addEventListener("abort", abort, { once: true });
-    this.#release = () => signal.removeEventListener("abort", abort);
-  }
-
-  send(value: T): Promise<void> {
-    return new Promise((taken, fail) => {
-      if (this.#end === undefined) {
-        this.#waiting.push({ value, taken, fail });
-        this.#wake.set();
-      } else if (this.#end.error !== undefined) {
-        fail(this.#end.error);
-      } else {
-        taken();
-      }
-    });
-  }
-
-  async *messages(): AsyncGenerator<T> {
-    for (;;) {
-      this.#signal.throwIfAborted();
-      const next = this.#waiting.shift();
-      if (next) {
-        next.taken();
-        yield next.value;
-      } else if (this.#end !== undefined) {
-        return;
-      } else {
-        await this.#wake.wait(this.#signal);
-      }
-    }
-  }
-
-  /** Nothing more is sent; what waits may still be taken. */
-  finish(): void {
-    this.#end ??= {};
-    this.#wake.set();
-  }
-
-  /** The reader is done. */
-  discard(): void {
-    this.finish();
-    this.#release();
-    for (const { taken } of this.#waiting.splice(0)) taken();
-  }
-
-  fail(error: Error): void {
-    this.#end ??= { error };
-    this.#release();
-    for (const { fail } of this.#waiting.splice(0)) fail(error);
-    this.#wake.set();
-  }
 }

@@ -18,11 +18,12 @@ import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
-import { LogQueue } from "../../system/log-queue.ts";
+import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { LogBrokerService } from "../../wire/generated/services.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
+import { LOG_QUEUE_LIMITS } from "../../system/async/queue-limits.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
 
 /** The tasks whose logs this node may be asked for. */
@@ -95,7 +96,7 @@ export class LogAnswers {
   }
 
   async #answer(asked: SubscriptionMessage, channel: Channel, signal: AbortSignal): Promise<void> {
-    const queue = new LogQueue();
+    const queue = new BoundedQueue(LOG_QUEUE_LIMITS);
     const stream = channel.clientStream(LogBrokerService.PublishLogs, { signal });
     const subscriptionId = asked.id;
     const send = async (inner: AbortSignal): Promise<void> => {
@@ -120,7 +121,11 @@ export class LogAnswers {
   }
 
   /** Puts all that is asked for into the queue; where the reader follows, until the signal aborts. */
-  async #collect(asked: SubscriptionMessage, queue: LogQueue, signal: AbortSignal): Promise<void> {
+  async #collect(
+    asked: SubscriptionMessage,
+    queue: BoundedQueue<LogMessage>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { tasks } = this.#deps;
     const options = asked.options ?? makeLogSubscriptionOptions();
     if (!options.follow) {
@@ -146,7 +151,7 @@ export class LogAnswers {
   async #read(
     task: Task,
     wanted: LogSubscriptionOptions,
-    queue: LogQueue,
+    queue: BoundedQueue<LogMessage>,
     signal: AbortSignal,
   ): Promise<void> {
     const { engine, clock } = this.#deps;
