@@ -1,4 +1,29 @@
 import type { Prng } from "../../base/prng.ts";
+import type { Clock } from "../clock.ts";
+
+export interface RetryOptions {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Returns the delay in ms before the next attempt, or undefined to throw `error`. Counts from 1. */
+  readonly backoff: (error: unknown, failureCount: number) => number | undefined;
+}
+
+/** Repeats `attempt` until it succeeds. Throws if `backoff` gives up or `signal` aborts. */
+export async function retry<T>(
+  { clock, signal, backoff }: RetryOptions,
+  attempt: () => Promise<T>,
+): Promise<T> {
+  for (let failureCount = 1; ; failureCount++) {
+    try {
+      return await attempt();
+    } catch (error) {
+      const delayMs = signal.aborted ? undefined : backoff(error, failureCount);
+      if (delayMs === undefined) throw error;
+      await clock.sleep(delayMs, signal);
+      signal.throwIfAborted();
+    }
+  }
+}
 
 /** A change of leader takes about a second: that long it is worth asking again and again. */
 const EAGER_ATTEMPTS = 12;

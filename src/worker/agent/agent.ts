@@ -11,7 +11,7 @@ import { isTemporary } from "../engine/engine.ts";
 import type { Engine } from "../engine/engine.ts";
 import { AGENT_DEFAULTS } from "./agent-deps.ts";
 import type { AgentDeps, AgentOptions } from "./agent-deps.ts";
-import { SessionBackoff } from "../../system/async/retry.ts";
+import { SessionBackoff, retry } from "../../system/async/retry.ts";
 import { askForNetworks } from "./attachments.ts";
 import { followOverlays } from "./carried-networks.ts";
 import { EarlierTasks } from "./earlier-tasks.ts";
@@ -245,18 +245,17 @@ class Sessions {
   /** The engine may come up after this daemon. */
   async #describe(signal: AbortSignal): Promise<NodeDescription | undefined> {
     const { clock, log } = this.#deps;
-    while (!signal.aborted) {
-      try {
-        return await this.#describer.describe(signal);
-      } catch (error) {
-        if (signal.aborted) return undefined;
-        log.warn("the engine does not describe the node", {
-          retryInMs: DESCRIBE_RETRY_MS,
-          error,
-        });
-        await clock.sleep(DESCRIBE_RETRY_MS, signal);
-      }
-    }
-    return undefined;
+    if (signal.aborted) return undefined;
+    const backoff = (error: unknown): number => {
+      log.warn("the engine does not describe the node", {
+        retryInMs: DESCRIBE_RETRY_MS,
+        error,
+      });
+      return DESCRIBE_RETRY_MS;
+    };
+    // `backoff` never gives up, so only an abort rejects.
+    return retry({ clock, signal, backoff }, () => this.#describer.describe(signal)).catch(
+      () => undefined,
+    );
   }
 }

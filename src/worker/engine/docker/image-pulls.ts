@@ -1,6 +1,7 @@
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { unlessAborted } from "../../../system/async/deadline.ts";
+import { retry } from "../../../system/async/retry.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 
 /** Waits between the attempts of one pull. After the last the task fails, and its restart policy rules. */
@@ -70,17 +71,11 @@ export class ImagePulls {
 
   /** Retries while the registry is overloaded or limits its clients, with growing pauses. */
   async #run(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
-    for (let failures = 0; ; failures++) {
-      try {
-        await this.#once(image, registryAuth, signal);
-        return;
-      } catch (error) {
-        const retryInMs = retriesAfter(messageOf(error))[failures];
-        if (signal.aborted || retryInMs === undefined) throw error;
-        await this.#clock.sleep(retryInMs, signal);
-        signal.throwIfAborted();
-      }
-    }
+    const backoff = (error: unknown, failureCount: number): number | undefined =>
+      retriesAfter(messageOf(error))[failureCount - 1];
+    await retry({ clock: this.#clock, signal, backoff }, () =>
+      this.#once(image, registryAuth, signal),
+    );
   }
 
   async #once(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
