@@ -50,7 +50,10 @@ const TRANSLATIONS: Readonly<Record<ErrorCode, Translation>> = {
 };
 
 /** The status and message that a failed request is answered with. */
-export function answerOf(error: unknown): { readonly status: number; readonly message: string } {
+export function errorResponseOf(error: unknown): {
+  readonly status: number;
+  readonly message: string;
+} {
   if (error instanceof ApiError) return { status: error.status, message: error.message };
   if (error instanceof OperationalError) {
     return { status: TRANSLATIONS[error.code].status, message: error.message };

@@ -9,7 +9,7 @@ const END = "-----END CERTIFICATE-----";
  * and key that sign for it now (the new root's while the root changes).
  * Source: swarmkit ca, IssuerFromAPIRootCA.
  */
-export function trustOf(rootCa: RootCA | undefined): NodeTLSInfo {
+export function tlsInfoOf(rootCa: RootCA | undefined): NodeTLSInfo {
   const trustRoot = rootCa?.caCert ?? new Uint8Array(0);
   const signing = rootCa?.rootRotation?.caCert ?? trustRoot;
   const der = firstCertificate(Buffer.from(signing).toString("utf8"));

@@ -6,7 +6,7 @@ import { ApiError, fromControl, withoutRpcPrefix } from "./api-error.ts";
 import type { NodeControl } from "./node-control.ts";
 
 /** How long the cluster may take over one call. Source: moby daemon/cluster swarmRequestTimeout. */
-const CALL_MS = 20_000;
+const CALL_TIMEOUT_MS = 20_000;
 
 /** Calls the leader's Control service; refusals come in the words that Docker's clients know. */
 export type ControlCall = <Request, Response>(
@@ -18,26 +18,26 @@ export type ControlCall = <Request, Response>(
 export function controlOf(
   node: Pick<NodeControl, "control">,
   clock: Clock,
-  callMs = CALL_MS,
+  timeoutMs = CALL_TIMEOUT_MS,
 ): ControlCall {
   return async (method, request, signal) => {
     try {
       const channel = node.control();
-      return await withDeadline(clock, callMs, signal, async (inTime) => {
+      return await withDeadline(clock, timeoutMs, signal, async (deadline) => {
         try {
-          return await channel.unary(method, request, { signal: inTime });
+          return await channel.unary(method, request, { signal: deadline });
         } catch (error) {
           throw fromControl(error);
         }
       });
     } catch (error) {
-      throw leaderless(error) ?? late(error) ?? tooLarge(error) ?? error;
+      throw asNoLeaderError(error) ?? asTimeoutError(error) ?? asTooLargeError(error) ?? error;
     }
   };
 }
 
 /** Docker's managers answer a cluster without a leader as an error of no kind. */
-function leaderless(error: unknown): ApiError | undefined {
+function asNoLeaderError(error: unknown): ApiError | undefined {
   if (reasonOf(error) !== "noLeader") return undefined;
   const message = `rpc error: code = Unknown desc = ${withoutRpcPrefix(messageOf(error))}`;
   return new ApiError(500, message, { reason: "noLeader", cause: error });
@@ -46,12 +46,12 @@ function leaderless(error: unknown): ApiError | undefined {
 /** A request whose objects do not fit one transaction: it never succeeds. */
 export class TooLargeError extends ApiError {}
 
-function tooLarge(error: unknown): ApiError | undefined {
+function asTooLargeError(error: unknown): ApiError | undefined {
   if (reasonOf(error) !== "tooLarge") return undefined;
   return new TooLargeError(400, messageOf(error), { reason: "tooLarge", cause: error });
 }
 
-function late(error: unknown): ApiError | undefined {
+function asTimeoutError(error: unknown): ApiError | undefined {
   if (!(error instanceof OperationalError) || error.code !== "deadlineExceeded") return undefined;
   const message = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
   return new ApiError(500, message, { cause: error });

@@ -55,7 +55,7 @@ export interface JoinRequest {
 }
 
 /** The machine and what runs its tasks, for `info` and `version`. */
-export interface HostFacts {
+export interface HostInfo {
   readonly hostname: string;
   readonly operatingSystem: string;
   readonly kernelVersion: string;
@@ -68,7 +68,7 @@ export interface HostFacts {
 /** The node behind the API: its life in a cluster, and the way to that cluster's managers. */
 export interface NodeControl {
   status(): NodeStatus;
-  host(): HostFacts;
+  host(): HostInfo;
   /** The settings that a new cluster gets where `init` says nothing. */
   readonly defaultClusterSpec: ClusterSpec;
   /** Makes a cluster of this node; gives the node's id. */

@@ -1,7 +1,7 @@
 import type { ApiDeps } from "./api-deps.ts";
 import { configRoutes } from "./objects/configs.ts";
 import { controlOf } from "./control-client.ts";
-import type { EngineDoor } from "./engine/local-engine.ts";
+import type { LocalEngine } from "./engine/local-engine.ts";
 import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
@@ -19,7 +19,7 @@ import { taskRoutes } from "./objects/tasks.ts";
 /** Every route of the API. Where two match, the first counts. */
 export function apiRoutes(
   { node, clock, entropy }: Pick<ApiDeps, "node" | "clock" | "entropy">,
-  engine: EngineDoor | undefined,
+  engine: LocalEngine | undefined,
   ring: EventRing,
 ): readonly ApiRoute[] {
   const control = controlOf(node, clock);

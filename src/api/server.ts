@@ -7,27 +7,27 @@ import {
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
-import { ApiError, answerOf } from "./api-error.ts";
+import { ApiError, errorResponseOf } from "./api-error.ts";
 import type { ApiDeps } from "./api-deps.ts";
 import { requestedVersion } from "./http/api-version.ts";
 import { SETTINGS } from "./http/body-limits.ts";
 import { withoutEngine } from "./engine/absent.ts";
 import { TooLargeError, controlOf } from "./control-client.ts";
-import { EngineDoor } from "./engine/local-engine.ts";
+import { LocalEngine } from "./engine/local-engine.ts";
 import { NetworkedContainers } from "./networks/networked-containers.ts";
 import { passThrough } from "./engine/pass-through.ts";
 import { passUpgrade } from "./engine/upgrade.ts";
-import { containerAsk, type ContainerAsk } from "./remote/endpoints.ts";
+import { parseContainerRoute, type ContainerRoute } from "./remote/endpoints.ts";
 import { RemoteContainers } from "./remote/remote-containers.ts";
 import { EventRing } from "./events/event-ring.ts";
 import { addressesOf, listenOn } from "./http/listen.ts";
 import type { ApiRequest } from "./http/request.ts";
 import { readJson } from "./http/request-body.ts";
-import { rejectForeignPages, type BrowserGuard } from "./http/browser-guard.ts";
+import { rejectCrossSite, type BrowserGuard } from "./http/browser-guard.ts";
 import { largestField } from "./json/largest-field.ts";
 import { Router, versionOf } from "./http/router.ts";
 import { apiRoutes, isClusterPath } from "./routes.ts";
-import { writeAnswer, writeError, writeNegotiation } from "./http/write-answer.ts";
+import { writeResponse, writeError, writeVersionHeaders } from "./http/write-answer.ts";
 
 /** As in Docker: `service ps` of many services names all of them in the query. */
 const MAX_HEADER_BYTES = 1024 * 1024;
@@ -45,13 +45,13 @@ type AnyServer = Server | TlsServer;
 export class ApiServer {
   readonly #deps: ApiDeps;
   readonly #router: Router;
-  readonly #engine: EngineDoor | undefined;
+  readonly #engine: LocalEngine | undefined;
   readonly #containers: RemoteContainers;
   readonly #networked: NetworkedContainers | undefined;
   readonly #events: EventRing;
   readonly #servers: AnyServer[] = [];
   /** Connections over TCP with TLS, which the HTTP server knows only once their clients are known. */
-  readonly #secured = new Set<Socket>();
+  readonly #tlsSockets = new Set<Socket>();
   /** Streams, which end when the server does; other requests are given time to finish. */
   readonly #streams = new Set<AbortController>();
   #closing = false;
@@ -59,7 +59,7 @@ export class ApiServer {
   private constructor(deps: ApiDeps, routes: typeof apiRoutes) {
     this.#deps = deps;
     const socket = deps.node.engineSocket();
-    this.#engine = socket === undefined ? undefined : new EngineDoor(socket, deps.clock);
+    this.#engine = socket === undefined ? undefined : new LocalEngine(socket, deps.clock);
     this.#containers = new RemoteContainers({ ...deps, engine: this.#engine });
     const control = controlOf(deps.node, deps.clock);
     this.#networked =
@@ -96,7 +96,7 @@ export class ApiServer {
     const closed = Promise.all(this.#servers.map(closeServer)).then(() => drained.abort());
     await this.#deps.clock.sleep(DRAIN_MS, drained.signal);
     for (const server of this.#servers) server.closeAllConnections();
-    for (const socket of this.#secured) socket.destroy();
+    for (const socket of this.#tlsSockets) socket.destroy();
     this.#events.close();
     this.#engine?.close();
     await closed;
@@ -120,7 +120,7 @@ export class ApiServer {
     const server: AnyServer = secured
       ? createTlsServer({ ...tls, maxHeaderSize: MAX_HEADER_BYTES }, listener)
       : createServer({ maxHeaderSize: MAX_HEADER_BYTES }, listener);
-    if (secured) this.#watchStrangers(server, host);
+    if (secured) this.#trackTlsSockets(server, host);
     // Streams stay open for as long as their client wants them.
     server.requestTimeout = 0;
     server.keepAliveTimeout = KEEP_ALIVE_MS;
@@ -137,13 +137,13 @@ export class ApiServer {
     this.#servers.push(server);
   }
 
-  #watchStrangers(server: AnyServer, host: string): void {
+  #trackTlsSockets(server: AnyServer, host: string): void {
     server.on("tlsClientError", (error: Error) =>
       this.#deps.log.warn("a client was refused", { address: host, reason: error.message }),
     );
     server.on("connection", (socket: Socket) => {
-      this.#secured.add(socket);
-      socket.once("close", () => this.#secured.delete(socket));
+      this.#tlsSockets.add(socket);
+      socket.once("close", () => this.#tlsSockets.delete(socket));
     });
   }
 
@@ -152,89 +152,89 @@ export class ApiServer {
     response: ServerResponse,
     guard: BrowserGuard | undefined,
   ): Promise<void> {
-    const life = new AbortController();
+    const controller = new AbortController();
     response.on("close", () => {
       // An answer that went out whole leaves nothing to give up.
       if (!response.writableFinished) {
-        life.abort(new OperationalError("cancelled", "The client went away"));
+        controller.abort(new OperationalError("cancelled", "The client went away"));
       }
       if (this.#closing) closeIdle(this.#servers);
     });
     response.on("error", () => undefined); // "close" follows, and says the same.
     try {
-      if (guard) rejectForeignPages(request.headers, guard);
+      if (guard) rejectCrossSite(request.headers, guard);
       await this.#deps.started;
-      await this.#answer(request, response, life);
+      await this.#dispatch(request, response, controller);
     } catch (error) {
-      if (life.signal.aborted) return;
-      this.#tell(request, response, error);
+      if (controller.signal.aborted) return;
+      this.#reportError(request, response, error);
     } finally {
-      this.#streams.delete(life);
+      this.#streams.delete(controller);
     }
   }
 
-  async #answer(
+  async #dispatch(
     request: IncomingMessage,
     response: ServerResponse,
-    life: AbortController,
+    controller: AbortController,
   ): Promise<void> {
     const url = request.url ?? "/";
     const queryAt = url.indexOf("?");
     const path = queryAt < 0 ? url : url.slice(0, queryAt);
     const match = this.#router.find(request.method ?? "", path);
     if (!match) {
-      await this.#passOn(request, response, path, life);
+      await this.#forwardToEngine(request, response, path, controller);
       return;
     }
-    writeNegotiation(response);
+    writeVersionHeaders(response);
     let body: unknown;
-    const asked: ApiRequest = {
+    const apiRequest: ApiRequest = {
       version: requestedVersion(match.version),
       url,
       params: match.params,
       query: new URLSearchParams(queryAt < 0 ? "" : url.slice(queryAt + 1)),
       headers: request.headers,
       json: async () => (body = await readJson(request, match.route.body ?? SETTINGS)),
-      signal: life.signal,
+      signal: controller.signal,
     };
     response.setHeader("Docker-Experimental", "false");
-    const answer = await match.route.handle(asked).catch((error: unknown) => {
+    const result = await match.route.handle(apiRequest).catch((error: unknown) => {
       throw withLargestField(error, body);
     });
-    if (answer.kind === "lines" || answer.kind === "bytes") this.#streams.add(life);
-    await writeAnswer(response, answer, life.signal);
+    if (result.kind === "lines" || result.kind === "bytes") this.#streams.add(controller);
+    await writeResponse(response, result, controller.signal);
   }
 
   /** What is not the cluster's is the engine's to answer. */
-  async #passOn(
+  async #forwardToEngine(
     request: IncomingMessage,
     response: ServerResponse,
     path: string,
-    life: AbortController,
+    controller: AbortController,
   ): Promise<void> {
     if (isClusterPath(path)) throw new ApiError(404, "page not found", { reason: "unknownRoute" });
-    const ask = this.#containerAsk(request);
-    if (ask !== undefined) {
+    const route = this.#containerRoute(request);
+    if (route !== undefined) {
       requestedVersion(versionOf(path));
-      this.#streams.add(life);
-      if (await this.#containers.pass(ask, request, response, life.signal)) return;
-      this.#streams.delete(life);
+      this.#streams.add(controller);
+      if (await this.#containers.pass(route, request, response, controller.signal)) return;
+      this.#streams.delete(controller);
     }
     if (!this.#engine) {
-      const answer = withoutEngine(request.method ?? "", path);
-      writeNegotiation(response);
-      await writeAnswer(response, answer, life.signal);
+      const result = withoutEngine(request.method ?? "", path);
+      writeVersionHeaders(response);
+      await writeResponse(response, result, controller.signal);
       return;
     }
     requestedVersion(versionOf(path));
-    this.#streams.add(life);
-    if (await this.#networked?.pass(path, request, response, life.signal)) return;
-    await passThrough(this.#engine, request, response, life.signal);
+    this.#streams.add(controller);
+    if (await this.#networked?.pass(path, request, response, controller.signal)) return;
+    await passThrough(this.#engine, request, response, controller.signal);
   }
 
   /** A request for a container that may be on another node; undefined for any other. */
-  #containerAsk({ method = "", url = "/" }: IncomingMessage): ContainerAsk | undefined {
-    return this.#containers.isManager ? containerAsk(method, url) : undefined;
+  #containerRoute({ method = "", url = "/" }: IncomingMessage): ContainerRoute | undefined {
+    return this.#containers.isManager ? parseContainerRoute(method, url) : undefined;
   }
 
   /** A request that would have its connection for itself: the engine's, as nothing of ours takes one. */
@@ -245,24 +245,25 @@ export class ApiServer {
     guard: BrowserGuard | undefined,
   ): Promise<void> {
     const [path = "/"] = (request.url ?? "/").split("?");
-    const life = new AbortController();
+    const controller = new AbortController();
     await this.#deps.started;
-    const ours = this.#router.find(request.method ?? "", path) !== undefined || isClusterPath(path);
-    const ask = ours ? undefined : this.#containerAsk(request);
-    const { signal } = life;
-    if (ours || (!this.#engine && !ask) || (guard && isForeign(request, guard))) {
+    const isOwnRoute =
+      this.#router.find(request.method ?? "", path) !== undefined || isClusterPath(path);
+    const route = isOwnRoute ? undefined : this.#containerRoute(request);
+    const { signal } = controller;
+    if (isOwnRoute || (!this.#engine && !route) || (guard && isCrossSite(request, guard))) {
       await this.#declineUpgrade(request, socket, guard);
       return;
     }
-    this.#streams.add(life);
+    this.#streams.add(controller);
     try {
-      if (ask) await this.#containers.upgrade(ask, request, socket, head, signal);
+      if (route) await this.#containers.upgrade(route, request, socket, head, signal);
       else if (this.#engine) {
         const target = { way: this.#engine, url: request.url ?? "/" };
         await passUpgrade(target, request, socket, head, signal);
       }
     } finally {
-      this.#streams.delete(life);
+      this.#streams.delete(controller);
     }
   }
 
@@ -284,7 +285,7 @@ export class ApiServer {
     await this.#serve(request, response, guard);
   }
 
-  #tell(request: IncomingMessage, response: ServerResponse, error: unknown): void {
+  #reportError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
     const { log } = this.#deps;
     const path = request.url;
     if (response.headersSent) {
@@ -292,7 +293,7 @@ export class ApiServer {
       response.destroy();
       return;
     }
-    const { status, message } = answerOf(error);
+    const { status, message } = errorResponseOf(error);
     if (!(error instanceof ApiError || error instanceof OperationalError)) {
       log.error("a request failed for an unexpected reason", { path, error });
     } else if (status >= 500) {
@@ -308,9 +309,9 @@ function withLargestField(error: unknown, body: unknown): unknown {
   return new ApiError(error.status, message, { reason: error.reason, cause: error });
 }
 
-function isForeign({ headers }: IncomingMessage, guard: BrowserGuard): boolean {
+function isCrossSite({ headers }: IncomingMessage, guard: BrowserGuard): boolean {
   try {
-    rejectForeignPages(headers, guard);
+    rejectCrossSite(headers, guard);
     return false;
   } catch {
     return true; // The answer says why.

@@ -1,6 +1,6 @@
 import { arch, cpus, hostname, release, totalmem } from "node:os";
 import type {
-  HostFacts,
+  HostInfo,
   InitRequest,
   JoinRequest,
   NodeControl,
@@ -142,7 +142,7 @@ export class Daemon implements NodeControl {
     return { ...status, warning: `${missing}: ${USE_PROCESSES}` };
   }
 
-  host(): HostFacts {
+  host(): HostInfo {
     return {
       hostname: this.#deps.options.hostname ?? hostname(),
       operatingSystem: "linux",

@@ -2,7 +2,7 @@ import { OperationalError, type Reason } from "../base/errors.ts";
 import { NodeRole } from "../model/generated/types.ts";
 import type { Identity, Metadata, Method } from "../system/rpc.ts";
 import { RaftService, RaftTransportService } from "../wire/generated/services.ts";
-import { spokenFor, type Spoken } from "./forwarded.ts";
+import { originOf, type CallOrigin } from "./forwarded.ts";
 
 /** Why a node that was removed may do nothing; the node itself looks for it. */
 export const NODE_REMOVED = "the node was removed from this cluster";
@@ -27,7 +27,7 @@ export interface Peer {
   readonly remoteAddress: string;
 }
 
-type Called = Pick<Method<unknown, unknown>, "path" | "authorized">;
+type MethodInfo = Pick<Method<unknown, unknown>, "path" | "authorized">;
 
 /**
  * Their handlers tell a demoted manager that its member was removed, and refuse everything else that it
@@ -46,34 +46,34 @@ const REMOVAL_NOTICES: ReadonlySet<string> = new Set([
  * reason for a peer without a valid certificate.
  */
 export function admit(
-  method: Called,
+  method: MethodInfo,
   peer: Peer,
   metadata: Metadata,
   rule: AuthorizationRule,
-  whyNobody?: string,
-): Spoken {
-  const spoken = spokenFor(peer, metadata);
-  const { caller, remoteAddress, forwardedBy } = spoken;
+  certificateProblem?: string,
+): CallOrigin {
+  const origin = originOf(peer, metadata);
+  const { caller, remoteAddress, forwardedBy } = origin;
   // The agent of a manager calls through that manager.
   const isOwn = forwardedBy === undefined || forwardedBy === caller?.nodeId;
   if (isOwn) {
-    const own = authorize(method, peer, rule, whyNobody);
+    const identity = authorize(method, peer, rule, certificateProblem);
     // Only a manager may say that the call came from another address.
-    return own === peer.caller
-      ? { ...spoken, caller: own }
-      : { caller: own, remoteAddress: peer.remoteAddress };
+    return identity === peer.caller
+      ? { ...origin, caller: identity }
+      : { caller: identity, remoteAddress: peer.remoteAddress };
   }
   const forwarding = { path: method.path, authorized: [NodeRole.MANAGER] };
-  if (authorize(forwarding, peer, rule, whyNobody)?.role !== NodeRole.MANAGER) {
-    throw refusal(method, `${DEMOTED}, and only a manager may forward a call`);
+  if (authorize(forwarding, peer, rule, certificateProblem)?.role !== NodeRole.MANAGER) {
+    throw permissionDenied(method, `${DEMOTED}, and only a manager may forward a call`);
   }
   const original = { caller, remoteAddress, issuedAtMs: undefined };
-  return { ...spoken, caller: authorize(method, original, rule, whyNobody) };
+  return { ...origin, caller: authorize(method, original, rule, certificateProblem) };
 }
 
 /** Why a call that was admitted must end now; undefined if it may continue. */
-export function whyRevoked(
-  method: Called,
+export function revocationError(
+  method: MethodInfo,
   peer: Peer,
   metadata: Metadata,
   rule: AuthorizationRule,
@@ -82,7 +82,7 @@ export function whyRevoked(
     const { caller } = admit(method, peer, metadata, rule);
     const { authorized } = method;
     if (authorized === "anyone" || (caller && authorized.includes(caller.role))) return undefined;
-    return refusal(method, DEMOTED);
+    return permissionDenied(method, DEMOTED);
   } catch (error) {
     if (error instanceof OperationalError) return error;
     throw error;
@@ -92,30 +92,30 @@ export function whyRevoked(
 const DEMOTED = "the node was demoted after its certificate was issued";
 
 function authorize(
-  method: Called,
+  method: MethodInfo,
   { caller, issuedAtMs }: Peer,
   { organization, isRemoved, isDemoted }: AuthorizationRule,
-  whyNobody = "no certificate was presented",
+  certificateProblem = "no certificate was presented",
 ): Identity | undefined {
   const { authorized } = method;
   if (authorized === "anyone") return caller;
-  if (!caller) throw refusal(method, whyNobody);
+  if (!caller) throw permissionDenied(method, certificateProblem);
   if (caller.organization !== organization) {
-    throw refusal(method, "the certificate is of another cluster");
+    throw permissionDenied(method, "the certificate is of another cluster");
   }
-  if (isRemoved(caller.nodeId)) throw refusal(method, NODE_REMOVED, "nodeRemoved");
-  const isFormer = caller.role === NodeRole.MANAGER && isDemoted(caller.nodeId, issuedAtMs);
-  const role = isFormer ? NodeRole.WORKER : caller.role;
-  const isNoticed = isFormer && REMOVAL_NOTICES.has(method.path);
-  if (!authorized.includes(role) && !isNoticed) {
-    const wanted = authorized.includes(NodeRole.WORKER) ? "a node" : "a manager";
-    const reason = isFormer ? DEMOTED : "the certificate is a worker's";
-    throw refusal(method, `${reason}, and only ${wanted} may call this`);
+  if (isRemoved(caller.nodeId)) throw permissionDenied(method, NODE_REMOVED, "nodeRemoved");
+  const wasDemoted = caller.role === NodeRole.MANAGER && isDemoted(caller.nodeId, issuedAtMs);
+  const role = wasDemoted ? NodeRole.WORKER : caller.role;
+  const getsRemovalNotice = wasDemoted && REMOVAL_NOTICES.has(method.path);
+  if (!authorized.includes(role) && !getsRemovalNotice) {
+    const requiredRole = authorized.includes(NodeRole.WORKER) ? "a node" : "a manager";
+    const reason = wasDemoted ? DEMOTED : "the certificate is a worker's";
+    throw permissionDenied(method, `${reason}, and only ${requiredRole} may call this`);
   }
-  return isFormer ? { ...caller, role } : caller;
+  return wasDemoted ? { ...caller, role } : caller;
 }
 
-function refusal({ path }: Called, detail: string, reason?: Reason): OperationalError {
+function permissionDenied({ path }: MethodInfo, detail: string, reason?: Reason): OperationalError {
   return new OperationalError("permissionDenied", `Permission denied: ${path}: ${detail}`, {
     reason,
   });

@@ -3,20 +3,20 @@ import type { CallOptions, ClientStream, Codec, Method } from "../system/rpc.ts"
 import { cancelByReset } from "./cancelling.ts";
 import { limitConnecting } from "./connecting.ts";
 import { cancelledBy } from "./failures.ts";
-import { closedError, type Way } from "./peer-client.ts";
+import { closedError, type PeerClient } from "./peer-client.ts";
 
 cancelByReset();
 limitConnecting();
 
 export async function callUnary<Request, Response>(
-  way: Way,
+  peer: PeerClient,
   method: Method<Request, Response>,
   request: Request,
   options: CallOptions,
 ): Promise<Response> {
-  if (way.isClosed) throw closedError();
+  if (peer.isClosed) throw closedError();
   return new Promise((resolve, reject) => {
-    const call = way.client.makeUnaryRequest(
+    const call = peer.client.makeUnaryRequest(
       method.path,
       toBuffer(method.request),
       fromBuffer(method.response),
@@ -25,35 +25,35 @@ export async function callUnary<Request, Response>(
       {},
       (error, response) => {
         release();
-        if (error) reject(way.errorOf(error, options.signal));
+        if (error) reject(peer.errorOf(error, options.signal));
         // Without an error there is a response.
         else resolve(response as Response);
       },
     );
-    const release = way.watch(call, options.signal);
+    const release = peer.watch(call, options.signal);
   });
 }
 
 export async function* readStream<Request, Response>(
-  way: Way,
+  peer: PeerClient,
   method: Method<Request, Response>,
   request: Request,
   options: CallOptions,
 ): AsyncGenerator<Response> {
-  if (way.isClosed) throw closedError();
-  const call = way.client.makeServerStreamRequest(
+  if (peer.isClosed) throw closedError();
+  const call = peer.client.makeServerStreamRequest(
     method.path,
     toBuffer(method.request),
     fromBuffer(method.response),
     request,
     metadataOf(options),
   );
-  const release = way.watch(call, options.signal);
+  const release = peer.watch(call, options.signal);
   try {
     // The stream's items are what `decode` gave.
     for await (const message of call) yield message as Response;
   } catch (error) {
-    throw way.errorOf(error, options.signal);
+    throw peer.errorOf(error, options.signal);
   } finally {
     release();
     call.cancel();
@@ -61,21 +61,21 @@ export async function* readStream<Request, Response>(
 }
 
 export function writeStream<Request, Response>(
-  way: Way,
+  peer: PeerClient,
   method: Method<Request, Response>,
   options: CallOptions,
 ): ClientStream<Request, Response> {
-  if (way.isClosed) return { send: refuseClosed, finish: refuseClosed };
-  const answer = deferred<Response>();
-  answer.promise.catch(() => undefined); // Told by `send` and `finish`; one given up on is nobody's.
+  if (peer.isClosed) return { send: refuseClosed, finish: refuseClosed };
+  const result = deferred<Response>();
+  result.promise.catch(() => undefined); // Told by `send` and `finish`; one given up on is nobody's.
   let failure: Error | undefined;
-  let isAnswered = false;
+  let hasResponse = false;
   /** Those who wait for room. */
-  const waiting: (() => void)[] = [];
+  const blockedSenders: (() => void)[] = [];
   const wakeAll = (): void => {
-    for (const wake of waiting.splice(0)) wake();
+    for (const wake of blockedSenders.splice(0)) wake();
   };
-  const call = way.client.makeClientStreamRequest(
+  const call = peer.client.makeClientStreamRequest(
     method.path,
     toBuffer(method.request),
     fromBuffer(method.response),
@@ -85,31 +85,31 @@ export function writeStream<Request, Response>(
       release();
       if (error) fail(error);
       // Without an error there is a response.
-      else answer.resolve(response as Response);
-      isAnswered = true;
+      else result.resolve(response as Response);
+      hasResponse = true;
       wakeAll();
     },
   );
   const fail = (error: unknown): void => {
-    failure ??= way.errorOf(error, options.signal);
-    answer.reject(failure);
+    failure ??= peer.errorOf(error, options.signal);
+    result.reject(failure);
     wakeAll();
   };
   call.on("error", fail);
   call.on("drain", wakeAll);
-  const release = way.watch(call, options.signal);
+  const release = peer.watch(call, options.signal);
   return {
     send: async (request) => {
       if (failure ?? options.signal.aborted) throw failure ?? cancelledBy(options.signal);
       // A peer that has answered reads no more; what is still sent goes nowhere.
-      if (isAnswered || call.write(request)) return;
-      await new Promise<void>((wake) => waiting.push(wake));
+      if (hasResponse || call.write(request)) return;
+      await new Promise<void>((wake) => blockedSenders.push(wake));
       if (failure) throw failure as Error; // Set while it waited.
     },
     finish: () => {
       // One that is cancelled must not look finished.
-      if (!isAnswered && !options.signal.aborted) call.end();
-      return answer.promise;
+      if (!hasResponse && !options.signal.aborted) call.end();
+      return result.promise;
     },
   };
 }

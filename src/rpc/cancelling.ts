@@ -3,11 +3,11 @@ import { Http2SubchannelCall } from "@grpc/grpc-js/build/src/subchannel-call.js"
 import { assert } from "../base/assert.ts";
 
 /** The part of grpc-js's call on a connection that is concerned. */
-interface CallInside {
+interface CallInternals {
   readonly http2Stream: { readonly writableEnded: boolean; end: () => unknown };
   readonly serverEndedCall: boolean;
   readonly finalStatus: { readonly code: status } | null;
-  destroyHttp2Stream: (this: CallInside) => void;
+  destroyHttp2Stream: (this: CallInternals) => void;
 }
 
 /**
@@ -18,10 +18,10 @@ interface CallInside {
  */
 export function cancelByReset(): void {
   // Inside of grpc-js, checked here: its types call these members private.
-  const inside = Http2SubchannelCall.prototype as unknown as CallInside;
-  const { destroyHttp2Stream } = inside;
+  const internals = Http2SubchannelCall.prototype as unknown as CallInternals;
+  const { destroyHttp2Stream } = internals;
   assert(typeof destroyHttp2Stream === "function", "grpc-js cancels its calls in another way");
-  inside.destroyHttp2Stream = function () {
+  internals.destroyHttp2Stream = function () {
     const { http2Stream, serverEndedCall, finalStatus } = this;
     const isCancelled = !serverEndedCall && finalStatus?.code !== status.OK;
     if (isCancelled && !http2Stream.writableEnded) {

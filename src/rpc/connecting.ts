@@ -8,7 +8,7 @@ import { assert } from "../base/assert.ts";
  */
 const TCP_CONNECT_MS = 3000;
 /** How long a peer may be silent during the TLS and HTTP/2 handshakes. */
-const HANDSHAKE_SILENCE_MS = 10_000;
+const HANDSHAKE_IDLE_MS = 10_000;
 /**
  * Finds a peer that vanished while a stream was silent: ten probes after 10 s. Unlike HTTP/2 pings,
  * these are not counted by Docker's managers.
@@ -36,19 +36,19 @@ interface Connector {
  */
 export function limitConnecting(): void {
   // Inside of grpc-js, checked here: its types call these members private.
-  const inside = Http2SubchannelConnector.prototype as unknown as Connector;
-  const { connect: connectSession, tcpConnect } = inside;
+  const internals = Http2SubchannelConnector.prototype as unknown as Connector;
+  const { connect: connectSession, tcpConnect } = internals;
   assert(typeof tcpConnect === "function", "grpc-js opens its connections in another way");
-  inside.connect = function (address, secureConnector, options) {
+  internals.connect = function (address, secureConnector, options) {
     return new Promise((resolve, reject) => {
       const { destroy } = secureConnector;
       const { socket, opened } = openSocket(address);
       let reason = "The connection was closed during the handshake";
-      const giveUp = (why: string): void => {
-        reason = why;
+      const abort = (message: string): void => {
+        reason = message;
         socket.destroy();
       };
-      const onTimeout = (): void => giveUp("connect ETIMEDOUT");
+      const onTimeout = (): void => abort("connect ETIMEDOUT");
       // grpc-js does not notice when a socket closes during the TLS handshake.
       const onClose = (): void => {
         settle();
@@ -61,7 +61,7 @@ export function limitConnecting(): void {
       socket.on("timeout", onTimeout).on("close", onClose);
       // Called when the channel is closed.
       secureConnector.destroy = () => {
-        giveUp("The channel was closed");
+        abort("The channel was closed");
         destroy.call(secureConnector);
       };
       const attempt = Object.create(this) as Connector;
@@ -82,7 +82,7 @@ function openSocket(address: TcpSocketConnectOpts): {
   socket.setTimeout(TCP_CONNECT_MS);
   const opened = new Promise<Socket>((resolve, reject) => {
     socket.once("connect", () => {
-      socket.setTimeout(HANDSHAKE_SILENCE_MS);
+      socket.setTimeout(HANDSHAKE_IDLE_MS);
       resolve(socket);
     });
     socket.on("error", reject); // Stays: an error without a listener would end the process.

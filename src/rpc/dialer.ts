@@ -3,7 +3,7 @@ import { CA_SERVER_NAME, MANAGER_SERVER_NAME } from "../security/roles.ts";
 import type { Channel, Dialer } from "../system/rpc.ts";
 import { callUnary, readStream, writeStream } from "./calls.ts";
 import type { NodeCredentials } from "./credentials.ts";
-import { Way } from "./peer-client.ts";
+import { PeerClient } from "./peer-client.ts";
 
 const OPTIONS: grpc.ClientOptions = {
   "grpc.max_receive_message_length": -1,
@@ -27,15 +27,16 @@ const OPTIONS: grpc.ClientOptions = {
 
 /** Dials over TLS. `credentials` is asked at each call, so that a renewed certificate is used. */
 export function grpcDialer(credentials: () => NodeCredentials): Dialer {
-  const secured = securing();
+  const toChannelCredentials = credentialsCache();
   return {
-    certified: (address) => open(address, () => secured(credentials()), MANAGER_SERVER_NAME),
+    certified: (address) =>
+      open(address, () => toChannelCredentials(credentials()), MANAGER_SERVER_NAME),
     anonymous: dialAnonymously,
   };
 }
 
 /** Reads keys and certificates only when they have changed: that costs more than a handshake. */
-function securing(): (credentials: NodeCredentials) => grpc.ChannelCredentials {
+function credentialsCache(): (credentials: NodeCredentials) => grpc.ChannelCredentials {
   let last: NodeCredentials | undefined;
   let secure: grpc.ChannelCredentials | undefined;
   return ({ root, certificate, key }) => {
@@ -73,13 +74,13 @@ function open(
     "grpc.ssl_target_name_override": serverName,
     "grpc.default_authority": serverName,
   };
-  const connect = (shown: grpc.ChannelCredentials): grpc.Client =>
-    new grpc.Client(`dns:${address}`, shown, options);
-  const way = new Way({ credentials, connect }, address);
+  const connect = (current: grpc.ChannelCredentials): grpc.Client =>
+    new grpc.Client(`dns:${address}`, current, options);
+  const peer = new PeerClient({ credentials, connect }, address);
   return {
-    unary: (method, request, options) => callUnary(way, method, request, options),
-    serverStream: (method, request, options) => readStream(way, method, request, options),
-    clientStream: (method, options) => writeStream(way, method, options),
-    close: () => way.close(),
+    unary: (method, request, options) => callUnary(peer, method, request, options),
+    serverStream: (method, request, options) => readStream(peer, method, request, options),
+    clientStream: (method, options) => writeStream(peer, method, options),
+    close: () => peer.close(),
   };
 }

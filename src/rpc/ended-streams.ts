@@ -14,10 +14,10 @@ type StreamHandler = (
  */
 export function ignoreEndedStreams(server: grpc.Server): void {
   // Inside of grpc-js, checked here: its types call the method private.
-  const inside = server as unknown as { _streamHandler: StreamHandler };
-  const handle = inside._streamHandler;
+  const internals = server as unknown as { _streamHandler: StreamHandler };
+  const handle = internals._streamHandler;
   assert(typeof handle === "function", "grpc-js handles its streams in another way");
-  inside._streamHandler = function (interceptors, stream, headers) {
+  internals._streamHandler = function (interceptors, stream, headers) {
     stream.on("error", () => undefined); // "close" follows, and ends the call.
     if (!stream.destroyed) handle.call(this, interceptors, stream, headers);
   };

@@ -14,8 +14,8 @@ export function errorOfStatus(
   }
   const code = codeOfStatus(error.code);
   if (signal.aborted && code === "cancelled") return cancelledBy(signal);
-  if (code === "unavailable" && UNREACHED.test(error.details)) {
-    const text = `Cannot reach ${address}: ${inWords(error.details)}`;
+  if (code === "unavailable" && CONNECTION_ERROR.test(error.details)) {
+    const text = `Cannot reach ${address}: ${describeConnectionError(error.details)}`;
     return new OperationalError(code, text, { reason: "unreachable", cause: error });
   }
   const [, bytes, limit] = TOO_LARGE.exec(error.details) ?? [];
@@ -33,12 +33,12 @@ export function cancelledBy(signal: AbortSignal): OperationalError {
 }
 
 /** How gRPC begins when there is no connection; the reason follows. */
-const UNREACHED = /^(No connection|Connection dropped|Name resolution failed)/;
+const CONNECTION_ERROR = /^(No connection|Connection dropped|Name resolution failed)/;
 
 /** Error of gRPC for Node.js and for Go. */
 const TOO_LARGE = /received message larger than max \((\d+) vs\.? (\d+)\)/i;
 
-const WORDS: readonly (readonly [RegExp, string])[] = [
+const DESCRIPTIONS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, "connection refused; nothing listens there"],
   [/EHOSTUNREACH|ENETUNREACH/, "there is no route to it"],
   [/ETIMEDOUT/, "no answer in time"],
@@ -54,8 +54,8 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
   [/does not match certificate/, "its certificate is not that of a manager"],
 ];
 
-function inWords(details: string): string {
-  return WORDS.find(([pattern]) => pattern.test(details))?.[1] ?? details;
+function describeConnectionError(details: string): string {
+  return DESCRIPTIONS.find(([pattern]) => pattern.test(details))?.[1] ?? details;
 }
 
 function isServiceError(error: unknown): error is grpc.ServiceError {

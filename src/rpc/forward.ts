@@ -35,13 +35,13 @@ export function forwardToLeader(
  * The same routes, answered only while this manager leads. Whoever asks a manager that has led until
  * a moment ago, or has just been started again, must not be told what its store held then.
  */
-export function leadersOnly(routes: readonly Route[], leads: () => boolean): readonly Route[] {
+export function leadersOnly(routes: readonly Route[], isLeader: () => boolean): readonly Route[] {
   return routes.map(({ method, handler }) => {
     assert(method.kind === "unary", `leadersOnly: ${method.path} is a stream`);
-    const answer = handler as UnaryHandler<unknown, unknown>; // By its kind.
+    const handle = handler as UnaryHandler<unknown, unknown>; // By its kind.
     const guarded: UnaryHandler<unknown, unknown> = async (request, context) => {
-      if (!leads()) throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
-      return answer(request, context);
+      if (!isLeader()) throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
+      return handle(request, context);
     };
     return { method, handler: guarded };
   });
@@ -52,7 +52,7 @@ function wrap(
   handler: Route["handler"],
   leader: () => LeaderAddress,
 ): Route["handler"] {
-  const elsewhere = (): Channel | undefined => {
+  const remoteLeader = (): Channel | undefined => {
     const address = leader();
     if (address === undefined)
       throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
@@ -67,7 +67,7 @@ function wrap(
   switch (method.kind) {
     case "unary":
       return async (request: unknown, context: CallContext) => {
-        const channel = elsewhere();
+        const channel = remoteLeader();
         if (!channel) return (handler as UnaryHandler<unknown, unknown>)(request, context);
         return channel.unary(
           method as Method<unknown, unknown, "unary">,
@@ -77,7 +77,7 @@ function wrap(
       };
     case "serverStream":
       return async function* (request: unknown, context: CallContext) {
-        const channel = elsewhere();
+        const channel = remoteLeader();
         yield* channel
           ? channel.serverStream(
               method as Method<unknown, unknown, "serverStream">,
@@ -88,7 +88,7 @@ function wrap(
       };
     case "clientStream":
       return async (requests: AsyncIterable<unknown>, context: CallContext) => {
-        const channel = elsewhere();
+        const channel = remoteLeader();
         if (!channel) return (handler as ClientStreamHandler<unknown, unknown>)(requests, context);
         // Ends the leader's side too when the caller's breaks off.
         const { controller, release } = childController(context.signal);

@@ -34,7 +34,7 @@ export function forwardedMetadata(context: CallContext): Metadata {
 }
 
 /** For whom a call speaks. Only a manager may speak for another. */
-export interface Spoken {
+export interface CallOrigin {
   readonly caller: Identity | undefined;
   readonly remoteAddress: string;
   /** Node id of the manager that forwarded the call. */
@@ -42,10 +42,10 @@ export interface Spoken {
 }
 
 /** Whom a call is from: the peer itself, or the one that a certified manager carries it for. */
-export function spokenFor(
-  peer: Pick<Spoken, "caller" | "remoteAddress">,
+export function originOf(
+  peer: Pick<CallOrigin, "caller" | "remoteAddress">,
   metadata: Metadata,
-): Spoken {
+): CallOrigin {
   if (metadata[MARK] !== "true") return { caller: peer.caller, remoteAddress: peer.remoteAddress };
   if (peer.caller?.role !== NodeRole.MANAGER) {
     throw new OperationalError(

@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import type grpc from "@grpc/grpc-js";
 
 /** So many messages may wait for their reader here, besides the sixteen that grpc-js lets wait. */
-const MOST_WAITING = 4;
+const MAX_BUFFERED = 4;
 
 interface Reader<T> {
   readonly resolve: (result: IteratorResult<T, undefined>) => void;
@@ -15,14 +15,14 @@ interface Reader<T> {
  * message could not be decoded. Node.js's own iterator of a stream would take twice as long to hand a
  * message over, and each frame between managers comes this way.
  */
-export class Incoming<T> implements AsyncIterableIterator<T, undefined> {
+export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
   readonly #call: grpc.ServerReadableStream<Buffer, Buffer>;
   readonly #decode: (bytes: Buffer) => T;
   readonly #signal: AbortSignal;
-  readonly #waiting: T[] = [];
+  readonly #buffer: T[] = [];
   #reader: Reader<T> | undefined;
-  #begun = false;
-  #end: { readonly error: unknown } | "peace" | undefined;
+  #started = false;
+  #end: { readonly error: unknown } | "finished" | undefined;
 
   constructor(
     call: grpc.ServerReadableStream<Buffer, Buffer>,
@@ -39,30 +39,30 @@ export class Incoming<T> implements AsyncIterableIterator<T, undefined> {
   }
 
   next(): Promise<IteratorResult<T, undefined>> {
-    if (!this.#begun) this.#begin();
-    if (this.#waiting.length > 0) {
-      const value = this.#waiting.shift() as T; // There was one.
-      if (this.#waiting.length === 0 && this.#call.isPaused()) this.#call.resume();
+    if (!this.#started) this.#start();
+    if (this.#buffer.length > 0) {
+      const value = this.#buffer.shift() as T; // There was one.
+      if (this.#buffer.length === 0 && this.#call.isPaused()) this.#call.resume();
       return Promise.resolve({ done: false, value });
     }
     return new Promise((resolve, reject) => {
       this.#reader = { resolve, reject };
-      if (this.#end) this.#tellEnd();
+      if (this.#end) this.#settleReader();
     });
   }
 
   /** The reader wants no more. */
   async return(): Promise<IteratorResult<T, undefined>> {
-    this.#over("peace");
+    this.#finish("finished");
     this.#call.destroy();
     return { done: true, value: undefined };
   }
 
-  #begin(): void {
-    this.#begun = true;
+  #start(): void {
+    this.#started = true;
     const call = this.#call;
-    const cut = (): void => {
-      this.#over({ error: this.#signal.reason });
+    const onAbort = (): void => {
+      this.#finish({ error: this.#signal.reason });
       // A stream whose caller has gone away would never end by itself.
       call.destroy();
     };
@@ -71,49 +71,49 @@ export class Incoming<T> implements AsyncIterableIterator<T, undefined> {
     // that it was not.
     const settle = async (): Promise<void> => {
       await setImmediate();
-      this.#over(ended ? "peace" : { error: new Error("The caller's stream was broken off") });
+      this.#finish(ended ? "finished" : { error: new Error("The caller's stream was broken off") });
     };
-    call.on("data", (bytes: Buffer) => this.#take(bytes));
+    call.on("data", (bytes: Buffer) => this.#onMessage(bytes));
     call.once("end", () => {
       ended = true;
       void settle();
     });
     call.once("close", () => void settle());
     // For good: an error that nobody listens to would end the process.
-    call.on("error", (error) => this.#over({ error }));
-    this.#signal.addEventListener("abort", cut, { once: true });
-    if (this.#signal.aborted) cut();
+    call.on("error", (error) => this.#finish({ error }));
+    this.#signal.addEventListener("abort", onAbort, { once: true });
+    if (this.#signal.aborted) onAbort();
   }
 
-  #take(bytes: Buffer): void {
+  #onMessage(bytes: Buffer): void {
     if (this.#end) return;
     let value: T;
     try {
       value = this.#decode(bytes);
     } catch (error) {
-      this.#over({ error });
+      this.#finish({ error });
       this.#call.destroy();
       return;
     }
     const reader = this.#reader;
     this.#reader = undefined;
     if (reader) reader.resolve({ done: false, value });
-    else if (this.#waiting.push(value) >= MOST_WAITING) this.#call.pause();
+    else if (this.#buffer.push(value) >= MAX_BUFFERED) this.#call.pause();
   }
 
   /** The first to say how it ends is believed; what waits is still read where it ended in peace. */
-  #over(end: { readonly error: unknown } | "peace"): void {
+  #finish(end: { readonly error: unknown } | "finished"): void {
     if (this.#end) return;
     this.#end = end;
-    if (end !== "peace") this.#waiting.length = 0;
-    if (this.#reader) this.#tellEnd();
+    if (end !== "finished") this.#buffer.length = 0;
+    if (this.#reader) this.#settleReader();
   }
 
-  #tellEnd(): void {
+  #settleReader(): void {
     const reader = this.#reader;
     this.#reader = undefined;
     if (!reader || !this.#end) return;
-    if (this.#end === "peace") reader.resolve({ done: true, value: undefined });
+    if (this.#end === "finished") reader.resolve({ done: true, value: undefined });
     else reader.reject(this.#signal.aborted ? this.#signal.reason : this.#end.error);
   }
 }

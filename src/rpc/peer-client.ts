@@ -4,7 +4,7 @@ import { OperationalError } from "../base/errors.ts";
 import { errorOfStatus } from "./failures.ts";
 
 /** What is shown to a peer, and how it is dialed with that. */
-export interface Dialing {
+export interface Connector {
   /** The same object as long as nothing has changed. */
   readonly credentials: () => grpc.ChannelCredentials;
   readonly connect: (credentials: grpc.ChannelCredentials) => grpc.Client;
@@ -15,7 +15,7 @@ interface Call {
 }
 
 /** A connection, made with the credentials of its time. */
-interface Line {
+interface Connection {
   readonly credentials: grpc.ChannelCredentials;
   readonly client: grpc.Client;
   readonly calls: Set<Call>;
@@ -26,18 +26,18 @@ interface Line {
  * another connection: whatever reconnects shows what it was made with, which a peer refuses when it
  * has expired or the cluster's root has changed. Calls under way stay where they are.
  */
-export class Way {
+export class PeerClient {
   readonly address: string;
-  readonly #dialing: Dialing;
-  #line: Line;
+  readonly #connector: Connector;
+  #connection: Connection;
   /** Connections with calls that began before credentials were renewed. */
-  readonly #former = new Set<Line>();
+  readonly #draining = new Set<Connection>();
   #isClosed = false;
 
-  constructor(dialing: Dialing, address: string) {
-    this.#dialing = dialing;
+  constructor(connector: Connector, address: string) {
+    this.#connector = connector;
     this.address = address;
-    this.#line = this.#connect(dialing.credentials());
+    this.#connection = this.#connect(connector.credentials());
   }
 
   /** Whether calls must be refused: gRPC would throw an error of its own. */
@@ -47,28 +47,29 @@ export class Way {
 
   /** What the next call is made with; it is to be watched at once. */
   get client(): grpc.Client {
-    const credentials = this.#dialing.credentials();
-    if (credentials !== this.#line.credentials) {
-      const former = this.#line;
-      this.#line = this.#connect(credentials);
-      if (former.calls.size > 0) this.#former.add(former);
-      else former.client.close();
+    const credentials = this.#connector.credentials();
+    if (credentials !== this.#connection.credentials) {
+      const previous = this.#connection;
+      this.#connection = this.#connect(credentials);
+      if (previous.calls.size > 0) this.#draining.add(previous);
+      else previous.client.close();
     }
-    return this.#line.client;
+    return this.#connection.client;
   }
 
   /** Cancels the call when `signal` aborts or the way is closed; gives what ends the watch. */
   watch(call: Call, signal: AbortSignal): () => void {
-    const line = this.#line;
+    const connection = this.#connection;
     const cancel = (): void => call.cancel();
     setMaxListeners(0, signal); // Any number of calls may share one.
     if (signal.aborted) cancel();
     else signal.addEventListener("abort", cancel, { once: true });
-    line.calls.add(call);
+    connection.calls.add(call);
     return () => {
       signal.removeEventListener("abort", cancel);
-      line.calls.delete(call);
-      if (line.calls.size === 0 && this.#former.delete(line)) line.client.close();
+      connection.calls.delete(call);
+      if (connection.calls.size === 0 && this.#draining.delete(connection))
+        connection.client.close();
     };
   }
 
@@ -83,9 +84,9 @@ export class Way {
   /** Ends every call under way, and the connection. */
   close(): void {
     this.#isClosed = true;
-    const lines = [this.#line, ...this.#former];
-    this.#former.clear();
-    for (const { calls, client } of lines) {
+    const connections = [this.#connection, ...this.#draining];
+    this.#draining.clear();
+    for (const { calls, client } of connections) {
       try {
         for (const call of calls) call.cancel();
       } finally {
@@ -94,8 +95,8 @@ export class Way {
     }
   }
 
-  #connect(credentials: grpc.ChannelCredentials): Line {
-    return { credentials, client: this.#dialing.connect(credentials), calls: new Set() };
+  #connect(credentials: grpc.ChannelCredentials): Connection {
+    return { credentials, client: this.#connector.connect(credentials), calls: new Set() };
   }
 }
 

@@ -78,7 +78,7 @@ export class Peers {
   }
 
   /** Cuts connections of peers that the cluster's root does not vouch for any more. */
-  cutUnlessCertifiedBy(rootPem: string): void {
+  closeUntrusted(rootPem: string): void {
     for (const socket of this.#sockets) {
       if (!socket.authorized) continue;
       try {
@@ -124,7 +124,7 @@ function chainOf(socket: TLSSocket): string {
 }
 
 /** A peer's `host:port` as gRPC writes it, as others can dial it. */
-export function dialable(peer: string): string {
+export function dialableAddress(peer: string): string {
   const at = peer.lastIndexOf(":");
   const [host, port] = [peer.slice(0, at), peer.slice(at + 1)];
   if (!host.includes(":")) return peer; // Nearly always, and this is asked at every call.

@@ -16,14 +16,14 @@ export interface RpcListener {
 }
 
 /** What carries calls between nodes: gRPC over mutual TLS in life, a simulated network in simulation. */
-export interface RpcCarrier {
+export interface RpcTransport {
   /** Listens on `host:port`. `unavailable` when the port is taken. */
   listen(address: string, options: RpcServerOptions): Promise<RpcListener>;
   /** Dials with what `credentials` gives at each dial, so that a renewed certificate is used. */
   dialer(credentials: () => NodeCredentials): Dialer;
 }
 
-export const grpcCarrier: RpcCarrier = {
+export const grpcTransport: RpcTransport = {
   listen: (address, options) => RpcServer.listen(address, options),
   dialer: grpcDialer,
 };

@@ -10,9 +10,9 @@ import type {
   ServerStreamHandler,
   UnaryHandler,
 } from "../system/rpc.ts";
-import { admit, whyRevoked, type AuthorizationRule } from "./authorize.ts";
-import { Incoming } from "./incoming.ts";
-import { dialable, type Peers } from "./peers.ts";
+import { admit, revocationError, type AuthorizationRule } from "./authorize.ts";
+import { IncomingStream } from "./incoming.ts";
+import { dialableAddress, type Peers } from "./peers.ts";
 import { detailsOf, statusOfCode } from "./status.ts";
 
 type AnyCall =
@@ -26,7 +26,7 @@ export interface GrpcService {
 }
 
 /** What the calls of one server share. */
-export interface Serving {
+export interface ServerState {
   readonly rule: AuthorizationRule;
   readonly peers: Peers;
   readonly log: Log;
@@ -37,7 +37,7 @@ export interface Serving {
 }
 
 /** The routes as gRPC services of raw bytes, so that what cannot be decoded is answered by us. */
-export function serviceOf(routes: readonly Route[], serving: Serving): readonly GrpcService[] {
+export function serviceOf(routes: readonly Route[], state: ServerState): readonly GrpcService[] {
   return routes.map((route) => {
     const name = route.method.path;
     const raw = (bytes: Buffer): Buffer => bytes;
@@ -52,19 +52,19 @@ export function serviceOf(routes: readonly Route[], serving: Serving): readonly 
         responseDeserialize: raw,
       },
     };
-    return { definition, implementation: { [name]: handlerOf(route, serving) } };
+    return { definition, implementation: { [name]: handlerOf(route, state) } };
   });
 }
 
 /** A gRPC handler for a route; the casts follow the method's kind, which its handler is made for. */
-function handlerOf({ method, handler }: Route, serving: Serving): grpc.UntypedHandleCall {
+function handlerOf({ method, handler }: Route, state: ServerState): grpc.UntypedHandleCall {
   switch (method.kind) {
     case "unary":
-      return serveUnary(method, handler as UnaryHandler<unknown, unknown>, serving);
+      return serveUnary(method, handler as UnaryHandler<unknown, unknown>, state);
     case "serverStream":
-      return serveServerStream(method, handler as ServerStreamHandler<unknown, unknown>, serving);
+      return serveServerStream(method, handler as ServerStreamHandler<unknown, unknown>, state);
     case "clientStream":
-      return serveClientStream(method, handler as ClientStreamHandler<unknown, unknown>, serving);
+      return serveClientStream(method, handler as ClientStreamHandler<unknown, unknown>, state);
   }
 }
 
@@ -73,14 +73,14 @@ type AnyMethod = Method<unknown, unknown>;
 function serveUnary(
   method: AnyMethod,
   handler: UnaryHandler<unknown, unknown>,
-  serving: Serving,
+  state: ServerState,
 ): grpc.handleUnaryCall<Buffer, Buffer> {
-  return (call, answer) => {
-    inContext(call, method, serving, async (context) =>
+  return (call, respond) => {
+    inContext(call, method, state, async (context) =>
       toBuffer(method, await handler(method.request.decode(call.request), context)),
     ).then(
-      (response) => answer(null, response),
-      (error: unknown) => answer(statusOf(error, method.path, serving.log)),
+      (response) => respond(null, response),
+      (error: unknown) => respond(statusOf(error, method.path, state.log)),
     );
   };
 }
@@ -88,10 +88,10 @@ function serveUnary(
 function serveServerStream(
   method: AnyMethod,
   handler: ServerStreamHandler<unknown, unknown>,
-  serving: Serving,
+  state: ServerState,
 ): grpc.handleServerStreamingCall<Buffer, Buffer> {
   return (call) => {
-    inContext(call, method, serving, async (context) => {
+    inContext(call, method, state, async (context) => {
       const request = method.request.decode(call.request);
       for await (const message of handler(request, context)) {
         // A slow reader holds the handler back.
@@ -101,7 +101,7 @@ function serveServerStream(
       context.signal.throwIfAborted(); // A handler may end in silence when it is told to stop.
     }).then(
       () => call.end(),
-      (error: unknown) => call.emit("error", statusOf(error, method.path, serving.log)),
+      (error: unknown) => call.emit("error", statusOf(error, method.path, state.log)),
     );
   };
 }
@@ -109,18 +109,21 @@ function serveServerStream(
 function serveClientStream(
   method: AnyMethod,
   handler: ClientStreamHandler<unknown, unknown>,
-  serving: Serving,
+  state: ServerState,
 ): grpc.handleClientStreamingCall<Buffer, Buffer> {
-  return (call, answer) => {
-    inContext(call, method, serving, async (context) => {
+  return (call, respond) => {
+    inContext(call, method, state, async (context) => {
       // Until it hears from us, grpc-js keeps what it has sent, up to a megabyte a stream and a page
       // for each message: a link between managers lives for months.
       call.sendMetadata(new grpc.Metadata());
       const decode = (bytes: Buffer): unknown => method.request.decode(bytes);
-      return toBuffer(method, await handler(new Incoming(call, decode, context.signal), context));
+      return toBuffer(
+        method,
+        await handler(new IncomingStream(call, decode, context.signal), context),
+      );
     }).then(
-      (response) => answer(null, response),
-      (error: unknown) => answer(statusOf(error, method.path, serving.log)),
+      (response) => respond(null, response),
+      (error: unknown) => respond(statusOf(error, method.path, state.log)),
     );
   };
 }
@@ -129,23 +132,30 @@ function serveClientStream(
 async function inContext<T>(
   call: AnyCall,
   method: AnyMethod,
-  { rule, peers, stopping, rechecks }: Serving,
+  { rule, peers, stopping, rechecks }: ServerState,
   work: (context: CallContext) => Promise<T>,
 ): Promise<T> {
   const metadata = textOf(call.metadata);
-  const peer = { ...peers.callerOf(call), remoteAddress: dialable(call.getPeer()) };
-  const whyNobody = peers.refusalOf(call);
-  const { caller, remoteAddress, forwardedBy } = admit(method, peer, metadata, rule, whyNobody);
-  const life = new Life();
+  const peer = { ...peers.callerOf(call), remoteAddress: dialableAddress(call.getPeer()) };
+  const certificateProblem = peers.refusalOf(call);
+  const { caller, remoteAddress, forwardedBy } = admit(
+    method,
+    peer,
+    metadata,
+    rule,
+    certificateProblem,
+  );
+  const controller = new LazyAbortController();
   const recheck = (): void => {
-    const reason = whyRevoked(method, peer, metadata, rule);
-    if (reason) life.abort(reason);
+    const reason = revocationError(method, peer, metadata, rule);
+    if (reason) controller.abort(reason);
   };
-  const stop = (): void => life.abort(stopping.reason as Error); // See `Serving`.
-  const goAway = (): void => life.abort(new OperationalError("cancelled", "The caller went away"));
+  const stop = (): void => controller.abort(stopping.reason as Error); // See `Serving`.
+  const onCancelled = (): void =>
+    controller.abort(new OperationalError("cancelled", "The caller went away"));
   // Each kind of call types its own events; this one they share.
-  (call as EventEmitter).once("cancelled", goAway);
-  if (call.cancelled) goAway();
+  (call as EventEmitter).once("cancelled", onCancelled);
+  if (call.cancelled) onCancelled();
   // A unary call may end in peace for as long as the server waits.
   if (method.kind !== "unary") {
     if (stopping.aborted) stop();
@@ -156,24 +166,24 @@ async function inContext<T>(
     const context = {
       ...{ caller, remoteAddress, forwardedBy, metadata },
       get signal() {
-        return life.signal;
+        return controller.signal;
       },
     };
     return await work(context);
   } catch (error) {
     // What fails because it was cut short is nobody's bug.
-    throw life.reason && !(error instanceof OperationalError) ? life.reason : error;
+    throw controller.reason && !(error instanceof OperationalError) ? controller.reason : error;
   } finally {
     if (method.kind !== "unary") {
       stopping.removeEventListener("abort", stop);
       rechecks.delete(recheck);
     }
-    (call as EventEmitter).off("cancelled", goAway); // gRPC says so of calls that ended well, too.
+    (call as EventEmitter).off("cancelled", onCancelled); // gRPC says so of calls that ended well, too.
   }
 }
 
 /** How long a call has anybody to answer. Most calls are over before somebody asks for the signal. */
-class Life {
+class LazyAbortController {
   #controller: AbortController | undefined;
   /** Why it was cut short; absent while it was not. */
   reason: Error | undefined;

@@ -18,7 +18,7 @@ import type { NodeCredentials } from "./credentials.ts";
 import { ignoreEndedStreams } from "./ended-streams.ts";
 import { Peers } from "./peers.ts";
 import { serviceOf } from "./serve.ts";
-import { StrangerLimit } from "./stranger-limit.ts";
+import { AnonymousLimit } from "./stranger-limit.ts";
 
 export interface RpcServerOptions extends AuthorizationRule {
   readonly credentials: NodeCredentials;
@@ -30,15 +30,15 @@ export interface RpcServerOptions extends AuthorizationRule {
 /** Requests larger than this are refused. Source: swarmkit, gRPC's default. */
 const MAX_REQUEST_BYTES = 4 * 1024 * 1024;
 /** Whoever is not certified only ever asks for a certificate. */
-const MAX_STRANGERS_REQUEST_BYTES = 256 * 1024;
-const MAX_STRANGERS_CALLS = 16;
-const MAX_STRANGERS_IDLE_MS = 60_000;
+const MAX_ANONYMOUS_REQUEST_BYTES = 256 * 1024;
+const MAX_ANONYMOUS_CALLS = 16;
+const MAX_ANONYMOUS_IDLE_MS = 60_000;
 /** A peer that has not finished its handshake by then is not going to. */
 const HANDSHAKE_MS = 10_000;
 /** Nodes begin to speak at once. A connection that sends nothing after its handshake is closed. */
 const FIRST_BYTES_MS = 15_000;
 /** Connections of one address without a valid certificate. Further ones are closed. */
-const MAX_STRANGERS_OF_ADDRESS = 256;
+const MAX_ANONYMOUS_PER_ADDRESS = 256;
 /** Time for calls under way to end, before connections are cut. */
 const DRAIN_MS = 1000;
 
@@ -59,13 +59,13 @@ export class RpcServer {
   readonly #tls: TlsServer;
   /** Also those that have not got as far as a handshake. */
   readonly #connections = new Set<Socket>();
-  readonly #strangers = new StrangerLimit(MAX_STRANGERS_OF_ADDRESS);
+  readonly #anonymousLimit = new AnonymousLimit(MAX_ANONYMOUS_PER_ADDRESS);
   readonly #servers: readonly grpc.Server[];
   readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #stop: AbortController;
-  readonly #serving: Parameters<typeof serviceOf>[1];
-  readonly #served = new Set<string>();
+  readonly #state: Parameters<typeof serviceOf>[1];
+  readonly #servedPaths = new Set<string>();
   #root: string;
 
   private constructor(tls: TlsServer, options: RpcServerOptions) {
@@ -77,14 +77,14 @@ export class RpcServer {
     this.#stop = new AbortController();
     setMaxListeners(0, this.#stop.signal); // Every stream listens to it.
     const stopping = this.#stop.signal;
-    this.#serving = { rule: options, peers: this.#peers, log, stopping, rechecks: new Set() };
+    this.#state = { rule: options, peers: this.#peers, log, stopping, rechecks: new Set() };
     const members = createGrpc({ "grpc.max_receive_message_length": MAX_REQUEST_BYTES });
-    const strangers = createGrpc({
-      "grpc.max_receive_message_length": MAX_STRANGERS_REQUEST_BYTES,
-      "grpc.max_concurrent_streams": MAX_STRANGERS_CALLS,
-      "grpc.max_connection_idle_ms": MAX_STRANGERS_IDLE_MS,
+    const anonymous = createGrpc({
+      "grpc.max_receive_message_length": MAX_ANONYMOUS_REQUEST_BYTES,
+      "grpc.max_concurrent_streams": MAX_ANONYMOUS_CALLS,
+      "grpc.max_connection_idle_ms": MAX_ANONYMOUS_IDLE_MS,
     });
-    this.#servers = [members.server, strangers.server];
+    this.#servers = [members.server, anonymous.server];
     this.addRoutes(routes);
     tls.on("secureConnection", (socket) => {
       const { identity, refusal } = this.#peers.add(socket);
@@ -97,9 +97,9 @@ export class RpcServer {
       // Docker Engines name no protocol once they have renewed their certificate; node:http2 would
       // take them for HTTP/1.1, which nobody speaks here.
       if (socket.alpnProtocol === false) socket.alpnProtocol = "h2";
-      if (identity) this.#strangers.certified(socket);
+      if (identity) this.#anonymousLimit.markAuthenticated(socket);
       this.#closeIfSilent(socket);
-      (identity ? members : strangers).inject(socket);
+      (identity ? members : anonymous).inject(socket);
     });
     tls.on("tlsClientError", (error, socket) => {
       log.debug("TLS handshake failed", { peer: socket.remoteAddress, error });
@@ -107,7 +107,7 @@ export class RpcServer {
     });
     tls.on("error", (error) => log.warn("cannot take a connection", { error }));
     tls.on("connection", (socket: Socket) => {
-      if (!this.#strangers.admit(socket)) {
+      if (!this.#anonymousLimit.admit(socket)) {
         log.debug("too many connections without a certificate", { peer: socket.remoteAddress });
         socket.destroy();
         return;
@@ -154,11 +154,11 @@ export class RpcServer {
 
   /** Serves more from now on. A method that is served already stays as it is. */
   addRoutes(routes: readonly Route[]): void {
-    const fresh = routes.filter(({ method }) => !this.#served.has(method.path));
-    for (const { definition, implementation } of serviceOf(fresh, this.#serving)) {
+    const fresh = routes.filter(({ method }) => !this.#servedPaths.has(method.path));
+    for (const { definition, implementation } of serviceOf(fresh, this.#state)) {
       for (const server of this.#servers) server.addService(definition, implementation);
     }
-    for (const { method } of fresh) this.#served.add(method.path);
+    for (const { method } of fresh) this.#servedPaths.add(method.path);
   }
 
   /**
@@ -169,12 +169,12 @@ export class RpcServer {
     this.#tls.setSecureContext(secureContext(credentials));
     if (credentials.root === this.#root) return;
     this.#root = credentials.root;
-    this.#peers.cutUnlessCertifiedBy(credentials.root);
+    this.#peers.closeUntrusted(credentials.root);
   }
 
   /** Ends open streams whose callers may not make those calls any more. */
   recheckCalls(): void {
-    for (const recheck of [...this.#serving.rechecks]) recheck();
+    for (const recheck of [...this.#state.rechecks]) recheck();
   }
 
   /** Takes no more, ends streams, lets other calls end for a moment, then cuts what is left. */
@@ -231,7 +231,7 @@ export function splitAddress(address: string): { readonly host: string; readonly
 
 function describeListenError(error: Error, address: string): OperationalError {
   const code = "code" in error ? String(error.code) : "";
-  const why =
+  const advice =
     code === "EADDRINUSE"
       ? `the port is in use by another program: stop that (ss -ltnp shows it), or choose another with --listen-addr`
       : code === "EADDRNOTAVAIL"
@@ -239,7 +239,7 @@ function describeListenError(error: Error, address: string): OperationalError {
         : code === "EACCES"
           ? "this user may not use the port: choose one above 1023 with --listen-addr"
           : messageOf(error);
-  return new OperationalError("unavailable", `Cannot listen on ${address}: ${why}`, {
+  return new OperationalError("unavailable", `Cannot listen on ${address}: ${advice}`, {
     cause: error,
   });
 }

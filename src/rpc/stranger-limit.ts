@@ -4,9 +4,9 @@ import type { Socket } from "node:net";
  * Limits the connections of one address that have not shown a valid certificate, so that no host uses up the file
  * descriptors of a manager. Many new nodes may share an address.
  */
-export class StrangerLimit {
+export class AnonymousLimit {
   readonly #max: number;
-  readonly #portsOf = new Map<string, Set<number>>();
+  readonly #portsByAddress = new Map<string, Set<number>>();
 
   constructor(max: number) {
     this.#max = max;
@@ -15,20 +15,20 @@ export class StrangerLimit {
   /** Counts a new connection until it closes or is certified; false when its address has too many. */
   admit(socket: Socket): boolean {
     const { remoteAddress = "", remotePort = 0 } = socket;
-    const ports = this.#portsOf.get(remoteAddress) ?? new Set();
+    const ports = this.#portsByAddress.get(remoteAddress) ?? new Set();
     if (ports.size >= this.#max) return false;
-    this.#portsOf.set(remoteAddress, ports.add(remotePort));
+    this.#portsByAddress.set(remoteAddress, ports.add(remotePort));
     socket.once("close", () => this.#release(remoteAddress, remotePort));
     return true;
   }
 
   /** The connection is a member's: it no longer counts. */
-  certified({ remoteAddress = "", remotePort = 0 }: Socket): void {
+  markAuthenticated({ remoteAddress = "", remotePort = 0 }: Socket): void {
     this.#release(remoteAddress, remotePort);
   }
 
   #release(address: string, port: number): void {
-    const ports = this.#portsOf.get(address);
-    if (ports?.delete(port) === true && ports.size === 0) this.#portsOf.delete(address);
+    const ports = this.#portsByAddress.get(address);
+    if (ports?.delete(port) === true && ports.size === 0) this.#portsByAddress.delete(address);
   }
 }

@@ -67,7 +67,7 @@ async function crossSign(previous: SigningRoot, nextCertificate: string): Promis
   const lib = await x509();
   const { issuer, key, algorithm } = await readRoot(previous);
   const next = new lib.X509Certificate(inspectRoot(nextCertificate).certificate);
-  const named = next.getExtension(lib.SubjectKeyIdentifierExtension);
+  const keyIdentifier = next.getExtension(lib.SubjectKeyIdentifierExtension);
   const certificate = await lib.X509CertificateGenerator.create(
     {
       serialNumber: randomSerial(),
@@ -81,7 +81,8 @@ async function crossSign(previous: SigningRoot, nextCertificate: string): Promis
       extensions: [
         new lib.BasicConstraintsExtension(true, undefined, true),
         new lib.KeyUsagesExtension(lib.KeyUsageFlags.keyCertSign | lib.KeyUsageFlags.cRLSign, true),
-        named ?? (await lib.SubjectKeyIdentifierExtension.create(next.publicKey, false, webcrypto)),
+        keyIdentifier ??
+          (await lib.SubjectKeyIdentifierExtension.create(next.publicKey, false, webcrypto)),
         await authorityKeyIdentifier(issuer),
       ],
     },
@@ -184,10 +185,10 @@ async function authorityKeyIdentifier(
   issuer: X509.X509Certificate,
 ): Promise<X509.AuthorityKeyIdentifierExtension> {
   const lib = await x509();
-  const own = issuer.getExtension(lib.SubjectKeyIdentifierExtension)?.keyId;
-  return own === undefined
+  const keyId = issuer.getExtension(lib.SubjectKeyIdentifierExtension)?.keyId;
+  return keyId === undefined
     ? lib.AuthorityKeyIdentifierExtension.create(issuer, false, webcrypto)
-    : new lib.AuthorityKeyIdentifierExtension(own, false);
+    : new lib.AuthorityKeyIdentifierExtension(keyId, false);
 }
 
 /** The public key of a request that is signed by that very key. */

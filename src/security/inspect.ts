@@ -7,7 +7,7 @@ import { splitBundle, withNewline } from "./pem.ts";
 import { identityOfSubject } from "./roles.ts";
 
 /** Longer than any honest chain: a node's certificate, a root certified by the one before, a root. */
-const LONGEST_CHAIN = 4;
+const MAX_CHAIN_LENGTH = 4;
 
 /**
  * What a node's certificate says, if a certificate of the `rootPem` bundle vouches for it, by way
@@ -18,10 +18,10 @@ export function inspectCertificate(
   certificatePem: string,
   rootPem: string,
 ): CertificateFacts {
-  const [leaf, ...between] = parseBundle(certificatePem) ?? refuse("it is not valid PEM");
+  const [leaf, ...intermediates] = parseBundle(certificatePem) ?? refuse("it is not valid PEM");
   const roots = parseBundle(rootPem) ?? refuse("the root is not valid PEM");
   if (!leaf) return refuse("there is none");
-  const issuer = issuerOf(leaf, between, roots, nowMs);
+  const issuer = issuerOf(leaf, intermediates, roots, nowMs);
   // What a node is called by is read as TLS reads it of a peer.
   const identity = identityOfSubject(leaf.toLegacyObject().subject);
   if (!identity)
@@ -78,32 +78,32 @@ function isKeyOf(certificate: X509Certificate, privateKeyPem: string): boolean {
 export function keyMatches(certificatePem: string, privateKeyPem: string): boolean {
   const [leaf] = parseBundle(certificatePem) ?? [];
   if (!leaf) return false;
-  const ours = createPublicKey(createPrivateKey(privateKeyPem));
-  return ours.equals(leaf.publicKey);
+  const publicKey = createPublicKey(createPrivateKey(privateKeyPem));
+  return publicKey.equals(leaf.publicKey);
 }
 
 /** Follows the chain up to a root; gives the first certificate above `leaf`. */
 function issuerOf(
   leaf: X509Certificate,
-  between: readonly X509Certificate[],
+  intermediates: readonly X509Certificate[],
   roots: readonly X509Certificate[],
   nowMs: number,
 ): X509Certificate {
   let first: X509Certificate | undefined;
-  let below = leaf;
-  refuseOutdated(leaf, "it", nowMs);
-  for (let length = 1; length < LONGEST_CHAIN; length++) {
-    const root = roots.find((candidate) => hasIssued(candidate, below));
-    const above = root ?? between.find((candidate) => hasIssued(candidate, below));
-    if (!above) {
+  let child = leaf;
+  checkValidityPeriod(leaf, "it", nowMs);
+  for (let length = 1; length < MAX_CHAIN_LENGTH; length++) {
+    const root = roots.find((candidate) => hasIssued(candidate, child));
+    const parent = root ?? intermediates.find((candidate) => hasIssued(candidate, child));
+    if (!parent) {
       return first
         ? refuse("its issuer was not certified by this cluster's root")
         : refuse("it was issued by another root than this cluster's");
     }
-    refuseOutdated(above, "its issuer's certificate", nowMs);
-    first ??= above;
+    checkValidityPeriod(parent, "its issuer's certificate", nowMs);
+    first ??= parent;
     if (root) return first;
-    below = above;
+    child = parent;
   }
   return refuse("its chain of issuers is too long");
 }
@@ -112,7 +112,7 @@ function hasIssued(issuer: X509Certificate, certificate: X509Certificate): boole
   return issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }
 
-function refuseOutdated(certificate: X509Certificate, name: string, nowMs: number): void {
+function checkValidityPeriod(certificate: X509Certificate, name: string, nowMs: number): void {
   const { validFrom, validTo } = certificate;
   if (nowMs < Date.parse(validFrom)) refuse(`${name} is valid only from ${validFrom}`);
   if (nowMs > Date.parse(validTo)) refuse(`${name} expired on ${validTo}`);

@@ -22,22 +22,22 @@ export function aesCipher(keyId: number, key: Uint8Array): ValueCipher {
     nonce.writeUInt32BE(used++, PREFIX_BYTES);
     return nonce;
   };
-  const seal = (place: string, plain: Uint8Array): Uint8Array => {
+  const seal = (storageKey: string, plain: Uint8Array): Uint8Array => {
     const sealed = new Uint8Array(NONCE_BYTES + plain.length + TAG_BYTES);
     const iv = nextNonce();
     const cipher = createCipheriv(ALGORITHM, key, iv);
-    cipher.setAAD(Buffer.from(place));
+    cipher.setAAD(Buffer.from(storageKey));
     sealed.set(iv);
     sealed.set(cipher.update(plain), NONCE_BYTES);
     cipher.final();
     sealed.set(cipher.getAuthTag(), NONCE_BYTES + plain.length);
     return sealed;
   };
-  const unseal = (place: string, sealed: Uint8Array): Uint8Array | undefined => {
+  const unseal = (storageKey: string, sealed: Uint8Array): Uint8Array | undefined => {
     const end = sealed.length - TAG_BYTES;
     if (end < NONCE_BYTES) return undefined;
     const decipher = createDecipheriv(ALGORITHM, key, sealed.subarray(0, NONCE_BYTES));
-    decipher.setAAD(Buffer.from(place));
+    decipher.setAAD(Buffer.from(storageKey));
     decipher.setAuthTag(sealed.subarray(end));
     const plain = decipher.update(sealed.subarray(NONCE_BYTES, end));
     try {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
 import { OPERATIONS, apiDocument } from "../../src/api/description/document.ts";
-import { EngineDoor } from "../../src/api/engine/local-engine.ts";
+import { LocalEngine } from "../../src/api/engine/local-engine.ts";
 import { EventRing } from "../../src/api/events/event-ring.ts";
 import { apiRoutes } from "../../src/api/routes.ts";
 import { Prng } from "../../src/base/prng.ts";
@@ -15,7 +15,7 @@ import { SoloNode } from "./support/solo-node.ts";
 test("the API's description: every route is in it, and nothing else", (t) => {
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const node = new SoloNode(deps);
-  const engine = new EngineDoor("/nowhere.sock", realClock);
+  const engine = new LocalEngine("/nowhere.sock", realClock);
   const ring = new EventRing(node, realClock);
   const routes = apiRoutes({ ...deps, node }, engine, ring);
   ring.close();

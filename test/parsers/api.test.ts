@@ -2,9 +2,9 @@ import test from "ava";
 import fc from "fast-check";
 import { ApiError } from "../../src/api/api-error.ts";
 import { parseFilters } from "../../src/api/http/filters.ts";
-import type { Form } from "../../src/api/json/json-codec.ts";
+import type { JsonCodec } from "../../src/api/json/json-codec.ts";
 import { nodeSpec } from "../../src/api/json/node-json.ts";
-import { networkWish } from "../../src/api/json/network-resource-json.ts";
+import { networkCreateRequest } from "../../src/api/json/network-resource-json.ts";
 import { serviceSpec } from "../../src/api/json/service-spec/service-spec-json.ts";
 import { configSpec, secretSpec } from "../../src/api/json/stored-data-json.ts";
 import { swarmSpec } from "../../src/api/json/swarm-json.ts";
@@ -17,7 +17,7 @@ import { nearly, stretched } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
 
 /** What clients send, and the form that reads it. */
-const BODIES: Readonly<Record<string, readonly [form: Form<unknown>, body: unknown]>> = {
+const BODIES: Readonly<Record<string, readonly [form: JsonCodec<unknown>, body: unknown]>> = {
   service: [anyForm(serviceSpec), FULL_SPEC],
   node: [
     anyForm(nodeSpec),
@@ -26,7 +26,7 @@ const BODIES: Readonly<Record<string, readonly [form: Form<unknown>, body: unkno
   secret: [anyForm(secretSpec), { Name: "s", Labels: { a: "b" }, Data: "aGVsbG8=" }],
   config: [anyForm(configSpec), { Name: "c", Data: "aGk=", Templating: { Name: "golang" } }],
   network: [
-    anyForm(networkWish),
+    anyForm(networkCreateRequest),
     {
       Name: "n",
       Driver: "overlay",
@@ -41,7 +41,7 @@ const BODIES: Readonly<Record<string, readonly [form: Form<unknown>, body: unkno
 };
 
 /** Loses what it reads: every form is used with its own body only. */
-function anyForm<T>(form: Form<T>): Form<unknown> {
+function anyForm<T>(form: JsonCodec<T>): JsonCodec<unknown> {
   return form;
 }
 

@@ -1,6 +1,6 @@
 import test from "ava";
 import fc from "fast-check";
-import { containerAsk, urlFor } from "../../src/api/remote/endpoints.ts";
+import { parseContainerRoute, urlFor } from "../../src/api/remote/endpoints.ts";
 import { familiarImage } from "../../src/cli/format/image-name.ts";
 import { formatAskedNetworks, parseAskedNetworks } from "../../src/model/labels/asked-networks.ts";
 import { nearly } from "../support/mutations.ts";
@@ -58,9 +58,9 @@ test("request lines about containers: what is passed on names the same container
     fc.property(fc.oneof(line, nearly(line)), (text) => {
       // A request line has no other characters.
       const url = Buffer.from(text, "latin1").toString("latin1");
-      const ask = containerAsk("GET", url);
+      const ask = parseContainerRoute("GET", url);
       if (ask === undefined) return;
-      t.deepEqual(containerAsk("GET", urlFor(ask, ask.reference)), ask);
+      t.deepEqual(parseContainerRoute("GET", urlFor(ask, ask.reference)), ask);
     }),
     500,
   );

@@ -10,7 +10,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { dialAnonymously, grpcDialer } from "../../src/rpc/dialer.ts";
 import { forwardToLeader } from "../../src/rpc/forward.ts";
-import { dialable } from "../../src/rpc/peers.ts";
+import { dialableAddress } from "../../src/rpc/peers.ts";
 import { RpcServer } from "../../src/rpc/server.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { serve, type CallContext, type Channel } from "../../src/system/rpc.ts";
@@ -210,10 +210,10 @@ test("forwarding: only managers of this cluster speak for others, and strangers 
 });
 
 test("peers: an address is one that can be dialled", async (t) => {
-  t.is(dialable("192.0.2.1:2377"), "192.0.2.1:2377");
-  t.is(dialable("::ffff:192.0.2.1:2377"), "192.0.2.1:2377");
-  t.is(dialable("2001:db8::1:2377"), "[2001:db8::1]:2377");
-  t.is(dialable("unknown"), "unknown");
+  t.is(dialableAddress("192.0.2.1:2377"), "192.0.2.1:2377");
+  t.is(dialableAddress("::ffff:192.0.2.1:2377"), "192.0.2.1:2377");
+  t.is(dialableAddress("2001:db8::1:2377"), "[2001:db8::1]:2377");
+  t.is(dialableAddress("unknown"), "unknown");
 
   // A server for both families sees IPv4 peers under mapped addresses.
   const seen: string[] = [];

@@ -2,13 +2,13 @@ import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import type grpc from "@grpc/grpc-js";
 import test from "ava";
-import { Incoming } from "../../src/rpc/incoming.ts";
+import { IncomingStream } from "../../src/rpc/incoming.ts";
 
 // What grpc-js hands over is a Readable of messages; here it is one without a connection.
 
 interface Lab {
   readonly source: Readable;
-  readonly incoming: Incoming<string>;
+  readonly incoming: IncomingStream<string>;
   readonly life: AbortController;
 }
 
@@ -20,7 +20,7 @@ function lab(): Lab {
     return bytes.toString();
   };
   const call = source as grpc.ServerReadableStream<Buffer, Buffer>; // The part that is used.
-  return { source, life, incoming: new Incoming(call, decode, life.signal) };
+  return { source, life, incoming: new IncomingStream(call, decode, life.signal) };
 }
 
 const pushAll = (source: Readable, count: number): void => {

@@ -3,7 +3,7 @@ import { NodeRole } from "../../src/model/generated/types.ts";
 import type { CertificateFacts } from "../../src/system/certificates.ts";
 import type { Channel, Dialer, Identity, Route } from "../../src/system/rpc.ts";
 import type { AuthorizationRule } from "../../src/rpc/authorize.ts";
-import type { RpcCarrier } from "../../src/rpc/rpc-transport.ts";
+import type { RpcTransport } from "../../src/rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { credentialsFor, inspectText } from "./certificates.ts";
 import { SimChannel } from "./channel.ts";
@@ -98,7 +98,7 @@ export class SimNetwork {
   }
 
   /** What a node listens and dials with in life, for `process`. */
-  carrier(process: SimProcess): RpcCarrier {
+  carrier(process: SimProcess): RpcTransport {
     return {
       listen: async (address, options) => {
         const byPath = new Map<string, Route>();

@@ -1,5 +1,10 @@
 import { OperationalError, errorCodeOf, messageOf, reasonOf } from "../../src/base/errors.ts";
-import { admit, whyRevoked, type AuthorizationRule, type Peer } from "../../src/rpc/authorize.ts";
+import {
+  admit,
+  revocationError,
+  type AuthorizationRule,
+  type Peer,
+} from "../../src/rpc/authorize.ts";
 import { BACKDATED_MS } from "../../src/system/certificates.ts";
 import type {
   CallContext,
@@ -109,7 +114,7 @@ export class ServedConnection {
     const { caller, remoteAddress, forwardedBy } = spoken;
     const served = this.#served.get(call.id);
     if (served && route.method.kind !== "unary") {
-      served.whyRevoked = () => whyRevoked(route.method, this.#peer, metadata, this.#options);
+      served.whyRevoked = () => revocationError(route.method, this.#peer, metadata, this.#options);
     }
     await run(route, call, { caller, remoteAddress, forwardedBy, metadata, signal });
   }

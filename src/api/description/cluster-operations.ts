@@ -1,6 +1,6 @@
 import { initBody, joinBody, unlockBody } from "../swarm/init-request.ts";
 import { node, nodeSpec } from "../json/node-json.ts";
-import type { Describe } from "../json/schema.ts";
+import type { SchemaBuilder } from "../json/schema.ts";
 import { clusterDescription, swarmSpec } from "../json/swarm-json.ts";
 import { task } from "../json/task-json.ts";
 import { NODE_FILTERS } from "../objects/nodes.ts";
@@ -8,21 +8,21 @@ import { TASK_FILTERS } from "../objects/tasks.ts";
 import {
   DONE,
   TEXT,
-  anObject,
+  anyObject,
   arrayOf,
-  described,
+  stringParameter,
   filters,
-  flagged,
+  booleanParameter,
   objectOf,
   objectVersion,
   type Operations,
 } from "./operation.ts";
 
-const swarm: Describe = (naming) =>
-  naming.refer("Swarm", () => ({
+const swarm: SchemaBuilder = (registry) =>
+  registry.refer("Swarm", () => ({
     type: "object",
     properties: {
-      ...clusterDescription(naming).properties,
+      ...clusterDescription(registry).properties,
       JoinTokens: objectOf({ Worker: TEXT, Manager: TEXT }),
     },
   }));
@@ -38,11 +38,11 @@ export const CLUSTER_OPERATIONS: Operations = {
   "HEAD /_ping": PING,
   "GET /version": {
     summary: "Versions of the daemon and of the engine behind it.",
-    answers: { 200: { description: "The versions.", json: anObject } },
+    answers: { 200: { description: "The versions.", json: anyObject } },
   },
   "GET /info": {
     summary: "What the engine says of its host, and this node's part of the swarm.",
-    answers: { 200: { description: "The facts.", json: anObject } },
+    answers: { 200: { description: "The facts.", json: anyObject } },
   },
   "GET /swarm": {
     summary: "The swarm, with the tokens that let others join.",
@@ -60,16 +60,18 @@ export const CLUSTER_OPERATIONS: Operations = {
   },
   "POST /swarm/leave": {
     summary: "Leave the swarm.",
-    query: { force: flagged("Leave even where the swarm loses a manager, or all there is of it.") },
+    query: {
+      force: booleanParameter("Leave even where the swarm loses a manager, or all there is of it."),
+    },
     answers: DONE,
   },
   "POST /swarm/update": {
     summary: "Change the swarm's settings; have new tokens or a new unlock key made.",
     query: {
       version: objectVersion,
-      rotateWorkerToken: flagged("Make a new token for workers."),
-      rotateManagerToken: flagged("Make a new token for managers."),
-      rotateManagerUnlockKey: flagged("Make a new unlock key."),
+      rotateWorkerToken: booleanParameter("Make a new token for workers."),
+      rotateManagerToken: booleanParameter("Make a new token for managers."),
+      rotateManagerUnlockKey: booleanParameter("Make a new unlock key."),
     },
     body: swarmSpec.schema,
     answers: DONE,
@@ -100,7 +102,7 @@ export const CLUSTER_OPERATIONS: Operations = {
   },
   "DELETE /nodes/{id}": {
     summary: "Remove a node that is down.",
-    query: { force: flagged("Remove it even though it is up.") },
+    query: { force: booleanParameter("Remove it even though it is up.") },
     answers: DONE,
   },
   "GET /tasks": {
@@ -129,14 +131,14 @@ export const CLUSTER_OPERATIONS: Operations = {
   },
   "GET /skein/openapi.json": {
     summary: "This description. Not part of Docker's API.",
-    answers: { 200: { description: "OpenAPI 3.1.", json: anObject } },
+    answers: { 200: { description: "OpenAPI 3.1.", json: anyObject } },
   },
   "GET /events": {
     summary: "What happens: the engine's events and the cluster's, as they come.",
     query: {
-      since: described("Begin with what happened at this Unix time."),
-      until: described("End at this Unix time."),
-      filters: described("JSON: an object of lists, or of objects, by filter."),
+      since: stringParameter("Begin with what happened at this Unix time."),
+      until: stringParameter("End at this Unix time."),
+      filters: stringParameter("JSON: an object of lists, or of objects, by filter."),
     },
     answers: { 200: { description: "One JSON object a line.", type: "application/json" } },
   },

@@ -2,7 +2,13 @@ import { NEWEST } from "../http/api-version.ts";
 import type { JsonSchema } from "../json/schema.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
-import { TEXT, objectOf, type Answer, type Operation, type Operations } from "./operation.ts";
+import {
+  TEXT,
+  objectOf,
+  type ResponseDescription,
+  type Operation,
+  type Operations,
+} from "./operation.ts";
 
 /** Every route that is the daemon's own; what is not here is the engine's to describe. */
 export const OPERATIONS: Operations = { ...CLUSTER_OPERATIONS, ...OBJECT_OPERATIONS };
@@ -10,7 +16,7 @@ export const OPERATIONS: Operations = { ...CLUSTER_OPERATIONS, ...OBJECT_OPERATI
 type Json = Readonly<Record<string, unknown>>;
 
 const JSON_TYPE = "application/json";
-const REFUSAL: JsonSchema = objectOf({ message: TEXT });
+const ERROR_BODY: JsonSchema = objectOf({ message: TEXT });
 
 /**
  * The API as an OpenAPI document, made of what reads requests and writes answers. Source: OpenAPI
@@ -18,7 +24,7 @@ const REFUSAL: JsonSchema = objectOf({ message: TEXT });
  */
 export function apiDocument(): Json {
   const schemas = new Map<string, JsonSchema>();
-  const naming = {
+  const registry = {
     refer: (name: string, describe: () => JsonSchema): JsonSchema => {
       if (!schemas.has(name)) {
         schemas.set(name, {}); // Taken, while it is described.
@@ -27,17 +33,17 @@ export function apiDocument(): Json {
       return { $ref: `#/components/schemas/${name}` };
     },
   };
-  const content = ({ json, type }: Answer): Json =>
+  const content = ({ json, type }: ResponseDescription): Json =>
     json
-      ? { content: { [JSON_TYPE]: { schema: json(naming) } } }
+      ? { content: { [JSON_TYPE]: { schema: json(registry) } } }
       : type === undefined
         ? {}
         : { content: { [type]: {} } };
-  const operation = (key: string, { summary, body, answers, ...given }: Operation): Json => ({
+  const operation = (key: string, { summary, body, answers, ...parameters }: Operation): Json => ({
     operationId: operationId(key),
     summary,
-    ...parametersOf(key, given),
-    ...(body && { requestBody: { content: { [JSON_TYPE]: { schema: body(naming) } } } }),
+    ...parametersOf(key, parameters),
+    ...(body && { requestBody: { content: { [JSON_TYPE]: { schema: body(registry) } } } }),
     responses: {
       ...Object.fromEntries(
         Object.entries(answers).map(([status, answer]) => [
@@ -47,7 +53,7 @@ export function apiDocument(): Json {
       ),
       default: {
         description: "Refused, or failed: why.",
-        content: { [JSON_TYPE]: { schema: naming.refer("Refusal", () => REFUSAL) } },
+        content: { [JSON_TYPE]: { schema: registry.refer("Refusal", () => ERROR_BODY) } },
       },
     },
   });
@@ -83,15 +89,18 @@ function parametersOf(key: string, { query = {}, headers = {} }: Partial<Operati
   const names = [...key.matchAll(/\{(\w+)\*?\}/g)].map(([, name = ""]) => name);
   const parameters = [
     ...names.map((name) => ({ name, in: "path", required: true, schema: TEXT })),
-    ...listed("query", query),
-    ...listed("header", headers),
+    ...parametersIn("query", query),
+    ...parametersIn("header", headers),
   ];
   return parameters.length === 0 ? {} : { parameters };
 }
 
-function listed(where: string, given: Readonly<Record<string, JsonSchema>>): readonly Json[] {
-  return Object.entries(given).map(([name, { description, ...schema }]) => ({
-    ...{ name, in: where, description, schema },
+function parametersIn(
+  location: string,
+  parameters: Readonly<Record<string, JsonSchema>>,
+): readonly Json[] {
+  return Object.entries(parameters).map(([name, { description, ...schema }]) => ({
+    ...{ name, in: location, description, schema },
     ...(name === "version" && { required: true }),
   }));
 }

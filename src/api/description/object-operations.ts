@@ -1,6 +1,6 @@
-import { networkDescription, networkWish } from "../json/network-resource-json.ts";
+import { networkDescription, networkCreateRequest } from "../json/network-resource-json.ts";
 import { NETWORK_FILTERS } from "../networks/network-filter.ts";
-import type { Describe, JsonSchema } from "../json/schema.ts";
+import type { SchemaBuilder, JsonSchema } from "../json/schema.ts";
 import { serviceView } from "../json/service-json.ts";
 import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { config, configSpec, secret, secretSpec } from "../json/stored-data-json.ts";
@@ -11,11 +11,11 @@ import {
   DONE,
   REMOVED,
   TEXT,
-  anObject,
+  anyObject,
   arrayOf,
-  described,
+  stringParameter,
   filters,
-  flagged,
+  booleanParameter,
   objectOf,
   objectVersion,
   type Operation,
@@ -23,20 +23,22 @@ import {
 } from "./operation.ts";
 
 const WARNINGS: JsonSchema = { anyOf: [{ type: "array", items: TEXT }, { type: "null" }] };
-const REGISTRY_AUTH = described("Credentials for the image's registry: JSON in base64url.");
+const REGISTRY_AUTH = stringParameter("Credentials for the image's registry: JSON in base64url.");
 
 const LOGS: Operation = {
   summary: "Lines that tasks wrote; with `follow` also those to come.",
   query: {
-    follow: flagged("Go on with what is written from now on."),
-    stdout: flagged("What was written to stdout."),
-    stderr: flagged("What was written to stderr."),
-    since: described("Nothing older than this Unix time."),
-    until: described("Taken, and without effect."),
-    timestamps: flagged("Begin each line with its time."),
-    details: flagged("Begin each line with the node, service and task that it is of."),
-    tail: described("So many of the last lines of each task, or all."),
-    notices: flagged("Tell of missing logs apart from the lines. Not part of Docker's API."),
+    follow: booleanParameter("Go on with what is written from now on."),
+    stdout: booleanParameter("What was written to stdout."),
+    stderr: booleanParameter("What was written to stderr."),
+    since: stringParameter("Nothing older than this Unix time."),
+    until: stringParameter("Taken, and without effect."),
+    timestamps: booleanParameter("Begin each line with its time."),
+    details: booleanParameter("Begin each line with the node, service and task that it is of."),
+    tail: stringParameter("So many of the last lines of each task, or all."),
+    notices: booleanParameter(
+      "Tell of missing logs apart from the lines. Not part of Docker's API.",
+    ),
   },
   answers: {
     200: { description: "Frames, or the bytes as they are of a terminal.", type: "*/*" },
@@ -46,14 +48,14 @@ const LOGS: Operation = {
 /** Secrets and configs are handled alike. */
 function storedOperations(
   noun: string,
-  spec: Describe,
-  object: Describe,
-  known: readonly string[],
+  spec: SchemaBuilder,
+  object: SchemaBuilder,
+  filterKeys: readonly string[],
 ): Operations {
   return {
     [`GET /${noun}s`]: {
       summary: `The ${noun}s.`,
-      query: { filters: filters(known) },
+      query: { filters: filters(filterKeys) },
       answers: { 200: { description: `The ${noun}s.`, json: arrayOf(object) } },
     },
     [`POST /${noun}s/create`]: {
@@ -79,9 +81,9 @@ function storedOperations(
 }
 
 /** A network of the cluster, or one of the engine's own, whose members are the engine's. */
-const anyNetwork: Describe = (naming) => ({
+const anyNetwork: SchemaBuilder = (registry) => ({
   anyOf: [
-    networkDescription(naming),
+    networkDescription(registry),
     {
       type: "object",
       properties: { Scope: { type: "string", enum: ["local", "host", "global"] } },
@@ -104,8 +106,8 @@ export const OBJECT_OPERATIONS: Operations = {
     summary: "The services.",
     query: {
       filters: filters(SERVICE_FILTERS),
-      status: flagged("With how many tasks run, and how many should."),
-      insertDefaults: flagged("Taken, and without effect."),
+      status: booleanParameter("With how many tasks run, and how many should."),
+      insertDefaults: booleanParameter("Taken, and without effect."),
     },
     answers: { 200: { description: "The services.", json: arrayOf(serviceView.schema) } },
   },
@@ -119,7 +121,9 @@ export const OBJECT_OPERATIONS: Operations = {
   },
   "GET /services/{id}": {
     summary: "A service, by its id, its name or the beginning of its id.",
-    query: { insertDefaults: flagged("Write out what holds where the spec says nothing.") },
+    query: {
+      insertDefaults: booleanParameter("Write out what holds where the spec says nothing."),
+    },
     answers: { 200: { description: "The service.", json: serviceView.schema } },
   },
   "POST /services/{id}/update": {
@@ -127,8 +131,8 @@ export const OBJECT_OPERATIONS: Operations = {
     headers: { "X-Registry-Auth": REGISTRY_AUTH },
     query: {
       version: objectVersion,
-      registryAuthFrom: described("Whose credentials are kept: spec or previous-spec."),
-      rollback: described("previous: go back."),
+      registryAuthFrom: stringParameter("Whose credentials are kept: spec or previous-spec."),
+      rollback: stringParameter("previous: go back."),
     },
     body: serviceSpec.schema,
     answers: { 200: { description: "Done.", json: () => objectOf({ Warnings: WARNINGS }) } },
@@ -143,7 +147,7 @@ export const OBJECT_OPERATIONS: Operations = {
   },
   "POST /networks/create": {
     summary: "Create a network: of the cluster with scope swarm or the driver overlay.",
-    body: networkWish.schema,
+    body: networkCreateRequest.schema,
     answers: {
       201: {
         description: "Its id.",
@@ -154,13 +158,13 @@ export const OBJECT_OPERATIONS: Operations = {
   "POST /networks/prune": {
     summary: "Remove the networks that nobody uses.",
     query: { filters: filters(["label", "until"]) },
-    answers: { 200: { description: "Those removed.", json: anObject } },
+    answers: { 200: { description: "Those removed.", json: anyObject } },
   },
   "GET /networks/{id*}": {
     summary: "A network, by its id, its name or the beginning of its id.",
     query: {
-      scope: described("swarm, or local: of which, where the name is in both."),
-      verbose: flagged("Of the engine's: with services and their tasks."),
+      scope: stringParameter("swarm, or local: of which, where the name is in both."),
+      verbose: booleanParameter("Of the engine's: with services and their tasks."),
     },
     answers: { 200: { description: "The network.", json: anyNetwork } },
   },

@@ -1,4 +1,4 @@
-import type { Describe, JsonSchema } from "../json/schema.ts";
+import type { SchemaBuilder, JsonSchema } from "../json/schema.ts";
 
 /** What one route takes and gives, for those who write clients. */
 export interface Operation {
@@ -6,15 +6,15 @@ export interface Operation {
   /** By name. */
   readonly query?: Readonly<Record<string, JsonSchema>>;
   readonly headers?: Readonly<Record<string, JsonSchema>>;
-  readonly body?: Describe;
+  readonly body?: SchemaBuilder;
   /** By status; refusals are the same everywhere. */
-  readonly answers: Readonly<Record<number, Answer>>;
+  readonly answers: Readonly<Record<number, ResponseDescription>>;
 }
 
-export interface Answer {
+export interface ResponseDescription {
   readonly description: string;
   /** The JSON of the body, if that is what it is. */
-  readonly json?: Describe;
+  readonly json?: SchemaBuilder;
   /** What else it is: a media type. */
   readonly type?: string;
 }
@@ -22,22 +22,28 @@ export interface Answer {
 /** By `METHOD /path`, as routes have it. */
 export type Operations = Readonly<Record<string, Operation>>;
 
-export const anObject: Describe = () => ({ type: "object" });
+export const anyObject: SchemaBuilder = () => ({ type: "object" });
 
 /** Leaves nothing out and adds nothing: for shapes that are written in one place only. */
 export function objectOf(properties: Readonly<Record<string, JsonSchema>>): JsonSchema {
   return { type: "object", properties, required: Object.keys(properties) };
 }
 
-export function arrayOf(item: Describe): Describe {
-  return (naming) => ({ type: "array", items: item(naming) });
+export function arrayOf(item: SchemaBuilder): SchemaBuilder {
+  return (registry) => ({ type: "array", items: item(registry) });
 }
 
 export const TEXT: JsonSchema = { type: "string" };
 
-export const flagged = (description: string): JsonSchema => ({ type: "boolean", description });
+export const booleanParameter = (description: string): JsonSchema => ({
+  type: "boolean",
+  description,
+});
 
-export const described = (description: string): JsonSchema => ({ type: "string", description });
+export const stringParameter = (description: string): JsonSchema => ({
+  type: "string",
+  description,
+});
 
 /** The version that an update starts from: another one in between, and it is refused. */
 export const objectVersion: JsonSchema = {
@@ -46,9 +52,9 @@ export const objectVersion: JsonSchema = {
   description: "Version.Index of the object that the update starts from.",
 };
 
-export function filters(known: readonly string[]): JsonSchema {
-  return described(
-    `JSON: an object of lists, or of objects, by filter. Filters: ${known.toSorted().join(", ")}.`,
+export function filters(keys: readonly string[]): JsonSchema {
+  return stringParameter(
+    `JSON: an object of lists, or of objects, by filter. Filters: ${keys.toSorted().join(", ")}.`,
   );
 }
 

@@ -2,22 +2,22 @@ import { Agent, request, type ClientRequest, type RequestOptions } from "node:ht
 import { connect } from "node:net";
 import type { Clock } from "../../system/clock.ts";
 import { NEWEST, isOlder, parseApiVersion } from "../http/api-version.ts";
-import type { EngineFacts, EngineWay } from "./engine-transport.ts";
+import type { EngineVersions, EngineTransport } from "./engine-transport.ts";
 
 /** How long what the engine said of itself is believed. It may be another one after a restart. */
-const BELIEVED_MS = 5_000;
-const PING_WITHIN_MS = 2_000;
+const PING_CACHE_MS = 5_000;
+const PING_TIMEOUT_MS = 2_000;
 /** Connections kept for the next request. */
 const MAX_IDLE = 64;
 
 /** The way to this node's Docker Engine for requests that are the engine's to answer. */
-export class EngineDoor implements EngineWay {
+export class LocalEngine implements EngineTransport {
   readonly owner = "this node";
   readonly #socketPath: string;
   readonly clock: Clock;
   readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: MAX_IDLE });
-  #facts:
-    { readonly untilMs: number; readonly facts: Promise<EngineFacts | undefined> } | undefined;
+  #cachedPing:
+    { readonly untilMs: number; readonly facts: Promise<EngineVersions | undefined> } | undefined;
 
   constructor(socketPath: string, clock: Clock) {
     this.#socketPath = socketPath;
@@ -37,21 +37,21 @@ export class EngineDoor implements EngineWay {
   }
 
   /** What the engine says of itself; undefined while it does not answer. */
-  facts(): Promise<EngineFacts | undefined> {
+  facts(): Promise<EngineVersions | undefined> {
     const nowMs = this.clock.monotonicMs();
-    if (this.#facts === undefined || nowMs >= this.#facts.untilMs) {
-      this.#facts = { untilMs: nowMs + BELIEVED_MS, facts: this.#ping() };
+    if (this.#cachedPing === undefined || nowMs >= this.#cachedPing.untilMs) {
+      this.#cachedPing = { untilMs: nowMs + PING_CACHE_MS, facts: this.#ping() };
     }
-    return this.#facts.facts;
+    return this.#cachedPing.facts;
   }
 
   close(): void {
     this.#agent.destroy();
   }
 
-  #ping(): Promise<EngineFacts | undefined> {
+  #ping(): Promise<EngineVersions | undefined> {
     return new Promise((resolve) => {
-      const call = this.request({ method: "HEAD", path: "/_ping", timeout: PING_WITHIN_MS });
+      const call = this.request({ method: "HEAD", path: "/_ping", timeout: PING_TIMEOUT_MS });
       call.on("response", (response) => {
         response.resume();
         const { "api-version": apiVersion, "builder-version": builder } = response.headers;
@@ -64,7 +64,7 @@ export class EngineDoor implements EngineWay {
       });
       call.on("timeout", () => call.destroy());
       call.on("error", () => {
-        this.#facts = undefined; // It may be back at once.
+        this.#cachedPing = undefined; // It may be back at once.
         resolve(undefined);
       });
       call.end();
@@ -73,7 +73,7 @@ export class EngineDoor implements EngineWay {
 }
 
 /** The newest version that both this daemon and the engine speak. */
-export function commonVersion(engine: EngineFacts | undefined): string {
+export function commonVersion(engine: EngineVersions | undefined): string {
   if (engine === undefined) return NEWEST;
   return isOlder(parseApiVersion(engine.apiVersion), NEWEST) ? engine.apiVersion : NEWEST;
 }

@@ -2,14 +2,14 @@ import type { ClientRequest, IncomingMessage, ServerResponse } from "node:http";
 import { messageOf } from "../../base/errors.ts";
 import { ApiError } from "../api-error.ts";
 import { isBefore, parseApiVersion } from "../http/api-version.ts";
-import type { EngineWay } from "./engine-transport.ts";
+import type { EngineTransport } from "./engine-transport.ts";
 
 /** Headers of one connection, which say nothing on the next. Source: RFC 9110 §7.6.1. */
 const HOP_BY_HOP = new Set(["connection", "keep-alive", "proxy-connection", "upgrade", "expect"]);
 const VERSIONED = /^\/v([0-9.]+)(?=\/)/;
 
 /** What of a request is to be other than what came. */
-export interface Instead {
+export interface RequestOverrides {
   /** The path and query. */
   readonly url?: string;
   /** A body that was read already. */
@@ -22,67 +22,78 @@ export interface Instead {
  * once the answer has been sent, throws where the engine gave none.
  */
 export async function passThrough(
-  way: EngineWay,
+  engine: EngineTransport,
   incoming: IncomingMessage,
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
-  await handBack(await handOver(way, incoming, signal), response, signal);
+  await forwardResponse(await forwardRequest(engine, incoming, signal), response, signal);
 }
 
 /** Hands a request to the engine; gives its answer, whose body is still to come. */
-export async function handOver(
-  way: EngineWay,
+export async function forwardRequest(
+  engine: EngineTransport,
   incoming: IncomingMessage,
   signal: AbortSignal,
-  { url = incoming.url ?? "/", body }: Instead = {},
+  { url = incoming.url ?? "/", body }: RequestOverrides = {},
 ): Promise<IncomingMessage> {
-  const path = await pathForEngine(way, url);
+  const path = await pathForEngine(engine, url);
   const headers = requestHeaders(incoming, body);
   const send = (): ClientRequest => {
-    const call = way.request({ method: incoming.method, path, headers });
+    const call = engine.request({ method: incoming.method, path, headers });
     if (body !== undefined || !hasBody(incoming)) call.end(body);
     else incoming.pipe(call);
     return call;
   };
-  return answerTo(way, send, { again: body !== undefined || !hasBody(incoming) }, signal);
+  return sendWithRetry(
+    engine,
+    send,
+    { canRetry: body !== undefined || !hasBody(incoming) },
+    signal,
+  );
 }
 
 /** Gives the client an engine's answer as it comes. */
-export async function handBack(
-  answer: IncomingMessage,
+export async function forwardResponse(
+  upstream: IncomingMessage,
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
   response.writeHead(
-    answer.statusCode ?? 502,
-    answer.statusMessage,
-    withoutHopByHop(answer.rawHeaders, ["transfer-encoding"]),
+    upstream.statusCode ?? 502,
+    upstream.statusMessage,
+    withoutHopByHop(upstream.rawHeaders, ["transfer-encoding"]),
   );
   // The client learns that its stream is open before there is anything to say.
   response.flushHeaders();
-  await pour(answer, response, signal);
+  await pipeResponse(upstream, response, signal);
 }
 
 /** As the client wrote it, in a version that the engine speaks: ours may be newer. */
-export async function pathForEngine(way: EngineWay, url: string): Promise<string> {
+export async function pathForEngine(engine: EngineTransport, url: string): Promise<string> {
   const version = VERSIONED.exec(url)?.[1];
   if (version === undefined) return url;
-  const facts = await way.facts();
-  if (facts === undefined || !isBefore(parseApiVersion(facts.apiVersion), parseApiVersion(version)))
+  const versions = await engine.facts();
+  if (
+    versions === undefined ||
+    !isBefore(parseApiVersion(versions.apiVersion), parseApiVersion(version))
+  )
     return url;
-  return `/v${facts.apiVersion}${url.slice(version.length + 2)}`;
+  return `/v${versions.apiVersion}${url.slice(version.length + 2)}`;
 }
 
 /** A flat list of names and values, as they came, but for those that concern the connection. */
-export function withoutHopByHop(raw: readonly string[], more: readonly string[] = []): string[] {
-  const kept: string[] = [];
+export function withoutHopByHop(
+  raw: readonly string[],
+  alsoDrop: readonly string[] = [],
+): string[] {
+  const headers: string[] = [];
   for (let at = 0; at + 1 < raw.length; at += 2) {
     const [name = "", value = ""] = [raw[at], raw[at + 1]];
     const lower = name.toLowerCase();
-    if (!HOP_BY_HOP.has(lower) && !more.includes(lower)) kept.push(name, value);
+    if (!HOP_BY_HOP.has(lower) && !alsoDrop.includes(lower)) headers.push(name, value);
   }
-  return kept;
+  return headers;
 }
 
 function requestHeaders(incoming: IncomingMessage, body: Buffer | undefined): string[] {
@@ -104,42 +115,42 @@ function hasBody({ headers }: IncomingMessage): boolean {
 }
 
 /** Sends the request; once more, where that can be, if a kept connection had gone stale. */
-function answerTo(
-  way: EngineWay,
+function sendWithRetry(
+  engine: EngineTransport,
   send: () => ClientRequest,
-  { again }: { readonly again: boolean },
+  { canRetry }: { readonly canRetry: boolean },
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     let call: ClientRequest;
-    let answered = false;
+    let hasResponse = false;
     const abort = (): void => void call.destroy();
-    const begin = (): void => {
+    const attempt = (): void => {
       call = send();
-      call.on("response", (answer) => {
-        answered = true;
-        resolve(answer);
+      call.on("response", (upstream) => {
+        hasResponse = true;
+        resolve(upstream);
       });
       call.on("error", (error) => {
-        if (call.reusedSocket && !answered && again && !signal.aborted) {
-          begin();
+        if (call.reusedSocket && !hasResponse && canRetry && !signal.aborted) {
+          attempt();
           return;
         }
         signal.removeEventListener("abort", abort);
-        reject(unreachable(way, error));
+        reject(unreachable(engine, error));
       });
       call.on("close", () => signal.removeEventListener("abort", abort));
     };
     if (signal.aborted) {
-      reject(unreachable(way, signal.reason));
+      reject(unreachable(engine, signal.reason));
       return;
     }
     signal.addEventListener("abort", abort, { once: true });
-    begin();
+    attempt();
   });
 }
 
-export function unreachable({ owner }: Pick<EngineWay, "owner">, error: unknown): ApiError {
+export function unreachable({ owner }: Pick<EngineTransport, "owner">, error: unknown): ApiError {
   return new ApiError(
     503,
     `Cannot reach the Docker Engine of ${owner}: ${messageOf(error)}. Is it running?`,
@@ -148,16 +159,16 @@ export function unreachable({ owner }: Pick<EngineWay, "owner">, error: unknown)
 }
 
 /** Writes all of `answer`; an answer that breaks off breaks off for the client as well. */
-function pour(
-  answer: IncomingMessage,
+function pipeResponse(
+  upstream: IncomingMessage,
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       signal.removeEventListener("abort", end);
-      if (!answer.complete) response.destroy();
-      answer.destroy();
+      if (!upstream.complete) response.destroy();
+      upstream.destroy();
       resolve();
     };
     if (signal.aborted) {
@@ -165,9 +176,9 @@ function pour(
       return;
     }
     signal.addEventListener("abort", end, { once: true });
-    answer.on("error", end);
+    upstream.on("error", end);
     response.on("close", end);
     response.on("finish", end);
-    answer.pipe(response);
+    upstream.pipe(response);
   });
 }

@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 
 /** How far a writer may be ahead of its reader. */
-const AHEAD_BYTES = 256 * 1024;
+const HIGH_WATER_BYTES = 256 * 1024;
 
 /**
  * Carries what one side says to the other, and its end. As `pipe` does, but the source is stopped only
@@ -9,9 +9,9 @@ const AHEAD_BYTES = 256 * 1024;
  * stopping and starting was a third of what a fast stream costs.
  */
 export function pump(from: Duplex, to: Duplex): void {
-  from.on("data", (part: Buffer) => {
-    to.write(part);
-    if (to.writableLength <= AHEAD_BYTES || from.isPaused()) return;
+  from.on("data", (chunk: Buffer) => {
+    to.write(chunk);
+    if (to.writableLength <= HIGH_WATER_BYTES || from.isPaused()) return;
     from.pause();
     to.once("drain", () => from.resume());
   });

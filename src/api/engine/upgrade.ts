@@ -1,17 +1,17 @@
 import { STATUS_CODES, type ClientRequest, type IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Clock } from "../../system/clock.ts";
-import { answerOf, badRequest } from "../api-error.ts";
+import { errorResponseOf, badRequest } from "../api-error.ts";
 import { pathForEngine, unreachable, withoutHopByHop } from "./pass-through.ts";
 import { pump } from "./pump.ts";
-import type { EngineWay } from "./engine-transport.ts";
+import type { EngineTransport } from "./engine-transport.ts";
 
 /** Larger than what starts an exec; what comes after it belongs to the stream. */
 const MAX_BODY_BYTES = 1024 * 1024;
 
 /** Where a request goes: an engine, and what its path and query are there. */
 export interface UpgradeTarget {
-  readonly way: EngineWay;
+  readonly way: EngineTransport;
   readonly url: string;
 }
 
@@ -27,7 +27,7 @@ export async function passUpgrade(
   client: Duplex,
   head: Buffer,
   signal: AbortSignal,
-  elsewhere?: () => Promise<UpgradeTarget | undefined>,
+  fallback?: () => Promise<UpgradeTarget | undefined>,
 ): Promise<void> {
   const abort = (): void => void client.destroy();
   signal.addEventListener("abort", abort, { once: true });
@@ -35,16 +35,16 @@ export async function passUpgrade(
   try {
     const { body, rest } = await readBody(incoming, client, head);
     if (rest.length > 0) client.unshift(rest);
-    const first = await begin(target, incoming, client, body);
-    if (elsewhere === undefined || "engine" in first || first.answer.statusCode !== 404) {
-      await converse(target.way, client, first);
+    const first = await sendUpgrade(target, incoming, client, body);
+    if (fallback === undefined || "engine" in first || first.answer.statusCode !== 404) {
+      await relay(target.way, client, first);
       return;
     }
-    const other = await elsewhere();
+    const other = await fallback();
     if (other !== undefined) first.call.destroy();
     await (other === undefined
-      ? converse(target.way, client, first)
-      : converse(other.way, client, await begin(other, incoming, client, body)));
+      ? relay(target.way, client, first)
+      : relay(other.way, client, await sendUpgrade(other, incoming, client, body)));
   } catch (error) {
     refuseUpgrade(client, error);
   } finally {
@@ -55,7 +55,7 @@ export async function passUpgrade(
 /** Answers a request that wanted an upgrade with an error, and closes. */
 export function refuseUpgrade(client: Duplex, error: unknown): void {
   if (client.destroyed) return;
-  const { status, message } = answerOf(error);
+  const { status, message } = errorResponseOf(error);
   const text = `${JSON.stringify({ message })}\n`;
   client.end(
     `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\nContent-Type: application/json\r\n` +
@@ -64,7 +64,7 @@ export function refuseUpgrade(client: Duplex, error: unknown): void {
 }
 
 /** How an engine took a request: with a stream, or with an answer of the ordinary kind. */
-type Begun =
+type UpgradeResult =
   | {
       readonly call: ClientRequest;
       readonly answer: IncomingMessage;
@@ -73,12 +73,12 @@ type Begun =
     }
   | { readonly call: ClientRequest; readonly answer: IncomingMessage };
 
-async function begin(
+async function sendUpgrade(
   { way, url }: UpgradeTarget,
   incoming: IncomingMessage,
   client: Duplex,
   body: Buffer,
-): Promise<Begun> {
+): Promise<UpgradeResult> {
   const path = await pathForEngine(way, url);
   const headers = withoutHopByHop(incoming.rawHeaders, ["content-length", "transfer-encoding"]);
   headers.push("Connection", "Upgrade", "Upgrade", incoming.headers.upgrade ?? "tcp");
@@ -93,21 +93,25 @@ async function begin(
   });
 }
 
-async function converse(way: EngineWay, client: Duplex, begun: Begun): Promise<void> {
-  const { call, answer } = begun;
+async function relay(
+  transport: EngineTransport,
+  client: Duplex,
+  result: UpgradeResult,
+): Promise<void> {
+  const { call, answer } = result;
   await new Promise<void>((resolve) => {
     if (client.destroyed) {
-      if ("engine" in begun) begun.engine.destroy();
+      if ("engine" in result) result.engine.destroy();
       resolve();
       return;
     }
-    if ("engine" in begun) {
+    if ("engine" in result) {
       client.write(headOf(answer, answer.rawHeaders));
-      joinStreams(way.clock, client, begun.engine, begun.early, resolve);
+      joinStreams(transport.clock, client, result.engine, result.early, resolve);
       return;
     }
-    const ordinary = withoutHopByHop(answer.rawHeaders, ["transfer-encoding"]);
-    client.write(headOf(answer, [...ordinary, "Connection", "close"]));
+    const headers = withoutHopByHop(answer.rawHeaders, ["transfer-encoding"]);
+    client.write(headOf(answer, [...headers, "Connection", "close"]));
     answer.on("error", () => client.destroy());
     answer.pipe(client);
     client.on("close", resolve);
@@ -162,21 +166,21 @@ async function readBody(
     return badRequest(`the body must be at most ${MAX_BODY_BYTES} bytes`);
   let read = head;
   while (read.length < length) {
-    const part = await nextPart(client);
-    read = Buffer.concat([read, part]);
+    const chunk = await nextChunk(client);
+    read = Buffer.concat([read, chunk]);
   }
   return { body: read.subarray(0, length), rest: read.subarray(length) };
 }
 
-function nextPart(client: Duplex): Promise<Buffer> {
+function nextChunk(client: Duplex): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const settle = (act: () => void): void => {
       client.off("readable", readable).off("end", ended).off("close", ended);
       act();
     };
     const readable = (): void => {
-      const part = client.read() as Buffer | null; // A socket without an encoding gives buffers.
-      if (part !== null) settle(() => resolve(part));
+      const chunk = client.read() as Buffer | null; // A socket without an encoding gives buffers.
+      if (chunk !== null) settle(() => resolve(chunk));
     };
     const ended = (): void => settle(() => reject(new Error("the client went away")));
     client.on("readable", readable).on("end", ended).on("close", ended);

@@ -9,13 +9,13 @@ const OBJECTS = [
 ];
 
 /** Whether a swarm's event passes the filters of a request. Source: moby daemon/events/filter.go. */
-export function passes(event: SwarmEvent, filters: Filters): boolean {
+export function matchesFilters(event: SwarmEvent, filters: Filters): boolean {
   const { type, action, id, attributes } = event;
-  const among = (key: string, word: string): boolean => {
+  const matchesValue = (key: string, word: string): boolean => {
     const values = valuesOf(filters, key);
     return values.length === 0 || values.includes(word);
   };
-  const named = (key: string): boolean => {
+  const matchesObject = (key: string): boolean => {
     const values = valuesOf(filters, key);
     if (values.length === 0) return true;
     const name = attributes["name"] ?? "";
@@ -23,13 +23,13 @@ export function passes(event: SwarmEvent, filters: Filters): boolean {
   };
   const labels = Object.entries(labelsIn(filters, "label"));
   return (
-    among("event", action) &&
-    among("type", type) &&
-    among("scope", "swarm") &&
-    OBJECTS.every(named) &&
+    matchesValue("event", action) &&
+    matchesValue("type", type) &&
+    matchesValue("scope", "swarm") &&
+    OBJECTS.every(matchesObject) &&
     labels.every(([key, value]) => {
-      const held = ownValue(attributes, key);
-      return held !== undefined && (value === "" || held === value);
+      const actual = ownValue(attributes, key);
+      return actual !== undefined && (value === "" || actual === value);
     })
   );
 }

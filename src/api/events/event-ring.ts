@@ -4,7 +4,7 @@ import type { NodeControl } from "../node-control.ts";
 import { eventOf, type SwarmEvent } from "./swarm-event.ts";
 
 /** As many as Docker keeps for those who ask for the past. */
-const KEPT = 256;
+const MAX_EVENTS = 256;
 
 /** The cluster's last events, and those that come. */
 export class EventRing {
@@ -16,7 +16,7 @@ export class EventRing {
     this.#stop = node.watch((change) => {
       const event = eventOf(change, timestampOf(clock.wallMs()));
       this.#last.push(event);
-      if (this.#last.length > KEPT) this.#last.shift();
+      if (this.#last.length > MAX_EVENTS) this.#last.shift();
       for (const listener of this.#listeners) listener(event);
     });
   }

@@ -5,21 +5,21 @@ import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { ApiError, badRequest } from "../api-error.ts";
-import type { EngineDoor } from "../engine/local-engine.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
 import { pathForEngine } from "../engine/pass-through.ts";
 import { parseFilters, type Filters } from "../http/filters.ts";
 import type { ApiRequest, ApiRoute } from "../http/request.ts";
-import { passes } from "./event-filter.ts";
+import { matchesFilters } from "./event-filter.ts";
 import type { EventRing } from "./event-ring.ts";
 import { eventLine, type SwarmEvent } from "./swarm-event.ts";
 
 /** Lines that may wait for a slow client before the engine is no longer read. */
-const MAX_WAITING = 1024;
+const MAX_QUEUED = 1024;
 const NEWLINE = 0x0a;
 
 interface Deps {
   readonly ring: EventRing;
-  readonly engine: EngineDoor | undefined;
+  readonly engine: LocalEngine | undefined;
   readonly clock: Clock;
 }
 
@@ -30,31 +30,31 @@ export function eventRoutes(deps: Deps): readonly ApiRoute[] {
       method: "GET",
       path: "/events",
       handle: async (request) => {
-        const asked = readAsked(request, deps.clock);
+        const query = readEventQuery(request, deps.clock);
         const engine = await openEngine(deps.engine, request);
-        const chunks = merged(deps, asked, engine, request.signal);
+        const chunks = mergeEvents(deps, query, engine, request.signal);
         return { kind: "bytes", contentType: "application/json", chunks };
       },
     },
   ];
 }
 
-interface Asked {
+interface EventQuery {
   readonly filters: Filters;
   /** Milliseconds since the epoch. */
   readonly sinceMs: number | undefined;
   readonly untilMs: number | undefined;
 }
 
-function readAsked({ query }: ApiRequest, clock: Clock): Asked {
-  const moment = (name: string): number | undefined => {
+function readEventQuery({ query }: ApiRequest, clock: Clock): EventQuery {
+  const readTime = (name: string): number | undefined => {
     const text = query.get(name) ?? "";
     if (text === "") return undefined;
     if (/^\d+(\.\d{1,9})?$/.test(text)) return Number(text) * 1000;
     // Docker's status, which is that of a failure of its own.
     throw new ApiError(500, `could not parse ${name}: "${text}" is no Unix time in seconds`);
   };
-  const [sinceMs, untilMs] = [moment("since"), moment("until")];
+  const [sinceMs, untilMs] = [readTime("since"), readTime("until")];
   if (sinceMs !== undefined && untilMs !== undefined && untilMs < sinceMs) {
     return badRequest(
       `\`since\` time (${query.get("since")}) cannot be after \`until\` time (${query.get("until")})`,
@@ -71,21 +71,21 @@ function readAsked({ query }: ApiRequest, clock: Clock): Asked {
 
 /** The engine's own stream; undefined on a node whose engine does not answer. */
 async function openEngine(
-  door: EngineDoor | undefined,
+  engine: LocalEngine | undefined,
   { url, signal }: ApiRequest,
 ): Promise<IncomingMessage | undefined> {
-  if (!door) return undefined;
-  const call = door.request({ method: "GET", path: await pathForEngine(door, url), signal });
+  if (!engine) return undefined;
+  const call = engine.request({ method: "GET", path: await pathForEngine(engine, url), signal });
   call.on("error", () => undefined); // It breaks off when the client goes.
   call.end();
-  const answer = await once(call, "response").then(
+  const response = await once(call, "response").then(
     ([response]) => response as IncomingMessage, // The one argument of "response".
     () => undefined, // Its end is "error".
   );
-  if (answer === undefined || answer.statusCode === 200) return answer;
+  if (response === undefined || response.statusCode === 200) return response;
   let text = "";
-  for await (const part of answer.setEncoding("utf8")) text += String(part);
-  throw new ApiError(answer.statusCode ?? 500, messageIn(text));
+  for await (const part of response.setEncoding("utf8")) text += String(part);
+  throw new ApiError(response.statusCode ?? 500, messageIn(text));
 }
 
 function messageIn(text: string): string {
@@ -97,29 +97,29 @@ function messageIn(text: string): string {
   }
 }
 
-async function* merged(
+async function* mergeEvents(
   { ring, clock }: Deps,
-  { filters, sinceMs, untilMs }: Asked,
+  { filters, sinceMs, untilMs }: EventQuery,
   engine: IncomingMessage | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const waiting: (Uint8Array | string)[] = [];
+  const queue: (Uint8Array | string)[] = [];
   const wake = new Wake();
   const { controller, release } = childController(signal);
-  const inTime = ({ time }: SwarmEvent): boolean => {
+  const isInRange = ({ time }: SwarmEvent): boolean => {
     const atMs = timestampMs(time);
     return (sinceMs === undefined || atMs >= sinceMs) && (untilMs === undefined || atMs <= untilMs);
   };
-  const tell = (event: SwarmEvent): void => {
-    if (!inTime(event) || !passes(event, filters)) return;
-    waiting.push(eventLine(event));
+  const enqueue = (event: SwarmEvent): void => {
+    if (!isInRange(event) || !matchesFilters(event, filters)) return;
+    queue.push(eventLine(event));
     // A client so slow would miss some: it is cut off, and knows.
-    if (waiting.length > 2 * MAX_WAITING) controller.abort();
+    if (queue.length > 2 * MAX_QUEUED) controller.abort();
     wake.set();
   };
-  if (sinceMs !== undefined) ring.last.forEach(tell);
-  const unlisten = ring.listen(tell);
-  const lines = engine && readLines(engine, waiting, wake, () => controller.abort());
+  if (sinceMs !== undefined) ring.last.forEach(enqueue);
+  const unlisten = ring.listen(enqueue);
+  const lines = engine && readLines(engine, queue, wake, () => controller.abort());
   const cancel =
     untilMs === undefined
       ? undefined
@@ -129,8 +129,8 @@ async function* merged(
         });
   wake.set();
   try {
-    while (!controller.signal.aborted || (waiting.length > 0 && !signal.aborted)) {
-      const next = waiting.shift();
+    while (!controller.signal.aborted || (queue.length > 0 && !signal.aborted)) {
+      const next = queue.shift();
       if (next !== undefined) {
         yield typeof next === "string" ? Buffer.from(next) : next;
         continue;
@@ -149,9 +149,9 @@ async function* merged(
 /** Puts the engine's whole lines with the others, and stops reading while many wait. */
 function readLines(
   engine: IncomingMessage,
-  waiting: (Uint8Array | string)[],
+  queue: (Uint8Array | string)[],
   wake: Wake,
-  ended: () => void,
+  onEnd: () => void,
 ): IncomingMessage {
   let partial: Uint8Array = new Uint8Array(0);
   engine.on("data", (part: Buffer) => {
@@ -160,12 +160,12 @@ function readLines(
       partial = Buffer.concat([partial, part]);
       return;
     }
-    waiting.push(Buffer.concat([partial, part.subarray(0, at)]));
+    queue.push(Buffer.concat([partial, part.subarray(0, at)]));
     partial = part.subarray(at);
-    if (waiting.length > MAX_WAITING) engine.pause();
+    if (queue.length > MAX_QUEUED) engine.pause();
     wake.set();
   });
-  engine.on("error", ended);
-  engine.on("end", ended);
+  engine.on("error", onEnd);
+  engine.on("end", onEnd);
   return engine;
 }

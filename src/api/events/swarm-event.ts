@@ -54,7 +54,7 @@ function differences(change: ClusterChange): Readonly<Record<string, string>> {
 
 function serviceDifferences(before: Service, now: Service): Readonly<Record<string, string>> {
   const state = ({ updateStatus }: Service): string | undefined =>
-    updateStatus && wordOf(UpdateStatus_UpdateState, updateStatus.state);
+    updateStatus && enumName(UpdateStatus_UpdateState, updateStatus.state);
   const replicas = ({ spec }: Service): string | undefined =>
     spec?.replicated && String(spec.replicated.replicas);
   const image = ({ spec }: Service): string | undefined => spec?.task?.container?.image;
@@ -69,16 +69,21 @@ function serviceDifferences(before: Service, now: Service): Readonly<Record<stri
 }
 
 function nodeDifferences(before: Node, now: Node): Readonly<Record<string, string>> {
-  const all = ({ spec, role, status, managerStatus }: Node): Readonly<Record<string, string>> => ({
-    availability: wordOf(NodeSpec_Availability, spec?.availability ?? 0),
-    role: wordOf(NodeRole, spec?.desiredRole ?? role),
-    state: wordOf(NodeStatus_State, status?.state ?? 0),
+  const attributesOf = ({
+    spec,
+    role,
+    status,
+    managerStatus,
+  }: Node): Readonly<Record<string, string>> => ({
+    availability: enumName(NodeSpec_Availability, spec?.availability ?? 0),
+    role: enumName(NodeRole, spec?.desiredRole ?? role),
+    state: enumName(NodeStatus_State, status?.state ?? 0),
     ...(managerStatus && {
       leader: String(managerStatus.leader),
-      reachability: wordOf(RaftMemberStatus_Reachability, managerStatus.reachability),
+      reachability: enumName(RaftMemberStatus_Reachability, managerStatus.reachability),
     }),
   });
-  const [old, current] = [all(before), all(now)];
+  const [old, current] = [attributesOf(before), attributesOf(now)];
   return Object.assign(
     {},
     ...Object.keys(current).map((name) => difference(name, old[name], current[name])),
@@ -94,7 +99,7 @@ function difference(
   return { [`${name}.old`]: before, [`${name}.new`]: now };
 }
 
-function wordOf(words: Readonly<Record<string, number>>, value: number): string {
-  const found = Object.entries(words).find(([, each]) => each === value);
+function enumName(members: Readonly<Record<string, number>>, value: number): string {
+  const found = Object.entries(members).find(([, each]) => each === value);
   return (found?.[0] ?? "unknown").toLowerCase();
 }

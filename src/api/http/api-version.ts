@@ -15,12 +15,12 @@ export function parseApiVersion(text: string): ApiVersion {
   return { major: Number(major) || 0, minor: Number(minor) || 0 };
 }
 
-type Written = `${number}.${number}`;
+type VersionLiteral = `${number}.${number}`;
 
-const parsed = new Map<Written, ApiVersion>();
+const parsed = new Map<VersionLiteral, ApiVersion>();
 
 /** Whether `version` is older than the one written as `text`, one of the few that this code knows. */
-export function isOlder(version: ApiVersion, text: Written): boolean {
+export function isOlder(version: ApiVersion, text: VersionLiteral): boolean {
   let other = parsed.get(text);
   if (other === undefined) parsed.set(text, (other = parseApiVersion(text)));
   return isBefore(version, other);

@@ -16,7 +16,7 @@ const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])$/;
  * loopback. Without TLS the host must be named as this machine, or a page could use a DNS name of its own that leads
  * here.
  */
-export function rejectForeignPages(
+export function rejectCrossSite(
   headers: IncomingHttpHeaders,
   { secured, allowedHosts }: BrowserGuard,
 ): void {

@@ -11,11 +11,11 @@ export type Filters = ReadonlyMap<string, readonly string[]>;
  * Reads the query's filters, in the form of today (`{"name":{"x":true}}`) and of old clients
  * (`{"name":["x"]}`). A key that the list does not know is refused.
  */
-export function readFilters(request: ApiRequest, known: readonly string[]): Filters {
+export function readFilters(request: ApiRequest, allowedKeys: readonly string[]): Filters {
   const text = request.query.get("filters") ?? "";
   const filters = parseFilters(text);
   for (const key of filters.keys()) {
-    if (!known.includes(key)) badRequest(`invalid filter '${key}'`);
+    if (!allowedKeys.includes(key)) badRequest(`invalid filter '${key}'`);
   }
   return filters;
 }
@@ -44,16 +44,18 @@ export function parseFilters(text: string): Filters {
     return refuse();
   }
   if (!isRecord(value)) return refuse();
-  return new Map(Object.entries(value).map(([key, given]) => [key, parseValues(given as unknown)]));
+  return new Map(
+    Object.entries(value).map(([key, values]) => [key, parseValues(values as unknown)]),
+  );
 }
 
-function parseValues(given: unknown): readonly string[] {
-  if (Array.isArray(given)) {
-    return given.map((each: unknown) => (typeof each === "string" ? each : refuse()));
+function parseValues(values: unknown): readonly string[] {
+  if (Array.isArray(values)) {
+    return values.map((each: unknown) => (typeof each === "string" ? each : refuse()));
   }
-  if (typeof given !== "object" || given === null) return refuse();
+  if (typeof values !== "object" || values === null) return refuse();
   // A value that is switched off is as good as not there.
-  return Object.entries(given).flatMap(([word, on]) => (on === false ? [] : [word]));
+  return Object.entries(values).flatMap(([word, on]) => (on === false ? [] : [word]));
 }
 
 function refuse(): never {

@@ -11,7 +11,7 @@ const SOCKET_MODE = 0o660;
 /** Used if it exists and no other group was chosen. */
 const DEFAULT_GROUP = "docker";
 
-interface How {
+interface ListenOptions {
   readonly log: Log;
   /** Clients prove who they are. Those who need not, must be on this machine. */
   readonly secured: boolean;
@@ -42,10 +42,14 @@ function hasIpv6Loopback(): boolean {
 }
 
 /** Lets `server` listen on `unix:///path` or `tcp://host:port`. Refusals say what to do. */
-export async function listenOn(server: Server, host: string, how: How): Promise<void> {
-  const { log, secured } = how;
+export async function listenOn(
+  server: Server,
+  host: string,
+  options: ListenOptions,
+): Promise<void> {
+  const { log, secured } = options;
   const [, path] = /^unix:\/\/(\/.*)$/.exec(host) ?? [];
-  if (path !== undefined) return listenOnSocket(server, path, how);
+  if (path !== undefined) return listenOnSocket(server, path, options);
   const [, name = "", port] = /^tcp:\/\/(\[[^\]]+\]|[^:/]*):(\d{1,5})$/.exec(host) ?? [];
   if (port === undefined) {
     throw new OperationalError(
@@ -66,7 +70,11 @@ export async function listenOn(server: Server, host: string, how: How): Promise<
   log.info("the API listens", { address: host });
 }
 
-async function listenOnSocket(server: Server, path: string, { log, group }: How): Promise<void> {
+async function listenOnSocket(
+  server: Server,
+  path: string,
+  { log, group }: ListenOptions,
+): Promise<void> {
   const groupId = await groupIdOf(group ?? DEFAULT_GROUP);
   if (group !== undefined && groupId === undefined) {
     throw new OperationalError(
@@ -94,7 +102,7 @@ async function removeStale(path: string): Promise<void> {
   if (!found.isSocket()) {
     throw new OperationalError("failedPrecondition", `Cannot listen on ${path}: it is no socket`);
   }
-  if (await answers(path)) {
+  if (await isListening(path)) {
     throw new OperationalError(
       "failedPrecondition",
       `Cannot listen on ${path}: another daemon does, stop it or choose another socket with --host`,
@@ -103,7 +111,7 @@ async function removeStale(path: string): Promise<void> {
   await rm(path, { force: true });
 }
 
-async function answers(path: string): Promise<boolean> {
+async function isListening(path: string): Promise<boolean> {
   const socket = connect(path);
   try {
     await once(socket, "connect");
@@ -117,11 +125,11 @@ async function answers(path: string): Promise<boolean> {
 
 async function bind(
   server: Server,
-  where: { readonly path: string } | { readonly host: string; readonly port: number },
+  address: { readonly path: string } | { readonly host: string; readonly port: number },
   name: string,
 ): Promise<void> {
   const listening = once(server, "listening");
-  server.listen(where);
+  server.listen(address);
   try {
     await listening;
   } catch (error) {

@@ -6,34 +6,34 @@ import { ApiError, badRequest } from "../api-error.ts";
 import type { BodyLimits } from "./body-limits.ts";
 
 /** How much beyond the limit is read and dropped before the answer: many clients send all of a body first. */
-const DROPPED_BYTES = 64 * 1024 * 1024;
+const MAX_DISCARD_BYTES = 64 * 1024 * 1024;
 
 /** All of a body, up to a limit. */
 export function readBody(message: IncomingMessage, maxBytes: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const parts: Buffer[] = [];
+    const chunks: Buffer[] = [];
     let size = 0;
     const refuse = (): void =>
       reject(new ApiError(400, `request body too large: it must be at most ${maxBytes} bytes`));
-    message.on("data", (part: Buffer) => {
-      size += part.length;
-      if (size <= maxBytes) parts.push(part);
-      else parts.length = 0;
-      if (size > maxBytes + DROPPED_BYTES) refuse();
+    message.on("data", (chunk: Buffer) => {
+      size += chunk.length;
+      if (size <= maxBytes) chunks.push(chunk);
+      else chunks.length = 0;
+      if (size > maxBytes + MAX_DISCARD_BYTES) refuse();
     });
     let ended = false;
     message.once("end", () => {
       ended = true;
       if (size > maxBytes) refuse();
-      else resolve(Buffer.concat(parts));
+      else resolve(Buffer.concat(chunks));
     });
     message.once("error", reject);
-    const gone = (): void => {
+    const onClose = (): void => {
       // Every request ends so; an error for each that came whole would be 3 % of a leader's work.
       if (!ended) reject(new OperationalError("cancelled", "The client went away"));
     };
-    if (message.destroyed) gone();
-    else message.once("close", gone);
+    if (message.destroyed) onClose();
+    else message.once("close", onClose);
   });
 }
 

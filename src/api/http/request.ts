@@ -3,7 +3,7 @@ import { stringifyJson } from "../../base/json.ts";
 import type { ApiVersion } from "./api-version.ts";
 import { badRequest } from "../api-error.ts";
 import type { BodyLimits } from "./body-limits.ts";
-import type { Form } from "../json/json-codec.ts";
+import type { JsonCodec } from "../json/json-codec.ts";
 
 /** One request, as the routes see it. */
 export interface ApiRequest {
@@ -21,7 +21,7 @@ export interface ApiRequest {
 }
 
 /** What a request is answered with. */
-export type ApiAnswer =
+export type ApiResponse =
   | { readonly kind: "json"; readonly status: number; readonly value: unknown }
   /** A JSON array that may be long: the text of each element, made when its turn comes. */
   | { readonly kind: "list"; readonly texts: Iterable<string> }
@@ -47,16 +47,16 @@ export interface ApiRoute {
   readonly path: string;
   /** Limits of its body, instead of `SETTINGS`. */
   readonly body?: BodyLimits;
-  readonly handle: (request: ApiRequest) => Promise<ApiAnswer>;
+  readonly handle: (request: ApiRequest) => Promise<ApiResponse>;
 }
 
-export function json(value: unknown, status = 200): ApiAnswer {
+export function json(value: unknown, status = 200): ApiResponse {
   return { kind: "json", status, value };
 }
 
 /** An array that may be long. */
-export function list<T>(form: Form<T>, values: readonly T[]): ApiAnswer {
-  return { kind: "list", texts: textsOf(values, (each) => stringifyJson(form.write(each))) };
+export function list<T>(codec: JsonCodec<T>, values: readonly T[]): ApiResponse {
+  return { kind: "list", texts: textsOf(values, (each) => stringifyJson(codec.write(each))) };
 }
 
 /** Made when they are asked for. */
@@ -67,7 +67,7 @@ export function* textsOf<T>(
   for (const each of values) yield textOf(each);
 }
 
-export const OK: ApiAnswer = { kind: "empty", status: 200 };
+export const OK: ApiResponse = { kind: "empty", status: 200 };
 
 /** The part of the path that the route's pattern calls `name`. */
 export function param(request: ApiRequest, name: string): string {
@@ -76,8 +76,8 @@ export function param(request: ApiRequest, name: string): string {
 
 /** A flag of the query that takes nearly anything for yes. Source: moby httputils BoolValue. */
 export function lenientFlag(request: ApiRequest, name: string): boolean {
-  const word = (request.query.get(name) ?? "").trim().toLowerCase();
-  return !["", "0", "no", "false", "none"].includes(word);
+  const value = (request.query.get(name) ?? "").trim().toLowerCase();
+  return !["", "0", "no", "false", "none"].includes(value);
 }
 
 const TRUE = ["1", "t", "T", "TRUE", "true", "True"];
@@ -85,10 +85,10 @@ const FALSE = ["0", "f", "F", "FALSE", "false", "False"];
 
 /** A flag of the query that must be one. Source: moby's routers, Go's strconv.ParseBool. */
 export function strictFlag(request: ApiRequest, name: string): boolean {
-  const word = request.query.get(name) ?? "";
-  if (word === "") return false;
-  if (TRUE.includes(word)) return true;
-  return FALSE.includes(word) ? false : badRequest(`invalid value for ${name}: ${word}`);
+  const value = request.query.get(name) ?? "";
+  if (value === "") return false;
+  if (TRUE.includes(value)) return true;
+  return FALSE.includes(value) ? false : badRequest(`invalid value for ${name}: ${value}`);
 }
 
 /** The version of the object that an update starts from. */

@@ -9,7 +9,7 @@ export interface Match {
   readonly params: Readonly<Record<string, string>>;
 }
 
-interface Compiled {
+interface CompiledRoute {
   readonly route: ApiRoute;
   readonly pattern: RegExp;
   readonly names: readonly string[];
@@ -19,7 +19,7 @@ const VERSIONED = /^\/v([0-9.]+)(?=\/)/;
 
 /** Finds the route for a request, with and without a version in front of the path. */
 export class Router {
-  readonly #routes: readonly Compiled[];
+  readonly #routes: readonly CompiledRoute[];
 
   constructor(routes: readonly ApiRoute[]) {
     this.#routes = routes.map(compile);
@@ -46,7 +46,7 @@ export function versionOf(path: string): string | undefined {
   return VERSIONED.exec(path)?.[1];
 }
 
-function compile(route: ApiRoute): Compiled {
+function compile(route: ApiRoute): CompiledRoute {
   const names: string[] = [];
   const source = route.path.replace(/\{(\w+)(\*?)\}/g, (_, name: string, rest: string) => {
     names.push(name);

@@ -26,10 +26,10 @@ export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<Ser
   check("--tlscacert", ca, "certificate", () => new X509Certificate(caPem));
   checkBundle(ca, caPem);
   check("--tlskey", key, "private key", () => createPrivateKey(keyPem));
-  const own = check("--tlscert", certificate, "certificate", () => {
+  const serverCertificate = check("--tlscert", certificate, "certificate", () => {
     return new X509Certificate(certificatePem);
   });
-  if (!own.checkPrivateKey(createPrivateKey(keyPem))) {
+  if (!serverCertificate.checkPrivateKey(createPrivateKey(keyPem))) {
     refuse(`--tlskey ${key}: it is not the key of the certificate in ${certificate}`);
   }
   return {
@@ -65,11 +65,11 @@ function checkBundle(path: string, pem: string): void {
   }
 }
 
-function check<T>(flag: string, path: string, what: string, parse: () => T): T {
+function check<T>(flag: string, path: string, kind: string, parse: () => T): T {
   try {
     return parse();
   } catch {
-    return refuse(`${flag} ${path}: there is no ${what} in PEM in it`);
+    return refuse(`${flag} ${path}: there is no ${kind} in PEM in it`);
   }
 }
 

@@ -5,10 +5,10 @@ import { REASON_HEADER, type Reason } from "../../base/errors.ts";
 import { stringifyJson } from "../../base/json.ts";
 import { NEWEST } from "./api-version.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
-import type { ApiAnswer } from "./request.ts";
+import type { ApiResponse } from "./request.ts";
 
 /** On the answer to every request that a route was found for. Source: moby's version middleware. */
-const NEGOTIATION: Readonly<Record<string, string>> = {
+const VERSION_HEADERS: Readonly<Record<string, string>> = {
   "Api-Version": NEWEST,
   Ostype: "linux",
   Server: `Skein/${SKEIN_VERSION} (linux)`,
@@ -16,37 +16,37 @@ const NEGOTIATION: Readonly<Record<string, string>> = {
 
 const JSON_TYPE = "application/json";
 /** A long list goes out in pieces of so many characters, between which others have their turn. */
-const PIECE_CHARS = 2 ** 17;
+const CHUNK_CHARS = 2 ** 17;
 
-export function writeNegotiation(response: ServerResponse): void {
-  for (const [name, value] of Object.entries(NEGOTIATION)) response.setHeader(name, value);
+export function writeVersionHeaders(response: ServerResponse): void {
+  for (const [name, value] of Object.entries(VERSION_HEADERS)) response.setHeader(name, value);
 }
 
 /** Writes an answer; a stream until it ends or `signal` aborts. */
-export async function writeAnswer(
+export async function writeResponse(
   response: ServerResponse,
-  answer: ApiAnswer,
+  result: ApiResponse,
   signal: AbortSignal,
 ): Promise<void> {
-  switch (answer.kind) {
+  switch (result.kind) {
     case "json":
-      writeText(response, answer.status, `${stringifyJson(answer.value)}\n`, JSON_TYPE);
+      writeText(response, result.status, `${stringifyJson(result.value)}\n`, JSON_TYPE);
       return;
     case "list":
-      await writeList(response, answer.texts, signal);
+      await writeList(response, result.texts, signal);
       return;
     case "empty":
-      response.writeHead(answer.status, { "Content-Length": "0" }).end();
+      response.writeHead(result.status, { "Content-Length": "0" }).end();
       return;
     case "text":
-      for (const [name, value] of Object.entries(answer.headers)) response.setHeader(name, value);
-      writeText(response, 200, answer.text, "text/plain; charset=utf-8");
+      for (const [name, value] of Object.entries(result.headers)) response.setHeader(name, value);
+      writeText(response, 200, result.text, "text/plain; charset=utf-8");
       return;
     case "lines":
-      await writeStream(response, JSON_TYPE, answer.objects, signal, jsonLine);
+      await writeStream(response, JSON_TYPE, result.objects, signal, jsonLine);
       return;
     case "bytes":
-      await writeStream(response, answer.contentType, answer.chunks, signal, (chunk) => chunk);
+      await writeStream(response, result.contentType, result.chunks, signal, (chunk) => chunk);
   }
 }
 
@@ -72,22 +72,22 @@ async function writeList(
   texts: Iterable<string>,
   signal: AbortSignal,
 ): Promise<void> {
-  let piece = "[";
+  let chunk = "[";
   let separator = "";
   for (const text of texts) {
-    piece += separator + text;
+    chunk += separator + text;
     separator = ",";
-    if (piece.length < PIECE_CHARS) continue;
+    if (chunk.length < CHUNK_CHARS) continue;
     if (!response.headersSent) response.writeHead(200, { "Content-Type": JSON_TYPE });
-    if (!response.write(piece)) await once(response, "drain", { signal });
+    if (!response.write(chunk)) await once(response, "drain", { signal });
     // A client that reads as fast as this writes drains within the same turn.
     await setImmediate();
     if (signal.aborted) return;
-    piece = "";
+    chunk = "";
   }
-  piece += "]\n";
-  if (response.headersSent) response.end(piece);
-  else writeText(response, 200, piece, JSON_TYPE);
+  chunk += "]\n";
+  if (response.headersSent) response.end(chunk);
+  else writeText(response, 200, chunk, JSON_TYPE);
 }
 
 function jsonLine(object: unknown): string {

@@ -1,12 +1,12 @@
 import { makeDriver, type Driver } from "../../model/generated/types.ts";
-import { named, omitted, record, type Form } from "./json-codec.ts";
+import { named, omitEmpty, record, type JsonCodec } from "./json-codec.ts";
 import { text, textMap } from "./values.ts";
 
 /** A driver by name, with its options. */
-export const driver: Form<Driver> = named(
+export const driver: JsonCodec<Driver> = named(
   "Driver",
   record<Driver>(makeDriver, {
-    name: omitted("Name", text),
-    options: omitted("Options", textMap),
+    name: omitEmpty("Name", text),
+    options: omitEmpty("Options", textMap),
   }),
 );

@@ -7,15 +7,15 @@ import {
   type Timestamp,
   type Version,
 } from "../../model/generated/types.ts";
-import { kept, named, omitted, record, type Field, type Form } from "./json-codec.ts";
+import { always, named, omitEmpty, record, type Field, type JsonCodec } from "./json-codec.ts";
 import { NO_TIME, time } from "./time-json.ts";
 import { text, textMap, count } from "./values.ts";
 
 /** The version that an update must name. */
-export const version: Form<Version> = named(
+export const version: JsonCodec<Version> = named(
   "ObjectVersion",
   record<Version>(makeVersion, {
-    index: omitted("Index", count),
+    index: omitEmpty("Index", count),
   }),
 );
 
@@ -27,9 +27,9 @@ export interface MetaShape {
 }
 
 export const metaFields: { readonly [K in keyof MetaShape]: Field<MetaShape[K]> } = {
-  version: kept("Version", version),
-  createdAt: kept("CreatedAt", time),
-  updatedAt: kept("UpdatedAt", time),
+  version: always("Version", version),
+  createdAt: always("CreatedAt", time),
+  updatedAt: always("UpdatedAt", time),
 };
 
 export function metaShape(meta: Meta | undefined): MetaShape {
@@ -52,7 +52,7 @@ export interface AnnotationsShape {
 
 export const annotationsFields: {
   readonly [K in keyof AnnotationsShape]: Field<AnnotationsShape[K]>;
-} = { name: omitted("Name", text), labels: kept("Labels", textMap) };
+} = { name: omitEmpty("Name", text), labels: always("Labels", textMap) };
 
 export const NO_ANNOTATIONS: AnnotationsShape = { name: "", labels: {} };
 

@@ -10,7 +10,7 @@ import {
   type NetworkSpec,
 } from "../../model/generated/types.ts";
 import { driver } from "./driver-json.ts";
-import { HIDDEN, kept, mapped, named, omitted, record, type Form } from "./json-codec.ts";
+import { HIDDEN, always, mapped, named, omitEmpty, record, type JsonCodec } from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -31,18 +31,18 @@ interface IpamShape {
   readonly configs: readonly IPAMConfig[];
 }
 
-const ipam: Form<IPAMOptions> = named(
+const ipam: JsonCodec<IPAMOptions> = named(
   "IPAMOptions",
   mapped(
     record<IpamShape>((fields) => ({ driver: NO_DRIVER, configs: [], ...fields }), {
-      driver: kept("Driver", driver),
-      configs: omitted(
+      driver: always("Driver", driver),
+      configs: omitEmpty(
         "Configs",
         listOf(
           record<IPAMConfig>(makeIPAMConfig, {
-            subnet: omitted("Subnet", text),
-            range: omitted("Range", text),
-            gateway: omitted("Gateway", text),
+            subnet: omitEmpty("Subnet", text),
+            range: omitEmpty("Range", text),
+            gateway: omitEmpty("Gateway", text),
             family: HIDDEN,
             reserved: HIDDEN,
           }),
@@ -50,7 +50,7 @@ const ipam: Form<IPAMOptions> = named(
       ),
     }),
     (shape) => makeIPAMOptions(shape),
-    ({ driver: by = NO_DRIVER, configs }) => ({ driver: by, configs }),
+    ({ driver: ipamDriver = NO_DRIVER, configs }) => ({ driver: ipamDriver, configs }),
   ),
 );
 
@@ -65,7 +65,7 @@ interface NetworkSpecShape extends AnnotationsShape {
   readonly scope: string;
 }
 
-const networkSpec: Form<NetworkSpec> = mapped(
+const networkSpec: JsonCodec<NetworkSpec> = mapped(
   record<NetworkSpecShape>(
     (fields) => ({
       ...NO_ANNOTATIONS,
@@ -78,19 +78,19 @@ const networkSpec: Form<NetworkSpec> = mapped(
     }),
     {
       ...annotationsFields,
-      driverConfig: omitted("DriverConfiguration", driver),
-      ipv6Enabled: omitted("IPv6Enabled", flag),
-      internal: omitted("Internal", flag),
-      attachable: omitted("Attachable", flag),
-      ingress: omitted("Ingress", flag),
-      ipam: omitted("IPAMOptions", ipam),
-      configFrom: omitted(
+      driverConfig: omitEmpty("DriverConfiguration", driver),
+      ipv6Enabled: omitEmpty("IPv6Enabled", flag),
+      internal: omitEmpty("Internal", flag),
+      attachable: omitEmpty("Attachable", flag),
+      ingress: omitEmpty("Ingress", flag),
+      ipam: omitEmpty("IPAMOptions", ipam),
+      configFrom: omitEmpty(
         "ConfigFrom",
         record<{ readonly network: string }>((fields) => ({ network: "", ...fields }), {
-          network: kept("Network", text),
+          network: always("Network", text),
         }),
       ),
-      scope: omitted("Scope", text),
+      scope: omitEmpty("Scope", text),
     },
   ),
   ({ name, labels, configFrom, scope: _always, ...shape }) =>
@@ -120,7 +120,7 @@ interface NetworkShape extends MetaShape {
 }
 
 /** A network as tasks show what they are attached to; `docker network` has a form of its own. */
-export const network: Form<Network> = named(
+export const network: JsonCodec<Network> = named(
   "AttachedNetwork",
   mapped(
     record<NetworkShape>(
@@ -132,11 +132,11 @@ export const network: Form<Network> = named(
         ...fields,
       }),
       {
-        id: omitted("ID", text),
+        id: omitEmpty("ID", text),
         ...metaFields,
-        spec: kept("Spec", networkSpec),
-        driverState: kept("DriverState", driver),
-        ipam: omitted("IPAMOptions", ipam),
+        spec: always("Spec", networkSpec),
+        driverState: always("DriverState", driver),
+        ipam: omitEmpty("IPAMOptions", ipam),
       },
     ),
     ({ id, spec, driverState, ipam: addresses, ...meta }) =>

@@ -9,7 +9,15 @@ import {
   type Network,
   type NetworkSpec,
 } from "../../model/generated/types.ts";
-import { HIDDEN, kept, named, nullable, omitted, record, type Form } from "./json-codec.ts";
+import {
+  HIDDEN,
+  always,
+  named,
+  nullable,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "./json-codec.ts";
 import { annotationsOf, metaFields, metaShape } from "./meta-json.ts";
 import { flag, listOf, text, textMap } from "./values.ts";
 
@@ -22,19 +30,19 @@ interface IpamShape {
   readonly configs: readonly IPAMConfig[];
 }
 
-const ipam: Form<IpamShape> = named(
+const ipam: JsonCodec<IpamShape> = named(
   "IPAM",
   record<IpamShape>((fields) => ({ driver: "", configs: [], ...fields }), {
-    driver: kept("Driver", text),
+    driver: always("Driver", text),
     options: nullable("Options", textMap),
-    configs: kept(
+    configs: always(
       "Config",
       listOf(
         record<IPAMConfig>(makeIPAMConfig, {
-          subnet: omitted("Subnet", text),
-          range: omitted("IPRange", text),
-          gateway: omitted("Gateway", text),
-          reserved: omitted("AuxiliaryAddresses", textMap),
+          subnet: omitEmpty("Subnet", text),
+          range: omitEmpty("IPRange", text),
+          gateway: omitEmpty("Gateway", text),
+          reserved: omitEmpty("AuxiliaryAddresses", textMap),
           family: HIDDEN,
         }),
       ),
@@ -43,11 +51,11 @@ const ipam: Form<IpamShape> = named(
 );
 
 const configFrom = record<{ readonly network: string }>((fields) => ({ network: "", ...fields }), {
-  network: kept("Network", text),
+  network: always("Network", text),
 });
 
 /** What `docker network create` asks for. */
-export interface NetworkWish {
+export interface NetworkCreateRequest {
   readonly name: string;
   readonly driver: string;
   readonly scope: string;
@@ -62,45 +70,45 @@ export interface NetworkWish {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export const networkWish: Form<NetworkWish> = named(
+export const networkCreateRequest: JsonCodec<NetworkCreateRequest> = named(
   "NetworkCreateRequest",
-  record<NetworkWish>(
+  record<NetworkCreateRequest>(
     (fields) => ({
       ...{ name: "", driver: "", scope: "", enableIpv6: false, internal: false, attachable: false },
       ...{ ingress: false, configOnly: false, options: {}, labels: {} },
       ...fields,
     }),
     {
-      name: kept("Name", text),
-      driver: kept("Driver", text),
-      scope: omitted("Scope", text),
-      enableIpv6: omitted("EnableIPv6", flag),
-      ipam: omitted("IPAM", ipam),
-      internal: omitted("Internal", flag),
-      attachable: omitted("Attachable", flag),
-      ingress: omitted("Ingress", flag),
-      configOnly: omitted("ConfigOnly", flag),
-      configFrom: omitted("ConfigFrom", configFrom),
-      options: omitted("Options", textMap),
-      labels: omitted("Labels", textMap),
+      name: always("Name", text),
+      driver: always("Driver", text),
+      scope: omitEmpty("Scope", text),
+      enableIpv6: omitEmpty("EnableIPv6", flag),
+      ipam: omitEmpty("IPAM", ipam),
+      internal: omitEmpty("Internal", flag),
+      attachable: omitEmpty("Attachable", flag),
+      ingress: omitEmpty("Ingress", flag),
+      configOnly: omitEmpty("ConfigOnly", flag),
+      configFrom: omitEmpty("ConfigFrom", configFrom),
+      options: omitEmpty("Options", textMap),
+      labels: omitEmpty("Labels", textMap),
     },
   ),
 );
 
 /** What the cluster is asked for. */
-export function specOf(wish: NetworkWish): NetworkSpec {
-  const { name, labels, driver, options, enableIpv6, internal, attachable, ingress } = wish;
-  const from = wish.configFrom?.network ?? "";
+export function specOf(request: NetworkCreateRequest): NetworkSpec {
+  const { name, labels, driver, options, enableIpv6, internal, attachable, ingress } = request;
+  const from = request.configFrom?.network ?? "";
   return makeNetworkSpec({
     annotations: annotationsOf({ name, labels }),
     driverConfig: makeDriver({ name: driver === "" ? "overlay" : driver, options }),
     ipv6Enabled: enableIpv6,
     ...{ internal, attachable, ingress },
     ipam:
-      wish.ipam &&
+      request.ipam &&
       makeIPAMOptions({
-        driver: makeDriver({ name: wish.ipam.driver, options: wish.ipam.options ?? {} }),
-        configs: wish.ipam.configs,
+        driver: makeDriver({ name: request.ipam.driver, options: request.ipam.options ?? {} }),
+        configs: request.ipam.configs,
       }),
     ...(from === "" ? {} : { network: from }),
   });
@@ -125,35 +133,35 @@ interface ResourceShape {
 }
 
 /** Containers of this node by their ids, as the engine tells of them. */
-const attached: typeof textMap = { ...textMap, schema: () => ({ type: "object" }) };
+const containerMap: typeof textMap = { ...textMap, schema: () => ({ type: "object" }) };
 
-const resource: Form<ResourceShape> = named(
+const resource: JsonCodec<ResourceShape> = named(
   "Network",
   record<ResourceShape>((fields) => ({ ...shapeOf(undefined), ...fields }), {
-    name: kept("Name", text),
-    id: kept("Id", text),
-    created: kept("Created", metaFields.createdAt.form),
-    scope: kept("Scope", text),
-    driver: kept("Driver", text),
-    enableIpv6: kept("EnableIPv6", flag),
-    ipam: kept("IPAM", ipam),
-    internal: kept("Internal", flag),
-    attachable: kept("Attachable", flag),
-    ingress: kept("Ingress", flag),
-    configFrom: kept("ConfigFrom", configFrom),
-    configOnly: kept("ConfigOnly", flag),
-    containers: nullable("Containers", attached),
-    options: kept("Options", textMap),
-    labels: kept("Labels", textMap),
+    name: always("Name", text),
+    id: always("Id", text),
+    created: always("Created", metaFields.createdAt.form),
+    scope: always("Scope", text),
+    driver: always("Driver", text),
+    enableIpv6: always("EnableIPv6", flag),
+    ipam: always("IPAM", ipam),
+    internal: always("Internal", flag),
+    attachable: always("Attachable", flag),
+    ingress: always("Ingress", flag),
+    configFrom: always("ConfigFrom", configFrom),
+    configOnly: always("ConfigOnly", flag),
+    containers: nullable("Containers", containerMap),
+    options: always("Options", textMap),
+    labels: always("Labels", textMap),
   }),
 );
 
 export const networkDescription = resource.schema;
 
 function shapeOf(network: Network | undefined): ResourceShape {
-  const { spec, ipam: given, driverState } = network ?? {};
+  const { spec, ipam: allocation, driverState } = network ?? {};
   const driver: Driver = driverState ?? spec?.driverConfig ?? makeDriver();
-  const options = given?.driver?.options ?? {};
+  const options = allocation?.driver?.options ?? {};
   return {
     name: spec?.annotations?.name ?? "",
     id: network?.id ?? "",
@@ -162,9 +170,9 @@ function shapeOf(network: Network | undefined): ResourceShape {
     driver: driver.name,
     enableIpv6: spec?.ipv6Enabled ?? false,
     ipam: {
-      driver: given?.driver?.name ?? "",
+      driver: allocation?.driver?.name ?? "",
       ...(Object.keys(options).length === 0 ? {} : { options }),
-      configs: given?.configs ?? [],
+      configs: allocation?.configs ?? [],
     },
     internal: spec?.internal ?? false,
     attachable: spec?.attachable ?? false,

@@ -30,7 +30,7 @@ import {
   type Topology,
 } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import { HIDDEN, kept, mapped, named, omitted, record, type Form } from "./json-codec.ts";
+import { HIDDEN, always, mapped, named, omitEmpty, record, type JsonCodec } from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -53,12 +53,12 @@ const role = choice(ROLES, {
 });
 
 /** Whether a node takes new tasks, keeps those it has, or gives up all. */
-export const availabilityWords = {
+export const AVAILABILITIES = {
   active: NodeSpec_Availability.ACTIVE,
   pause: NodeSpec_Availability.PAUSE,
   drain: NodeSpec_Availability.DRAIN,
 };
-const availability = choice(availabilityWords, {
+const availability = choice(AVAILABILITIES, {
   unknown: (word) => `invalid Availability: ${JSON.stringify(word)}`,
   caseless: true,
 });
@@ -69,63 +69,63 @@ interface NodeSpecShape extends AnnotationsShape {
 }
 
 /** What the user wants of a node. An update is whole: role and availability must be said. */
-export const nodeSpec: Form<NodeSpec> = named(
+export const nodeSpec: JsonCodec<NodeSpec> = named(
   "NodeSpec",
   mapped(
     record<NodeSpecShape>((fields) => ({ ...NO_ANNOTATIONS, ...fields }), {
       ...annotationsFields,
-      role: omitted("Role", role),
-      availability: omitted("Availability", availability),
+      role: omitEmpty("Role", role),
+      availability: omitEmpty("Availability", availability),
     }),
-    ({ name, labels, role: wanted, availability: offered }) =>
+    ({ name, labels, role: requestedRole, availability: nodeAvailability }) =>
       makeNodeSpec({
         annotations: annotationsOf({ name, labels }),
-        desiredRole: wanted ?? badRequest('invalid Role: ""'),
-        availability: offered ?? badRequest('invalid Availability: ""'),
+        desiredRole: requestedRole ?? badRequest('invalid Role: ""'),
+        availability: nodeAvailability ?? badRequest('invalid Availability: ""'),
         membership: NodeSpec_Membership.ACCEPTED,
       }),
-    ({ annotations, desiredRole, availability: offered }) => ({
+    ({ annotations, desiredRole, availability: nodeAvailability }) => ({
       ...annotationsShape(annotations),
       role: desiredRole,
-      availability: offered,
+      availability: nodeAvailability,
     }),
   ),
 );
 
 /** A node's trust, which is compared with the cluster's. */
-export const tlsInfo: Form<NodeTLSInfo> = named(
+export const tlsInfo: JsonCodec<NodeTLSInfo> = named(
   "TLSInfo",
   record<NodeTLSInfo>(makeNodeTLSInfo, {
-    trustRoot: omitted("TrustRoot", textBytes),
-    certIssuerSubject: omitted("CertIssuerSubject", base64),
-    certIssuerPublicKey: omitted("CertIssuerPublicKey", base64),
+    trustRoot: omitEmpty("TrustRoot", textBytes),
+    certIssuerSubject: omitEmpty("CertIssuerSubject", base64),
+    certIssuerPublicKey: omitEmpty("CertIssuerPublicKey", base64),
   }),
 );
 
-const engine: Form<EngineDescription> = named(
+const engine: JsonCodec<EngineDescription> = named(
   "EngineDescription",
   record<EngineDescription>(makeEngineDescription, {
-    engineVersion: omitted("EngineVersion", text),
-    labels: omitted("Labels", textMap),
-    plugins: omitted(
+    engineVersion: omitEmpty("EngineVersion", text),
+    labels: omitEmpty("Labels", textMap),
+    plugins: omitEmpty(
       "Plugins",
       listOf(
         record<PluginDescription>(makePluginDescription, {
-          type: omitted("Type", text),
-          name: omitted("Name", text),
+          type: omitEmpty("Type", text),
+          name: omitEmpty("Name", text),
         }),
       ),
     ),
   }),
 );
 
-const csiInfo: Form<NodeCSIInfo> = record<NodeCSIInfo>(makeNodeCSIInfo, {
-  pluginName: omitted("PluginName", text),
-  nodeId: omitted("NodeID", text),
-  maxVolumesPerNode: omitted("MaxVolumesPerNode", int64),
-  accessibleTopology: omitted(
+const csiInfo: JsonCodec<NodeCSIInfo> = record<NodeCSIInfo>(makeNodeCSIInfo, {
+  pluginName: omitEmpty("PluginName", text),
+  nodeId: omitEmpty("NodeID", text),
+  maxVolumesPerNode: omitEmpty("MaxVolumesPerNode", int64),
+  accessibleTopology: omitEmpty(
     "AccessibleTopology",
-    record<Topology>(makeTopology, { segments: omitted("Segments", textMap) }),
+    record<Topology>(makeTopology, { segments: omitEmpty("Segments", textMap) }),
   ),
 });
 
@@ -138,7 +138,7 @@ interface DescriptionShape {
   readonly csiInfo: readonly NodeCSIInfo[];
 }
 
-const description: Form<NodeDescription> = named(
+const description: JsonCodec<NodeDescription> = named(
   "NodeDescription",
   mapped(
     record<DescriptionShape>(
@@ -152,28 +152,28 @@ const description: Form<NodeDescription> = named(
         ...fields,
       }),
       {
-        hostname: omitted("Hostname", text),
-        platform: kept("Platform", platform),
-        resources: kept("Resources", resources),
-        engine: kept("Engine", engine),
-        tlsInfo: kept("TLSInfo", tlsInfo),
-        csiInfo: omitted("CSIInfo", listOf(csiInfo)),
+        hostname: omitEmpty("Hostname", text),
+        platform: always("Platform", platform),
+        resources: always("Resources", resources),
+        engine: always("Engine", engine),
+        tlsInfo: always("TLSInfo", tlsInfo),
+        csiInfo: omitEmpty("CSIInfo", listOf(csiInfo)),
       },
     ),
     (shape) => makeNodeDescription(shape),
-    (given) => ({
-      hostname: given.hostname,
-      platform: given.platform ?? makePlatform(),
-      resources: given.resources ?? makeResources(),
-      engine: given.engine ?? makeEngineDescription(),
-      tlsInfo: given.tlsInfo ?? makeNodeTLSInfo(),
-      csiInfo: given.csiInfo,
+    (model) => ({
+      hostname: model.hostname,
+      platform: model.platform ?? makePlatform(),
+      resources: model.resources ?? makeResources(),
+      engine: model.engine ?? makeEngineDescription(),
+      tlsInfo: model.tlsInfo ?? makeNodeTLSInfo(),
+      csiInfo: model.csiInfo,
     }),
   ),
 );
 
-const status: Form<NodeStatus> = record<NodeStatus>(makeNodeStatus, {
-  state: omitted(
+const status: JsonCodec<NodeStatus> = record<NodeStatus>(makeNodeStatus, {
+  state: omitEmpty(
     "State",
     choice(
       {
@@ -185,13 +185,13 @@ const status: Form<NodeStatus> = record<NodeStatus>(makeNodeStatus, {
       { unknown: NodeStatus_State.UNKNOWN },
     ),
   ),
-  message: omitted("Message", text),
-  addr: omitted("Addr", text),
+  message: omitEmpty("Message", text),
+  addr: omitEmpty("Addr", text),
 });
 
-const managerStatus: Form<ManagerStatus> = record<ManagerStatus>(makeManagerStatus, {
-  leader: omitted("Leader", flag),
-  reachability: omitted(
+const managerStatus: JsonCodec<ManagerStatus> = record<ManagerStatus>(makeManagerStatus, {
+  leader: omitEmpty("Leader", flag),
+  reachability: omitEmpty(
     "Reachability",
     choice(
       {
@@ -202,7 +202,7 @@ const managerStatus: Form<ManagerStatus> = record<ManagerStatus>(makeManagerStat
       { unknown: RaftMemberStatus_Reachability.UNKNOWN },
     ),
   ),
-  addr: omitted("Addr", text),
+  addr: omitEmpty("Addr", text),
   raftId: HIDDEN,
 });
 
@@ -215,7 +215,7 @@ interface NodeShape extends MetaShape {
 }
 
 /** One machine of the cluster. */
-export const node: Form<Node> = named(
+export const node: JsonCodec<Node> = named(
   "Node",
   mapped(
     record<NodeShape>(
@@ -228,30 +228,37 @@ export const node: Form<Node> = named(
         ...fields,
       }),
       {
-        id: kept("ID", text),
+        id: always("ID", text),
         ...metaFields,
-        spec: kept("Spec", nodeSpec),
-        description: kept("Description", description),
-        status: kept("Status", status),
-        managerStatus: omitted("ManagerStatus", managerStatus),
+        spec: always("Spec", nodeSpec),
+        description: always("Description", description),
+        status: always("Status", status),
+        managerStatus: omitEmpty("ManagerStatus", managerStatus),
       },
     ),
-    ({ id, spec, description: about, status: now, managerStatus: manager, ...meta }) =>
+    ({
+      id,
+      spec,
+      description: nodeDescription,
+      status: nodeStatus,
+      managerStatus: manager,
+      ...meta
+    }) =>
       makeNode({
         id,
         meta: metaOf(meta),
         spec,
-        description: about,
-        status: now,
+        description: nodeDescription,
+        status: nodeStatus,
         managerStatus: manager,
       }),
-    (given) => ({
-      id: given.id,
-      ...metaShape(given.meta),
-      spec: given.spec ?? makeNodeSpec(),
-      description: given.description ?? makeNodeDescription(),
-      status: given.status ?? makeNodeStatus(),
-      managerStatus: given.managerStatus,
+    (model) => ({
+      id: model.id,
+      ...metaShape(model.meta),
+      spec: model.spec ?? makeNodeSpec(),
+      description: model.description ?? makeNodeDescription(),
+      status: model.status ?? makeNodeStatus(),
+      managerStatus: model.managerStatus,
     }),
   ),
 );

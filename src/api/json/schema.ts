@@ -16,12 +16,12 @@ export interface JsonSchema {
 }
 
 /** Where those shapes are gathered that have a name of their own. */
-export interface Naming {
+export interface SchemaRegistry {
   /** Gives a reference to the schema of that name, which `describe` is asked for once. */
   refer(name: string, describe: () => JsonSchema): JsonSchema;
 }
 
-export type Describe = (naming: Naming) => JsonSchema;
+export type SchemaBuilder = (registry: SchemaRegistry) => JsonSchema;
 
 export function orNull(schema: JsonSchema): JsonSchema {
   return { anyOf: [schema, { type: "null" }] };

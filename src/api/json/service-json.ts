@@ -23,13 +23,13 @@ import {
 } from "../../model/generated/types.ts";
 import {
   HIDDEN,
-  kept,
+  always,
   mapped,
   membersOf,
   named,
-  omitted,
+  omitEmpty,
   record,
-  type Form,
+  type JsonCodec,
 } from "./json-codec.ts";
 import { metaFields, metaOf, metaShape, version, type MetaShape } from "./meta-json.ts";
 import { endpointSpec, portConfig } from "./service-spec/port-json.ts";
@@ -47,7 +47,7 @@ interface EndpointShape {
 
 /** Stands for a spec that nobody gave, which is written as `{}`. */
 const NO_SPEC = makeEndpointSpec();
-const specIfAny: Form<EndpointSpec> = {
+const optionalSpec: JsonCodec<EndpointSpec> = {
   ...endpointSpec,
   read: (value, path) =>
     membersOf(value, path).size === 0 ? NO_SPEC : endpointSpec.read(value, path),
@@ -55,18 +55,18 @@ const specIfAny: Form<EndpointSpec> = {
 };
 
 /** Where the service can be reached now. */
-const endpoint: Form<Endpoint> = named(
+const endpoint: JsonCodec<Endpoint> = named(
   "Endpoint",
   mapped(
     record<EndpointShape>((fields) => ({ spec: NO_SPEC, ports: [], virtualIps: [], ...fields }), {
-      spec: kept("Spec", specIfAny),
-      ports: omitted("Ports", listOf(portConfig)),
-      virtualIps: omitted(
+      spec: always("Spec", optionalSpec),
+      ports: omitEmpty("Ports", listOf(portConfig)),
+      virtualIps: omitEmpty(
         "VirtualIPs",
         listOf(
           record<Endpoint_VirtualIP>(makeEndpoint_VirtualIP, {
-            networkId: omitted("NetworkID", text),
-            addr: omitted("Addr", text),
+            networkId: omitEmpty("NetworkID", text),
+            addr: omitEmpty("Addr", text),
           }),
         ),
       ),
@@ -88,24 +88,24 @@ const updateState = choice(
   { unknown: UpdateStatus_UpdateState.UNKNOWN },
 );
 
-const moment: Form<Timestamp> = { ...time, isEmpty: ({ seconds }) => seconds === 0 };
+const optionalTime: JsonCodec<Timestamp> = { ...time, isEmpty: ({ seconds }) => seconds === 0 };
 
-const updateStatus: Form<UpdateStatus> = named(
+const updateStatus: JsonCodec<UpdateStatus> = named(
   "UpdateStatus",
   record<UpdateStatus>(makeUpdateStatus, {
-    state: omitted("State", updateState),
-    startedAt: omitted("StartedAt", moment),
-    completedAt: omitted("CompletedAt", moment),
-    message: omitted("Message", text),
+    state: omitEmpty("State", updateState),
+    startedAt: omitEmpty("StartedAt", optionalTime),
+    completedAt: omitEmpty("CompletedAt", optionalTime),
+    message: omitEmpty("Message", text),
   }),
 );
 
-const serviceStatus: Form<ServiceStatus> = record<ServiceStatus>(
+const serviceStatus: JsonCodec<ServiceStatus> = record<ServiceStatus>(
   makeListServiceStatusesResponse_ServiceStatus,
   {
-    runningTasks: kept("RunningTasks", count),
-    desiredTasks: kept("DesiredTasks", count),
-    completedTasks: kept("CompletedTasks", count),
+    runningTasks: always("RunningTasks", count),
+    desiredTasks: always("DesiredTasks", count),
+    completedTasks: always("CompletedTasks", count),
     serviceId: HIDDEN,
   },
 );
@@ -115,10 +115,10 @@ interface JobStatusShape {
   readonly lastExecution: Timestamp;
 }
 
-const jobStatus: Form<JobStatus> = mapped(
+const jobStatus: JsonCodec<JobStatus> = mapped(
   record<JobStatusShape>(
     (fields) => ({ jobIteration: makeVersion(), lastExecution: NO_TIME, ...fields }),
-    { jobIteration: kept("JobIteration", version), lastExecution: kept("LastExecution", time) },
+    { jobIteration: always("JobIteration", version), lastExecution: always("LastExecution", time) },
   ),
   (shape) => makeJobStatus(shape),
   ({ jobIteration = makeVersion(), lastExecution = NO_TIME }) => ({ jobIteration, lastExecution }),
@@ -140,7 +140,7 @@ export interface ServiceView {
   readonly status?: ServiceStatus | undefined;
 }
 
-export const serviceView: Form<ServiceView> = named(
+export const serviceView: JsonCodec<ServiceView> = named(
   "Service",
   mapped(
     record<ServiceShape>(
@@ -152,23 +152,23 @@ export const serviceView: Form<ServiceView> = named(
         ...fields,
       }),
       {
-        id: kept("ID", text),
+        id: always("ID", text),
         ...metaFields,
-        spec: kept("Spec", serviceSpec),
-        previousSpec: omitted("PreviousSpec", serviceSpec),
-        endpoint: kept("Endpoint", endpoint),
-        updateStatus: omitted("UpdateStatus", updateStatus),
-        serviceStatus: omitted("ServiceStatus", serviceStatus),
-        jobStatus: omitted("JobStatus", jobStatus),
+        spec: always("Spec", serviceSpec),
+        previousSpec: omitEmpty("PreviousSpec", serviceSpec),
+        endpoint: always("Endpoint", endpoint),
+        updateStatus: omitEmpty("UpdateStatus", updateStatus),
+        serviceStatus: omitEmpty("ServiceStatus", serviceStatus),
+        jobStatus: omitEmpty("JobStatus", jobStatus),
       },
     ),
-    ({ id, spec, previousSpec, endpoint: at, ...shape }) => ({
+    ({ id, spec, previousSpec, endpoint: serviceEndpoint, ...shape }) => ({
       service: makeService({
         id,
         meta: metaOf(shape),
         spec,
         previousSpec,
-        endpoint: at,
+        endpoint: serviceEndpoint,
         updateStatus: shape.updateStatus,
         jobStatus: shape.jobStatus,
       }),

@@ -10,7 +10,15 @@ import {
   type SecretSpec,
 } from "../../model/generated/types.ts";
 import { driver } from "./driver-json.ts";
-import { kept, mapped, named, omitted, record, type Field, type Form } from "./json-codec.ts";
+import {
+  always,
+  mapped,
+  named,
+  omitEmpty,
+  record,
+  type Field,
+  type JsonCodec,
+} from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -31,8 +39,8 @@ interface DataShape extends AnnotationsShape {
 
 const dataFields = {
   ...annotationsFields,
-  data: omitted("Data", base64) satisfies Field<Uint8Array>,
-  templating: omitted("Templating", driver) satisfies Field<Driver>,
+  data: omitEmpty("Data", base64) satisfies Field<Uint8Array>,
+  templating: omitEmpty("Templating", driver) satisfies Field<Driver>,
 };
 const NO_DATA: DataShape = { ...NO_ANNOTATIONS, data: new Uint8Array(0) };
 
@@ -40,12 +48,12 @@ interface SecretShape extends DataShape {
   readonly driver?: Driver | undefined;
 }
 
-export const secretSpec: Form<SecretSpec> = named(
+export const secretSpec: JsonCodec<SecretSpec> = named(
   "SecretSpec",
   mapped(
     record<SecretShape>((fields) => ({ ...NO_DATA, ...fields }), {
       ...dataFields,
-      driver: omitted("Driver", driver),
+      driver: omitEmpty("Driver", driver),
     }),
     ({ name, labels, ...rest }) =>
       makeSecretSpec({ annotations: annotationsOf({ name, labels }), ...rest }),
@@ -55,7 +63,7 @@ export const secretSpec: Form<SecretSpec> = named(
   ),
 );
 
-export const configSpec: Form<ConfigSpec> = named(
+export const configSpec: JsonCodec<ConfigSpec> = named(
   "ConfigSpec",
   mapped(
     record<DataShape>((fields) => ({ ...NO_DATA, ...fields }), dataFields),
@@ -73,24 +81,24 @@ interface ObjectShape<Spec> extends MetaShape {
 }
 
 /** A secret; what it holds is not in it where it comes from. */
-export const secret: Form<Secret> = named(
+export const secret: JsonCodec<Secret> = named(
   "Secret",
   mapped(
     record<ObjectShape<SecretSpec>>(
       (fields) => ({ id: "", ...metaShape(undefined), spec: makeSecretSpec(), ...fields }),
-      { id: kept("ID", text), ...metaFields, spec: kept("Spec", secretSpec) },
+      { id: always("ID", text), ...metaFields, spec: always("Spec", secretSpec) },
     ),
     ({ id, spec, ...meta }) => makeSecret({ id, spec, meta: metaOf(meta) }),
     ({ id, meta, spec }) => ({ id, ...metaShape(meta), spec: spec ?? makeSecretSpec() }),
   ),
 );
 
-export const config: Form<Config> = named(
+export const config: JsonCodec<Config> = named(
   "Config",
   mapped(
     record<ObjectShape<ConfigSpec>>(
       (fields) => ({ id: "", ...metaShape(undefined), spec: makeConfigSpec(), ...fields }),
-      { id: kept("ID", text), ...metaFields, spec: kept("Spec", configSpec) },
+      { id: always("ID", text), ...metaFields, spec: always("Spec", configSpec) },
     ),
     ({ id, spec, ...meta }) => makeConfig({ id, spec, meta: metaOf(meta) }),
     ({ id, meta, spec }) => ({ id, ...metaShape(meta), spec: spec ?? makeConfigSpec() }),

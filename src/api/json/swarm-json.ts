@@ -22,9 +22,9 @@ import {
   type RaftConfig,
   type TaskDefaults,
 } from "../../model/generated/types.ts";
-import { trustOf } from "../certificate-parts.ts";
+import { tlsInfoOf } from "../certificate-parts.ts";
 import { driver } from "./driver-json.ts";
-import { kept, named, nullable, omitted, record, type Form } from "./json-codec.ts";
+import { always, named, nullable, omitEmpty, record, type JsonCodec } from "./json-codec.ts";
 import { metaFields, metaShape, type MetaShape } from "./meta-json.ts";
 import { tlsInfo } from "./node-json.ts";
 import {
@@ -42,78 +42,80 @@ import {
 } from "./values.ts";
 
 /** A model type of which an update says only some members. */
-type Said<T> = { readonly [K in Exclude<keyof T, "unknownFields">]?: T[K] | undefined };
+type Patch<T> = { readonly [K in Exclude<keyof T, "unknownFields">]?: T[K] | undefined };
 
-const same = <T>(fields: T): T => fields;
+const identity = <T>(fields: T): T => fields;
 
-const raft: Form<Said<RaftConfig>> = record<Said<RaftConfig>>(same, {
-  snapshotInterval: omitted("SnapshotInterval", uint64),
-  keepOldSnapshots: omitted("KeepOldSnapshots", uint64IfSet),
-  logEntriesForSlowFollowers: omitted("LogEntriesForSlowFollowers", uint64),
-  electionTick: kept("ElectionTick", uint32),
-  heartbeatTick: kept("HeartbeatTick", uint32),
+const raft: JsonCodec<Patch<RaftConfig>> = record<Patch<RaftConfig>>(identity, {
+  snapshotInterval: omitEmpty("SnapshotInterval", uint64),
+  keepOldSnapshots: omitEmpty("KeepOldSnapshots", uint64IfSet),
+  logEntriesForSlowFollowers: omitEmpty("LogEntriesForSlowFollowers", uint64),
+  electionTick: always("ElectionTick", uint32),
+  heartbeatTick: always("HeartbeatTick", uint32),
 });
 
-const externalCa: Form<ExternalCA> = record<ExternalCA>(makeExternalCA, {
-  protocol: kept(
+const externalCa: JsonCodec<ExternalCA> = record<ExternalCA>(makeExternalCA, {
+  protocol: always(
     "Protocol",
     choice(
       { cfssl: ExternalCA_CAProtocol.CFSSL },
       { unknown: (word) => `invalid protocol: ${JSON.stringify(word)}`, caseless: true },
     ),
   ),
-  url: kept("URL", text),
-  options: omitted("Options", textMap),
-  caCert: kept("CACert", textBytes),
+  url: always("URL", text),
+  options: omitEmpty("Options", textMap),
+  caCert: always("CACert", textBytes),
 });
 
 /** The signing certificate and key only go in: what came back with one of them would be half. */
-const caConfig: Form<Said<CAConfig>> = record<Said<CAConfig>>(same, {
-  nodeCertExpiry: omitted("NodeCertExpiry", duration),
-  externalCas: omitted("ExternalCAs", listOf(externalCa)),
-  signingCaCert: omitted("SigningCACert", { ...textBytes, isEmpty: () => true }),
-  signingCaKey: omitted("SigningCAKey", { ...textBytes, isEmpty: () => true }),
-  forceRotate: omitted("ForceRotate", uint64),
+const caConfig: JsonCodec<Patch<CAConfig>> = record<Patch<CAConfig>>(identity, {
+  nodeCertExpiry: omitEmpty("NodeCertExpiry", duration),
+  externalCas: omitEmpty("ExternalCAs", listOf(externalCa)),
+  signingCaCert: omitEmpty("SigningCACert", { ...textBytes, isEmpty: () => true }),
+  signingCaKey: omitEmpty("SigningCAKey", { ...textBytes, isEmpty: () => true }),
+  forceRotate: omitEmpty("ForceRotate", uint64),
 });
 
 /** A swarm's spec as a request gives it: what it does not say stays as it is. */
 export interface SwarmSpec {
   readonly name?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly orchestration?: Said<OrchestrationConfig> | undefined;
-  readonly raft?: Said<RaftConfig> | undefined;
-  readonly dispatcher?: Said<DispatcherConfig> | undefined;
-  readonly caConfig?: Said<CAConfig> | undefined;
+  readonly orchestration?: Patch<OrchestrationConfig> | undefined;
+  readonly raft?: Patch<RaftConfig> | undefined;
+  readonly dispatcher?: Patch<DispatcherConfig> | undefined;
+  readonly caConfig?: Patch<CAConfig> | undefined;
   readonly taskDefaults?: { readonly logDriver?: Driver | undefined } | undefined;
-  readonly encryption?: Said<EncryptionConfig> | undefined;
+  readonly encryption?: Patch<EncryptionConfig> | undefined;
 }
 
-export const swarmSpec: Form<SwarmSpec> = named(
+export const swarmSpec: JsonCodec<SwarmSpec> = named(
   "SwarmSpec",
-  record<SwarmSpec>(same, {
-    name: omitted("Name", text),
-    labels: kept("Labels", textMap),
-    orchestration: kept(
+  record<SwarmSpec>(identity, {
+    name: omitEmpty("Name", text),
+    labels: always("Labels", textMap),
+    orchestration: always(
       "Orchestration",
-      record<Said<OrchestrationConfig>>(same, {
-        taskHistoryRetentionLimit: omitted("TaskHistoryRetentionLimit", int64IfSet),
+      record<Patch<OrchestrationConfig>>(identity, {
+        taskHistoryRetentionLimit: omitEmpty("TaskHistoryRetentionLimit", int64IfSet),
       }),
     ),
-    raft: kept("Raft", raft),
-    dispatcher: kept(
+    raft: always("Raft", raft),
+    dispatcher: always(
       "Dispatcher",
-      record<Said<DispatcherConfig>>(same, {
-        heartbeatPeriod: omitted("HeartbeatPeriod", duration),
+      record<Patch<DispatcherConfig>>(identity, {
+        heartbeatPeriod: omitEmpty("HeartbeatPeriod", duration),
       }),
     ),
-    caConfig: kept("CAConfig", caConfig),
-    taskDefaults: kept(
+    caConfig: always("CAConfig", caConfig),
+    taskDefaults: always(
       "TaskDefaults",
-      record<Said<TaskDefaults>>(same, { logDriver: omitted("LogDriver", driver) }),
+      record<Patch<TaskDefaults>>(identity, { logDriver: omitEmpty("LogDriver", driver) }),
     ),
-    encryption: kept(
+    encryption: always(
       "EncryptionConfig",
-      record<Said<EncryptionConfig>>(same, { autoLockManagers: kept("AutoLockManagers", flag) }),
+      record<Patch<EncryptionConfig>>(identity, {
+        autoLockManagers: always("AutoLockManagers", flag),
+      }),
     ),
   }),
 );
@@ -128,11 +130,14 @@ export function mergedSpec(spec: SwarmSpec, base: ClusterSpec): ClusterSpec {
       name: spec.name === undefined || spec.name === "" ? annotations.name : spec.name,
       labels: spec.labels ?? annotations.labels,
     },
-    orchestration: makeOrchestrationConfig({ ...base.orchestration, ...said(spec.orchestration) }),
-    raft: makeRaftConfig({ ...base.raft, ...saidAboveZero(spec.raft) }),
+    orchestration: makeOrchestrationConfig({
+      ...base.orchestration,
+      ...definedFields(spec.orchestration),
+    }),
+    raft: makeRaftConfig({ ...base.raft, ...positiveFields(spec.raft) }),
     dispatcher: makeDispatcherConfig({
       heartbeatPeriod:
-        spanIfSaid(spec.dispatcher?.heartbeatPeriod) ?? base.dispatcher?.heartbeatPeriod,
+        nonZeroDuration(spec.dispatcher?.heartbeatPeriod) ?? base.dispatcher?.heartbeatPeriod,
     }),
     caConfig: mergedCa(spec.caConfig ?? {}, base.caConfig),
     taskDefaults: spec.taskDefaults ? makeTaskDefaults(spec.taskDefaults) : base.taskDefaults,
@@ -142,10 +147,10 @@ export function mergedSpec(spec: SwarmSpec, base: ClusterSpec): ClusterSpec {
   });
 }
 
-function mergedCa(ca: Said<CAConfig>, base: CAConfig | undefined): CAConfig {
+function mergedCa(ca: Patch<CAConfig>, base: CAConfig | undefined): CAConfig {
   const last = base?.forceRotate ?? 0;
   return makeCAConfig({
-    nodeCertExpiry: spanIfSaid(ca.nodeCertExpiry) ?? base?.nodeCertExpiry,
+    nodeCertExpiry: nonZeroDuration(ca.nodeCertExpiry) ?? base?.nodeCertExpiry,
     externalCas: ca.externalCas ?? [],
     ...(ca.signingCaCert && { signingCaCert: ca.signingCaCert }),
     ...(ca.signingCaKey && { signingCaKey: ca.signingCaKey }),
@@ -156,22 +161,22 @@ function mergedCa(ca: Said<CAConfig>, base: CAConfig | undefined): CAConfig {
 
 type Present<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
 
-function said<T extends object>(given: T | undefined): Present<T> {
+function definedFields<T extends object>(patch: T | undefined): Present<T> {
   // What is left has the types it had.
   return Object.fromEntries(
-    Object.entries(given ?? {}).filter(([, value]) => value !== undefined),
+    Object.entries(patch ?? {}).filter(([, value]) => value !== undefined),
   ) as Present<T>;
 }
 
-function saidAboveZero({
+function positiveFields({
   keepOldSnapshots,
   ...numbers
-}: Said<RaftConfig> = {}): Partial<RaftConfig> {
+}: Patch<RaftConfig> = {}): Partial<RaftConfig> {
   const positive = Object.entries(numbers).filter(([, value]) => value !== undefined && value > 0);
-  return { ...Object.fromEntries(positive), ...said({ keepOldSnapshots }) };
+  return { ...Object.fromEntries(positive), ...definedFields({ keepOldSnapshots }) };
 }
 
-function spanIfSaid(span: Duration | undefined): Duration | undefined {
+function nonZeroDuration(span: Duration | undefined): Duration | undefined {
   return span && !duration.isEmpty(span) ? span : undefined;
 }
 
@@ -185,26 +190,26 @@ interface SwarmShape extends MetaShape {
   readonly dataPathPort: number;
 }
 
-const clusterShape: Form<SwarmShape> = record<SwarmShape>(
+const clusterShape: JsonCodec<SwarmShape> = record<SwarmShape>(
   (fields) => ({
     id: "",
     ...metaShape(undefined),
     spec: {},
-    tlsInfo: trustOf(undefined),
+    tlsInfo: tlsInfoOf(undefined),
     rootRotationInProgress: false,
     subnetSize: 0,
     dataPathPort: 0,
     ...fields,
   }),
   {
-    id: kept("ID", text),
+    id: always("ID", text),
     ...metaFields,
-    spec: kept("Spec", swarmSpec),
-    tlsInfo: kept("TLSInfo", tlsInfo),
-    rootRotationInProgress: kept("RootRotationInProgress", flag),
+    spec: always("Spec", swarmSpec),
+    tlsInfo: always("TLSInfo", tlsInfo),
+    rootRotationInProgress: always("RootRotationInProgress", flag),
     defaultAddressPool: nullable("DefaultAddrPool", listOf(text)),
-    subnetSize: kept("SubnetSize", uint32),
-    dataPathPort: kept("DataPathPort", uint32),
+    subnetSize: always("SubnetSize", uint32),
+    dataPathPort: always("DataPathPort", uint32),
   },
 );
 
@@ -213,17 +218,17 @@ export const clusterDescription = clusterShape.schema;
 /** The cluster as `docker info` shows it. */
 export function clusterInfo(cluster: Cluster): Readonly<Record<string, unknown>> {
   const { defaultAddressPool } = cluster;
-  const written = clusterShape.write({
+  const json = clusterShape.write({
     id: cluster.id,
     ...metaShape(cluster.meta),
     spec: specShape(cluster.spec ?? makeClusterSpec()),
-    tlsInfo: trustOf(cluster.rootCa),
+    tlsInfo: tlsInfoOf(cluster.rootCa),
     rootRotationInProgress: cluster.rootCa?.rootRotation !== undefined,
     defaultAddressPool: defaultAddressPool.length === 0 ? undefined : defaultAddressPool,
     subnetSize: cluster.subnetSize,
     dataPathPort: cluster.vxlanUdpPort,
   });
-  return written as Readonly<Record<string, unknown>>; // A record is written as an object.
+  return json as Readonly<Record<string, unknown>>; // A record is written as an object.
 }
 
 /** The cluster as a manager shows it, with the tokens that let others join. */

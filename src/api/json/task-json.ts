@@ -20,7 +20,16 @@ import {
   type Version,
   type VolumeAttachment,
 } from "../../model/generated/types.ts";
-import { kept, mapped, named, nullable, omitted, record, shared, type Form } from "./json-codec.ts";
+import {
+  always,
+  mapped,
+  named,
+  nullable,
+  omitEmpty,
+  record,
+  memoized,
+  type JsonCodec,
+} from "./json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -40,7 +49,7 @@ import { taskSpec } from "./service-spec/task-spec-json.ts";
 import { NO_TIME, time } from "./time-json.ts";
 import { choice, int32, listOf, text, count } from "./values.ts";
 
-const taskState: Form<TaskState> = choice(
+const taskState: JsonCodec<TaskState> = choice(
   {
     new: TaskState.NEW,
     pending: TaskState.PENDING,
@@ -69,7 +78,7 @@ interface TaskStatusShape {
   readonly portStatus: PortStatus;
 }
 
-const taskStatus: Form<TaskStatus> = named(
+const taskStatus: JsonCodec<TaskStatus> = named(
   "TaskStatus",
   mapped(
     record<TaskStatusShape>(
@@ -82,21 +91,21 @@ const taskStatus: Form<TaskStatus> = named(
         ...fields,
       }),
       {
-        timestamp: kept("Timestamp", time),
-        state: omitted("State", taskState),
-        message: omitted("Message", text),
-        err: omitted("Err", text),
-        container: omitted(
+        timestamp: always("Timestamp", time),
+        state: omitEmpty("State", taskState),
+        message: omitEmpty("Message", text),
+        err: omitEmpty("Err", text),
+        container: omitEmpty(
           "ContainerStatus",
           record<ContainerStatus>(makeContainerStatus, {
-            containerId: kept("ContainerID", text),
-            pid: kept("PID", int32),
-            exitCode: kept("ExitCode", int32),
+            containerId: always("ContainerID", text),
+            pid: always("PID", int32),
+            exitCode: always("ExitCode", int32),
           }),
         ),
-        portStatus: kept(
+        portStatus: always(
           "PortStatus",
-          record<PortStatus>(makePortStatus, { ports: omitted("Ports", listOf(portConfig)) }),
+          record<PortStatus>(makePortStatus, { ports: omitEmpty("Ports", listOf(portConfig)) }),
         ),
       },
     ),
@@ -117,12 +126,12 @@ interface AttachmentShape {
   readonly addresses: readonly string[];
 }
 
-const networkAttachment: Form<NetworkAttachment> = named(
+const networkAttachment: JsonCodec<NetworkAttachment> = named(
   "NetworkAttachment",
   mapped(
     record<AttachmentShape>((fields) => ({ network: makeNetwork(), addresses: [], ...fields }), {
-      network: kept("Network", network),
-      addresses: omitted("Addresses", listOf(text)),
+      network: always("Network", network),
+      addresses: omitEmpty("Addresses", listOf(text)),
     }),
     (shape) => makeNetworkAttachment(shape),
     ({ network: to = makeNetwork(), addresses }) => ({ network: to, addresses }),
@@ -143,13 +152,16 @@ interface TaskShape extends MetaShape, AnnotationsShape {
   readonly volumes?: readonly VolumeAttachment[] | undefined;
 }
 
-const volumeAttachment: Form<VolumeAttachment> = record<VolumeAttachment>(makeVolumeAttachment, {
-  id: omitted("ID", text),
-  source: omitted("Source", text),
-  target: omitted("Target", text),
-});
+const volumeAttachment: JsonCodec<VolumeAttachment> = record<VolumeAttachment>(
+  makeVolumeAttachment,
+  {
+    id: omitEmpty("ID", text),
+    source: omitEmpty("Source", text),
+    target: omitEmpty("Target", text),
+  },
+);
 
-const shape: Form<TaskShape> = record<TaskShape>(
+const shape: JsonCodec<TaskShape> = record<TaskShape>(
   (fields) => ({
     id: "",
     ...metaShape(undefined),
@@ -165,50 +177,50 @@ const shape: Form<TaskShape> = record<TaskShape>(
     ...fields,
   }),
   {
-    id: kept("ID", text),
+    id: always("ID", text),
     ...metaFields,
     ...annotationsFields,
     // The tasks of a service have one spec.
-    spec: kept("Spec", shared(taskSpec)),
-    serviceId: omitted("ServiceID", text),
-    slot: omitted("Slot", count),
-    nodeId: omitted("NodeID", text),
-    status: kept("Status", taskStatus),
-    desiredState: omitted("DesiredState", taskState),
-    networks: omitted("NetworksAttachments", listOf(networkAttachment)),
-    genericResources: omitted("GenericResources", genericResources),
-    jobIteration: omitted("JobIteration", version),
+    spec: always("Spec", memoized(taskSpec)),
+    serviceId: omitEmpty("ServiceID", text),
+    slot: omitEmpty("Slot", count),
+    nodeId: omitEmpty("NodeID", text),
+    status: always("Status", taskStatus),
+    desiredState: omitEmpty("DesiredState", taskState),
+    networks: omitEmpty("NetworksAttachments", listOf(networkAttachment)),
+    genericResources: omitEmpty("GenericResources", genericResources),
+    jobIteration: omitEmpty("JobIteration", version),
     volumes: nullable("Volumes", listOf(volumeAttachment)),
   },
 );
 
 /** One task, as its manager knows it. */
-export const task: Form<Task> = named(
+export const task: JsonCodec<Task> = named(
   "Task",
   mapped(
     shape,
-    ({ name, labels, version: at, createdAt, updatedAt, genericResources: claimed, ...given }) =>
+    ({ name, labels, version: at, createdAt, updatedAt, genericResources: claimed, ...fields }) =>
       makeTask({
-        ...given,
+        ...fields,
         meta: metaOf({ version: at, createdAt, updatedAt }),
         annotations: annotationsOf({ name, labels }),
         assignedGenericResources: claimed,
-        volumes: given.volumes ?? [],
+        volumes: fields.volumes ?? [],
       }),
-    (given) => ({
-      id: given.id,
-      ...metaShape(given.meta),
-      ...annotationsShape(given.annotations),
-      spec: given.spec ?? makeTaskSpec(),
-      serviceId: given.serviceId,
-      slot: given.slot,
-      nodeId: given.nodeId,
-      status: given.status ?? makeTaskStatus(),
-      desiredState: given.desiredState,
-      networks: given.networks,
-      genericResources: given.assignedGenericResources,
-      jobIteration: given.jobIteration,
-      volumes: given.volumes.length === 0 ? undefined : given.volumes,
+    (fields) => ({
+      id: fields.id,
+      ...metaShape(fields.meta),
+      ...annotationsShape(fields.annotations),
+      spec: fields.spec ?? makeTaskSpec(),
+      serviceId: fields.serviceId,
+      slot: fields.slot,
+      nodeId: fields.nodeId,
+      status: fields.status ?? makeTaskStatus(),
+      desiredState: fields.desiredState,
+      networks: fields.networks,
+      genericResources: fields.assignedGenericResources,
+      jobIteration: fields.jobIteration,
+      volumes: fields.volumes.length === 0 ? undefined : fields.volumes,
     }),
   ),
 );

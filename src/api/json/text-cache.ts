@@ -1,5 +1,5 @@
 import { stringifyJson } from "../../base/json.ts";
-import type { Form } from "./json-codec.ts";
+import type { JsonCodec } from "./json-codec.ts";
 
 /** Characters of each of two generations: some 25,000 tasks, and as many again. */
 const GENERATION_CHARS = 16 * 2 ** 20;
@@ -10,21 +10,21 @@ const GENERATION_CHARS = 16 * 2 ** 20;
  * `generationChars` characters at most, and an object beyond; nothing of objects that are gone.
  */
 export class TextCache<T extends object> {
-  readonly #form: Form<T>;
+  readonly #codec: JsonCodec<T>;
   readonly #generationChars: number;
   #young = new WeakMap<T, string>();
   #old = new WeakMap<T, string>();
   #youngChars = 0;
 
-  constructor(form: Form<T>, generationChars = GENERATION_CHARS) {
-    this.#form = form;
+  constructor(codec: JsonCodec<T>, generationChars = GENERATION_CHARS) {
+    this.#codec = codec;
     this.#generationChars = generationChars;
   }
 
   textOf(object: T): string {
     const young = this.#young.get(object);
     if (young !== undefined) return young;
-    const text = this.#old.get(object) ?? stringifyJson(this.#form.write(object));
+    const text = this.#old.get(object) ?? stringifyJson(this.#codec.write(object));
     this.#young.set(object, text);
     this.#youngChars += text.length;
     if (this.#youngChars >= this.#generationChars) {

@@ -1,19 +1,19 @@
 import { parseIsoTime } from "../../base/iso-time.ts";
 import type { Timestamp } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import type { Form } from "./json-codec.ts";
+import type { JsonCodec } from "./json-codec.ts";
 import { text } from "./values.ts";
 
 const MS_PER_S = 1000;
 const RFC3339 = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:\.(\d{1,9}))?(Z|[+-]\d{2}:\d{2})$/;
 
 /** A moment as RFC 3339 in UTC, the fraction without trailing zeros. */
-export const time: Form<Timestamp> = {
+export const time: JsonCodec<Timestamp> = {
   read: (value, path) => {
-    const given = text.read(value, path);
-    const [, moment, fraction = "", zone] = RFC3339.exec(given) ?? [];
-    const ms = moment === undefined ? undefined : parseIsoTime(`${moment}${zone ?? "Z"}`);
-    if (ms === undefined) return badRequest(`invalid JSON: parsing time "${given}" in ${path}`);
+    const input = text.read(value, path);
+    const [, dateTime, fraction = "", zone] = RFC3339.exec(input) ?? [];
+    const ms = dateTime === undefined ? undefined : parseIsoTime(`${dateTime}${zone ?? "Z"}`);
+    if (ms === undefined) return badRequest(`invalid JSON: parsing time "${input}" in ${path}`);
     return { seconds: ms / MS_PER_S, nanos: Number(fraction.padEnd(9, "0")) };
   },
   write: ({ seconds, nanos }) => {

@@ -2,7 +2,7 @@ import { isRecord } from "../../base/is-record.ts";
 import type { Integer } from "../../base/integer.ts";
 import type { Duration } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import { refuseKind, type Form } from "./json-codec.ts";
+import { refuseKind, type JsonCodec } from "./json-codec.ts";
 
 const NANOS_PER_SECOND = 1_000_000_000;
 
@@ -13,14 +13,14 @@ const RANGES = {
   "time.Duration": [-(2n ** 63n), 2n ** 63n - 1n],
 } as const;
 
-export const text: Form<string> = {
+export const text: JsonCodec<string> = {
   read: (value, path) => (typeof value === "string" ? value : refuseKind(value, path, "string")),
   write: (value) => value,
   isEmpty: (value) => value === "",
   schema: () => ({ type: "string" }),
 };
 
-export const flag: Form<boolean> = {
+export const flag: JsonCodec<boolean> = {
   read: (value, path) => (typeof value === "boolean" ? value : refuseKind(value, path, "bool")),
   write: (value) => value,
   isEmpty: (value) => !value,
@@ -28,47 +28,47 @@ export const flag: Form<boolean> = {
 };
 
 /** A flag of which "no" differs from "not said". */
-export const tristate: Form<boolean> = { ...flag, isEmpty: () => false };
+export const tristate: JsonCodec<boolean> = { ...flag, isEmpty: () => false };
 
-export const int64: Form<Integer> = {
+export const int64: JsonCodec<Integer> = {
   read: (value, path) => integer(value, path, "int64"),
   write: (value) => value,
   isEmpty: (value) => value === 0,
   schema: () => ({ type: "integer", format: "int64" }),
 };
 
-export const uint64: Form<Integer> = {
+export const uint64: JsonCodec<Integer> = {
   ...int64,
   read: (value, path) => integer(value, path, "uint64"),
   schema: () => ({ type: "integer", format: "uint64", minimum: 0 }),
 };
 
 /** A number of which zero differs from "not said". */
-export const uint64IfSet: Form<Integer> = { ...uint64, isEmpty: () => false };
-export const int64IfSet: Form<Integer> = { ...int64, isEmpty: () => false };
+export const uint64IfSet: JsonCodec<Integer> = { ...uint64, isEmpty: () => false };
+export const int64IfSet: JsonCodec<Integer> = { ...int64, isEmpty: () => false };
 
 /** A number that the cluster sets, not its users: it stays below 2^53. */
-export const count: Form<number> = {
-  read: (value, path) => whole(value, path, "uint64", 0),
+export const count: JsonCodec<number> = {
+  read: (value, path) => safeInteger(value, path, "uint64", 0),
   write: (value) => value,
   isEmpty: (value) => value === 0,
   schema: uint64.schema,
 };
 
-export const int32: Form<number> = {
+export const int32: JsonCodec<number> = {
   ...count,
-  read: (value, path) => whole(value, path, "int32", -(2 ** 31), 2 ** 31 - 1),
+  read: (value, path) => safeInteger(value, path, "int32", -(2 ** 31), 2 ** 31 - 1),
   schema: () => ({ type: "integer", format: "int32", minimum: -(2 ** 31), maximum: 2 ** 31 - 1 }),
 };
 
-export const uint32: Form<number> = {
+export const uint32: JsonCodec<number> = {
   ...count,
-  read: (value, path) => whole(value, path, "uint32", 0, 2 ** 32 - 1),
+  read: (value, path) => safeInteger(value, path, "uint32", 0, 2 ** 32 - 1),
   schema: () => ({ type: "integer", format: "uint32", minimum: 0, maximum: 2 ** 32 - 1 }),
 };
 
 /** A fraction that the wire carries in 32 bits: written as the shortest number that means it. */
-export const float32: Form<number> = {
+export const float32: JsonCodec<number> = {
   read: (value, path) =>
     typeof value === "number" || typeof value === "bigint"
       ? Math.fround(Number(value))
@@ -85,7 +85,7 @@ export const float32: Form<number> = {
 };
 
 /** Nanoseconds; zero counts as not said. */
-export const duration: Form<Duration> = {
+export const duration: JsonCodec<Duration> = {
   read: (value, path) => {
     const nanos = integer(value, path, "time.Duration");
     if (typeof nanos === "bigint") {
@@ -105,10 +105,10 @@ export const duration: Form<Duration> = {
 };
 
 /** Nanoseconds, of which zero differs from "not said". */
-export const durationIfSet: Form<Duration> = { ...duration, isEmpty: () => false };
+export const durationIfSet: JsonCodec<Duration> = { ...duration, isEmpty: () => false };
 
 /** Bytes as standard base64. */
-export const base64: Form<Uint8Array> = {
+export const base64: JsonCodec<Uint8Array> = {
   read: (value, path) => {
     // Some encoders break lines. Source: Go, encoding/base64.
     const encoded = text.read(value, path).replace(/[\r\n]+/g, "");
@@ -123,14 +123,14 @@ export const base64: Form<Uint8Array> = {
 };
 
 /** Bytes that are text: certificates. */
-export const textBytes: Form<Uint8Array> = {
+export const textBytes: JsonCodec<Uint8Array> = {
   read: (value, path) => new Uint8Array(Buffer.from(text.read(value, path), "utf8")),
   write: (value) => Buffer.from(value).toString("utf8"),
   isEmpty: (value) => value.length === 0,
   schema: () => ({ type: "string" }),
 };
 
-export function listOf<T>(item: Form<T>): Form<readonly T[]> {
+export function listOf<T>(item: JsonCodec<T>): JsonCodec<readonly T[]> {
   return {
     read: (value, path) => {
       if (!Array.isArray(value)) return refuseKind(value, path, "[]");
@@ -138,12 +138,12 @@ export function listOf<T>(item: Form<T>): Form<readonly T[]> {
     },
     write: (value) => value.map((each) => item.write(each)),
     isEmpty: (value) => value.length === 0,
-    schema: (naming) => ({ type: "array", items: item.schema(naming) }),
+    schema: (registry) => ({ type: "array", items: item.schema(registry) }),
   };
 }
 
 /** Names and texts; written in the order of the names. */
-export const textMap: Form<Readonly<Record<string, string>>> = {
+export const textMap: JsonCodec<Readonly<Record<string, string>>> = {
   read: (value, path) => {
     if (!isRecord(value)) {
       return refuseKind(value, path, "map[string]string");
@@ -159,7 +159,7 @@ export const textMap: Form<Readonly<Record<string, string>>> = {
   write: (value) =>
     Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))),
   isEmpty: (value) => Object.keys(value).length === 0,
-  schema: (naming) => ({ type: "object", additionalProperties: text.schema(naming) }),
+  schema: (registry) => ({ type: "object", additionalProperties: text.schema(registry) }),
 };
 
 interface ChoiceOptions<T> {
@@ -175,7 +175,7 @@ interface ChoiceOptions<T> {
 export function choice<T extends number>(
   words: Readonly<Record<string, T>>,
   options: ChoiceOptions<T>,
-): Form<T> {
+): JsonCodec<T> {
   const names = new Map(Object.entries(words).map(([word, value]) => [value, word]));
   return {
     read: (value, path) => {
@@ -196,19 +196,19 @@ export function choice<T extends number>(
 /** Large ones are bigint, as `parseJson` reads them. */
 function integer(value: unknown, path: string, type: keyof typeof RANGES): Integer {
   const isWhole = typeof value === "bigint" || Number.isSafeInteger(value);
-  const [least, most] = RANGES[type];
-  const given = value as Integer; // Checked above.
-  return isWhole && given >= least && given <= most ? given : refuseKind(value, path, type);
+  const [min, max] = RANGES[type];
+  const number = value as Integer; // Checked above.
+  return isWhole && number >= min && number <= max ? number : refuseKind(value, path, type);
 }
 
-function whole(
+function safeInteger(
   value: unknown,
   path: string,
   type: string,
-  least: number,
-  most = Number.MAX_SAFE_INTEGER,
+  min: number,
+  max = Number.MAX_SAFE_INTEGER,
 ): number {
   if (typeof value !== "number" || !Number.isInteger(value)) return refuseKind(value, path, type);
-  if (value < least || value > most) return refuseKind(value, path, type);
+  if (value < min || value > max) return refuseKind(value, path, type);
   return value;
 }

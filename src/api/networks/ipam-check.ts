@@ -30,34 +30,36 @@ function problemsOf({ subnet: text, range, gateway, reserved }: IPAMConfig): rea
   if (text === "") return [];
   const subnet = parseIpSubnet(text);
   if (!subnet) return [`invalid subnet ${text}: ${NO_CIDR}`];
-  const found: string[] = [];
-  if (!isMasked(subnet)) found.push(`invalid subnet ${text}: it should be ${formatSubnet(subnet)}`);
-  if (range !== "") found.push(...rangeProblems(range, subnet));
-  const given = [
+  const problems: string[] = [];
+  if (!isMasked(subnet))
+    problems.push(`invalid subnet ${text}: it should be ${formatSubnet(subnet)}`);
+  if (range !== "") problems.push(...rangeProblems(range, subnet));
+  const addresses = [
     ["gateway", gateway, gateway],
     ...Object.entries(reserved).map(([name, value]) => ["auxiliary address", name, value]),
   ];
-  for (const [kind = "", name = "", value = ""] of given) {
+  for (const [kind = "", name = "", value = ""] of addresses) {
     const problem = value === "" ? undefined : addressProblem(value, subnet);
-    if (problem !== undefined) found.push(`invalid ${kind} ${name}: ${problem}`);
+    if (problem !== undefined) problems.push(`invalid ${kind} ${name}: ${problem}`);
   }
-  return found;
+  return problems;
 }
 
 function rangeProblems(text: string, subnet: IpSubnet): readonly string[] {
   const range = parseIpSubnet(text);
-  const wrong = (problem: string): string => `invalid ip-range ${text}: ${problem}`;
-  if (!range) return [wrong(NO_CIDR)];
-  if (!sameFamily(range, subnet)) return [wrong(`parent subnet is an ${familyOf(subnet)} block`)];
-  const parent = writtenAs(subnet);
-  const found: string[] = [];
+  const describe = (problem: string): string => `invalid ip-range ${text}: ${problem}`;
+  if (!range) return [describe(NO_CIDR)];
+  if (!sameFamily(range, subnet))
+    return [describe(`parent subnet is an ${familyOf(subnet)} block`)];
+  const parent = formatUnmasked(subnet);
+  const problems: string[] = [];
   if (range.prefixBits < subnet.prefixBits) {
-    found.push(wrong(`CIDR block is bigger than its parent subnet ${parent}`));
+    problems.push(describe(`CIDR block is bigger than its parent subnet ${parent}`));
   }
-  if (!isMasked(range)) found.push(wrong(`it should be ${formatSubnet(range)}`));
+  if (!isMasked(range)) problems.push(describe(`it should be ${formatSubnet(range)}`));
   if (!overlap(range, subnet))
-    found.push(wrong(`parent subnet ${parent} doesn't contain ip-range`));
-  return found;
+    problems.push(describe(`parent subnet ${parent} doesn't contain ip-range`));
+  return problems;
 }
 
 function addressProblem(text: string, subnet: IpSubnet): string | undefined {
@@ -67,7 +69,7 @@ function addressProblem(text: string, subnet: IpSubnet): string | undefined {
     return `parent subnet is an ${familyOf(subnet)} block`;
   }
   if (containsIp(subnet, address)) return undefined;
-  return `parent subnet ${writtenAs(subnet)} doesn't contain this address`;
+  return `parent subnet ${formatUnmasked(subnet)} doesn't contain this address`;
 }
 
 function isMasked(subnet: IpSubnet): boolean {
@@ -83,6 +85,6 @@ function familyOf({ address }: IpSubnet): string {
 }
 
 /** With what is after the prefix, which `formatSubnet` leaves out. */
-function writtenAs({ address, prefixBits }: IpSubnet): string {
+function formatUnmasked({ address, prefixBits }: IpSubnet): string {
   return `${formatIp(address)}/${prefixBits - (isIpv4(address) ? 96 : 0)}`;
 }

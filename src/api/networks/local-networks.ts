@@ -1,9 +1,9 @@
 import { ApiError } from "../api-error.ts";
-import type { EngineDoor } from "../engine/local-engine.ts";
-import { askEngine, type EngineAnswer } from "../engine/ask.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
+import { callEngine, type EngineResponse } from "../engine/ask.ts";
 
 /** On networks by which the engine carries one of the cluster's; its value is that one's id. */
-const CARRIED_LABEL = "io.skein.network";
+const SWARM_NETWORK_LABEL = "io.skein.network";
 
 /** A network of the engine's, in its own words. */
 export interface LocalNetwork {
@@ -16,33 +16,38 @@ export interface LocalNetwork {
 
 /** The networks that a node's engine has by itself. Those of another swarm it may be in are not shown. */
 export class LocalNetworks {
-  readonly #door: EngineDoor;
+  readonly #engine: LocalEngine;
 
-  constructor(door: EngineDoor) {
-    this.#door = door;
+  constructor(engine: LocalEngine) {
+    this.#engine = engine;
   }
 
   /** What the engine lists, asked with this path and query; nothing while it does not answer. */
   async list(url: string, signal: AbortSignal): Promise<readonly LocalNetwork[]> {
     try {
-      const { value } = await this.ask("GET", url, signal);
-      const listed: readonly unknown[] = Array.isArray(value) ? value : [];
-      return listed.map(networkOf).filter(({ json }) => json["Scope"] !== "swarm");
+      const { value } = await this.request("GET", url, signal);
+      const networks: readonly unknown[] = Array.isArray(value) ? value : [];
+      return networks.map(networkOf).filter(({ json }) => json["Scope"] !== "swarm");
     } catch (error) {
       if (error instanceof ApiError && error.status === 503) return [];
       throw error;
     }
   }
 
-  ask(method: string, url: string, signal: AbortSignal, body?: unknown): Promise<EngineAnswer> {
-    return askEngine(this.#door, { method, url, signal, body });
+  request(
+    method: string,
+    url: string,
+    signal: AbortSignal,
+    body?: unknown,
+  ): Promise<EngineResponse> {
+    return callEngine(this.#engine, { method, url, signal, body });
   }
 }
 
-export function networkOf(given: unknown): LocalNetwork {
-  const json = (typeof given === "object" ? given : {}) as Readonly<Record<string, unknown>>; // JSON.
+export function networkOf(value: unknown): LocalNetwork {
+  const json = (typeof value === "object" ? value : {}) as Readonly<Record<string, unknown>>; // JSON.
   const labels = (json["Labels"] ?? {}) as Readonly<Record<string, unknown>>; // Texts by names.
-  const carries = labels[CARRIED_LABEL];
+  const carries = labels[SWARM_NETWORK_LABEL];
   return {
     id: textOf(json["Id"]),
     name: textOf(json["Name"]),

@@ -5,14 +5,14 @@ import {
   type Network,
 } from "../../model/generated/types.ts";
 import { ControlService } from "../../wire/generated/services.ts";
-import { ApiError, answerOf, badRequest } from "../api-error.ts";
+import { ApiError, errorResponseOf, badRequest } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { LocalNetwork, LocalNetworks } from "./local-networks.ts";
 
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
 /** A network, of the cluster or of this node's engine. */
-export interface Found {
+export interface NetworkMatch {
   readonly id: string;
   readonly name: string;
   /** One of the two is there. */
@@ -29,31 +29,31 @@ export async function findNetwork(
   input: string,
   signal: AbortSignal,
   onlyLocal = false,
-): Promise<Found> {
-  const own = (await local?.list("/networks", signal)) ?? [];
-  const carriers = new Map(own.map(({ id, carries }) => [carries ?? "", id]));
+): Promise<NetworkMatch> {
+  const localNetworks = (await local?.list("/networks", signal)) ?? [];
+  const localIds = new Map(localNetworks.map(({ id, carries }) => [carries ?? "", id]));
   const networks = onlyLocal ? [] : await clusterNetworks(control, local, signal);
-  const found: readonly Found[] = [
+  const found: readonly NetworkMatch[] = [
     ...networks
       // Every engine has these by itself, and shows its own.
-      .filter((each) => own.length === 0 || !isPredefined(each))
+      .filter((each) => localNetworks.length === 0 || !isPredefined(each))
       .map((swarm) => {
         const { id } = swarm;
-        return { id, name: nameOf(swarm), swarm, carrier: carriers.get(id) };
+        return { id, name: nameOf(swarm), swarm, carrier: localIds.get(id) };
       }),
-    ...own
+    ...localNetworks
       .filter(({ carries }) => carries === undefined)
       .map((each) => ({ id: each.id, name: each.name, local: each })),
   ];
-  return chosen(found, input);
+  return pickOne(found, input);
 }
 
 export async function allNetworks(
   control: ControlCall,
   signal: AbortSignal,
 ): Promise<readonly Network[]> {
-  const asked = makeListNetworksRequest({ filters: makeListNetworksRequest_Filters() });
-  return (await control(ControlService.ListNetworks, asked, signal)).networks;
+  const request = makeListNetworksRequest({ filters: makeListNetworksRequest_Filters() });
+  return (await control(ControlService.ListNetworks, request, signal)).networks;
 }
 
 /** The cluster's networks; none where this node cannot say and the engine has its own to show. */
@@ -66,28 +66,28 @@ export async function clusterNetworks(
     return await allNetworks(control, signal);
   } catch (error) {
     const isKnown = error instanceof ApiError || error instanceof OperationalError;
-    if (local && isKnown && answerOf(error).status >= 500) return [];
+    if (local && isKnown && errorResponseOf(error).status >= 500) return [];
     throw error;
   }
 }
 
 /** The one of the cluster's networks that `input` means. */
 export function pickNetwork(networks: readonly Network[], input: string): Network {
-  return chosen(
+  return pickOne(
     networks.map((network) => ({ id: network.id, name: nameOf(network), network })),
     input,
   ).network;
 }
 
 /** By its id, else by its name, else by the beginning of its id. */
-function chosen<T extends { readonly id: string; readonly name: string }>(
+function pickOne<T extends { readonly id: string; readonly name: string }>(
   all: readonly T[],
   input: string,
 ): T {
   const exact = all.filter(({ id }) => id === input);
   const named = exact.length > 0 ? exact : all.filter(({ name }) => name === input);
-  const begun = all.filter(({ id }) => input !== "" && id.startsWith(input));
-  const [found, by] = named.length > 0 ? [named, "name"] : [begun, "ID prefix"];
+  const byPrefix = all.filter(({ id }) => input !== "" && id.startsWith(input));
+  const [found, by] = named.length > 0 ? [named, "name"] : [byPrefix, "ID prefix"];
   const [only] = found;
   if (!only) throw new ApiError(404, `network ${input} not found`);
   if (found.length === 1) return only;

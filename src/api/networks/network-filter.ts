@@ -9,23 +9,23 @@ export const NETWORK_FILTERS: readonly string[] = [
 ];
 
 /** Whether a list with these filters shows one of the cluster's networks. */
-export function isShown(network: Network, filters: Filters): boolean {
+export function matchesListFilters(network: Network, filters: Filters): boolean {
   const name = nameOf(network);
   const labels = network.spec?.annotations?.labels ?? {};
   if (isPredefined(network)) return false;
-  const any = (key: string, meets: (wish: string) => boolean): boolean => {
-    const wishes = valuesOf(filters, key);
-    return wishes.length === 0 || wishes.some(meets);
+  const any = (key: string, matches: (value: string) => boolean): boolean => {
+    const values = valuesOf(filters, key);
+    return values.length === 0 || values.some(matches);
   };
   const driver = network.driverState?.name ?? network.spec?.driverConfig?.name ?? "";
   return (
-    any("driver", (wish) => wish === driver) &&
-    any("id", (wish) => network.id.startsWith(wish)) &&
-    any("name", (wish) => name.includes(wish)) &&
-    any("scope", (wish) => wish === "swarm") &&
-    any("type", (wish) => wish === "custom") &&
-    any("idOrName", (wish) => network.id === wish || name === wish) &&
-    any("dangling", (wish) => !["1", "t", "true"].includes(wish.toLowerCase())) &&
+    any("driver", (value) => value === driver) &&
+    any("id", (value) => network.id.startsWith(value)) &&
+    any("name", (value) => name.includes(value)) &&
+    any("scope", (value) => value === "swarm") &&
+    any("type", (value) => value === "custom") &&
+    any("idOrName", (value) => network.id === value || name === value) &&
+    any("dangling", (value) => !["1", "t", "true"].includes(value.toLowerCase())) &&
     Object.entries(labelsIn(filters, "label")).every(hasLabel(labels))
   );
 }
@@ -42,9 +42,9 @@ export function isPrunable(network: Network, filters: Filters): boolean {
 
 function hasLabel(
   labels: Readonly<Record<string, string>>,
-): (wish: readonly [key: string, value: string]) => boolean {
+): (value: readonly [key: string, value: string]) => boolean {
   return ([key, value]) => {
-    const held = ownValue(labels, key);
-    return value === "" ? held !== undefined : held === value;
+    const actual = ownValue(labels, key);
+    return value === "" ? actual !== undefined : actual === value;
   };
 }

@@ -14,7 +14,7 @@ export type Json = Readonly<Record<string, unknown>>;
 const MODES = new Set(["", "default", "bridge", "host", "none", "nat"]);
 
 /** The networks that a container to be created names, the engine's or the cluster's. */
-export function networksNamed(body: Json): readonly string[] {
+export function referencedNetworks(body: Json): readonly string[] {
   const mode = textOf(membersOf(body["HostConfig"])["NetworkMode"]);
   const named = [mode, ...Object.keys(endpointsOf(body))];
   return [...new Set(named)].filter((name) => !MODES.has(name) && !name.startsWith("container:"));
@@ -24,11 +24,11 @@ export function networksNamed(body: Json): readonly string[] {
  * What the engine is asked for instead: it knows nothing of the cluster's networks, which the node's
  * agent joins the container to when it runs. `networks` are the cluster's by how `body` calls them.
  */
-export function onClusterNetworks(body: Json, networks: ReadonlyMap<string, Network>): Json {
+export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Network>): Json {
   const host = membersOf(body["HostConfig"]);
   const labels = membersOf(body["Labels"]);
   const endpoints = endpointsOf(body);
-  const asked = [...networks].map(([reference, network]): AskedNetwork => {
+  const attachments = [...networks].map(([reference, network]): AskedNetwork => {
     const endpoint = membersOf(endpoints[reference]);
     refuseUnjoinable(reference, network, endpoint);
     const name = network.spec?.annotations?.name ?? reference;
@@ -41,7 +41,7 @@ export function onClusterNetworks(body: Json, networks: ReadonlyMap<string, Netw
   const before = parseAskedNetworks(textOf(labels[ASKING_LABEL]));
   return {
     ...body,
-    Labels: { ...labels, [ASKING_LABEL]: formatAskedNetworks([...before, ...asked]) },
+    Labels: { ...labels, [ASKING_LABEL]: formatAskedNetworks([...before, ...attachments]) },
     HostConfig: { ...host, NetworkMode: otherMode },
     NetworkingConfig: {
       ...membersOf(body["NetworkingConfig"]),

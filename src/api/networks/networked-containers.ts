@@ -13,20 +13,20 @@ import { CONTAINERS } from "../http/body-limits.ts";
 import type { ControlCall } from "../control-client.ts";
 import { findNetwork } from "./network-choice.ts";
 import { readBody } from "../http/request-body.ts";
-import { askEngine } from "../engine/ask.ts";
-import type { EngineDoor } from "../engine/local-engine.ts";
+import { callEngine } from "../engine/ask.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import {
   membersOf,
-  networksNamed,
-  onClusterNetworks,
+  referencedNetworks,
+  withClusterNetworks,
   textOf,
   type Json,
 } from "./networked-container.ts";
-import { handBack, handOver } from "../engine/pass-through.ts";
+import { forwardResponse, forwardRequest } from "../engine/pass-through.ts";
 
 export interface NetworkedContainersDeps {
-  readonly engine: EngineDoor;
+  readonly engine: LocalEngine;
   readonly control: ControlCall;
   readonly clock: Clock;
 }
@@ -34,8 +34,8 @@ export interface NetworkedContainersDeps {
 const CREATE = /^(?:\/v[0-9.]+)?\/containers\/create$/;
 const START = /^((?:\/v[0-9.]+)?\/containers\/[^/]+)\/start$/;
 /** How long a container that runs is waited for to be on its networks, and how often it is looked at. */
-const JOINED_WITHIN_MS = 5_000;
-const LOOK_MS = 100;
+const ATTACH_TIMEOUT_MS = 5_000;
+const POLL_MS = 100;
 
 /**
  * Containers that clients run by themselves, on networks of the cluster: what the engine is asked for
@@ -61,66 +61,69 @@ export class NetworkedContainers {
     const [, container] = START.exec(path) ?? [];
     if (container === undefined && !CREATE.test(path)) return false;
     const { engine } = this.#deps;
-    const body = container === undefined ? await this.#creation(incoming, signal) : undefined;
-    const answer = await handOver(engine, incoming, signal, body && { body });
-    if (container !== undefined && answer.statusCode === 204) await this.#joined(container, signal);
-    await handBack(answer, response, signal);
+    const body = container === undefined ? await this.#createBody(incoming, signal) : undefined;
+    const upstream = await forwardRequest(engine, incoming, signal, body && { body });
+    if (container !== undefined && upstream.statusCode === 204)
+      await this.#waitUntilAttached(container, signal);
+    await forwardResponse(upstream, response, signal);
     return true;
   }
 
   /** What the engine is asked to create: byte for byte what came, unless that names a network of the cluster's. */
-  async #creation(incoming: IncomingMessage, signal: AbortSignal): Promise<Buffer> {
+  async #createBody(incoming: IncomingMessage, signal: AbortSignal): Promise<Buffer> {
     const bytes = await readBody(incoming, CONTAINERS.bytes);
     const body = jsonIn(bytes);
     const networks = new Map<string, Network>();
-    for (const reference of networksNamed(body)) {
-      const network = await this.#ofCluster(reference, signal);
+    for (const reference of referencedNetworks(body)) {
+      const network = await this.#findClusterNetwork(reference, signal);
       if (network) networks.set(reference, network);
     }
     if (networks.size === 0) return bytes;
-    return Buffer.from(stringifyJson(onClusterNetworks(body, networks)));
+    return Buffer.from(stringifyJson(withClusterNetworks(body, networks)));
   }
 
   /** Undefined for a network of the engine's own, or for none: the engine knows what to say of these. */
-  async #ofCluster(reference: string, signal: AbortSignal): Promise<Network | undefined> {
+  async #findClusterNetwork(reference: string, signal: AbortSignal): Promise<Network | undefined> {
     try {
       return (await findNetwork(this.#deps.control, this.#local, reference, signal)).swarm;
     } catch (error) {
       if (!(error instanceof ApiError && error.status === 404)) throw error;
-      return this.#carried(reference, signal);
+      return this.#findOnWorker(reference, signal);
     }
   }
 
   /** Workers know of the networks that they carry, and leave it to managers who may join them. */
-  async #carried(reference: string, signal: AbortSignal): Promise<Network | undefined> {
-    const own = await this.#local.list("/networks", signal);
-    const carrier = own.find(({ name, carries }) => carries !== undefined && name === reference);
-    if (!carrier) return undefined;
+  async #findOnWorker(reference: string, signal: AbortSignal): Promise<Network | undefined> {
+    const localNetworks = await this.#local.list("/networks", signal);
+    const backingNetwork = localNetworks.find(
+      ({ name, carries }) => carries !== undefined && name === reference,
+    );
+    if (!backingNetwork) return undefined;
     const annotations = makeAnnotations({ name: reference });
     return makeNetwork({ spec: makeNetworkSpec({ annotations, attachable: true }) });
   }
 
-  async #joined(container: string, signal: AbortSignal): Promise<void> {
+  async #waitUntilAttached(container: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    const untilMs = clock.monotonicMs() + JOINED_WITHIN_MS;
-    while (!(await this.#isJoined(container, signal)) && clock.monotonicMs() < untilMs) {
-      await clock.sleep(LOOK_MS, signal);
+    const untilMs = clock.monotonicMs() + ATTACH_TIMEOUT_MS;
+    while (!(await this.#isAttached(container, signal)) && clock.monotonicMs() < untilMs) {
+      await clock.sleep(POLL_MS, signal);
     }
   }
 
   /** Also where there is nothing to wait for any more: it has ended, or is gone. */
-  async #isJoined(container: string, signal: AbortSignal): Promise<boolean> {
+  async #isAttached(container: string, signal: AbortSignal): Promise<boolean> {
     const { engine } = this.#deps;
-    const json = await askEngine(engine, { method: "GET", url: `${container}/json`, signal }).then(
+    const json = await callEngine(engine, { method: "GET", url: `${container}/json`, signal }).then(
       ({ value }) => membersOf(value),
       () => undefined,
     );
     if (json === undefined || membersOf(json["State"])["Running"] !== true) return true;
-    const asked = parseAskedNetworks(
+    const attachments = parseAskedNetworks(
       textOf(membersOf(membersOf(json["Config"])["Labels"])[ASKING_LABEL]),
     );
     const joined = membersOf(membersOf(json["NetworkSettings"])["Networks"]);
-    return asked.every(({ network }) => Object.hasOwn(joined, network));
+    return attachments.every(({ network }) => Object.hasOwn(joined, network));
   }
 }
 

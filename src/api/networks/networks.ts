@@ -11,15 +11,15 @@ import {
 import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest, withoutRpcPrefix } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
-import type { EngineDoor } from "../engine/local-engine.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
 import { LocalNetworks, networkOf } from "./local-networks.ts";
 import { parseFilters, readFilters, valuesOf } from "../http/filters.ts";
 import { checkAddresses } from "./ipam-check.ts";
 import {
   networkResource,
-  networkWish,
+  networkCreateRequest,
   specOf,
-  type NetworkWish,
+  type NetworkCreateRequest,
 } from "../json/network-resource-json.ts";
 import {
   allNetworks,
@@ -29,12 +29,12 @@ import {
   nameOf,
   pickNetwork,
 } from "./network-choice.ts";
-import { NETWORK_FILTERS, isPrunable, isShown } from "./network-filter.ts";
-import { json, param, type ApiAnswer, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import { NETWORK_FILTERS, isPrunable, matchesListFilters } from "./network-filter.ts";
+import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
 
 interface Deps {
   readonly control: ControlCall;
-  readonly engine: EngineDoor | undefined;
+  readonly engine: LocalEngine | undefined;
 }
 
 /**
@@ -43,7 +43,7 @@ interface Deps {
  */
 export function networkRoutes({ control, engine }: Deps): readonly ApiRoute[] {
   const local = engine && new LocalNetworks(engine);
-  const list = (request: ApiRequest): Promise<ApiAnswer> => listBoth(control, local, request);
+  const list = (request: ApiRequest): Promise<ApiResponse> => listNetworks(control, local, request);
   return [
     { method: "GET", path: "/networks", handle: list },
     { method: "GET", path: "/networks/", handle: list },
@@ -52,20 +52,21 @@ export function networkRoutes({ control, engine }: Deps): readonly ApiRoute[] {
       path: "/networks/create",
       handle: async (request) => {
         const body = await request.json();
-        const wish = networkWish.read(body, "");
-        if (wish.name === "") badRequest("network name cannot be empty");
-        checkAddresses(wish.ipam?.configs ?? []);
-        if (isOfCluster(wish)) {
-          return json({ Id: await create(control, wish, request.signal), Warning: "" }, 201);
+        const options = networkCreateRequest.read(body, "");
+        if (options.name === "") badRequest("network name cannot be empty");
+        checkAddresses(options.ipam?.configs ?? []);
+        if (isSwarmScoped(options)) {
+          return json({ Id: await create(control, options, request.signal), Warning: "" }, 201);
         }
-        if (!local) return refuseLocal(wish);
-        const taken = (await clusterNetworks(control, local, request.signal)).some(
-          (each) => nameOf(each) === wish.name && !isPredefined(each),
+        if (!local) return refuseLocal(options);
+        const isNameTaken = (await clusterNetworks(control, local, request.signal)).some(
+          (each) => nameOf(each) === options.name && !isPredefined(each),
         );
-        if (taken) throw new ApiError(409, `network with name ${wish.name} already exists`);
-        checkDriverName(wish.driver);
-        const made = await local.ask("POST", request.url, request.signal, body);
-        return json(made.value, made.status);
+        if (isNameTaken)
+          throw new ApiError(409, `network with name ${options.name} already exists`);
+        checkDriverName(options.driver);
+        const response = await local.request("POST", request.url, request.signal, body);
+        return json(response.value, response.status);
       },
     },
     checkRoute(control, local),
@@ -95,11 +96,11 @@ async function remove(
   control: ControlCall,
   local: LocalNetworks | undefined,
   request: ApiRequest,
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   const { signal } = request;
   const found = await findNetwork(control, local, param(request, "id"), signal);
   if (found.local && local) {
-    await local.ask("DELETE", urlOf(request, found.id), signal);
+    await local.request("DELETE", urlOf(request, found.id), signal);
   } else {
     if (found.swarm && isPredefined(found.swarm)) {
       throw new ApiError(403, `${found.name} is a pre-defined network and cannot be removed`);
@@ -115,8 +116,8 @@ async function prune(
   control: ControlCall,
   local: LocalNetworks,
   request: ApiRequest,
-): Promise<ApiAnswer> {
-  const { value } = await local.ask("POST", request.url, request.signal);
+): Promise<ApiResponse> {
+  const { value } = await local.request("POST", request.url, request.signal);
   const filters = parseFilters(request.query.get("filters") ?? "");
   const removed: string[] = [];
   if (valuesOf(filters, "until").length === 0) {
@@ -131,25 +132,25 @@ async function prune(
       }
     }
   }
-  const answer = value as { readonly NetworksDeleted?: readonly string[] | null }; // The engine's.
-  const all = [...(answer.NetworksDeleted ?? []), ...removed];
-  return json({ ...answer, NetworksDeleted: all.length === 0 ? null : all });
+  const report = value as { readonly NetworksDeleted?: readonly string[] | null }; // The engine's.
+  const all = [...(report.NetworksDeleted ?? []), ...removed];
+  return json({ ...report, NetworksDeleted: all.length === 0 ? null : all });
 }
 
 /** The cluster's first. What the engine carries of the cluster's is shown once, as the cluster's. */
-async function listBoth(
+async function listNetworks(
   control: ControlCall,
   local: LocalNetworks | undefined,
   request: ApiRequest,
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   const filters = readFilters(request, NETWORK_FILTERS);
-  const [networks, own = []] = await Promise.all([
+  const [networks, localNetworks = []] = await Promise.all([
     clusterNetworks(control, local, request.signal),
     local?.list(request.url, request.signal),
   ]);
   return json([
-    ...networks.filter((each) => isShown(each, filters)).map(networkResource),
-    ...own.filter(({ carries }) => carries === undefined).map((each) => each.json),
+    ...networks.filter((each) => matchesListFilters(each, filters)).map(networkResource),
+    ...localNetworks.filter(({ carries }) => carries === undefined).map((each) => each.json),
   ]);
 }
 
@@ -157,7 +158,7 @@ async function inspect(
   control: ControlCall,
   local: LocalNetworks | undefined,
   request: ApiRequest,
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   const { signal } = request;
   const input = param(request, "id");
   const scope = request.query.get("scope") ?? "";
@@ -169,30 +170,31 @@ async function inspect(
     if (scope !== "") throw new ApiError(404, `network ${input} not found`);
     return json(found.swarm && networkResource(found.swarm));
   }
-  if (!found.swarm) return json((await local.ask("GET", urlOf(request, found.id), signal)).value);
-  const shown = networkResource(found.swarm);
-  if (!found.carrier) return json(shown);
+  if (!found.swarm)
+    return json((await local.request("GET", urlOf(request, found.id), signal)).value);
+  const resource = networkResource(found.swarm);
+  if (!found.carrier) return json(resource);
   // Which containers of this node are on it, the engine knows.
-  const { value } = await local.ask("GET", urlOf(request, found.carrier), signal);
-  return json({ ...shown, Containers: networkOf(value).json["Containers"] ?? null });
+  const { value } = await local.request("GET", urlOf(request, found.carrier), signal);
+  return json({ ...resource, Containers: networkOf(value).json["Containers"] ?? null });
 }
 
 async function create(
   control: ControlCall,
-  wish: NetworkWish,
+  options: NetworkCreateRequest,
   signal: AbortSignal,
 ): Promise<string> {
-  const asked = makeCreateNetworkRequest({ spec: specOf(wish) });
+  const rpcRequest = makeCreateNetworkRequest({ spec: specOf(options) });
   try {
-    const { network } = await control(ControlService.CreateNetwork, asked, signal);
+    const { network } = await control(ControlService.CreateNetwork, rpcRequest, signal);
     return network?.id ?? "";
   } catch (error) {
-    throw asEngine(error) ?? error;
+    throw asEngineError(error) ?? error;
   }
 }
 
 /** Some of what the cluster refuses, an engine refuses before it asks its swarm, in other words. */
-function asEngine(error: unknown): ApiError | undefined {
+function asEngineError(error: unknown): ApiError | undefined {
   const message = messageOf(error);
   const reason = reasonOf(error);
   if (reason === "notInSwarm") return new ApiError(403, message, { reason, cause: error });
@@ -211,8 +213,8 @@ function checkRoute(control: ControlCall, local: LocalNetworks | undefined): Api
       if (swarm === undefined) {
         throw new ApiError(400, `network ${input} is this host's own: no other node carries it`);
       }
-      const asked = makeCheckNetworkRequest({ networkId: id });
-      const { nodes } = await control(OverlaysService.Check, asked, request.signal);
+      const rpcRequest = makeCheckNetworkRequest({ networkId: id });
+      const { nodes } = await control(OverlaysService.Check, rpcRequest, request.signal);
       return json(
         nodes.map(({ nodeId, findings }) => ({
           NodeID: nodeId,
@@ -262,12 +264,12 @@ function checkDriverName(name: string): void {
 /** An image reference, or the name of a file that describes a plugin. */
 const PLUGIN_NAME = /^[a-z0-9](?:[\w.:/@-]{0,253}\w)?$/i;
 
-function isOfCluster({ driver, scope, configFrom, configOnly }: NetworkWish): boolean {
+function isSwarmScoped({ driver, scope, configFrom, configOnly }: NetworkCreateRequest): boolean {
   if (configOnly) return false;
   return driver === "overlay" || scope === "swarm" || (configFrom?.network ?? "") !== "";
 }
 
-function refuseLocal({ name }: NetworkWish): never {
+function refuseLocal({ name }: NetworkCreateRequest): never {
   badRequest(
     `network ${name} would be one host's own: create it with that host's Docker Engine, or use --driver overlay`,
   );

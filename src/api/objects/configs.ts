@@ -35,17 +35,17 @@ function callsOf(control: ControlCall, signal: AbortSignal): StoredCalls<ConfigS
     get: async (configId) =>
       (await control(ControlService.GetConfig, makeGetConfigRequest({ configId }), signal)).config,
     list: async (filters) => {
-      const asked = makeListConfigsRequest({ filters: makeListConfigsRequest_Filters(filters) });
-      return (await control(ControlService.ListConfigs, asked, signal)).configs;
+      const request = makeListConfigsRequest({ filters: makeListConfigsRequest_Filters(filters) });
+      return (await control(ControlService.ListConfigs, request, signal)).configs;
     },
     create: async (spec) => {
-      const asked = makeCreateConfigRequest({ spec });
-      return (await control(ControlService.CreateConfig, asked, signal)).config?.id ?? "";
+      const request = makeCreateConfigRequest({ spec });
+      return (await control(ControlService.CreateConfig, request, signal)).config?.id ?? "";
     },
     update: async (configId, index, spec) => {
       const configVersion = makeVersion({ index });
-      const asked = makeUpdateConfigRequest({ configId, configVersion, spec });
-      await control(ControlService.UpdateConfig, asked, signal);
+      const request = makeUpdateConfigRequest({ configId, configVersion, spec });
+      await control(ControlService.UpdateConfig, request, signal);
     },
     remove: async (configId) => {
       await control(ControlService.RemoveConfig, makeRemoveConfigRequest({ configId }), signal);

@@ -16,7 +16,7 @@ import { ControlService, LogsService } from "../../wire/generated/services.ts";
 import type { NodeControl } from "../node-control.ts";
 
 /** How long the cluster may be without a leader that sends logs before reading is given up. */
-const PATIENCE_MS = 30_000;
+const NO_LEADER_TIMEOUT_MS = 30_000;
 const RETRY_MS = 250;
 /** How often a reader makes sure that the manager it reads from still leads. */
 const CHECK_MS = 2_000;
@@ -42,37 +42,37 @@ export async function* readLogs(
   const { node, clock } = deps;
   const position = new LogPosition();
   const startedMs = clock.wallMs();
-  let wanted = options;
-  let answeredMs = clock.monotonicMs();
+  let currentOptions = options;
+  let lastResponseMs = clock.monotonicMs();
   while (!signal.aborted) {
     const { controller, release } = childController(signal);
     try {
       const channel = node.control();
       watchLeader(deps, channel, controller);
-      const request = makeSubscribeLogsRequest({ selector, options: wanted });
+      const request = makeSubscribeLogsRequest({ selector, options: currentOptions });
       const stream = channel.serverStream(LogsService.SubscribeLogs, request, {
         signal: controller.signal,
       });
       for await (const { messages } of stream) {
         for (const message of messages) if (position.accept(message)) yield message;
-        answeredMs = clock.monotonicMs();
+        lastResponseMs = clock.monotonicMs();
       }
       return;
     } catch (error) {
       if (signal.aborted) return;
-      if (!isPassing(error)) throw error;
-      if (clock.monotonicMs() - answeredMs > PATIENCE_MS) throw leaderless(error);
+      if (!isTransient(error)) throw error;
+      if (clock.monotonicMs() - lastResponseMs > NO_LEADER_TIMEOUT_MS) throw noLeaderError(error);
     } finally {
       controller.abort();
       release();
     }
     await clock.sleep(RETRY_MS, signal);
     position.resume();
-    wanted = await optionsAgain(deps, { selector, options, position, startedMs }, signal);
+    currentOptions = await resumeOptions(deps, { selector, options, position, startedMs }, signal);
   }
 }
 
-interface Interrupted {
+interface ResumeState {
   readonly selector: LogSelector;
   readonly options: LogSubscriptionOptions;
   readonly position: LogPosition;
@@ -83,9 +83,9 @@ interface Interrupted {
  * What to ask the next leader for. From the oldest line that was last of its task; where a task was
  * never heard of, all that it may have printed since, and what came twice is passed over.
  */
-async function optionsAgain(
+async function resumeOptions(
   { node }: Deps,
-  { selector, options, position, startedMs }: Interrupted,
+  { selector, options, position, startedMs }: ResumeState,
   signal: AbortSignal,
 ): Promise<LogSubscriptionOptions> {
   const taskIds = await tasksOf(node, selector, signal);
@@ -114,15 +114,15 @@ async function tasksOf(
 }
 
 /** Failures that an election, or a manager that went away, explains. */
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   const code = errorCodeOf(error);
   return code === "unavailable" || code === "aborted" || code === "cancelled";
 }
 
-function leaderless(cause: unknown): OperationalError {
+function noLeaderError(cause: unknown): OperationalError {
   return new OperationalError(
     "unavailable",
-    `no manager could send the logs for ${PATIENCE_MS / 1000} seconds: does the swarm have a leader?`,
+    `no manager could send the logs for ${NO_LEADER_TIMEOUT_MS / 1000} seconds: does the swarm have a leader?`,
     { cause },
   );
 }
@@ -130,20 +130,20 @@ function leaderless(cause: unknown): OperationalError {
 /**
  * Ends a subscription whose manager leads no more: one that is cut off cannot say so itself.
  */
-function watchLeader({ node, clock }: Deps, channel: Channel, life: AbortController): void {
+function watchLeader({ node, clock }: Deps, channel: Channel, controller: AbortController): void {
   let seenMs = clock.monotonicMs();
-  const look = (): void => {
+  const check = (): void => {
     const leader = leaderOf(node);
     if (leader === channel) seenMs = clock.monotonicMs();
-    const isLost = leader === undefined && clock.monotonicMs() - seenMs > PATIENCE_MS;
+    const isLost = leader === undefined && clock.monotonicMs() - seenMs > NO_LEADER_TIMEOUT_MS;
     if (isLost || (leader !== undefined && leader !== channel)) {
-      life.abort(new OperationalError("unavailable", "another manager leads"));
+      controller.abort(new OperationalError("unavailable", "another manager leads"));
     } else {
-      cancel = clock.after(CHECK_MS, look);
+      cancel = clock.after(CHECK_MS, check);
     }
   };
-  let cancel = clock.after(CHECK_MS, look);
-  life.signal.addEventListener("abort", () => cancel(), { once: true });
+  let cancel = clock.after(CHECK_MS, check);
+  controller.signal.addEventListener("abort", () => cancel(), { once: true });
 }
 
 function leaderOf(node: Deps["node"]): Channel | undefined {

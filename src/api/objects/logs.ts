@@ -24,7 +24,7 @@ import type { NodeControl } from "../node-control.ts";
 import {
   lenientFlag,
   param,
-  type ApiAnswer,
+  type ApiResponse,
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
@@ -62,21 +62,22 @@ export function logRoutes(deps: Deps): readonly ApiRoute[] {
   ];
 }
 
-interface Wish {
+interface LogRequest {
   readonly selector: LogSelector;
   readonly options: LogSubscriptionOptions;
   readonly task: TaskSpec | undefined;
 }
 
-function stream(deps: Deps, request: ApiRequest, wish: Wish): ApiAnswer {
-  if (!wish.task?.container) throw new ApiError(500, "logs only supported on container tasks");
-  const raw = wish.task.container.tty;
+function stream(deps: Deps, request: ApiRequest, logRequest: LogRequest): ApiResponse {
+  if (!logRequest.task?.container)
+    throw new ApiError(500, "logs only supported on container tasks");
+  const raw = logRequest.task.container.tty;
   const isMultiplexed = !raw && !isOlder(request.version, "1.42");
   const type = isMultiplexed ? "multiplexed" : "raw";
   return {
     kind: "bytes",
     contentType: `application/vnd.docker.${type}-stream`,
-    chunks: frames(deps, request, wish, {
+    chunks: frames(deps, request, logRequest, {
       timestamps: lenientFlag(request, "timestamps"),
       details: lenientFlag(request, "details"),
       raw,
@@ -87,15 +88,16 @@ function stream(deps: Deps, request: ApiRequest, wish: Wish): ApiAnswer {
 async function* frames(
   deps: Deps,
   request: ApiRequest,
-  { selector, options }: Wish,
+  { selector, options }: LogRequest,
   format: LogFormat,
 ): AsyncGenerator<Uint8Array> {
   // Clients that ask for them get notices apart from the lines; to others they are lines as well.
-  const apart = lenientFlag(request, "notices");
+  const separateNotices = lenientFlag(request, "notices");
   try {
     for await (const message of readLogs(deps, selector, options, request.signal)) {
       if (!isNotice(message)) yield lineFrame(message, format);
-      else if (apart) yield errorFrame(Buffer.from(message.data).toString("utf8"), format);
+      else if (separateNotices)
+        yield errorFrame(Buffer.from(message.data).toString("utf8"), format);
       else {
         const line = await asLine(deps.control, selector, message, request.signal);
         if (line) yield lineFrame(line, format);

@@ -42,9 +42,9 @@ export async function lookUp<T>(finder: Finder<T>, input: string): Promise<T> {
 }
 
 /** What `ask` gives; undefined where the cluster has no such object. */
-export async function orNothing<T>(ask: Promise<T>): Promise<T | undefined> {
+export async function ignoreNotFound<T>(call: Promise<T>): Promise<T | undefined> {
   try {
-    return await ask;
+    return await call;
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return undefined;
     throw error;
@@ -59,7 +59,7 @@ export function findService(
 ): Promise<Service> {
   const { GetService, ListServices } = ControlService;
   const get = (serviceId: string): Promise<Service | undefined> =>
-    orNothing(
+    ignoreNotFound(
       control(GetService, makeGetServiceRequest({ serviceId, ...options }), signal).then(
         ({ service }) => service,
       ),
@@ -73,7 +73,7 @@ export function findService(
       signal,
     ).then(({ services }) => services);
   // What a list finds is asked for again where it must be shown with its defaults.
-  const found = async (services: readonly Service[]): Promise<readonly Service[]> => {
+  const withDefaults = async (services: readonly Service[]): Promise<readonly Service[]> => {
     const [only] = services;
     if (!options.insertDefaults || only === undefined || services.length > 1) return services;
     const whole = await get(only.id);
@@ -83,8 +83,8 @@ export function findService(
     {
       kind: "service",
       byId: get,
-      byName: async (name) => found(await list({ names: [name] })),
-      byPrefix: async (prefix) => found(await list({ idPrefixes: [prefix] })),
+      byName: async (name) => withDefaults(await list({ names: [name] })),
+      byPrefix: async (prefix) => withDefaults(await list({ idPrefixes: [prefix] })),
     },
     input,
   );
@@ -104,7 +104,7 @@ export function findNode(control: ControlCall, input: string, signal: AbortSigna
     {
       kind: "node",
       byId: (nodeId) =>
-        orNothing(
+        ignoreNotFound(
           control(GetNode, makeGetNodeRequest({ nodeId }), signal).then(({ node }) => node),
         ),
       byName: (name) => list({ names: [name] }),
@@ -128,7 +128,7 @@ export function findTask(control: ControlCall, input: string, signal: AbortSigna
     {
       kind: "task",
       byId: (taskId) =>
-        orNothing(
+        ignoreNotFound(
           control(GetTask, makeGetTaskRequest({ taskId }), signal).then(({ task }) => task),
         ),
       byName: (name) => list({ names: [name] }),

@@ -20,7 +20,7 @@ import {
   lenientFlag,
   objectVersion,
   param,
-  type ApiAnswer,
+  type ApiResponse,
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
@@ -64,12 +64,12 @@ export function nodeRoutes(control: ControlCall): readonly ApiRoute[] {
   ];
 }
 
-async function listNodes(control: ControlCall, request: ApiRequest): Promise<ApiAnswer> {
+async function listNodes(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
   const filters = readFilters(request, NODE_FILTERS);
-  const words = <T>(key: string, known: ReadonlyMap<string, T>): readonly T[] =>
+  const parseFilter = <T>(key: string, allowed: ReadonlyMap<string, T>): readonly T[] =>
     valuesOf(filters, key).map((word) => {
-      const meant = known.get(word.toLowerCase());
-      if (meant !== undefined) return meant;
+      const value = allowed.get(word.toLowerCase());
+      if (value !== undefined) return value;
       throw new ApiError(500, `Invalid ${key} filter: '${word}'`);
     });
   const { nodes } = await control(
@@ -80,8 +80,8 @@ async function listNodes(control: ControlCall, request: ApiRequest): Promise<Api
         idPrefixes: valuesOf(filters, "id"),
         labels: labelsIn(filters, "label"),
         nodeLabels: labelsIn(filters, "node.label"),
-        roles: words("role", ROLES),
-        memberships: words("membership", MEMBERSHIPS),
+        roles: parseFilter("role", ROLES),
+        memberships: parseFilter("membership", MEMBERSHIPS),
       }),
     }),
     request.signal,
@@ -89,15 +89,15 @@ async function listNodes(control: ControlCall, request: ApiRequest): Promise<Api
   return list(node, nodes);
 }
 
-async function updateNode(control: ControlCall, request: ApiRequest): Promise<ApiAnswer> {
-  const wanted = nodeSpec.read(await request.json(), "");
+async function updateNode(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
+  const spec = nodeSpec.read(await request.json(), "");
   const nodeVersion = makeVersion({ index: objectVersion(request, "node") });
   const current = await findNode(control, param(request, "id"), request.signal);
   // The API does not speak of membership.
-  const membership = current.spec?.membership ?? wanted.membership;
+  const membership = current.spec?.membership ?? spec.membership;
   await control(
     ControlService.UpdateNode,
-    makeUpdateNodeRequest({ nodeId: current.id, nodeVersion, spec: { ...wanted, membership } }),
+    makeUpdateNodeRequest({ nodeId: current.id, nodeVersion, spec: { ...spec, membership } }),
     request.signal,
   );
   return OK;

@@ -1,7 +1,7 @@
 import type { Prng } from "../../base/prng.ts";
 
 // prettier-ignore
-const QUALITIES = [
+const ADJECTIVES = [
   "amber", "ample", "brave", "breezy", "bright", "brisk", "calm", "candid", "clever", "coastal",
   "copper", "crisp", "curious", "daring", "deft", "downy", "eager", "early", "earnest", "easy",
   "fair", "fleet", "fond", "frank", "free", "gentle", "glad", "golden", "grand", "hardy",
@@ -29,5 +29,5 @@ const BIRDS = [
 
 /** A name for a service whose author gave it none. */
 export function randomName(prng: Prng): string {
-  return `${prng.pick(QUALITIES)}_${prng.pick(BIRDS)}`;
+  return `${prng.pick(ADJECTIVES)}_${prng.pick(BIRDS)}`;
 }

@@ -35,17 +35,17 @@ function callsOf(control: ControlCall, signal: AbortSignal): StoredCalls<SecretS
     get: async (secretId) =>
       (await control(ControlService.GetSecret, makeGetSecretRequest({ secretId }), signal)).secret,
     list: async (filters) => {
-      const asked = makeListSecretsRequest({ filters: makeListSecretsRequest_Filters(filters) });
-      return (await control(ControlService.ListSecrets, asked, signal)).secrets;
+      const request = makeListSecretsRequest({ filters: makeListSecretsRequest_Filters(filters) });
+      return (await control(ControlService.ListSecrets, request, signal)).secrets;
     },
     create: async (spec) => {
-      const asked = makeCreateSecretRequest({ spec });
-      return (await control(ControlService.CreateSecret, asked, signal)).secret?.id ?? "";
+      const request = makeCreateSecretRequest({ spec });
+      return (await control(ControlService.CreateSecret, request, signal)).secret?.id ?? "";
     },
     update: async (secretId, index, spec) => {
       const secretVersion = makeVersion({ index });
-      const asked = makeUpdateSecretRequest({ secretId, secretVersion, spec });
-      await control(ControlService.UpdateSecret, asked, signal);
+      const request = makeUpdateSecretRequest({ secretId, secretVersion, spec });
+      await control(ControlService.UpdateSecret, request, signal);
     },
     remove: async (secretId) => {
       await control(ControlService.RemoveSecret, makeRemoveSecretRequest({ secretId }), signal);

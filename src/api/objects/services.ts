@@ -32,7 +32,7 @@ import {
   objectVersion,
   param,
   strictFlag,
-  type ApiAnswer,
+  type ApiResponse,
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
@@ -90,11 +90,11 @@ const MODES: readonly (readonly [string, keyof ServiceSpec])[] = [
   ["global-job", "globalJob"],
 ];
 
-async function listServices(control: ControlCall, request: ApiRequest): Promise<ApiAnswer> {
+async function listServices(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
   const filters = readFilters(request, SERVICE_FILTERS);
   const wantsStatus = !isOlder(request.version, "1.41") && strictFlag(request, "status");
   const runtimes = valuesOf(filters, "runtime");
-  const answer = await control(
+  const response = await control(
     ControlService.ListServices,
     makeListServicesRequest({
       filters: makeListServicesRequest_Filters({
@@ -107,7 +107,7 @@ async function listServices(control: ControlCall, request: ApiRequest): Promise<
     request.signal,
   );
   const modes = valuesOf(filters, "mode");
-  const services = answer.services.filter(
+  const services = response.services.filter(
     ({ spec }) => modes.length === 0 || modes.includes(modeOf(spec)),
   );
   const views = wantsStatus
@@ -135,38 +135,38 @@ async function withStatus(
 }
 
 /** Names are drawn until one is free: few services are without a name. */
-const MAX_DRAWS = 10;
+const MAX_NAME_ATTEMPTS = 10;
 
 async function createService(
   control: ControlCall,
   entropy: Entropy,
   request: ApiRequest,
-): Promise<ApiAnswer> {
-  const given = await readSpec(control, request);
+): Promise<ApiResponse> {
+  const input = await readSpec(control, request);
   const auth = registryAuth(request);
-  const spec = auth === "" ? given : withRegistryAuth(given, auth);
+  const spec = auth === "" ? input : withRegistryAuth(input, auth);
   const unnamed = (spec.annotations?.name ?? "") === "";
   const prng = unnamed ? entropy.prng() : undefined;
-  for (let draw = 1; ; draw++) {
+  for (let attempt = 1; ; attempt++) {
     try {
       const { service } = await control(
         ControlService.CreateService,
-        makeCreateServiceRequest({ spec: prng ? named(spec, randomName(prng)) : spec }),
+        makeCreateServiceRequest({ spec: prng ? withName(spec, randomName(prng)) : spec }),
         request.signal,
       );
       return json({ ID: service?.id ?? "", Warnings: null }, 201);
     } catch (error) {
-      const taken = error instanceof ApiError && error.status === 409;
-      if (!unnamed || !taken || draw === MAX_DRAWS) throw error;
+      const isNameTaken = error instanceof ApiError && error.status === 409;
+      if (!unnamed || !isNameTaken || attempt === MAX_NAME_ATTEMPTS) throw error;
     }
   }
 }
 
-function named(spec: ServiceSpec, name: string): ServiceSpec {
+function withName(spec: ServiceSpec, name: string): ServiceSpec {
   return { ...spec, annotations: { labels: {}, indices: [], ...spec.annotations, name } };
 }
 
-async function updateService(control: ControlCall, request: ApiRequest): Promise<ApiAnswer> {
+async function updateService(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
   const spec = await readSpec(control, request);
   const serviceVersion = makeVersion({ index: objectVersion(request, "service") });
   const current = await findService(control, param(request, "id"), request.signal);
@@ -175,7 +175,7 @@ async function updateService(control: ControlCall, request: ApiRequest): Promise
     makeUpdateServiceRequest({
       serviceId: current.id,
       serviceVersion,
-      spec: keepingRegistryAuth(spec, current, request),
+      spec: preserveRegistryAuth(spec, current, request),
       rollback: rollbackOf(request),
     }),
     request.signal,
@@ -191,16 +191,16 @@ function rollbackOf(request: ApiRequest): UpdateServiceRequest_Rollback {
 }
 
 /** What clients never see must survive an update: the password for the registry. */
-function keepingRegistryAuth(
+function preserveRegistryAuth(
   spec: ServiceSpec,
   current: Service,
   request: ApiRequest,
 ): ServiceSpec {
-  const given = registryAuth(request);
-  if (given !== "") return withRegistryAuth(spec, given);
-  const kept = containerToCopyFrom(current, request.query.get("registryAuthFrom") ?? "");
-  if (kept.pullOptions === undefined || !spec.task?.container) return spec;
-  return withRegistryAuth(spec, kept.pullOptions.registryAuth);
+  const input = registryAuth(request);
+  if (input !== "") return withRegistryAuth(spec, input);
+  const container = containerToCopyFrom(current, request.query.get("registryAuthFrom") ?? "");
+  if (container.pullOptions === undefined || !spec.task?.container) return spec;
+  return withRegistryAuth(spec, container.pullOptions.registryAuth);
 }
 
 function containerToCopyFrom(current: Service, from: string): ContainerSpec {

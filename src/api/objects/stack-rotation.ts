@@ -40,33 +40,33 @@ export interface StoredAccess<Spec extends StoredSpec, T extends Stored<Spec>> {
 export async function newestVersion<Spec extends StoredSpec, T extends Stored<Spec>>(
   access: StoredAccess<Spec, T>,
   stored: T,
-  asked: string,
+  reference: string,
 ): Promise<T> {
   const { name, labels } = annotationsOf(stored);
-  if (name !== asked || labels[STACK_LABEL] === undefined) return stored;
+  if (name !== reference || labels[STACK_LABEL] === undefined) return stored;
   const versions = await access.withLabels({ [BASE_LABEL]: name });
   return versions.reduce((newest, each) => (isNewer(each, newest) ? each : newest), stored);
 }
 
 /** A list in which what was asked for by its whole name is the newest version, under that name. */
-export async function underAskedNames<Spec extends StoredSpec, T extends Stored<Spec>>(
+export async function resolveNewestVersions<Spec extends StoredSpec, T extends Stored<Spec>>(
   access: StoredAccess<Spec, T>,
   found: readonly T[],
-  asked: readonly string[],
+  names: readonly string[],
 ): Promise<readonly T[]> {
-  const shown: T[] = [];
+  const results: T[] = [];
   for (const stored of found) {
     const own = annotationsOf(stored);
-    const newest = asked.includes(own.name)
+    const newest = names.includes(own.name)
       ? await newestVersion(access, stored, own.name)
       : stored;
     const annotations = makeAnnotations({ ...annotationsOf(newest), name: own.name });
     const isOwn = newest === stored || newest.spec === undefined;
-    shown.push(
+    results.push(
       isOwn ? stored : access.withSpec(newest, access.annotated(newest.spec, annotations)),
     );
   }
-  return shown;
+  return results;
 }
 
 /**
@@ -80,18 +80,24 @@ export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<S
 ): Promise<void> {
   const { name, labels } = annotationsOf(current);
   const base = labels[BASE_LABEL] ?? name;
-  const sent = spec.annotations ?? makeAnnotations();
+  const newAnnotations = spec.annotations ?? makeAnnotations();
   // Who asked by the base's name knows nothing of versions.
-  const isBase = sent.name === base;
-  const kept = Object.entries(labels).filter(([key]) => [BASE_LABEL, DIGEST_LABEL].includes(key));
+  const isBase = newAnnotations.name === base;
+  const versionLabels = Object.entries(labels).filter(([key]) =>
+    [BASE_LABEL, DIGEST_LABEL].includes(key),
+  );
   const annotations = isBase
-    ? { ...sent, name, labels: { ...sent.labels, ...Object.fromEntries(kept) } }
-    : sent;
+    ? {
+        ...newAnnotations,
+        name,
+        labels: { ...newAnnotations.labels, ...Object.fromEntries(versionLabels) },
+      }
+    : newAnnotations;
   try {
     await access.update(current, access.annotated(spec, annotations));
   } catch (error) {
-    const isOfStack = isBase && labels[STACK_LABEL] !== undefined;
-    if (!isOfStack || !isDataChange(error)) throw error;
+    const belongsToStack = isBase && labels[STACK_LABEL] !== undefined;
+    if (!belongsToStack || !isDataChange(error)) throw error;
     await rotate(access, current, spec);
   }
 }

@@ -1,22 +1,22 @@
 import type { Driver } from "../../model/generated/types.ts";
 import { SPECS } from "../http/body-limits.ts";
 import { labelsIn, readFilters, valuesOf } from "../http/filters.ts";
-import type { Form } from "../json/json-codec.ts";
-import { lookUp, orNothing } from "./lookup.ts";
+import type { JsonCodec } from "../json/json-codec.ts";
+import { lookUp, ignoreNotFound } from "./lookup.ts";
 import {
   OK,
   json,
   list,
   objectVersion,
   param,
-  type ApiAnswer,
+  type ApiResponse,
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
 import { refuseEarlyTemplating } from "./spec-versions.ts";
 import {
   newestVersion,
-  underAskedNames,
+  resolveNewestVersions,
   updateOrRotate,
   type Stored,
   type StoredAccess,
@@ -46,8 +46,8 @@ export interface StoredKind<Spec extends StoredSpec, T extends Stored<Spec>> {
   readonly noun: "secret" | "config";
   /** The names of filters that clients may use. */
   readonly filters: readonly string[];
-  readonly spec: Form<Spec>;
-  readonly form: Form<T>;
+  readonly spec: JsonCodec<Spec>;
+  readonly form: JsonCodec<T>;
   readonly calls: (signal: AbortSignal) => StoredCalls<Spec, T>;
   readonly withSpec: StoredAccess<Spec, T>["withSpec"];
   readonly annotated: StoredAccess<Spec, T>["annotated"];
@@ -61,7 +61,7 @@ export function storedRoutes<
   const { noun, form } = kind;
   const path = `/${noun}s`;
   return [
-    { method: "GET", path, handle: (request) => answerList(kind, request) },
+    { method: "GET", path, handle: (request) => listObjects(kind, request) },
     {
       method: "POST",
       path: `${path}/create`,
@@ -105,10 +105,10 @@ export function storedRoutes<
   ];
 }
 
-async function answerList<Spec extends StoredSpec, T extends Stored<Spec>>(
+async function listObjects<Spec extends StoredSpec, T extends Stored<Spec>>(
   kind: StoredKind<Spec, T>,
   request: ApiRequest,
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   const filters = readFilters(request, kind.filters);
   const found = await kind.calls(request.signal).list({
     names: valuesOf(filters, "names"),
@@ -116,8 +116,12 @@ async function answerList<Spec extends StoredSpec, T extends Stored<Spec>>(
     idPrefixes: valuesOf(filters, "id"),
     labels: labelsIn(filters, "label"),
   });
-  const shown = await underAskedNames(access(kind, request), found, valuesOf(filters, "name"));
-  return list(kind.form, shown);
+  const results = await resolveNewestVersions(
+    access(kind, request),
+    found,
+    valuesOf(filters, "name"),
+  );
+  return list(kind.form, results);
 }
 
 function access<Spec extends StoredSpec, T extends Stored<Spec>>(
@@ -145,7 +149,7 @@ function find<Spec extends StoredSpec, T extends Stored<Spec>>(
   return lookUp(
     {
       kind: noun,
-      byId: (id) => orNothing(get(id)),
+      byId: (id) => ignoreNotFound(get(id)),
       byName: (name) => list({ names: [name] }),
       byPrefix: (prefix) => list({ idPrefixes: [prefix] }),
     },

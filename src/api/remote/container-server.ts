@@ -3,20 +3,20 @@ import type { Duplex } from "node:stream";
 import { OperationalError, reasonOf } from "../../base/errors.ts";
 import type { PassageCall } from "../../model/generated/types.ts";
 import type { Log } from "../../system/log.ts";
-import { ApiError, answerOf } from "../api-error.ts";
-import { askEngine } from "../engine/ask.ts";
-import type { EngineDoor } from "../engine/local-engine.ts";
-import { handBack, handOver } from "../engine/pass-through.ts";
+import { ApiError, errorResponseOf } from "../api-error.ts";
+import { callEngine } from "../engine/ask.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
+import { forwardResponse, forwardRequest } from "../engine/pass-through.ts";
 import { passUpgrade, refuseUpgrade } from "../engine/upgrade.ts";
 import { readBody } from "../http/request-body.ts";
 import { writeError } from "../http/write-answer.ts";
-import { containerAsk, pathForAudit, type ContainerAsk } from "./endpoints.ts";
+import { parseContainerRoute, pathForAudit, type ContainerRoute } from "./endpoints.ts";
 import type { ByteStreams } from "./open-passage.ts";
 import { PassageSocket } from "./passage-socket.ts";
 import { commandText, execCommand, isEngineId } from "./remote-exec.ts";
 
 export interface ContainerServerDeps {
-  readonly engine: EngineDoor;
+  readonly engine: LocalEngine;
   readonly log: Log;
 }
 
@@ -28,7 +28,7 @@ const MAX_EXEC_BYTES = 1024 * 1024;
  * one container; whatever else is asked over it is refused, and everything is written down.
  */
 export class ContainerServer {
-  readonly #engine: EngineDoor;
+  readonly #engine: LocalEngine;
   readonly #log: Log;
   readonly #audit: Log;
   readonly #server: Server;
@@ -68,88 +68,88 @@ export class ContainerServer {
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const life = new AbortController();
+    const controller = new AbortController();
     response.on("close", () => {
       if (response.writableFinished) return;
-      life.abort(new OperationalError("cancelled", "The manager that asked went away"));
+      controller.abort(new OperationalError("cancelled", "The manager that asked went away"));
     });
     response.on("error", () => undefined); // "close" follows, and says the same.
     try {
-      const { ask, call } = this.#check(request);
-      const body = ask.action === "exec" ? await readBody(request, MAX_EXEC_BYTES) : undefined;
-      const { signal } = life;
-      const command = body ? execCommand(body) : await this.#commandOf(ask, call, signal);
-      this.#note(ask, call, command);
-      const instead = body === undefined ? {} : { body };
-      const answer = await handOver(this.#engine, request, signal, instead);
-      await handBack(answer, response, signal);
+      const { route, call } = this.#check(request);
+      const body = route.action === "exec" ? await readBody(request, MAX_EXEC_BYTES) : undefined;
+      const { signal } = controller;
+      const command = body ? execCommand(body) : await this.#commandOf(route, call, signal);
+      this.#auditRequest(route, call, command);
+      const overrides = body === undefined ? {} : { body };
+      const upstream = await forwardRequest(this.#engine, request, signal, overrides);
+      await forwardResponse(upstream, response, signal);
     } catch (error) {
-      if (life.signal.aborted) return;
-      this.#tell(error, request);
+      if (controller.signal.aborted) return;
+      this.#logFailure(error, request);
       if (response.headersSent) response.destroy();
       else {
-        const { status, message } = answerOf(error);
+        const { status, message } = errorResponseOf(error);
         writeError(response, status, message, reasonOf(error));
       }
     }
   }
 
   async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const life = new AbortController();
-    socket.on("close", () => life.abort());
+    const controller = new AbortController();
+    socket.on("close", () => controller.abort());
     try {
-      const { ask, call } = this.#check(request);
-      this.#note(ask, call, await this.#commandOf(ask, call, life.signal));
+      const { route, call } = this.#check(request);
+      this.#auditRequest(route, call, await this.#commandOf(route, call, controller.signal));
       const target = { way: this.#engine, url: request.url ?? "/" };
-      await passUpgrade(target, request, socket, head, life.signal);
+      await passUpgrade(target, request, socket, head, controller.signal);
     } catch (error) {
-      if (life.signal.aborted) return;
-      this.#tell(error, request);
+      if (controller.signal.aborted) return;
+      this.#logFailure(error, request);
       refuseUpgrade(socket, error);
     }
   }
 
   /** What is asked, if it may be: of the one container that the connection is for. */
-  #check(request: IncomingMessage): { readonly ask: ContainerAsk; readonly call: PassageCall } {
+  #check(request: IncomingMessage): { readonly route: ContainerRoute; readonly call: PassageCall } {
     const call = this.#calls.get(request.socket);
-    const ask = containerAsk(request.method ?? "", request.url ?? "/");
-    const isOfContainer = ask?.kind === "containers" && ask.reference === call?.containerId;
-    const isOfExec = ask?.kind === "exec" && isEngineId(ask.reference);
-    if (call === undefined || ask === undefined || !(isOfContainer || isOfExec)) {
+    const route = parseContainerRoute(request.method ?? "", request.url ?? "/");
+    const targetsContainer = route?.kind === "containers" && route.reference === call?.containerId;
+    const targetsExec = route?.kind === "exec" && isEngineId(route.reference);
+    if (call === undefined || route === undefined || !(targetsContainer || targetsExec)) {
       throw new ApiError(403, "Managers may not ask this of containers on other nodes");
     }
-    return { ask, call };
+    return { route, call };
   }
 
   /** What an exec runs; refused where it runs in another container. */
   async #commandOf(
-    { kind, version, reference }: ContainerAsk,
+    { kind, version, reference }: ContainerRoute,
     { containerId }: PassageCall,
     signal: AbortSignal,
   ): Promise<string | undefined> {
     if (kind !== "exec") return undefined;
     const url = `${version}/exec/${reference}/json`;
-    const { value } = await askEngine(this.#engine, { method: "GET", url, signal });
+    const { value } = await callEngine(this.#engine, { method: "GET", url, signal });
     const exec = value as ExecJson; // As the engine tells it.
     if (exec.ContainerID !== containerId) {
       throw new ApiError(403, `Exec ${reference} is not in the container that was asked for`);
     }
-    const { entrypoint = "", arguments: more } = exec.ProcessConfig ?? {};
-    return commandText([entrypoint, ...(more ?? [])]);
+    const { entrypoint = "", arguments: args } = exec.ProcessConfig ?? {};
+    return commandText([entrypoint, ...(args ?? [])]);
   }
 
-  #note(
-    ask: ContainerAsk,
+  #auditRequest(
+    route: ContainerRoute,
     { managerId, client, taskId, containerId }: PassageCall,
     command: string | undefined,
   ): void {
     this.#audit.info("a manager asked about a container", {
       ...{ peer: managerId, client, taskId, containerId },
-      ...{ method: ask.method, path: pathForAudit(ask), ...(command && { command }) },
+      ...{ method: route.method, path: pathForAudit(route), ...(command && { command }) },
     });
   }
 
-  #tell(error: unknown, request: IncomingMessage): void {
+  #logFailure(error: unknown, request: IncomingMessage): void {
     const { method, url: path, socket } = request;
     const call = this.#calls.get(socket);
     if (error instanceof ApiError || error instanceof OperationalError) {

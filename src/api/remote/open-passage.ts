@@ -29,7 +29,7 @@ export interface OpenedPassage extends ByteStreams {
 }
 
 /** Longer than the leader waits for the node. */
-const OPEN_WITHIN_MS = 15_000;
+const OPEN_TIMEOUT_MS = 15_000;
 
 /** Asks the leader for a way to a container; it stays open until both sides end it or `signal` aborts. */
 export async function openPassage(
@@ -40,31 +40,31 @@ export async function openPassage(
 ): Promise<OpenedPassage> {
   const { controller, release } = childController(parent);
   const { signal } = controller;
-  const late = new OperationalError("unavailable", "The swarm's leader does not answer");
-  const cancel = clock.after(OPEN_WITHIN_MS, () => controller.abort(late));
+  const timeoutError = new OperationalError("unavailable", "The swarm's leader does not answer");
+  const cancel = clock.after(OPEN_TIMEOUT_MS, () => controller.abort(timeoutError));
   const giveUp = (): void => {
     release();
     controller.abort(new OperationalError("cancelled", "The connection is over"));
   };
   try {
-    const wanted = makeOpenPassageRequest(request);
-    const messages = channel.serverStream(PassagesService.Open, wanted, { signal });
-    const all = messages[Symbol.asyncIterator]();
-    const first = await all.next();
+    const openRequest = makeOpenPassageRequest(request);
+    const messages = channel.serverStream(PassagesService.Open, openRequest, { signal });
+    const iterator = messages[Symbol.asyncIterator]();
+    const first = await iterator.next();
     const opened = first.done === true ? undefined : first.value.opened;
-    if (opened === undefined) throw late;
-    const answers = channel.clientStream(PassagesService.Send, { signal });
-    await answers.send(makePassageBytes({ passageId: opened.passageId }));
+    if (opened === undefined) throw timeoutError;
+    const outgoing = channel.clientStream(PassagesService.Send, { signal });
+    await outgoing.send(makePassageBytes({ passageId: opened.passageId }));
     return {
       opened,
-      received: dataOf({ [Symbol.asyncIterator]: () => all }),
-      send: (data) => answers.send(makePassageBytes({ data })),
-      finish: () => answers.finish(),
+      received: dataOf({ [Symbol.asyncIterator]: () => iterator }),
+      send: (data) => outgoing.send(makePassageBytes({ data })),
+      finish: () => outgoing.finish(),
       giveUp,
     };
   } catch (error) {
     giveUp();
-    throw signal.reason === late ? late : error;
+    throw signal.reason === timeoutError ? timeoutError : error;
   } finally {
     cancel();
   }

@@ -2,7 +2,7 @@ import { Duplex } from "node:stream";
 import type { ByteStreams } from "./open-passage.ts";
 
 /** One message's worth: what carries it interleaves it with others. */
-const MAX_PART_BYTES = 64 * 1024;
+const MAX_CHUNK_BYTES = 64 * 1024;
 
 /**
  * A passage as a socket, which HTTP can be spoken over: it reads no faster than it is read from, a
@@ -11,14 +11,14 @@ const MAX_PART_BYTES = 64 * 1024;
 export class PassageSocket extends Duplex {
   readonly #streams: ByteStreams;
   readonly #received: AsyncIterator<Uint8Array>;
-  readonly #giveUp: () => void;
+  readonly #abort: () => void;
   #isReading = false;
 
-  constructor(streams: ByteStreams, giveUp: () => void) {
+  constructor(streams: ByteStreams, abort: () => void) {
     super({ allowHalfOpen: true });
     this.#streams = streams;
     this.#received = streams.received[Symbol.asyncIterator]();
-    this.#giveUp = giveUp;
+    this.#abort = abort;
   }
 
   override _read(): void {
@@ -48,13 +48,13 @@ export class PassageSocket extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
-    this.#giveUp();
+    this.#abort();
     done(error);
   }
 
   async #send(chunk: Buffer): Promise<void> {
-    for (let at = 0; at < chunk.length; at += MAX_PART_BYTES) {
-      await this.#streams.send(chunk.subarray(at, at + MAX_PART_BYTES));
+    for (let at = 0; at < chunk.length; at += MAX_CHUNK_BYTES) {
+      await this.#streams.send(chunk.subarray(at, at + MAX_CHUNK_BYTES));
     }
   }
 }

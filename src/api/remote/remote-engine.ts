@@ -1,10 +1,10 @@
 import { request, type ClientRequest, type RequestOptions } from "node:http";
 import type { Clock } from "../../system/clock.ts";
-import type { EngineFacts, EngineWay } from "../engine/engine-transport.ts";
+import type { EngineVersions, EngineTransport } from "../engine/engine-transport.ts";
 import type { PassageSocket } from "./passage-socket.ts";
 
 /** The way to another node's engine, for one request. */
-export class PassageEngine implements EngineWay {
+export class RemoteEngine implements EngineTransport {
   readonly owner: string;
   readonly clock: Clock;
   readonly #socket: PassageSocket;
@@ -24,7 +24,7 @@ export class PassageEngine implements EngineWay {
   }
 
   /** Its own node puts what it is asked into a version that it speaks. */
-  facts(): Promise<EngineFacts | undefined> {
+  facts(): Promise<EngineVersions | undefined> {
     return Promise.resolve(undefined);
   }
 

@@ -8,7 +8,7 @@ export interface RemoteExec {
 }
 
 const ID = /^([0-9a-z]{25})\.([0-9a-f]{64})$/;
-const ENGINES_ID = /^[0-9a-f]{64}$/;
+const ENGINE_ID = /^[0-9a-f]{64}$/;
 
 /**
  * What clients are told an exec on another node is called: any manager finds from it where it is,
@@ -25,7 +25,7 @@ export function parseRemoteExecId(id: string): RemoteExec | undefined {
 }
 
 export function isEngineId(id: string): boolean {
-  return ENGINES_ID.test(id);
+  return ENGINE_ID.test(id);
 }
 
 /** What is longer says no more to whoever reads it. */
@@ -34,8 +34,8 @@ const MAX_COMMAND_CHARS = 1000;
 /** The command that an exec is to run, as it is written down; nothing of its environment. */
 export function execCommand(body: Buffer): string {
   try {
-    const asked = parseJson(body.toString("utf8"), JSON_LIMITS) as { readonly Cmd?: unknown }; // If it is JSON.
-    return commandText(Array.isArray(asked.Cmd) ? asked.Cmd : []);
+    const config = parseJson(body.toString("utf8"), JSON_LIMITS) as { readonly Cmd?: unknown }; // If it is JSON.
+    return commandText(Array.isArray(config.Cmd) ? config.Cmd : []);
   } catch {
     return ""; // The engine refuses it.
   }

@@ -7,8 +7,8 @@ import {
 import { ControlService, ExplanationsService } from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
-import { findService, findTask, orNothing } from "../objects/lookup.ts";
-import { json, param, type ApiAnswer, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import { findService, findTask, ignoreNotFound } from "../objects/lookup.ts";
+import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
 
 /**
  * Our own addition to Docker's API: `GET /skein/explain/{object}` says in sentences why a service or
@@ -24,10 +24,10 @@ export function explainRoutes(control: ControlCall): readonly ApiRoute[] {
   ];
 }
 
-async function explain(control: ControlCall, request: ApiRequest): Promise<ApiAnswer> {
+async function explain(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
   const { signal } = request;
   const input = param(request, "object");
-  const service = await orNothing(findService(control, input, signal));
+  const service = await ignoreNotFound(findService(control, input, signal));
   if (service) {
     const sentences = await sentencesOf(control, { serviceId: service.id }, signal);
     const Name = service.spec?.annotations?.name ?? "";
@@ -35,10 +35,10 @@ async function explain(control: ControlCall, request: ApiRequest): Promise<ApiAn
   }
   const task =
     (await taskInSlot(control, input, signal)) ??
-    (await orNothing(findTask(control, input, signal)));
+    (await ignoreNotFound(findTask(control, input, signal)));
   if (!task) throw new ApiError(404, `no such task or service: ${input}`);
   const sentences = await sentencesOf(control, { taskId: task.id }, signal);
-  return json({ Kind: "task", ID: task.id, Name: placeOf(task), Sentences: sentences });
+  return json({ Kind: "task", ID: task.id, Name: taskName(task), Sentences: sentences });
 }
 
 async function sentencesOf(
@@ -56,9 +56,9 @@ async function taskInSlot(
   input: string,
   signal: AbortSignal,
 ): Promise<Task | undefined> {
-  const [, name, place] = /^(.+)\.([^.]+)$/.exec(input) ?? [];
-  if (name === undefined || place === undefined) return undefined;
-  const service = await orNothing(findService(control, name, signal));
+  const [, name, slotOrNode] = /^(.+)\.([^.]+)$/.exec(input) ?? [];
+  if (name === undefined || slotOrNode === undefined) return undefined;
+  const service = await ignoreNotFound(findService(control, name, signal));
   if (!service) return undefined;
   const filters = makeListTasksRequest_Filters({ serviceIds: [service.id] });
   const { tasks } = await control(
@@ -66,14 +66,16 @@ async function taskInSlot(
     makeListTasksRequest({ filters }),
     signal,
   );
-  const there = tasks.filter(({ slot, nodeId }) => String(slot) === place || nodeId === place);
-  return there.toSorted((a, b) => createdAt(b) - createdAt(a))[0];
+  const slotTasks = tasks.filter(
+    ({ slot, nodeId }) => String(slot) === slotOrNode || nodeId === slotOrNode,
+  );
+  return slotTasks.toSorted((a, b) => createdAt(b) - createdAt(a))[0];
 }
 
 function createdAt({ meta }: Task): number {
   return (meta?.createdAt?.seconds ?? 0) + (meta?.createdAt?.nanos ?? 0) / 1e9;
 }
 
-function placeOf({ serviceAnnotations, slot, nodeId, serviceId }: Task): string {
+function taskName({ serviceAnnotations, slot, nodeId, serviceId }: Task): string {
   return `${serviceAnnotations?.name ?? serviceId}.${slot === 0 ? nodeId : slot}`;
 }

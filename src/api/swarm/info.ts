@@ -7,13 +7,13 @@ import { clusterInfo } from "../json/swarm-json.ts";
 import { time } from "../json/time-json.ts";
 import type { NodeControl } from "../node-control.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
-import { theCluster } from "./swarm.ts";
+import { getCluster } from "./swarm.ts";
 import { timestampOf } from "../../model/time.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /** A cluster that is slow to answer must not keep `info` from saying what this node knows. */
-const CLUSTER_MS = 5_000;
+const CLUSTER_TIMEOUT_MS = 5_000;
 
 const TWO_MANAGERS =
   "WARNING: a swarm of two managers cannot bear the loss of either: add a third, or demote one";
@@ -29,11 +29,11 @@ export async function info(
     swarmSection(node, clock, signal),
   ]);
   const base = engine ?? ownInfo(node, clock);
-  const warnings = [...listed(base["Warnings"]), ...listed(swarm["Warnings"])];
+  const warnings = [...asArray(base["Warnings"]), ...asArray(swarm["Warnings"])];
   return { ...base, Swarm: swarm, Warnings: warnings.length === 0 ? null : warnings };
 }
 
-function listed(value: unknown): readonly unknown[] {
+function asArray(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
@@ -66,10 +66,10 @@ async function clusterSection(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<JsonObject> {
-  const control = controlOf(node, clock, CLUSTER_MS);
+  const control = controlOf(node, clock, CLUSTER_TIMEOUT_MS);
   try {
     const [cluster, { nodes }] = await Promise.all([
-      theCluster(control, signal),
+      getCluster(control, signal),
       control(ControlService.ListNodes, makeListNodesRequest(), signal),
     ]);
     const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined).length;

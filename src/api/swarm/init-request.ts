@@ -2,11 +2,11 @@ import type { ClusterSpec, NodeSpec_Availability } from "../../model/generated/t
 import { parseIpSubnet } from "../../model/ip-address.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../http/api-version.ts";
-import { omitted, record, type Form } from "../json/json-codec.ts";
+import { omitEmpty, record, type JsonCodec } from "../json/json-codec.ts";
 import { mergedSpec, swarmSpec, type SwarmSpec } from "../json/swarm-json.ts";
 import { choice, flag, listOf, text, uint32 } from "../json/values.ts";
 import type { InitRequest, JoinRequest } from "../node-control.ts";
-import { availabilityWords } from "../json/node-json.ts";
+import { AVAILABILITIES } from "../json/node-json.ts";
 
 const DEFAULT_DATA_PATH_PORT = 4789;
 const DEFAULT_SUBNET_SIZE = 24;
@@ -28,15 +28,15 @@ interface InitShape {
 }
 
 /** Docker answers a word that it does not know with 500 here. */
-const availability = choice(availabilityWords, {
-  empty: availabilityWords.active,
+const availability = choice(AVAILABILITIES, {
+  empty: AVAILABILITIES.active,
   unknown: (word) => {
     throw new ApiError(500, `invalid Availability: ${JSON.stringify(word)}`);
   },
   caseless: true,
 });
 
-const initShape: Form<InitShape> = record<InitShape>(
+const initShape: JsonCodec<InitShape> = record<InitShape>(
   (fields) => ({
     listenAddr: "",
     advertiseAddr: "",
@@ -45,22 +45,22 @@ const initShape: Form<InitShape> = record<InitShape>(
     forceNewCluster: false,
     spec: {},
     autoLockManagers: false,
-    availability: availabilityWords.active,
+    availability: AVAILABILITIES.active,
     defaultAddrPool: [],
     subnetSize: 0,
     ...fields,
   }),
   {
-    listenAddr: omitted("ListenAddr", text),
-    advertiseAddr: omitted("AdvertiseAddr", text),
-    dataPathAddr: omitted("DataPathAddr", text),
-    dataPathPort: omitted("DataPathPort", uint32),
-    forceNewCluster: omitted("ForceNewCluster", flag),
-    spec: omitted("Spec", swarmSpec),
-    autoLockManagers: omitted("AutoLockManagers", flag),
-    availability: omitted("Availability", availability),
-    defaultAddrPool: omitted("DefaultAddrPool", listOf(text)),
-    subnetSize: omitted("SubnetSize", uint32),
+    listenAddr: omitEmpty("ListenAddr", text),
+    advertiseAddr: omitEmpty("AdvertiseAddr", text),
+    dataPathAddr: omitEmpty("DataPathAddr", text),
+    dataPathPort: omitEmpty("DataPathPort", uint32),
+    forceNewCluster: omitEmpty("ForceNewCluster", flag),
+    spec: omitEmpty("Spec", swarmSpec),
+    autoLockManagers: omitEmpty("AutoLockManagers", flag),
+    availability: omitEmpty("Availability", availability),
+    defaultAddrPool: omitEmpty("DefaultAddrPool", listOf(text)),
+    subnetSize: omitEmpty("SubnetSize", uint32),
   },
 );
 
@@ -68,9 +68,9 @@ interface UnlockShape {
   readonly unlockKey: string;
 }
 
-const unlockShape: Form<UnlockShape> = record<UnlockShape>(
+const unlockShape: JsonCodec<UnlockShape> = record<UnlockShape>(
   (fields) => ({ unlockKey: "", ...fields }),
-  { unlockKey: omitted("UnlockKey", text) },
+  { unlockKey: omitEmpty("UnlockKey", text) },
 );
 
 export const unlockBody = unlockShape.schema;
@@ -84,28 +84,31 @@ export const initBody = initShape.schema;
 
 /** Reads what a new cluster is to be. What this daemon cannot do is refused, not left out. */
 export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSpec): InitRequest {
-  const given = initShape.read(body, "");
-  const { spec } = given;
+  const fields = initShape.read(body, "");
+  const { spec } = fields;
   if (spec.name !== undefined && spec.name !== "" && spec.name !== "default") {
     badRequest('swarm spec must be named "default"');
   }
-  refuseUnsupported(given);
-  const locks = given.autoLockManagers || spec.encryption?.autoLockManagers === true;
-  const merged = mergedSpec({ ...spec, encryption: { autoLockManagers: locks } }, defaults);
-  const dataPathPort = isOlder(version, "1.40") ? 0 : given.dataPathPort;
-  const pooled = !isOlder(version, "1.39");
+  refuseUnsupported(fields);
+  const autoLock = fields.autoLockManagers || spec.encryption?.autoLockManagers === true;
+  const merged = mergedSpec({ ...spec, encryption: { autoLockManagers: autoLock } }, defaults);
+  const dataPathPort = isOlder(version, "1.40") ? 0 : fields.dataPathPort;
+  const supportsPools = !isOlder(version, "1.39");
   return {
-    listenAddress: given.listenAddr,
-    advertiseAddress: given.advertiseAddr,
-    availability: given.availability,
-    forceNewCluster: given.forceNewCluster,
+    listenAddress: fields.listenAddr,
+    advertiseAddress: fields.advertiseAddr,
+    availability: fields.availability,
+    forceNewCluster: fields.forceNewCluster,
     spec: merged,
     dataPathPort: checkedDataPathPort(dataPathPort),
-    ...checkedPool(pooled ? given.defaultAddrPool : [], pooled ? given.subnetSize : 0),
+    ...checkedPool(
+      supportsPools ? fields.defaultAddrPool : [],
+      supportsPools ? fields.subnetSize : 0,
+    ),
   };
 }
 
-function refuseUnsupported({ spec, ...given }: InitShape): void {
+function refuseUnsupported({ spec, ...fields }: InitShape): void {
   const unsupported: readonly (readonly [boolean, string])[] = [
     [
       (spec.caConfig?.externalCas?.length ?? 0) > 0,
@@ -116,11 +119,11 @@ function refuseUnsupported({ spec, ...given }: InitShape): void {
       "CAConfig.SigningCACert: a root certificate of your own is not supported yet",
     ],
     [
-      given.dataPathAddr !== "",
+      fields.dataPathAddr !== "",
       "DataPathAddr: a separate address for the traffic of containers is not supported yet",
     ],
   ];
-  const found = unsupported.find(([asked]) => asked);
+  const found = unsupported.find(([isUsed]) => isUsed);
   if (found) throw new ApiError(501, found[1]);
 }
 
@@ -167,23 +170,23 @@ interface JoinShape {
   readonly availability: NodeSpec_Availability;
 }
 
-const joinShape: Form<JoinShape> = record<JoinShape>(
+const joinShape: JsonCodec<JoinShape> = record<JoinShape>(
   (fields) => ({
     listenAddr: "",
     advertiseAddr: "",
     dataPathAddr: "",
     remoteAddrs: [],
     joinToken: "",
-    availability: availabilityWords.active,
+    availability: AVAILABILITIES.active,
     ...fields,
   }),
   {
-    listenAddr: omitted("ListenAddr", text),
-    advertiseAddr: omitted("AdvertiseAddr", text),
-    dataPathAddr: omitted("DataPathAddr", text),
-    remoteAddrs: omitted("RemoteAddrs", listOf(text)),
-    joinToken: omitted("JoinToken", text),
-    availability: omitted("Availability", availability),
+    listenAddr: omitEmpty("ListenAddr", text),
+    advertiseAddr: omitEmpty("AdvertiseAddr", text),
+    dataPathAddr: omitEmpty("DataPathAddr", text),
+    remoteAddrs: omitEmpty("RemoteAddrs", listOf(text)),
+    joinToken: omitEmpty("JoinToken", text),
+    availability: omitEmpty("Availability", availability),
   },
 );
 
@@ -191,19 +194,19 @@ export const joinBody = joinShape.schema;
 
 /** Reads which cluster to join, and as what. */
 export function readJoin(body: unknown): JoinRequest {
-  const given = joinShape.read(body, "");
-  if (given.remoteAddrs.length === 0) badRequest("at least 1 RemoteAddr is required to join");
-  if (given.dataPathAddr !== "") {
+  const fields = joinShape.read(body, "");
+  if (fields.remoteAddrs.length === 0) badRequest("at least 1 RemoteAddr is required to join");
+  if (fields.dataPathAddr !== "") {
     throw new ApiError(
       501,
       "DataPathAddr: a separate address for the traffic of containers is not supported yet",
     );
   }
   return {
-    listenAddress: given.listenAddr,
-    advertiseAddress: given.advertiseAddr,
-    availability: given.availability,
-    remoteAddresses: given.remoteAddrs,
-    joinToken: given.joinToken,
+    listenAddress: fields.listenAddr,
+    advertiseAddress: fields.advertiseAddr,
+    availability: fields.availability,
+    remoteAddresses: fields.remoteAddrs,
+    joinToken: fields.joinToken,
   };
 }

@@ -21,7 +21,7 @@ import {
   lenientFlag,
   objectVersion,
   strictFlag,
-  type ApiAnswer,
+  type ApiResponse,
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
@@ -37,14 +37,14 @@ export function swarmRoutes({ node, control }: Deps): readonly ApiRoute[] {
     {
       method: "GET",
       path: "/swarm",
-      handle: async ({ signal }) => json(swarm(await theCluster(control, signal))),
+      handle: async ({ signal }) => json(swarm(await getCluster(control, signal))),
     },
     {
       method: "POST",
       path: "/swarm/init",
       handle: async (request) => {
-        const asked = readInit(await request.json(), request.version, node.defaultClusterSpec);
-        return json(await node.init(asked, request.signal));
+        const body = readInit(await request.json(), request.version, node.defaultClusterSpec);
+        return json(await node.init(body, request.signal));
       },
     },
     { method: "POST", path: "/swarm/join", handle: (request) => join(node, request) },
@@ -61,7 +61,7 @@ export function swarmRoutes({ node, control }: Deps): readonly ApiRoute[] {
       method: "GET",
       path: "/swarm/unlockkey",
       handle: async ({ signal }) => {
-        const { spec } = await theCluster(control, signal);
+        const { spec } = await getCluster(control, signal);
         if (spec?.encryptionConfig?.autoLockManagers !== true) return json({ UnlockKey: "" });
         const { unlockKey } = await control(
           CAService.GetUnlockKey,
@@ -88,7 +88,7 @@ export function swarmRoutes({ node, control }: Deps): readonly ApiRoute[] {
 }
 
 /** The cluster that this manager is part of. */
-export async function theCluster(control: ControlCall, signal: AbortSignal): Promise<Cluster> {
+export async function getCluster(control: ControlCall, signal: AbortSignal): Promise<Cluster> {
   const { clusters } = await control(
     ControlService.ListClusters,
     makeListClustersRequest(),
@@ -102,7 +102,7 @@ export async function theCluster(control: ControlCall, signal: AbortSignal): Pro
   );
 }
 
-async function join(node: NodeControl, request: ApiRequest): Promise<ApiAnswer> {
+async function join(node: NodeControl, request: ApiRequest): Promise<ApiResponse> {
   try {
     await node.join(readJoin(await request.json()), request.signal);
     return OK;
@@ -117,19 +117,19 @@ async function join(node: NodeControl, request: ApiRequest): Promise<ApiAnswer> 
   }
 }
 
-async function update(control: ControlCall, request: ApiRequest): Promise<ApiAnswer> {
-  const asked = swarmSpec.read(await request.json(), "");
+async function update(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
+  const body = swarmSpec.read(await request.json(), "");
   const clusterVersion = makeVersion({ index: objectVersion(request, "swarm") });
   const rotation = makeKeyRotation({
     workerJoinToken: strictFlag(request, "rotateWorkerToken"),
     managerJoinToken: strictFlag(request, "rotateManagerToken"),
     managerUnlockKey: strictFlag(request, "rotateManagerUnlockKey"),
   });
-  if (asked.name !== undefined && asked.name !== "" && asked.name !== "default") {
+  if (body.name !== undefined && body.name !== "" && body.name !== "default") {
     badRequest('swarm spec must be named "default"');
   }
-  const cluster = await theCluster(control, request.signal);
-  const spec = mergedSpec(asked, cluster.spec ?? makeClusterSpec());
+  const cluster = await getCluster(control, request.signal);
+  const spec = mergedSpec(body, cluster.spec ?? makeClusterSpec());
   await control(
     ControlService.UpdateCluster,
     makeUpdateClusterRequest({ clusterId: cluster.id, clusterVersion, spec, rotation }),

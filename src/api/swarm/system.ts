@@ -1,28 +1,30 @@
 import type { Clock } from "../../system/clock.ts";
 import { OLDEST } from "../http/api-version.ts";
-import { commonVersion, type EngineDoor } from "../engine/local-engine.ts";
-import type { EngineFacts } from "../engine/engine-transport.ts";
+import { commonVersion, type LocalEngine } from "../engine/local-engine.ts";
+import type { EngineVersions } from "../engine/engine-transport.ts";
 import { info } from "./info.ts";
 import type { NodeControl } from "../node-control.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
-import { json, type ApiAnswer, type ApiRoute } from "../http/request.ts";
+import { json, type ApiResponse, type ApiRoute } from "../http/request.ts";
 
 interface Deps {
   readonly node: NodeControl;
   readonly clock: Clock;
-  readonly engine: EngineDoor | undefined;
+  readonly engine: LocalEngine | undefined;
 }
 
 /** The daemon itself: is it there, what does it speak, what is it part of. */
 export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[] {
-  const ping = async (): Promise<ApiAnswer> => {
-    const facts = await engine?.facts();
+  const ping = async (): Promise<ApiResponse> => {
+    const versions = await engine?.facts();
     return {
       kind: "text",
       text: "OK",
       headers: {
-        "Api-Version": commonVersion(facts),
-        ...(facts?.builderVersion !== undefined && { "Builder-Version": facts.builderVersion }),
+        "Api-Version": commonVersion(versions),
+        ...(versions?.builderVersion !== undefined && {
+          "Builder-Version": versions.builderVersion,
+        }),
         "Cache-Control": "no-cache, no-store, must-revalidate",
         Pragma: "no-cache",
         Swarm: swarmHeader(node),
@@ -56,14 +58,14 @@ type JsonObject = Readonly<Record<string, unknown>>;
 /** What `docker version` shows: the engine's components after our own. */
 async function version(
   node: NodeControl,
-  facts: EngineFacts | undefined,
+  versions: EngineVersions | undefined,
   signal: AbortSignal,
 ): Promise<JsonObject> {
   const engine = await node.askEngine("/version", signal);
   const { kernelVersion, architecture } = node.host();
-  const spoken = { ApiVersion: commonVersion(facts), MinAPIVersion: OLDEST };
+  const apiVersions = { ApiVersion: commonVersion(versions), MinAPIVersion: OLDEST };
   const own = {
-    ...{ Version: SKEIN_VERSION, ...spoken, GitCommit: "", GoVersion: "" },
+    ...{ Version: SKEIN_VERSION, ...apiVersions, GitCommit: "", GoVersion: "" },
     ...{ Os: "linux", Arch: GO_ARCHITECTURES.get(architecture) ?? architecture },
     ...{ KernelVersion: kernelVersion, BuildTime: "" },
   };
@@ -75,7 +77,7 @@ async function version(
   const components: readonly unknown[] = Array.isArray(engine["Components"])
     ? engine["Components"]
     : [];
-  return { ...engine, ...spoken, Components: [component, ...components] };
+  return { ...engine, ...apiVersions, Components: [component, ...components] };
 }
 
 const GO_ARCHITECTURES: ReadonlyMap<string, string> = new Map([

@@ -1,4 +1,4 @@
-import { EngineDoor } from "../../api/engine/local-engine.ts";
+import { LocalEngine } from "../../api/engine/local-engine.ts";
 import { ContainerServer } from "../../api/remote/container-server.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
@@ -19,7 +19,7 @@ export function openContainers(
   { clock, log }: { readonly clock: Clock; readonly log: Log },
 ): ContainersFromAfar | undefined {
   if (engineKind !== "docker" || !remoteContainers) return undefined;
-  const engine = new EngineDoor(dockerSocket, clock);
+  const engine = new LocalEngine(dockerSocket, clock);
   const server = new ContainerServer({ engine, log });
   return { server, close: () => engine.close() };
 }

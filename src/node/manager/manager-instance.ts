@@ -5,7 +5,7 @@ import type { RunOutcome } from "../../raft/driver/driver.ts";
 import { RaftNode } from "../../raft/node.ts";
 import { damaged } from "../../raft/disk/records.ts";
 import type { EpochOptions, RaftLimits, RaftNodeOptions, RaftTiming } from "../../raft/options.ts";
-import type { RpcCarrier, RpcListener } from "../../rpc/rpc-transport.ts";
+import type { RpcTransport, RpcListener } from "../../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -31,7 +31,7 @@ export interface ManagerLifeDeps {
   readonly certificates: Certificates;
   readonly dialer: Dialer;
   readonly directory: MemberFiles;
-  readonly carrier: RpcCarrier;
+  readonly carrier: RpcTransport;
   readonly timing: RaftTiming;
   readonly limits?: Partial<RaftLimits>;
   readonly credentials: () => NodeCredentials;

@@ -9,7 +9,7 @@ import {
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
-import type { RpcCarrier } from "../../rpc/rpc-transport.ts";
+import type { RpcTransport } from "../../rpc/rpc-transport.ts";
 import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
@@ -42,7 +42,7 @@ export interface MemberDeps {
   readonly log: Log;
   readonly certificates: Certificates;
   readonly directory: MemberFiles;
-  readonly carrier: RpcCarrier;
+  readonly carrier: RpcTransport;
   readonly engine: Engine;
   /** Absent where this node carries none. */
   readonly networks?: CarriedNetworks | undefined;

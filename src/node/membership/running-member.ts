@@ -1,6 +1,6 @@
 import type { ClusterSeed } from "../manager/initial-objects.ts";
 import { FAST_TIMING } from "../../raft/options.ts";
-import { grpcCarrier } from "../../rpc/rpc-transport.ts";
+import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import { gossipCipher } from "../../security/gossip-cipher.ts";
 import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
@@ -76,7 +76,7 @@ export function runMember(
   const member: Member = new Member(
     {
       ...{ ...deps, engine, onManager },
-      carrier: grpcCarrier,
+      carrier: grpcTransport,
       timing: { ...FAST_TIMING, ...options.raft },
       deadManagerMs: deadManagerMinutes === undefined ? undefined : deadManagerMinutes * 60_000,
       networks: carried?.networks,

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { request, type IncomingHttpHeaders } from "node:http";
 import { createServer } from "node:net";
 import test from "ava";
-import { rejectForeignPages } from "../../../src/api/http/browser-guard.ts";
+import { rejectCrossSite } from "../../../src/api/http/browser-guard.ts";
 import { ApiServer } from "../../../src/api/server.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
@@ -49,7 +49,7 @@ for (const [title, headers, plain, secured] of CASES) {
   test(`rejectForeignPages: ${title} is ${plain} without TLS, ${secured} with it`, (t) => {
     const outcome = (guard: typeof PLAIN): string => {
       try {
-        rejectForeignPages(headers, guard);
+        rejectCrossSite(headers, guard);
         return "accepted";
       } catch {
         return "rejected";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, get, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "ava";
-import { writeAnswer } from "../../../src/api/http/write-answer.ts";
+import { writeResponse } from "../../../src/api/http/write-answer.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -32,7 +32,7 @@ async function bodyOf(response: IncomingMessage): Promise<string> {
 test("writeAnswer: a short list goes out whole, with its length", async (t) => {
   for (const texts of [[], ["1"], ['{"a":1}', '{"ü":2}']]) {
     const { response, answered } = await ask((to) =>
-      writeAnswer(to, { kind: "list", texts }, NEVER),
+      writeResponse(to, { kind: "list", texts }, NEVER),
     );
     const body = await bodyOf(response);
     await answered;
@@ -60,7 +60,7 @@ test("writeAnswer: a long list is written as it is read, and others have their t
   }
   setImmediate(count);
   const { response, answered } = await ask((to) =>
-    writeAnswer(to, { kind: "list", texts: texts() }, NEVER),
+    writeResponse(to, { kind: "list", texts: texts() }, NEVER),
   );
   // Nobody reads: no more is made than what the sockets take.
   let before;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import test from "ava";
-import type { Form } from "../../../src/api/json/json-codec.ts";
+import type { JsonCodec } from "../../../src/api/json/json-codec.ts";
 import { node } from "../../../src/api/json/node-json.ts";
 import { secretSpec } from "../../../src/api/json/stored-data-json.ts";
 import { serviceSpec } from "../../../src/api/json/service-spec/service-spec-json.ts";
@@ -16,7 +16,7 @@ function recorded(name: string): readonly Record<string, unknown>[] {
   return JSON.parse(readFileSync(fileURLToPath(url), "utf8")) as Record<string, unknown>[];
 }
 
-function again<T>(form: Form<T>, value: unknown): string {
+function again<T>(form: JsonCodec<T>, value: unknown): string {
   return JSON.stringify(form.write(form.read(value, "")));
 }
 

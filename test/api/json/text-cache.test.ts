@@ -1,5 +1,5 @@
 import test from "ava";
-import type { Form } from "../../../src/api/json/json-codec.ts";
+import type { JsonCodec } from "../../../src/api/json/json-codec.ts";
 import { TextCache } from "../../../src/api/json/text-cache.ts";
 
 interface Thing {
@@ -7,9 +7,9 @@ interface Thing {
 }
 
 /** A form that counts what it writes. */
-function counted(): { readonly form: Form<Thing>; readonly written: string[] } {
+function counted(): { readonly form: JsonCodec<Thing>; readonly written: string[] } {
   const written: string[] = [];
-  const form: Form<Thing> = {
+  const form: JsonCodec<Thing> = {
     read: (value) => value as Thing, // Nothing is read here.
     write: ({ name }) => {
       written.push(name);

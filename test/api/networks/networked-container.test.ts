@@ -1,5 +1,8 @@
 import test from "ava";
-import { networksNamed, onClusterNetworks } from "../../../src/api/networks/networked-container.ts";
+import {
+  referencedNetworks,
+  withClusterNetworks,
+} from "../../../src/api/networks/networked-container.ts";
 import {
   makeAnnotations,
   makeNetwork,
@@ -15,12 +18,12 @@ const network = (name: string, spec: { attachable?: boolean; internal?: boolean 
 
 test("networksNamed: networks are named by mode and by endpoint; a mode that names none is none", (t) => {
   for (const mode of ["", "default", "bridge", "host", "none", "nat", "container:web"]) {
-    t.deepEqual(networksNamed({ HostConfig: { NetworkMode: mode } }), []);
+    t.deepEqual(referencedNetworks({ HostConfig: { NetworkMode: mode } }), []);
   }
-  t.deepEqual(networksNamed({}), []);
-  t.deepEqual(networksNamed({ HostConfig: null, NetworkingConfig: 7 }), []);
+  t.deepEqual(referencedNetworks({}), []);
+  t.deepEqual(referencedNetworks({ HostConfig: null, NetworkingConfig: 7 }), []);
   t.deepEqual(
-    networksNamed({
+    referencedNetworks({
       HostConfig: { NetworkMode: "back" },
       NetworkingConfig: { EndpointsConfig: { back: {}, front: null } },
     }),
@@ -36,7 +39,7 @@ test("onClusterNetworks: the engine gets its bridge, and the agent the network's
     NetworkingConfig: { EndpointsConfig: { back: { Aliases: ["db", "sql"] } } },
   };
 
-  t.deepEqual(onClusterNetworks(body, new Map([["back", network("back")]])), {
+  t.deepEqual(withClusterNetworks(body, new Map([["back", network("back")]])), {
     Image: "busybox",
     Labels: { tier: "tool", "skein.network": "back:db:sql" },
     HostConfig: { NetworkMode: "bridge", Memory: 7 },
@@ -55,7 +58,7 @@ test("onClusterNetworks: networks of the engine's own stay with it, and what the
     ["front", network("front")],
   ]);
 
-  t.deepEqual(onClusterNetworks(body, networks), {
+  t.deepEqual(withClusterNetworks(body, networks), {
     Labels: { "skein.network": "other,back,front" },
     HostConfig: { NetworkMode: "mine" },
     NetworkingConfig: { EndpointsConfig: { mine: { Aliases: ["x"] } } },
@@ -68,7 +71,7 @@ test("onClusterNetworks: what cannot be joined is refused, and why", (t) => {
     NetworkingConfig: { EndpointsConfig: { back: endpoint } },
   });
   const refusal = (spec: object, endpoint?: object): string | undefined =>
-    t.throws(() => onClusterNetworks(body(endpoint), new Map([["back", network("back", spec)]])))
+    t.throws(() => withClusterNetworks(body(endpoint), new Map([["back", network("back", spec)]])))
       ?.message;
 
   t.regex(

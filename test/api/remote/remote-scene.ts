@@ -1,4 +1,4 @@
-import { EngineDoor } from "../../../src/api/engine/local-engine.ts";
+import { LocalEngine } from "../../../src/api/engine/local-engine.ts";
 import { ContainerServer } from "../../../src/api/remote/container-server.ts";
 import { createPassages } from "../../../src/manager/passages/passages.ts";
 import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";
@@ -54,11 +54,11 @@ export class RemoteScene implements AsyncDisposable {
   readonly workerLog: AuditLog;
   readonly #life: AbortController;
   readonly #agent: Promise<void>;
-  readonly #door: EngineDoor;
+  readonly #door: LocalEngine;
 
   private constructor(
     parts: Pick<RemoteScene, "api" | "near" | "far" | "managerLog" | "workerLog">,
-    door: EngineDoor,
+    door: LocalEngine,
     life: AbortController,
     agent: Promise<void>,
   ) {
@@ -97,7 +97,7 @@ export class RemoteScene implements AsyncDisposable {
     void passages.run(life.signal);
     api.node.more = passages.openerRoutes;
     const task = await putTask(api);
-    const door = new EngineDoor(far.socket, realClock);
+    const door = new LocalEngine(far.socket, realClock);
     const server = new ContainerServer({ engine: door, log: workerLog });
     const answers = new PassageAnswers({
       ...{ server, clock: realClock, log: workerLog, tasks: { tasks: [task] } },

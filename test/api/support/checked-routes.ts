@@ -4,7 +4,7 @@ import { OPERATIONS, apiDocument } from "../../../src/api/description/document.t
 import type { Operation } from "../../../src/api/description/operation.ts";
 import type { JsonSchema } from "../../../src/api/json/schema.ts";
 import { stringifyJson } from "../../../src/base/json.ts";
-import type { ApiAnswer, ApiRequest, ApiRoute } from "../../../src/api/http/request.ts";
+import type { ApiResponse, ApiRequest, ApiRoute } from "../../../src/api/http/request.ts";
 import { apiRoutes } from "../../../src/api/routes.ts";
 
 type Json = Readonly<Record<string, unknown>>;
@@ -44,8 +44,8 @@ function checked(
   route: ApiRoute,
   request: ApiRequest,
   body: unknown,
-  answer: ApiAnswer,
-): ApiAnswer {
+  answer: ApiResponse,
+): ApiResponse {
   const key = keyOf(route);
   const operation = OPERATIONS[key] ?? fail(`${key} is not described`);
   checkParameters(key, operation, request);

@@ -1,6 +1,6 @@
 import { OperationalError } from "../../../src/base/errors.ts";
 import type {
-  HostFacts,
+  HostInfo,
   InitRequest,
   JoinRequest,
   NodeControl,
@@ -104,7 +104,7 @@ export class SoloNode implements NodeControl {
     };
   }
 
-  host(): HostFacts {
+  host(): HostInfo {
     return {
       hostname: "solo",
       operatingSystem: "Test OS",

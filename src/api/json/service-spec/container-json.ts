@@ -11,7 +11,7 @@ import {
   type HealthConfig,
 } from "../../../model/generated/types.ts";
 import { configReference, secretReference } from "./file-reference-json.ts";
-import { HIDDEN, kept, named, omitted, record, type Form } from "../json-codec.ts";
+import { HIDDEN, always, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import { mount } from "./mount-json.ts";
 import { privileges } from "./privileges-json.ts";
 import {
@@ -28,45 +28,48 @@ import {
 } from "../values.ts";
 
 const texts = listOf(text);
-const NO_SPAN: Duration = { seconds: 0, nanos: 0 };
+const ZERO_DURATION: Duration = { seconds: 0, nanos: 0 };
 
 /** Spans that nobody gave are zero on the wire, as Docker's managers write them. */
-const healthcheck: Form<HealthConfig> = named(
+const healthcheck: JsonCodec<HealthConfig> = named(
   "HealthConfig",
   record<HealthConfig>(
     (fields) =>
       makeHealthConfig({
-        interval: NO_SPAN,
-        timeout: NO_SPAN,
-        startPeriod: NO_SPAN,
-        startInterval: NO_SPAN,
+        interval: ZERO_DURATION,
+        timeout: ZERO_DURATION,
+        startPeriod: ZERO_DURATION,
+        startInterval: ZERO_DURATION,
         ...fields,
       }),
     {
-      test: omitted("Test", texts),
-      interval: omitted("Interval", duration),
-      timeout: omitted("Timeout", duration),
-      startPeriod: omitted("StartPeriod", duration),
-      startInterval: omitted("StartInterval", duration),
-      retries: omitted("Retries", int32),
+      test: omitEmpty("Test", texts),
+      interval: omitEmpty("Interval", duration),
+      timeout: omitEmpty("Timeout", duration),
+      startPeriod: omitEmpty("StartPeriod", duration),
+      startInterval: omitEmpty("StartInterval", duration),
+      retries: omitEmpty("Retries", int32),
     },
   ),
 );
 
-const dnsConfig: Form<ContainerSpec_DNSConfig> = record<ContainerSpec_DNSConfig>(
+const dnsConfig: JsonCodec<ContainerSpec_DNSConfig> = record<ContainerSpec_DNSConfig>(
   makeContainerSpec_DNSConfig,
   {
-    nameservers: omitted("Nameservers", texts),
-    search: omitted("Search", texts),
-    options: omitted("Options", texts),
+    nameservers: omitEmpty("Nameservers", texts),
+    search: omitEmpty("Search", texts),
+    options: omitEmpty("Options", texts),
   },
 );
 
-const ulimit: Form<ContainerSpec_Ulimit> = record<ContainerSpec_Ulimit>(makeContainerSpec_Ulimit, {
-  name: kept("Name", text),
-  hard: kept("Hard", int64),
-  soft: kept("Soft", int64),
-});
+const ulimit: JsonCodec<ContainerSpec_Ulimit> = record<ContainerSpec_Ulimit>(
+  makeContainerSpec_Ulimit,
+  {
+    name: always("Name", text),
+    hard: always("Hard", int64),
+    soft: always("Soft", int64),
+  },
+);
 
 const isolation = choice(
   {
@@ -78,37 +81,37 @@ const isolation = choice(
 );
 
 /** What runs in a task. Members in Docker's order. */
-export const containerSpec: Form<ContainerSpec> = named(
+export const containerSpec: JsonCodec<ContainerSpec> = named(
   "ContainerSpec",
   record<ContainerSpec>(makeContainerSpec, {
-    image: omitted("Image", text),
-    labels: omitted("Labels", textMap),
-    command: omitted("Command", texts),
-    args: omitted("Args", texts),
-    hostname: omitted("Hostname", text),
-    env: omitted("Env", texts),
-    dir: omitted("Dir", text),
-    user: omitted("User", text),
-    groups: omitted("Groups", texts),
-    privileges: omitted("Privileges", privileges),
-    init: omitted("Init", tristate),
-    stopSignal: omitted("StopSignal", text),
-    tty: omitted("TTY", flag),
-    openStdin: omitted("OpenStdin", flag),
-    readOnly: omitted("ReadOnly", flag),
-    mounts: omitted("Mounts", listOf(mount)),
-    stopGracePeriod: omitted("StopGracePeriod", durationIfSet),
-    healthcheck: omitted("Healthcheck", healthcheck),
-    hosts: omitted("Hosts", texts),
-    dnsConfig: omitted("DNSConfig", dnsConfig),
-    secrets: omitted("Secrets", listOf(secretReference)),
-    configs: omitted("Configs", listOf(configReference)),
-    isolation: omitted("Isolation", isolation),
-    sysctls: omitted("Sysctls", textMap),
-    capabilityAdd: omitted("CapabilityAdd", texts),
-    capabilityDrop: omitted("CapabilityDrop", texts),
-    ulimits: omitted("Ulimits", listOf(ulimit)),
-    oomScoreAdj: omitted("OomScoreAdj", int64),
+    image: omitEmpty("Image", text),
+    labels: omitEmpty("Labels", textMap),
+    command: omitEmpty("Command", texts),
+    args: omitEmpty("Args", texts),
+    hostname: omitEmpty("Hostname", text),
+    env: omitEmpty("Env", texts),
+    dir: omitEmpty("Dir", text),
+    user: omitEmpty("User", text),
+    groups: omitEmpty("Groups", texts),
+    privileges: omitEmpty("Privileges", privileges),
+    init: omitEmpty("Init", tristate),
+    stopSignal: omitEmpty("StopSignal", text),
+    tty: omitEmpty("TTY", flag),
+    openStdin: omitEmpty("OpenStdin", flag),
+    readOnly: omitEmpty("ReadOnly", flag),
+    mounts: omitEmpty("Mounts", listOf(mount)),
+    stopGracePeriod: omitEmpty("StopGracePeriod", durationIfSet),
+    healthcheck: omitEmpty("Healthcheck", healthcheck),
+    hosts: omitEmpty("Hosts", texts),
+    dnsConfig: omitEmpty("DNSConfig", dnsConfig),
+    secrets: omitEmpty("Secrets", listOf(secretReference)),
+    configs: omitEmpty("Configs", listOf(configReference)),
+    isolation: omitEmpty("Isolation", isolation),
+    sysctls: omitEmpty("Sysctls", textMap),
+    capabilityAdd: omitEmpty("CapabilityAdd", texts),
+    capabilityDrop: omitEmpty("CapabilityDrop", texts),
+    ulimits: omitEmpty("Ulimits", listOf(ulimit)),
+    oomScoreAdj: omitEmpty("OomScoreAdj", int64),
     // In the API among the resources.
     pidsLimit: HIDDEN,
     // The registry's password: taken from a header, never shown.

@@ -9,37 +9,45 @@ import {
   type SecretReference,
 } from "../../../model/generated/types.ts";
 import { badRequest } from "../../api-error.ts";
-import { kept, mapped, named, nullable, omitted, record, type Form } from "../json-codec.ts";
+import {
+  always,
+  mapped,
+  named,
+  nullable,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "../json-codec.ts";
 import { text, uint32 } from "../values.ts";
 
-const fileTarget: Form<FileTarget> = record<FileTarget>(makeFileTarget, {
-  name: kept("Name", text),
-  uid: kept("UID", text),
-  gid: kept("GID", text),
-  mode: kept("Mode", uint32),
+const fileTarget: JsonCodec<FileTarget> = record<FileTarget>(makeFileTarget, {
+  name: always("Name", text),
+  uid: always("UID", text),
+  gid: always("GID", text),
+  mode: always("Mode", uint32),
 });
 
-const runtimeTarget: Form<RuntimeTarget> = record<RuntimeTarget>(makeRuntimeTarget, {});
+const runtimeTarget: JsonCodec<RuntimeTarget> = record<RuntimeTarget>(makeRuntimeTarget, {});
 
 /** A secret as a file in a container. */
-export const secretReference: Form<SecretReference> = named(
+export const secretReference: JsonCodec<SecretReference> = named(
   "SecretReference",
   record<SecretReference>(makeSecretReference, {
     file: nullable("File", fileTarget),
-    secretId: kept("SecretID", text),
-    secretName: kept("SecretName", text),
+    secretId: always("SecretID", text),
+    secretName: always("SecretName", text),
   }),
 );
 
 /** A config as a file in a container, or for its runtime only. */
-export const configReference: Form<ConfigReference> = named(
+export const configReference: JsonCodec<ConfigReference> = named(
   "ConfigReference",
   mapped(
     record<ConfigReference>(makeConfigReference, {
-      file: omitted("File", fileTarget),
-      runtime: omitted("Runtime", runtimeTarget),
-      configId: kept("ConfigID", text),
-      configName: kept("ConfigName", text),
+      file: omitEmpty("File", fileTarget),
+      runtime: omitEmpty("Runtime", runtimeTarget),
+      configId: always("ConfigID", text),
+      configName: always("ConfigName", text),
     }),
     (reference) => {
       if (!reference.file && !reference.runtime) {

@@ -13,7 +13,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { tmpfsOptionsOf } from "../../../model/tmpfs-options.ts";
 import { driver } from "../driver-json.ts";
-import { mapped, named, omitted, record, type Form } from "../json-codec.ts";
+import { mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import { choice, flag, int64, listOf, text, textMap, uint32 } from "../values.ts";
 
 const type = choice(
@@ -56,53 +56,56 @@ const propagation = choice(
   },
 );
 
-const bindOptions: Form<Mount_BindOptions> = record<Mount_BindOptions>(makeMount_BindOptions, {
-  propagation: omitted("Propagation", propagation),
-  nonrecursive: omitted("NonRecursive", flag),
-  createmountpoint: omitted("CreateMountpoint", flag),
-  readonlynonrecursive: omitted("ReadOnlyNonRecursive", flag),
-  readonlyforcerecursive: omitted("ReadOnlyForceRecursive", flag),
+const bindOptions: JsonCodec<Mount_BindOptions> = record<Mount_BindOptions>(makeMount_BindOptions, {
+  propagation: omitEmpty("Propagation", propagation),
+  nonrecursive: omitEmpty("NonRecursive", flag),
+  createmountpoint: omitEmpty("CreateMountpoint", flag),
+  readonlynonrecursive: omitEmpty("ReadOnlyNonRecursive", flag),
+  readonlyforcerecursive: omitEmpty("ReadOnlyForceRecursive", flag),
 });
 
-const volumeOptions: Form<Mount_VolumeOptions> = record<Mount_VolumeOptions>(
+const volumeOptions: JsonCodec<Mount_VolumeOptions> = record<Mount_VolumeOptions>(
   makeMount_VolumeOptions,
   {
-    nocopy: omitted("NoCopy", flag),
-    labels: omitted("Labels", textMap),
-    subpath: omitted("Subpath", text),
-    driverConfig: omitted("DriverConfig", driver),
+    nocopy: omitEmpty("NoCopy", flag),
+    labels: omitEmpty("Labels", textMap),
+    subpath: omitEmpty("Subpath", text),
+    driverConfig: omitEmpty("DriverConfig", driver),
   },
 );
 
-const tmpfsOptionList: Form<string> = mapped(
+const tmpfsOptionList: JsonCodec<string> = mapped(
   listOf(listOf(text)),
   (options) => (options.length === 0 ? "" : JSON.stringify(options)),
   tmpfsOptionsOf,
 );
 
-const tmpfsOptions: Form<Mount_TmpfsOptions> = record<Mount_TmpfsOptions>(makeMount_TmpfsOptions, {
-  sizeBytes: omitted("SizeBytes", int64),
-  mode: omitted("Mode", uint32),
-  options: omitted("Options", tmpfsOptionList),
-});
+const tmpfsOptions: JsonCodec<Mount_TmpfsOptions> = record<Mount_TmpfsOptions>(
+  makeMount_TmpfsOptions,
+  {
+    sizeBytes: omitEmpty("SizeBytes", int64),
+    mode: omitEmpty("Mode", uint32),
+    options: omitEmpty("Options", tmpfsOptionList),
+  },
+);
 
 /** Something that a container sees at a path of its own. */
-export const mount: Form<Mount> = named(
+export const mount: JsonCodec<Mount> = named(
   "Mount",
   record<Mount>(withoutEmptyOptions, {
-    type: omitted("Type", type),
-    source: omitted("Source", text),
-    target: omitted("Target", text),
-    readonly: omitted("ReadOnly", flag),
-    consistency: omitted("Consistency", consistency),
-    bindOptions: omitted("BindOptions", bindOptions),
-    volumeOptions: omitted("VolumeOptions", volumeOptions),
-    tmpfsOptions: omitted("TmpfsOptions", tmpfsOptions),
+    type: omitEmpty("Type", type),
+    source: omitEmpty("Source", text),
+    target: omitEmpty("Target", text),
+    readonly: omitEmpty("ReadOnly", flag),
+    consistency: omitEmpty("Consistency", consistency),
+    bindOptions: omitEmpty("BindOptions", bindOptions),
+    volumeOptions: omitEmpty("VolumeOptions", volumeOptions),
+    tmpfsOptions: omitEmpty("TmpfsOptions", tmpfsOptions),
   }),
 );
 
 /** As Docker's managers do, so that a spec that comes back is the same spec: `{}` asks for nothing. */
 function withoutEmptyOptions({ bindOptions: bind, ...fields }: Partial<Mount>): Mount {
-  const asks = bind !== undefined && Object.values(bind).some((value) => Boolean(value));
-  return makeMount(asks ? { ...fields, bindOptions: bind } : fields);
+  const hasOptions = bind !== undefined && Object.values(bind).some((value) => Boolean(value));
+  return makeMount(hasOptions ? { ...fields, bindOptions: bind } : fields);
 }

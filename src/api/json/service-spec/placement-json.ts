@@ -8,35 +8,38 @@ import {
   type Platform,
   type SpreadOver,
 } from "../../../model/generated/types.ts";
-import { kept, named, nullable, omitted, record, type Form } from "../json-codec.ts";
+import { always, named, nullable, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import { listOf, text, uint64 } from "../values.ts";
 
-export const platform: Form<Platform> = named(
+export const platform: JsonCodec<Platform> = named(
   "Platform",
   record<Platform>(makePlatform, {
-    architecture: omitted("Architecture", text),
-    os: omitted("OS", text),
+    architecture: omitEmpty("Architecture", text),
+    os: omitEmpty("OS", text),
   }),
 );
 
-const preference: Form<PlacementPreference> = record<PlacementPreference>(makePlacementPreference, {
-  spread: nullable(
-    "Spread",
-    record<SpreadOver>(makeSpreadOver, { spreadDescriptor: kept("SpreadDescriptor", text) }),
-  ),
-});
+const preference: JsonCodec<PlacementPreference> = record<PlacementPreference>(
+  makePlacementPreference,
+  {
+    spread: nullable(
+      "Spread",
+      record<SpreadOver>(makeSpreadOver, { spreadDescriptor: always("SpreadDescriptor", text) }),
+    ),
+  },
+);
 
 /** Which nodes may, and which should, run the tasks. A preference that says nothing is dropped. */
-export const placement: Form<Placement> = named(
+export const placement: JsonCodec<Placement> = named(
   "Placement",
   record<Placement>(
     ({ preferences = [], ...fields }) =>
       makePlacement({ ...fields, preferences: preferences.filter(({ spread }) => spread) }),
     {
-      constraints: omitted("Constraints", listOf(text)),
-      preferences: omitted("Preferences", listOf(preference)),
-      maxReplicas: omitted("MaxReplicas", uint64),
-      platforms: omitted("Platforms", listOf(platform)),
+      constraints: omitEmpty("Constraints", listOf(text)),
+      preferences: omitEmpty("Preferences", listOf(preference)),
+      maxReplicas: omitEmpty("MaxReplicas", uint64),
+      platforms: omitEmpty("Platforms", listOf(platform)),
     },
   ),
 );

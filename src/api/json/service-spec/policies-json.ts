@@ -7,7 +7,7 @@ import {
   type RestartPolicy,
   type UpdateConfig,
 } from "../../../model/generated/types.ts";
-import { kept, named, omitted, record, type Form } from "../json-codec.ts";
+import { always, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import { choice, duration, durationIfSet, float32, uint64, uint64IfSet } from "../values.ts";
 
 const restartCondition = choice(
@@ -23,15 +23,15 @@ const restartCondition = choice(
 );
 
 /** When a task that ended is replaced. A policy without a condition means "any", not the wire's 0. */
-export const restartPolicy: Form<RestartPolicy> = named(
+export const restartPolicy: JsonCodec<RestartPolicy> = named(
   "RestartPolicy",
   record<RestartPolicy>(
     (fields) => makeRestartPolicy({ condition: RestartPolicy_RestartCondition.ANY, ...fields }),
     {
-      condition: omitted("Condition", restartCondition),
-      delay: omitted("Delay", durationIfSet),
-      maxAttempts: omitted("MaxAttempts", uint64IfSet),
-      window: omitted("Window", durationIfSet),
+      condition: omitEmpty("Condition", restartCondition),
+      delay: omitEmpty("Delay", durationIfSet),
+      maxAttempts: omitEmpty("MaxAttempts", uint64IfSet),
+      window: omitEmpty("Window", durationIfSet),
     },
   ),
 );
@@ -60,7 +60,7 @@ const updateOrder = choice(
 );
 
 /** How an update, or a rollback, goes about it. A monitoring time of zero is one nobody gave. */
-export const updateConfig: Form<UpdateConfig> = named(
+export const updateConfig: JsonCodec<UpdateConfig> = named(
   "UpdateConfig",
   record<UpdateConfig>(
     ({ monitor, ...fields }) =>
@@ -70,12 +70,12 @@ export const updateConfig: Form<UpdateConfig> = named(
         ...(monitor && !duration.isEmpty(monitor) && { monitor }),
       }),
     {
-      parallelism: kept("Parallelism", uint64),
-      delay: omitted("Delay", duration),
-      failureAction: omitted("FailureAction", failureAction),
-      monitor: omitted("Monitor", duration),
-      maxFailureRatio: kept("MaxFailureRatio", float32),
-      order: kept("Order", updateOrder),
+      parallelism: always("Parallelism", uint64),
+      delay: omitEmpty("Delay", duration),
+      failureAction: omitEmpty("FailureAction", failureAction),
+      monitor: omitEmpty("Monitor", duration),
+      maxFailureRatio: always("MaxFailureRatio", float32),
+      order: always("Order", updateOrder),
     },
   ),
 );

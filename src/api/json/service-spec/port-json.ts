@@ -7,7 +7,7 @@ import {
   type EndpointSpec,
   type PortConfig,
 } from "../../../model/generated/types.ts";
-import { named, omitted, record, type Form } from "../json-codec.ts";
+import { named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import { choice, listOf, text, uint32 } from "../values.ts";
 
 // Unknown words mean TCP and ingress, silently, as with Docker.
@@ -34,22 +34,22 @@ const resolutionMode = choice(
 );
 
 /** One port of a service, and where it is published. */
-export const portConfig: Form<PortConfig> = named(
+export const portConfig: JsonCodec<PortConfig> = named(
   "PortConfig",
   record<PortConfig>(makePortConfig, {
-    name: omitted("Name", text),
-    protocol: omitted("Protocol", protocol),
-    targetPort: omitted("TargetPort", uint32),
-    publishedPort: omitted("PublishedPort", uint32),
-    publishMode: omitted("PublishMode", publishMode),
+    name: omitEmpty("Name", text),
+    protocol: omitEmpty("Protocol", protocol),
+    targetPort: omitEmpty("TargetPort", uint32),
+    publishedPort: omitEmpty("PublishedPort", uint32),
+    publishMode: omitEmpty("PublishMode", publishMode),
   }),
 );
 
 /** How clients reach a service. */
-export const endpointSpec: Form<EndpointSpec> = named(
+export const endpointSpec: JsonCodec<EndpointSpec> = named(
   "EndpointSpec",
   record<EndpointSpec>(makeEndpointSpec, {
-    mode: omitted("Mode", resolutionMode),
-    ports: omitted("Ports", listOf(portConfig)),
+    mode: omitEmpty("Mode", resolutionMode),
+    ports: omitEmpty("Ports", listOf(portConfig)),
   }),
 );

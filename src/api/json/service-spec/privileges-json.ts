@@ -12,7 +12,15 @@ import {
   type Privileges_SeccompOpts,
 } from "../../../model/generated/types.ts";
 import { badRequest } from "../../api-error.ts";
-import { kept, mapped, named, nullable, omitted, record, type Form } from "../json-codec.ts";
+import {
+  always,
+  mapped,
+  named,
+  nullable,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "../json-codec.ts";
 import { base64, choice, flag, text } from "../values.ts";
 
 /** Where a Windows credential spec is; exactly one of the three says it. */
@@ -22,19 +30,19 @@ interface CredentialSpecShape {
   readonly registry: string;
 }
 
-const credentialSpec: Form<Privileges_CredentialSpec> = mapped(
+const credentialSpec: JsonCodec<Privileges_CredentialSpec> = mapped(
   record<CredentialSpecShape>((fields) => ({ config: "", file: "", registry: "", ...fields }), {
-    config: kept("Config", text),
-    file: kept("File", text),
-    registry: kept("Registry", text),
+    config: always("Config", text),
+    file: always("File", text),
+    registry: always("Registry", text),
   }),
   oneSource,
   ({ config = "", file = "", registry = "" }) => ({ config, file, registry }),
 );
 
 function oneSource(shape: CredentialSpecShape): Privileges_CredentialSpec {
-  const said = (["config", "file", "registry"] as const).filter((key) => shape[key] !== "");
-  const [source, other, third] = said;
+  const sources = (["config", "file", "registry"] as const).filter((key) => shape[key] !== "");
+  const [source, other, third] = sources;
   if (source === undefined) {
     return refuse('must either provide "file", "registry", or "config" for credential spec');
   }
@@ -52,21 +60,21 @@ function refuse(problem: string): never {
   return badRequest(`invalid CredentialSpec: ${problem}`);
 }
 
-const selinuxContext: Form<Privileges_SELinuxContext> = record<Privileges_SELinuxContext>(
+const selinuxContext: JsonCodec<Privileges_SELinuxContext> = record<Privileges_SELinuxContext>(
   makePrivileges_SELinuxContext,
   {
-    disable: kept("Disable", flag),
-    user: kept("User", text),
-    role: kept("Role", text),
-    type: kept("Type", text),
-    level: kept("Level", text),
+    disable: always("Disable", flag),
+    user: always("User", text),
+    role: always("Role", text),
+    type: always("Type", text),
+    level: always("Level", text),
   },
 );
 
-const seccomp: Form<Privileges_SeccompOpts> = record<Privileges_SeccompOpts>(
+const seccomp: JsonCodec<Privileges_SeccompOpts> = record<Privileges_SeccompOpts>(
   makePrivileges_SeccompOpts,
   {
-    mode: omitted(
+    mode: omitEmpty(
       "Mode",
       choice(
         {
@@ -80,14 +88,14 @@ const seccomp: Form<Privileges_SeccompOpts> = record<Privileges_SeccompOpts>(
         },
       ),
     ),
-    profile: omitted("Profile", base64),
+    profile: omitEmpty("Profile", base64),
   },
 );
 
-const apparmor: Form<Privileges_AppArmorOpts> = record<Privileges_AppArmorOpts>(
+const apparmor: JsonCodec<Privileges_AppArmorOpts> = record<Privileges_AppArmorOpts>(
   makePrivileges_AppArmorOpts,
   {
-    mode: omitted(
+    mode: omitEmpty(
       "Mode",
       choice(
         {
@@ -104,13 +112,13 @@ const apparmor: Form<Privileges_AppArmorOpts> = record<Privileges_AppArmorOpts>(
 );
 
 /** What a container may do beyond, or less than, any other. */
-export const privileges: Form<Privileges> = named(
+export const privileges: JsonCodec<Privileges> = named(
   "Privileges",
   record<Privileges>(makePrivileges, {
     credentialSpec: nullable("CredentialSpec", credentialSpec),
     selinuxContext: nullable("SELinuxContext", selinuxContext),
-    seccomp: omitted("Seccomp", seccomp),
-    apparmor: omitted("AppArmor", apparmor),
-    noNewPrivileges: kept("NoNewPrivileges", flag),
+    seccomp: omitEmpty("Seccomp", seccomp),
+    apparmor: omitEmpty("AppArmor", apparmor),
+    noNewPrivileges: always("NoNewPrivileges", flag),
   }),
 );

@@ -11,36 +11,36 @@ import {
   type ResourceRequirements,
   type Resources,
 } from "../../../model/generated/types.ts";
-import { mapped, named, omitted, record, type Form } from "../json-codec.ts";
+import { mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import { int64, int64IfSet, listOf, text } from "../values.ts";
 
-const genericResource: Form<GenericResource> = named(
+const genericResource: JsonCodec<GenericResource> = named(
   "GenericResource",
   record<GenericResource>(makeGenericResource, {
-    namedResourceSpec: omitted(
+    namedResourceSpec: omitEmpty(
       "NamedResourceSpec",
       record<NamedGenericResource>(makeNamedGenericResource, {
-        kind: omitted("Kind", text),
-        value: omitted("Value", text),
+        kind: omitEmpty("Kind", text),
+        value: omitEmpty("Value", text),
       }),
     ),
-    discreteResourceSpec: omitted(
+    discreteResourceSpec: omitEmpty(
       "DiscreteResourceSpec",
       record<DiscreteGenericResource>(makeDiscreteGenericResource, {
-        kind: omitted("Kind", text),
-        value: omitted("Value", int64),
+        kind: omitEmpty("Kind", text),
+        value: omitEmpty("Value", int64),
       }),
     ),
   }),
 );
 
-export const genericResources: Form<readonly GenericResource[]> = listOf(genericResource);
+export const genericResources: JsonCodec<readonly GenericResource[]> = listOf(genericResource);
 
 /** What a machine has, or a task reserves. */
-export const resources: Form<Resources> = record<Resources>(makeResources, {
-  nanoCpus: omitted("NanoCPUs", int64),
-  memoryBytes: omitted("MemoryBytes", int64),
-  generic: omitted("GenericResources", genericResources),
+export const resources: JsonCodec<Resources> = record<Resources>(makeResources, {
+  nanoCpus: omitEmpty("NanoCPUs", int64),
+  memoryBytes: omitEmpty("MemoryBytes", int64),
+  generic: omitEmpty("GenericResources", genericResources),
 });
 
 /** What a task may use at most. On the wire its processes are limited in the container's spec. */
@@ -63,21 +63,21 @@ export interface Requirements {
   readonly pidsLimit: Integer;
 }
 
-export const requirements: Form<Requirements> = named(
+export const requirements: JsonCodec<Requirements> = named(
   "ResourceRequirements",
   mapped(
     record<RequirementsShape>((fields) => fields, {
-      limits: omitted(
+      limits: omitEmpty(
         "Limits",
         record<LimitShape>((fields) => ({ nanoCpus: 0, memoryBytes: 0, pids: 0, ...fields }), {
-          nanoCpus: omitted("NanoCPUs", int64),
-          memoryBytes: omitted("MemoryBytes", int64),
-          pids: omitted("Pids", int64),
+          nanoCpus: omitEmpty("NanoCPUs", int64),
+          memoryBytes: omitEmpty("MemoryBytes", int64),
+          pids: omitEmpty("Pids", int64),
         }),
       ),
-      reservations: omitted("Reservations", resources),
-      swapBytes: omitted("SwapBytes", int64IfSet),
-      memorySwappiness: omitted("MemorySwappiness", int64IfSet),
+      reservations: omitEmpty("Reservations", resources),
+      swapBytes: omitEmpty("SwapBytes", int64IfSet),
+      memorySwappiness: omitEmpty("MemorySwappiness", int64IfSet),
     }),
     ({ limits, ...others }) => ({
       resources: makeResourceRequirements({

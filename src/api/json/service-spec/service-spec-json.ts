@@ -16,7 +16,7 @@ import {
   type UpdateConfig,
 } from "../../../model/generated/types.ts";
 import { badRequest } from "../../api-error.ts";
-import { kept, mapped, named, omitted, record, type Form } from "../json-codec.ts";
+import { always, mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -41,34 +41,34 @@ interface ModeShape {
 const ONE_REPLICA = makeReplicatedService({ replicas: 1 });
 
 /** At most one of four; one replica where nothing is said. */
-const mode: Form<Mode> = named(
+const mode: JsonCodec<Mode> = named(
   "ServiceMode",
   mapped(
     record<ModeShape>((fields) => fields, {
-      replicated: omitted(
+      replicated: omitEmpty(
         "Replicated",
         record<ReplicatedService>((fields) => makeReplicatedService({ replicas: 1, ...fields }), {
-          replicas: omitted("Replicas", uint64IfSet),
+          replicas: omitEmpty("Replicas", uint64IfSet),
         }),
       ),
-      global: omitted("Global", record<GlobalService>(makeGlobalService, {})),
-      replicatedJob: omitted(
+      global: omitEmpty("Global", record<GlobalService>(makeGlobalService, {})),
+      replicatedJob: omitEmpty(
         "ReplicatedJob",
         record<ReplicatedJob>(
           ({ maxConcurrent = 1, totalCompletions = maxConcurrent }) =>
             makeReplicatedJob({ maxConcurrent, totalCompletions }),
           {
-            maxConcurrent: omitted("MaxConcurrent", uint64IfSet),
-            totalCompletions: omitted("TotalCompletions", uint64IfSet),
+            maxConcurrent: omitEmpty("MaxConcurrent", uint64IfSet),
+            totalCompletions: omitEmpty("TotalCompletions", uint64IfSet),
           },
         ),
       ),
-      globalJob: omitted("GlobalJob", record<GlobalJob>(makeGlobalJob, {})),
+      globalJob: omitEmpty("GlobalJob", record<GlobalJob>(makeGlobalJob, {})),
     }),
     (modes) => {
-      const said = Object.values(modes).filter((each) => each !== undefined).length;
-      if (said > 1) return badRequest("must specify only one service mode");
-      return said === 0 ? { replicated: ONE_REPLICA } : modes;
+      const modeCount = Object.values(modes).filter((each) => each !== undefined).length;
+      if (modeCount > 1) return badRequest("must specify only one service mode");
+      return modeCount === 0 ? { replicated: ONE_REPLICA } : modes;
     },
     ({ replicated, global, replicatedJob, globalJob }) => ({
       replicated,
@@ -89,7 +89,7 @@ interface ServiceSpecShape extends AnnotationsShape {
 }
 
 /** What the user wants of a service. */
-export const serviceSpec: Form<ServiceSpec> = named(
+export const serviceSpec: JsonCodec<ServiceSpec> = named(
   "ServiceSpec",
   mapped(
     record<ServiceSpecShape>(
@@ -101,12 +101,12 @@ export const serviceSpec: Form<ServiceSpec> = named(
       }),
       {
         ...annotationsFields,
-        task: omitted("TaskTemplate", taskTemplate),
-        mode: kept("Mode", mode),
-        update: omitted("UpdateConfig", updateConfig),
-        rollback: omitted("RollbackConfig", updateConfig),
-        networks: omitted("Networks", listOf(networkAttachmentConfig)),
-        endpoint: omitted("EndpointSpec", endpointSpec),
+        task: omitEmpty("TaskTemplate", taskTemplate),
+        mode: always("Mode", mode),
+        update: omitEmpty("UpdateConfig", updateConfig),
+        rollback: omitEmpty("RollbackConfig", updateConfig),
+        networks: omitEmpty("Networks", listOf(networkAttachmentConfig)),
+        endpoint: omitEmpty("EndpointSpec", endpointSpec),
       },
     ),
     ({ name, labels, task, mode: modes, update, rollback, networks, endpoint }) =>

@@ -14,7 +14,7 @@ import {
 import { badRequest } from "../../api-error.ts";
 import { containerSpec } from "./container-json.ts";
 import { driver } from "../driver-json.ts";
-import { HIDDEN, kept, mapped, named, omitted, record, type Form } from "../json-codec.ts";
+import { HIDDEN, always, mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
 import { placement } from "./placement-json.ts";
 import { restartPolicy } from "./policies-json.ts";
 import { requirements, type Requirements } from "./resources-json.ts";
@@ -23,12 +23,12 @@ import { listOf, text, textMap, uint64 } from "../values.ts";
 const MISMATCHED = "mismatched Runtime and *Spec fields";
 
 /** A network that tasks join, by name or id. Addresses are for the cluster to give. */
-export const networkAttachmentConfig: Form<NetworkAttachmentConfig> = named(
+export const networkAttachmentConfig: JsonCodec<NetworkAttachmentConfig> = named(
   "NetworkAttachmentConfig",
   record<NetworkAttachmentConfig>(makeNetworkAttachmentConfig, {
-    target: omitted("Target", text),
-    aliases: omitted("Aliases", listOf(text)),
-    driverAttachmentOpts: omitted("DriverOpts", textMap),
+    target: omitEmpty("Target", text),
+    aliases: omitEmpty("Aliases", listOf(text)),
+    driverAttachmentOpts: omitEmpty("DriverOpts", textMap),
     addresses: HIDDEN,
   }),
 );
@@ -47,52 +47,52 @@ interface TaskSpecShape {
   readonly runtime: string;
 }
 
-const anything: Form<unknown> = {
+const anything: JsonCodec<unknown> = {
   read: (value) => value,
   write: (value) => value,
   isEmpty: () => false,
   schema: () => ({}),
 };
 
-const shape: Form<TaskSpecShape> = record<TaskSpecShape>(
+const shape: JsonCodec<TaskSpecShape> = record<TaskSpecShape>(
   (fields) => ({ networks: [], forceUpdate: 0, runtime: "", ...fields }),
   {
-    container: omitted("ContainerSpec", containerSpec),
-    plugin: omitted("PluginSpec", anything),
-    attachment: omitted(
+    container: omitEmpty("ContainerSpec", containerSpec),
+    plugin: omitEmpty("PluginSpec", anything),
+    attachment: omitEmpty(
       "NetworkAttachmentSpec",
       record<NetworkAttachmentSpec>(makeNetworkAttachmentSpec, {
-        containerId: kept("ContainerID", text),
+        containerId: always("ContainerID", text),
       }),
     ),
-    requirements: omitted("Resources", requirements),
-    restart: omitted("RestartPolicy", restartPolicy),
-    placement: omitted("Placement", placement),
-    networks: omitted("Networks", listOf(networkAttachmentConfig)),
-    logDriver: omitted("LogDriver", driver),
-    forceUpdate: kept("ForceUpdate", uint64),
-    runtime: omitted("Runtime", text),
+    requirements: omitEmpty("Resources", requirements),
+    restart: omitEmpty("RestartPolicy", restartPolicy),
+    placement: omitEmpty("Placement", placement),
+    networks: omitEmpty("Networks", listOf(networkAttachmentConfig)),
+    logDriver: omitEmpty("LogDriver", driver),
+    forceUpdate: always("ForceUpdate", uint64),
+    runtime: omitEmpty("Runtime", text),
   },
 );
 
 /** The spec of a task by itself: only an attachment says its runtime. */
-export const taskSpec: Form<TaskSpec> = named(
+export const taskSpec: JsonCodec<TaskSpec> = named(
   "TaskSpec",
   mapped(shape, toModel, (spec) => toShape(spec, spec.attachment ? "attachment" : "")),
 );
 
 /** The spec in a service: always says its runtime, and must be of one that services can have. */
-export const taskTemplate: Form<TaskSpec> = named(
+export const taskTemplate: JsonCodec<TaskSpec> = named(
   "TaskSpec",
   mapped(
     shape,
-    (given) => {
-      switch (given.runtime) {
+    (fields) => {
+      switch (fields.runtime) {
         case "":
         case "container":
-          return given.container ? toModel(given) : badRequest(MISMATCHED);
+          return fields.container ? toModel(fields) : badRequest(MISMATCHED);
         case "plugin":
-          if (given.plugin === undefined) return badRequest(MISMATCHED);
+          if (fields.plugin === undefined) return badRequest(MISMATCHED);
           return badRequest('runtime type "plugin" only supported in experimental');
         default:
           return badRequest("unsupported runtime");
@@ -102,29 +102,35 @@ export const taskTemplate: Form<TaskSpec> = named(
   ),
 );
 
-function toModel(given: TaskSpecShape): TaskSpec {
-  const { container, attachment, requirements: needs, restart, placement: where } = given;
+function toModel(fields: TaskSpecShape): TaskSpec {
+  const {
+    container,
+    attachment,
+    requirements: taskRequirements,
+    restart,
+    placement: taskPlacement,
+  } = fields;
   return makeTaskSpec({
-    ...(container && { container: { ...container, pidsLimit: needs?.pidsLimit ?? 0 } }),
+    ...(container && { container: { ...container, pidsLimit: taskRequirements?.pidsLimit ?? 0 } }),
     ...(attachment && { attachment }),
-    ...(needs && { resources: needs.resources }),
+    ...(taskRequirements && { resources: taskRequirements.resources }),
     ...(restart && { restart }),
-    ...(where && { placement: where }),
-    ...(given.logDriver && { logDriver: given.logDriver }),
-    networks: given.networks,
-    forceUpdate: given.forceUpdate,
+    ...(taskPlacement && { placement: taskPlacement }),
+    ...(fields.logDriver && { logDriver: fields.logDriver }),
+    networks: fields.networks,
+    forceUpdate: fields.forceUpdate,
   });
 }
 
 function toShape(spec: TaskSpec, runtime: string): TaskSpecShape {
-  const { container, attachment, resources, restart, placement: where, logDriver } = spec;
+  const { container, attachment, resources, restart, placement: taskPlacement, logDriver } = spec;
   const pidsLimit = container?.pidsLimit ?? 0;
   return {
     container,
     attachment,
     requirements: resources || pidsLimit !== 0 ? { resources, pidsLimit } : undefined,
     restart,
-    placement: where,
+    placement: taskPlacement,
     networks: spec.networks,
     logDriver,
     forceUpdate: spec.forceUpdate,
