@@ -11,7 +11,7 @@ import { ApiError, errorResponseOf } from "./api-error.ts";
 import type { ApiDeps } from "./api-deps.ts";
 import { requestedVersion } from "./http/api-version.ts";
 import { SETTINGS } from "./http/body-limits.ts";
-import { withoutEngine } from "./engine/absent.ts";
+import { withoutEngine } from "./engine/without-engine.ts";
 import { TooLargeError, controlOf } from "./control-client.ts";
 import { LocalEngine } from "./engine/local-engine.ts";
 import { NetworkedContainers } from "./networks/networked-containers.ts";
@@ -24,10 +24,10 @@ import { addressesOf, listenOn } from "./http/listen.ts";
 import type { ApiRequest } from "./http/request.ts";
 import { readJson } from "./http/request-body.ts";
 import { rejectCrossSite, type BrowserGuard } from "./http/browser-guard.ts";
-import { largestField } from "./json/largest-field.ts";
+import { largestField } from "./json/codec/largest-field.ts";
 import { Router, versionOf } from "./http/router.ts";
 import { apiRoutes, isClusterPath } from "./routes.ts";
-import { writeResponse, writeError, writeVersionHeaders } from "./http/write-answer.ts";
+import { writeResponse, writeError, writeVersionHeaders } from "./http/write-response.ts";
 
 /** As in Docker: `service ps` of many services names all of them in the query. */
 const MAX_HEADER_BYTES = 1024 * 1024;

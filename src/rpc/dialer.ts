@@ -1,9 +1,9 @@
 import grpc from "@grpc/grpc-js";
 import { CA_SERVER_NAME, MANAGER_SERVER_NAME } from "../security/roles.ts";
 import type { Channel, Dialer } from "../system/rpc.ts";
-import { callUnary, readStream, writeStream } from "./calls.ts";
+import { callUnary, readStream, writeStream } from "./client/calls.ts";
 import type { NodeCredentials } from "./credentials.ts";
-import { PeerClient } from "./peer-client.ts";
+import { PeerClient } from "./client/peer-client.ts";
 
 const OPTIONS: grpc.ClientOptions = {
   "grpc.max_receive_message_length": -1,

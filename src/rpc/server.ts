@@ -15,10 +15,10 @@ import type { Log } from "../system/log.ts";
 import type { Route } from "../system/rpc.ts";
 import type { AuthorizationRule } from "./authorize.ts";
 import type { NodeCredentials } from "./credentials.ts";
-import { ignoreEndedStreams } from "./ended-streams.ts";
-import { Peers } from "./peers.ts";
-import { serviceOf } from "./serve.ts";
-import { AnonymousLimit } from "./stranger-limit.ts";
+import { ignoreEndedStreams } from "./server/ended-streams.ts";
+import { Peers } from "./server/peers.ts";
+import { serviceOf } from "./server/serve.ts";
+import { AnonymousLimit } from "./server/anonymous-limit.ts";
 
 export interface RpcServerOptions extends AuthorizationRule {
   readonly credentials: NodeCredentials;

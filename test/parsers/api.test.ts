@@ -2,7 +2,7 @@ import test from "ava";
 import fc from "fast-check";
 import { ApiError } from "../../src/api/api-error.ts";
 import { parseFilters } from "../../src/api/http/filters.ts";
-import type { JsonCodec } from "../../src/api/json/json-codec.ts";
+import type { JsonCodec } from "../../src/api/json/codec/json-codec.ts";
 import { nodeSpec } from "../../src/api/json/node-json.ts";
 import { networkCreateRequest } from "../../src/api/json/network-resource-json.ts";
 import { serviceSpec } from "../../src/api/json/service-spec/service-spec-json.ts";

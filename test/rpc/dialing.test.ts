@@ -10,7 +10,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { dialAnonymously, grpcDialer } from "../../src/rpc/dialer.ts";
 import { forwardToLeader } from "../../src/rpc/forward.ts";
-import { dialableAddress } from "../../src/rpc/peers.ts";
+import { dialableAddress } from "../../src/rpc/server/peers.ts";
 import { RpcServer } from "../../src/rpc/server.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { serve, type CallContext, type Channel } from "../../src/system/rpc.ts";

@@ -45,7 +45,7 @@ export interface NetworkOptions {
 const SERVER_KEEPALIVE_MS = 20_000;
 // HTTP/2 pings, as in src/rpc/dialer.ts: TCP's keepalive does not run while bytes are unacknowledged.
 const CLIENT_KEEPALIVE_MS = 320_000;
-// As in src/rpc/connecting.ts.
+// As in src/rpc/client/connecting.ts.
 const CONNECT_TIMEOUT_MS = 3_000;
 
 const EPHEMERAL_PORT = 40_000;

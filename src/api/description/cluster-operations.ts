@@ -1,6 +1,6 @@
 import { initBody, joinBody, unlockBody } from "../swarm/init-request.ts";
 import { node, nodeSpec } from "../json/node-json.ts";
-import type { SchemaBuilder } from "../json/schema.ts";
+import type { SchemaBuilder } from "../json/codec/schema.ts";
 import { clusterDescription, swarmSpec } from "../json/swarm-json.ts";
 import { task } from "../json/task-json.ts";
 import { NODE_FILTERS } from "../objects/nodes.ts";

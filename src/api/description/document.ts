@@ -1,5 +1,5 @@
 import { NEWEST } from "../http/api-version.ts";
-import type { JsonSchema } from "../json/schema.ts";
+import type { JsonSchema } from "../json/codec/schema.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
 import {

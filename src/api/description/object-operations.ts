@@ -1,6 +1,6 @@
 import { networkDescription, networkCreateRequest } from "../json/network-resource-json.ts";
 import { NETWORK_FILTERS } from "../networks/network-filter.ts";
-import type { SchemaBuilder, JsonSchema } from "../json/schema.ts";
+import type { SchemaBuilder, JsonSchema } from "../json/codec/schema.ts";
 import { serviceView } from "../json/service-json.ts";
 import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { config, configSpec, secret, secretSpec } from "../json/stored-data-json.ts";

@@ -1,4 +1,4 @@
-import type { SchemaBuilder, JsonSchema } from "../json/schema.ts";
+import type { SchemaBuilder, JsonSchema } from "../json/codec/schema.ts";
 
 /** What one route takes and gives, for those who write clients. */
 export interface Operation {

@@ -3,7 +3,7 @@ import { stringifyJson } from "../../base/json.ts";
 import type { ApiVersion } from "./api-version.ts";
 import { badRequest } from "../api-error.ts";
 import type { BodyLimits } from "./body-limits.ts";
-import type { JsonCodec } from "../json/json-codec.ts";
+import type { JsonCodec } from "../json/codec/json-codec.ts";
 
 /** One request, as the routes see it. */
 export interface ApiRequest {

@@ -7,9 +7,16 @@ import {
   type Timestamp,
   type Version,
 } from "../../model/generated/types.ts";
-import { always, named, omitEmpty, record, type Field, type JsonCodec } from "./json-codec.ts";
+import {
+  always,
+  named,
+  omitEmpty,
+  record,
+  type Field,
+  type JsonCodec,
+} from "./codec/json-codec.ts";
 import { NO_TIME, time } from "./time-json.ts";
-import { text, textMap, count } from "./values.ts";
+import { text, textMap, count } from "./codec/values.ts";
 
 /** The version that an update must name. */
 export const version: JsonCodec<Version> = named(

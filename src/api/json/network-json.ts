@@ -10,7 +10,15 @@ import {
   type NetworkSpec,
 } from "../../model/generated/types.ts";
 import { driver } from "./driver-json.ts";
-import { HIDDEN, always, mapped, named, omitEmpty, record, type JsonCodec } from "./json-codec.ts";
+import {
+  HIDDEN,
+  always,
+  mapped,
+  named,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "./codec/json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -22,7 +30,7 @@ import {
   type AnnotationsShape,
   type MetaShape,
 } from "./meta-json.ts";
-import { flag, listOf, text } from "./values.ts";
+import { flag, listOf, text } from "./codec/values.ts";
 
 const NO_DRIVER: Driver = { name: "", options: {} };
 

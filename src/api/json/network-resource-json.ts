@@ -17,9 +17,9 @@ import {
   omitEmpty,
   record,
   type JsonCodec,
-} from "./json-codec.ts";
+} from "./codec/json-codec.ts";
 import { annotationsOf, metaFields, metaShape } from "./meta-json.ts";
-import { flag, listOf, text, textMap } from "./values.ts";
+import { flag, listOf, text, textMap } from "./codec/values.ts";
 
 // `docker network` has another form for networks than tasks have for what they are on.
 // Source: Docker Engine API, Network and NetworkCreateRequest.

@@ -30,7 +30,15 @@ import {
   type Topology,
 } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import { HIDDEN, always, mapped, named, omitEmpty, record, type JsonCodec } from "./json-codec.ts";
+import {
+  HIDDEN,
+  always,
+  mapped,
+  named,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "./codec/json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -44,7 +52,7 @@ import {
 } from "./meta-json.ts";
 import { platform } from "./service-spec/placement-json.ts";
 import { resources } from "./service-spec/resources-json.ts";
-import { base64, choice, flag, int64, listOf, text, textBytes, textMap } from "./values.ts";
+import { base64, choice, flag, int64, listOf, text, textBytes, textMap } from "./codec/values.ts";
 
 const ROLES = { worker: NodeRole.WORKER, manager: NodeRole.MANAGER };
 const role = choice(ROLES, {

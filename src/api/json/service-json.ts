@@ -30,12 +30,12 @@ import {
   omitEmpty,
   record,
   type JsonCodec,
-} from "./json-codec.ts";
+} from "./codec/json-codec.ts";
 import { metaFields, metaOf, metaShape, version, type MetaShape } from "./meta-json.ts";
 import { endpointSpec, portConfig } from "./service-spec/port-json.ts";
 import { serviceSpec } from "./service-spec/service-spec-json.ts";
 import { NO_TIME, time } from "./time-json.ts";
-import { choice, listOf, text, count } from "./values.ts";
+import { choice, listOf, text, count } from "./codec/values.ts";
 
 type ServiceStatus = ListServiceStatusesResponse_ServiceStatus;
 

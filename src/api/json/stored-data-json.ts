@@ -18,7 +18,7 @@ import {
   record,
   type Field,
   type JsonCodec,
-} from "./json-codec.ts";
+} from "./codec/json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -30,7 +30,7 @@ import {
   type AnnotationsShape,
   type MetaShape,
 } from "./meta-json.ts";
-import { base64, text } from "./values.ts";
+import { base64, text } from "./codec/values.ts";
 
 interface DataShape extends AnnotationsShape {
   readonly data: Uint8Array;

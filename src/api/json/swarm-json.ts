@@ -22,9 +22,9 @@ import {
   type RaftConfig,
   type TaskDefaults,
 } from "../../model/generated/types.ts";
-import { tlsInfoOf } from "../certificate-parts.ts";
+import { tlsInfoOf } from "../tls-info.ts";
 import { driver } from "./driver-json.ts";
-import { always, named, nullable, omitEmpty, record, type JsonCodec } from "./json-codec.ts";
+import { always, named, nullable, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
 import { metaFields, metaShape, type MetaShape } from "./meta-json.ts";
 import { tlsInfo } from "./node-json.ts";
 import {
@@ -39,7 +39,7 @@ import {
   uint32,
   uint64,
   uint64IfSet,
-} from "./values.ts";
+} from "./codec/values.ts";
 
 /** A model type of which an update says only some members. */
 type Patch<T> = { readonly [K in Exclude<keyof T, "unknownFields">]?: T[K] | undefined };

@@ -29,7 +29,7 @@ import {
   record,
   memoized,
   type JsonCodec,
-} from "./json-codec.ts";
+} from "./codec/json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -47,7 +47,7 @@ import { portConfig } from "./service-spec/port-json.ts";
 import { genericResources } from "./service-spec/resources-json.ts";
 import { taskSpec } from "./service-spec/task-spec-json.ts";
 import { NO_TIME, time } from "./time-json.ts";
-import { choice, int32, listOf, text, count } from "./values.ts";
+import { choice, int32, listOf, text, count } from "./codec/values.ts";
 
 const taskState: JsonCodec<TaskState> = choice(
   {

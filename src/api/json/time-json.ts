@@ -1,8 +1,8 @@
 import { parseIsoTime } from "../../base/iso-time.ts";
 import type { Timestamp } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
-import type { JsonCodec } from "./json-codec.ts";
-import { text } from "./values.ts";
+import type { JsonCodec } from "./codec/json-codec.ts";
+import { text } from "./codec/values.ts";
 
 const MS_PER_S = 1000;
 const RFC3339 = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:\.(\d{1,9}))?(Z|[+-]\d{2}:\d{2})$/;

@@ -1,6 +1,6 @@
 import { ApiError } from "../api-error.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
-import { callEngine, type EngineResponse } from "../engine/ask.ts";
+import { callEngine, type EngineResponse } from "../engine/call-engine.ts";
 
 /** On networks by which the engine carries one of the cluster's; its value is that one's id. */
 const SWARM_NETWORK_LABEL = "io.skein.network";

@@ -1,7 +1,7 @@
 import { ownValue } from "../../base/own-value.ts";
 import type { Network } from "../../model/generated/types.ts";
 import { labelsIn, valuesOf, type Filters } from "../http/filters.ts";
-import { isPredefined, nameOf } from "./network-choice.ts";
+import { isPredefined, nameOf } from "./find-network.ts";
 
 /** The filters that lists of networks know. */
 export const NETWORK_FILTERS: readonly string[] = [

@@ -11,9 +11,9 @@ import type { Clock } from "../../system/clock.ts";
 import { ApiError } from "../api-error.ts";
 import { CONTAINERS } from "../http/body-limits.ts";
 import type { ControlCall } from "../control-client.ts";
-import { findNetwork } from "./network-choice.ts";
+import { findNetwork } from "./find-network.ts";
 import { readBody } from "../http/request-body.ts";
-import { callEngine } from "../engine/ask.ts";
+import { callEngine } from "../engine/call-engine.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import {

@@ -28,7 +28,7 @@ import {
   isPredefined,
   nameOf,
   pickNetwork,
-} from "./network-choice.ts";
+} from "./find-network.ts";
 import { NETWORK_FILTERS, isPrunable, matchesListFilters } from "./network-filter.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
 

@@ -1,7 +1,7 @@
 import type { Driver } from "../../model/generated/types.ts";
 import { SPECS } from "../http/body-limits.ts";
 import { labelsIn, readFilters, valuesOf } from "../http/filters.ts";
-import type { JsonCodec } from "../json/json-codec.ts";
+import type { JsonCodec } from "../json/codec/json-codec.ts";
 import { lookUp, ignoreNotFound } from "./lookup.ts";
 import {
   OK,

@@ -10,7 +10,7 @@ import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import { labelsIn, readFilters, valuesOf } from "../http/filters.ts";
 import { task } from "../json/task-json.ts";
-import { TextCache } from "../json/text-cache.ts";
+import { TextCache } from "../json/codec/text-cache.ts";
 import { findNode, findService, findTask } from "./lookup.ts";
 import { json, param, textsOf, type ApiRequest, type ApiRoute } from "../http/request.ts";
 

@@ -6,7 +6,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { ApiError, errorResponseOf } from "../api-error.ts";
-import { callEngine } from "../engine/ask.ts";
+import { callEngine } from "../engine/call-engine.ts";
 import { forwardResponse, forwardRequest, type RequestOverrides } from "../engine/pass-through.ts";
 import { passUpgrade, refuseUpgrade } from "../engine/upgrade.ts";
 import type { EngineTransport } from "../engine/engine-transport.ts";

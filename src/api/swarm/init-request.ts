@@ -2,9 +2,9 @@ import type { ClusterSpec, NodeSpec_Availability } from "../../model/generated/t
 import { parseIpSubnet } from "../../model/ip-address.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../http/api-version.ts";
-import { omitEmpty, record, type JsonCodec } from "../json/json-codec.ts";
+import { omitEmpty, record, type JsonCodec } from "../json/codec/json-codec.ts";
 import { mergedSpec, swarmSpec, type SwarmSpec } from "../json/swarm-json.ts";
-import { choice, flag, listOf, text, uint32 } from "../json/values.ts";
+import { choice, flag, listOf, text, uint32 } from "../json/codec/values.ts";
 import type { InitRequest, JoinRequest } from "../node-control.ts";
 import { AVAILABILITIES } from "../json/node-json.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import test from "ava";
-import type { JsonCodec } from "../../../src/api/json/json-codec.ts";
+import type { JsonCodec } from "../../../src/api/json/codec/json-codec.ts";
 import { node } from "../../../src/api/json/node-json.ts";
 import { secretSpec } from "../../../src/api/json/stored-data-json.ts";
 import { serviceSpec } from "../../../src/api/json/service-spec/service-spec-json.ts";

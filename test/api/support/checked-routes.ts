@@ -2,7 +2,7 @@ import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
 import { ApiError } from "../../../src/api/api-error.ts";
 import { OPERATIONS, apiDocument } from "../../../src/api/description/document.ts";
 import type { Operation } from "../../../src/api/description/operation.ts";
-import type { JsonSchema } from "../../../src/api/json/schema.ts";
+import type { JsonSchema } from "../../../src/api/json/codec/schema.ts";
 import { stringifyJson } from "../../../src/base/json.ts";
 import type { ApiResponse, ApiRequest, ApiRoute } from "../../../src/api/http/request.ts";
 import { apiRoutes } from "../../../src/api/routes.ts";

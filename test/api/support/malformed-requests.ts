@@ -1,5 +1,5 @@
 import { apiDocument } from "../../../src/api/description/document.ts";
-import type { JsonSchema } from "../../../src/api/json/schema.ts";
+import type { JsonSchema } from "../../../src/api/json/codec/schema.ts";
 import { must } from "../../../src/base/assert.ts";
 import { Prng } from "../../../src/base/prng.ts";
 

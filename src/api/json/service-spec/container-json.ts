@@ -11,7 +11,7 @@ import {
   type HealthConfig,
 } from "../../../model/generated/types.ts";
 import { configReference, secretReference } from "./file-reference-json.ts";
-import { HIDDEN, always, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
+import { HIDDEN, always, named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
 import { mount } from "./mount-json.ts";
 import { privileges } from "./privileges-json.ts";
 import {
@@ -25,7 +25,7 @@ import {
   text,
   textMap,
   tristate,
-} from "../values.ts";
+} from "../codec/values.ts";
 
 const texts = listOf(text);
 const ZERO_DURATION: Duration = { seconds: 0, nanos: 0 };

@@ -17,8 +17,8 @@ import {
   omitEmpty,
   record,
   type JsonCodec,
-} from "../json-codec.ts";
-import { text, uint32 } from "../values.ts";
+} from "../codec/json-codec.ts";
+import { text, uint32 } from "../codec/values.ts";
 
 const fileTarget: JsonCodec<FileTarget> = record<FileTarget>(makeFileTarget, {
   name: always("Name", text),

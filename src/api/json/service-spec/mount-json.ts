@@ -13,8 +13,8 @@ import {
 } from "../../../model/generated/types.ts";
 import { tmpfsOptionsOf } from "../../../model/tmpfs-options.ts";
 import { driver } from "../driver-json.ts";
-import { mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
-import { choice, flag, int64, listOf, text, textMap, uint32 } from "../values.ts";
+import { mapped, named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
+import { choice, flag, int64, listOf, text, textMap, uint32 } from "../codec/values.ts";
 
 const type = choice(
   {

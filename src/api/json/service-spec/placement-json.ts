@@ -8,8 +8,8 @@ import {
   type Platform,
   type SpreadOver,
 } from "../../../model/generated/types.ts";
-import { always, named, nullable, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
-import { listOf, text, uint64 } from "../values.ts";
+import { always, named, nullable, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
+import { listOf, text, uint64 } from "../codec/values.ts";
 
 export const platform: JsonCodec<Platform> = named(
   "Platform",

@@ -7,8 +7,8 @@ import {
   type RestartPolicy,
   type UpdateConfig,
 } from "../../../model/generated/types.ts";
-import { always, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
-import { choice, duration, durationIfSet, float32, uint64, uint64IfSet } from "../values.ts";
+import { always, named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
+import { choice, duration, durationIfSet, float32, uint64, uint64IfSet } from "../codec/values.ts";
 
 const restartCondition = choice(
   {

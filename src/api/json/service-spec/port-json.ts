@@ -7,8 +7,8 @@ import {
   type EndpointSpec,
   type PortConfig,
 } from "../../../model/generated/types.ts";
-import { named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
-import { choice, listOf, text, uint32 } from "../values.ts";
+import { named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
+import { choice, listOf, text, uint32 } from "../codec/values.ts";
 
 // Unknown words mean TCP and ingress, silently, as with Docker.
 const protocol = choice(

@@ -20,8 +20,8 @@ import {
   omitEmpty,
   record,
   type JsonCodec,
-} from "../json-codec.ts";
-import { base64, choice, flag, text } from "../values.ts";
+} from "../codec/json-codec.ts";
+import { base64, choice, flag, text } from "../codec/values.ts";
 
 /** Where a Windows credential spec is; exactly one of the three says it. */
 interface CredentialSpecShape {

@@ -11,8 +11,8 @@ import {
   type ResourceRequirements,
   type Resources,
 } from "../../../model/generated/types.ts";
-import { mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
-import { int64, int64IfSet, listOf, text } from "../values.ts";
+import { mapped, named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
+import { int64, int64IfSet, listOf, text } from "../codec/values.ts";
 
 const genericResource: JsonCodec<GenericResource> = named(
   "GenericResource",

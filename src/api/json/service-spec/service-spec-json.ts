@@ -16,7 +16,7 @@ import {
   type UpdateConfig,
 } from "../../../model/generated/types.ts";
 import { badRequest } from "../../api-error.ts";
-import { always, mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
+import { always, mapped, named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
 import {
   NO_ANNOTATIONS,
   annotationsFields,
@@ -27,7 +27,7 @@ import {
 import { updateConfig } from "./policies-json.ts";
 import { endpointSpec } from "./port-json.ts";
 import { networkAttachmentConfig, taskTemplate } from "./task-spec-json.ts";
-import { listOf, uint64IfSet } from "../values.ts";
+import { listOf, uint64IfSet } from "../codec/values.ts";
 
 type Mode = Pick<ServiceSpec, "replicated" | "global" | "replicatedJob" | "globalJob">;
 

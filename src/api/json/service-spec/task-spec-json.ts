@@ -14,11 +14,19 @@ import {
 import { badRequest } from "../../api-error.ts";
 import { containerSpec } from "./container-json.ts";
 import { driver } from "../driver-json.ts";
-import { HIDDEN, always, mapped, named, omitEmpty, record, type JsonCodec } from "../json-codec.ts";
+import {
+  HIDDEN,
+  always,
+  mapped,
+  named,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "../codec/json-codec.ts";
 import { placement } from "./placement-json.ts";
 import { restartPolicy } from "./policies-json.ts";
 import { requirements, type Requirements } from "./resources-json.ts";
-import { listOf, text, textMap, uint64 } from "../values.ts";
+import { listOf, text, textMap, uint64 } from "../codec/values.ts";
 
 const MISMATCHED = "mismatched Runtime and *Spec fields";
 

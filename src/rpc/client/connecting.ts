@@ -1,6 +1,6 @@
 import { connect, type Socket, type TcpSocketConnectOpts } from "node:net";
 import { Http2SubchannelConnector } from "@grpc/grpc-js/build/src/transport.js";
-import { assert } from "../base/assert.ts";
+import { assert } from "../../base/assert.ts";
 
 /**
  * Limit for the TCP connection. The kernel would retry for two minutes, at growing intervals: a

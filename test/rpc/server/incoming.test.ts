@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import type grpc from "@grpc/grpc-js";
 import test from "ava";
-import { IncomingStream } from "../../src/rpc/incoming.ts";
+import { IncomingStream } from "../../../src/rpc/server/incoming.ts";
 
 // What grpc-js hands over is a Readable of messages; here it is one without a connection.
 

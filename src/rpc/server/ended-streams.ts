@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type grpc from "@grpc/grpc-js";
-import { assert } from "../base/assert.ts";
+import { assert } from "../../base/assert.ts";
 
 type StreamHandler = (
   interceptors: unknown,

@@ -1,7 +1,7 @@
-import { isRecord } from "../../base/is-record.ts";
-import type { Integer } from "../../base/integer.ts";
-import type { Duration } from "../../model/generated/types.ts";
-import { badRequest } from "../api-error.ts";
+import { isRecord } from "../../../base/is-record.ts";
+import type { Integer } from "../../../base/integer.ts";
+import type { Duration } from "../../../model/generated/types.ts";
+import { badRequest } from "../../api-error.ts";
 import { refuseKind, type JsonCodec } from "./json-codec.ts";
 
 const NANOS_PER_SECOND = 1_000_000_000;

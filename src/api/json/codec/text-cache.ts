@@ -1,4 +1,4 @@
-import { stringifyJson } from "../../base/json.ts";
+import { stringifyJson } from "../../../base/json.ts";
 import type { JsonCodec } from "./json-codec.ts";
 
 /** Characters of each of two generations: some 25,000 tasks, and as many again. */

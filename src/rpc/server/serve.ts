@@ -1,7 +1,7 @@
 import { once, type EventEmitter } from "node:events";
 import grpc from "@grpc/grpc-js";
-import { OperationalError, REASON_HEADER } from "../base/errors.ts";
-import type { Log } from "../system/log.ts";
+import { OperationalError, REASON_HEADER } from "../../base/errors.ts";
+import type { Log } from "../../system/log.ts";
 import type {
   CallContext,
   ClientStreamHandler,
@@ -9,11 +9,11 @@ import type {
   Route,
   ServerStreamHandler,
   UnaryHandler,
-} from "../system/rpc.ts";
-import { admit, revocationError, type AuthorizationRule } from "./authorize.ts";
+} from "../../system/rpc.ts";
+import { admit, revocationError, type AuthorizationRule } from "../authorize.ts";
 import { IncomingStream } from "./incoming.ts";
 import { dialableAddress, type Peers } from "./peers.ts";
-import { detailsOf, statusOfCode } from "./status.ts";
+import { detailsOf, statusOfCode } from "../status.ts";
 
 type AnyCall =
   | grpc.ServerUnaryCall<Buffer, Buffer>

@@ -2,14 +2,14 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import test, { type ExecutionContext } from "ava";
-import { OperationalError } from "../../src/base/errors.ts";
-import { Peers } from "../../src/raft/peers/peers.ts";
-import { grpcDialer } from "../../src/rpc/dialer.ts";
-import { realClock } from "../../src/system/real/clock.ts";
-import { realEntropy } from "../../src/system/real/entropy.ts";
-import { realLog } from "../../src/system/real/log.ts";
-import { dial, listen, manager, never, until, worker } from "./lab.ts";
-import { beat, heartbeat } from "./routes.ts";
+import { OperationalError } from "../../../src/base/errors.ts";
+import { Peers } from "../../../src/raft/peers/peers.ts";
+import { grpcDialer } from "../../../src/rpc/dialer.ts";
+import { realClock } from "../../../src/system/real/clock.ts";
+import { realEntropy } from "../../../src/system/real/entropy.ts";
+import { realLog } from "../../../src/system/real/log.ts";
+import { dial, listen, manager, never, until, worker } from "../lab.ts";
+import { beat, heartbeat } from "../routes.ts";
 
 /** Accepts TCP connections and never sends a byte, like a frozen process. */
 async function silentServer(

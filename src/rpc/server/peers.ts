@@ -1,13 +1,13 @@
 import { isIPv6 } from "node:net";
 import { TLSSocket, type DetailedPeerCertificate } from "node:tls";
 import type grpc from "@grpc/grpc-js";
-import { OperationalError, messageOf } from "../base/errors.ts";
-import { inspectCertificate } from "../security/inspect.ts";
-import { identityOfSubject } from "../security/roles.ts";
-import { BACKDATED_MS } from "../system/certificates.ts";
-import type { Clock } from "../system/clock.ts";
-import type { Identity } from "../system/rpc.ts";
-import type { Peer } from "./authorize.ts";
+import { OperationalError, messageOf } from "../../base/errors.ts";
+import { inspectCertificate } from "../../security/inspect.ts";
+import { identityOfSubject } from "../../security/roles.ts";
+import { BACKDATED_MS } from "../../system/certificates.ts";
+import type { Clock } from "../../system/clock.ts";
+import type { Identity } from "../../system/rpc.ts";
+import type { Peer } from "../authorize.ts";
 
 /** Finds connections whose other end vanished without a word: 10 s of silence, then ten probes. */
 const TCP_KEEPALIVE_MS = 10_000;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, get, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "ava";
-import { writeResponse } from "../../../src/api/http/write-answer.ts";
+import { writeResponse } from "../../../src/api/http/write-response.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -1,6 +1,6 @@
 import type grpc from "@grpc/grpc-js";
-import { OperationalError, REASON_HEADER, parseReason } from "../base/errors.ts";
-import { codeOfStatus } from "./status.ts";
+import { OperationalError, REASON_HEADER, parseReason } from "../../base/errors.ts";
+import { codeOfStatus } from "../status.ts";
 
 /** A call's failure as our error; what the connection itself says is put in words and names the peer. */
 export function errorOfStatus(

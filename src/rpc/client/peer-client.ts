@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type grpc from "@grpc/grpc-js";
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 import { errorOfStatus } from "./failures.ts";
 
 /** What is shown to a peer, and how it is dialed with that. */

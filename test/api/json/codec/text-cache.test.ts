@@ -1,6 +1,6 @@
 import test from "ava";
-import type { JsonCodec } from "../../../src/api/json/json-codec.ts";
-import { TextCache } from "../../../src/api/json/text-cache.ts";
+import type { JsonCodec } from "../../../../src/api/json/codec/json-codec.ts";
+import { TextCache } from "../../../../src/api/json/codec/text-cache.ts";
 
 interface Thing {
   readonly name: string;

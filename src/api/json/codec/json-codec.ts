@@ -1,5 +1,5 @@
-import { isRecord } from "../../base/is-record.ts";
-import { badRequest } from "../api-error.ts";
+import { isRecord } from "../../../base/is-record.ts";
+import { badRequest } from "../../api-error.ts";
 import { orNull, type SchemaBuilder, type JsonSchema } from "./schema.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { isRecord } from "../../base/is-record.ts";
-import { stringifyJson } from "../../base/json.ts";
+import { isRecord } from "../../../base/is-record.ts";
+import { stringifyJson } from "../../../base/json.ts";
 
 /** Path of the value that takes up most of a JSON value, such as `TaskTemplate.ContainerSpec.Env`. */
 export function largestField(value: unknown): string {

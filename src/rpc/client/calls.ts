@@ -1,5 +1,5 @@
 import grpc from "@grpc/grpc-js";
-import type { CallOptions, ClientStream, Codec, Method } from "../system/rpc.ts";
+import type { CallOptions, ClientStream, Codec, Method } from "../../system/rpc.ts";
 import { cancelByReset } from "./cancelling.ts";
 import { limitConnecting } from "./connecting.ts";
 import { cancelledBy } from "./failures.ts";

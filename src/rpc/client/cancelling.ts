@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { Http2SubchannelCall } from "@grpc/grpc-js/build/src/subchannel-call.js";
-import { assert } from "../base/assert.ts";
+import { assert } from "../../base/assert.ts";
 
 /** The part of grpc-js's call on a connection that is concerned. */
 interface CallInternals {
