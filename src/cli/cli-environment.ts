@@ -1,22 +1,21 @@
-/** A stream of text that a person or a pipe reads. */
+/** An output stream: a terminal, pipe or file. */
 export interface TextOutput {
   write(text: string): void;
-  /** Writes bytes as they are; resolves when there is room for more. */
+  /** Writes raw bytes, with backpressure. */
   writeBytes(bytes: Uint8Array): Promise<void>;
-  /** True when a person is likely to watch: bars are drawn only then. */
+  /** Progress bars are drawn only on a terminal. */
   readonly isTerminal: boolean;
-  /** Width of the terminal in characters; 80 where there is none. */
+  /** Terminal width in characters, or 80 if this is not a terminal. */
   readonly columns: number;
 }
 
-/** The part of time that the command line needs; satisfied by the clock seam. */
+/** The subset of `Clock` that the CLI needs. */
 export interface CliClock {
   monotonicMs(): number;
   wallMs(): number;
   sleep(ms: number, signal: AbortSignal): Promise<void>;
 }
 
-/** How a program ended, and what it printed. */
 export interface ProgramResult {
   readonly exitCode: number;
   readonly stdout: string;
@@ -24,26 +23,24 @@ export interface ProgramResult {
 }
 
 /**
- * Everything a command may touch besides the daemon. Handed in, so that a test runs a command in its
- * own process, on its own clock, and reads what it printed.
+ * All I/O of a command except daemon requests. Injected so that tests can run commands in-process,
+ * with a fake clock and captured output.
  */
 export interface CliEnvironment {
   readonly stdout: TextOutput;
   readonly stderr: TextOutput;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly clock: CliClock;
-  /** The folder that relative paths begin at. */
+  /** Working directory. */
   readonly folder: string;
   /** Aborted when the user interrupts the command. */
   readonly interrupt: AbortSignal;
-  /** The text of a file named on the command line; rejects when it cannot be read. */
   readTextFile(path: string): Promise<string>;
-  /** The bytes of a file named on the command line; rejects when it cannot be read. */
   readFile(path: string): Promise<Uint8Array>;
-  /** All that is piped in. */
+  /** Reads stdin to the end. */
   readInput(): Promise<Uint8Array>;
-  /** One line, typed unseen after `prompt` where somebody types, or piped in. */
+  /** Reads one line from stdin. On a terminal, shows `prompt` and disables echo. */
   readSecret(prompt: string): Promise<string>;
-  /** Runs a program found in PATH with `input` piped in; rejects when it cannot be started. */
+  /** Runs a program from PATH with `input` on stdin. Rejects if it cannot be started. */
   runProgram(program: string, args: readonly string[], input: string): Promise<ProgramResult>;
 }

@@ -5,34 +5,32 @@ import type { Flag } from "./flags/flag.ts";
 import { parseFlags, type FlagTable, type FlagValues } from "./flags/parse-flags.ts";
 import type { CliEnvironment } from "./cli-environment.ts";
 
-/** What a running command is handed. */
 export interface CommandContext extends CliEnvironment {
-  /** How this program was called: the beginning of every command it prints for the user. */
+  /** Program name, for use in suggested commands. */
   readonly program: string;
   readonly client: EngineClient;
 }
 
-/** How many operands a command takes. */
+/** Allowed number of operands. */
 export interface Arity {
   readonly least: number;
   readonly most: number;
 }
 
-/** One command of the program, as its author writes it. */
+/** Declaration of a command: the input of `defineCommand`. */
 export interface CommandSpec<Table extends FlagTable> {
   readonly name: string;
   readonly aliases?: readonly string[];
-  /** What stands after the name in "Usage:", such as "[OPTIONS] SERVICE". */
+  /** Text after the name in "Usage:", such as "[OPTIONS] SERVICE". */
   readonly usage: string;
   readonly summary: string;
   /** Paragraphs below the summary in the command's own help. */
   readonly details?: string;
-  /** Lines to type, each with what it does. */
   readonly examples: readonly (readonly [line: string, what: string])[];
-  /** Other commands that someone reading this help may want. */
+  /** Related commands, listed in the help. */
   readonly seeAlso?: readonly string[];
   readonly arity: Arity;
-  /** False when what follows the first operand is not for this command to read. Default true. */
+  /** If false, flag parsing stops at the first operand. Defaults to true. */
   readonly interspersed?: boolean;
   readonly flags: Table;
   readonly run: (
@@ -42,23 +40,22 @@ export interface CommandSpec<Table extends FlagTable> {
   ) => Promise<void>;
 }
 
-/** A command whose flags' types are sealed inside: takes a raw line, ends in an exit code or throws. */
+/** A command with its flag types erased, so that different commands fit in one list. */
 export interface CommandDefinition extends Omit<CommandSpec<FlagTable>, "run" | "flags"> {
   readonly flags: readonly Flag<unknown>[];
-  /** Checks a command line; what it gives runs the command, or is undefined when help is wanted. */
+  /** Parses the arguments. Returns a function that runs the command, or undefined for --help. */
   readonly prepare: (
     line: readonly string[],
   ) => Result<((context: CommandContext) => Promise<void>) | undefined, UsageProblem>;
 }
 
-/** A command line that its command cannot read. */
 export interface UsageProblem {
-  /** What is wrong, for the command called by `path`. */
+  /** Formats the error for a command path such as "skein node ls". */
   readonly message: (path: string) => string;
   readonly exitCode: number;
 }
 
-/** What help lists of a command, and how to get the rest once it is called. */
+/** Help summary of a command, with a lazy loader for its definition. */
 export interface CommandEntry {
   readonly name: string;
   readonly aliases?: readonly string[];
@@ -73,14 +70,14 @@ export interface CommandGroup {
   readonly commands: readonly CommandEntry[];
 }
 
-/** The entry of a command that needs no loading. */
+/** Wraps a command that is already loaded. */
 export function entryOf(definition: CommandDefinition): CommandEntry {
   const { name, aliases, summary } = definition;
   const load = (): Promise<CommandDefinition> => Promise.resolve(definition);
   return { name, summary, load, ...(aliases && { aliases }) };
 }
 
-/** Seals a command: the flags it reads are those it declares, checked by the compiler. */
+/** Defines a command. The compiler checks that `run` reads only declared flags. */
 export function defineCommand<const Table extends FlagTable>(
   spec: CommandSpec<Table>,
 ): CommandDefinition {
@@ -108,7 +105,7 @@ export function defineCommand<const Table extends FlagTable>(
   };
 }
 
-/** Refuses flags that the daemon is too old to obey: it would ignore them without a word. */
+/** Rejects flags that the daemon is too old for, because it would silently ignore them. */
 async function checkApiVersion(
   client: EngineClient,
   flags: readonly Flag<unknown>[],
@@ -125,12 +122,12 @@ async function checkApiVersion(
   }
 }
 
-/** Refuses what was typed, where the flags' own parsers could not see it. */
+/** Fails the command for invalid input that the flag parsers cannot detect. */
 export function refuse(message: string): never {
   throw new ExitError(message, EXIT.failed);
 }
 
-/** The value, or the refusal of what was typed. */
+/** Unwraps `result`, or fails the command with its error. */
 export function orRefuse<T>(result: Result<T, string>): T {
   return result.ok ? result.value : refuse(result.error);
 }

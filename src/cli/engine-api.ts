@@ -1,14 +1,14 @@
 import type { Integer } from "../base/integer.ts";
 /**
- * The shapes of the Docker Engine API's swarm part, as this client reads and writes them. Field names
- * are the API's. A field that is not listed is kept as it came: specs are read, changed and sent back
- * whole. Durations are in nanoseconds, CPUs in billionths, times in RFC 3339.
+ * This folder has the types of the Docker Engine API's swarm objects. Unlisted fields are
+ * preserved, because specs are read, modified and sent back in full. Durations are in nanoseconds,
+ * CPUs in billionths, times in RFC 3339.
  * Source: Docker Engine API 1.51.
  */
 
 export interface Meta {
   readonly ID: string;
-  /** Left out by engines where it is 0. */
+  /** Engines omit `Index` when it is 0. */
   readonly Version: { readonly Index?: number };
   readonly CreatedAt: string;
   readonly UpdatedAt: string;
@@ -75,7 +75,7 @@ export interface SecretReference {
 
 export interface ConfigReference {
   readonly File?: FileTarget;
-  /** For the engine and not for the container to read. */
+  /** Marks a config that the engine reads instead of mounting it in the container. */
   readonly Runtime?: Readonly<Record<string, never>>;
   readonly ConfigID: string;
   readonly ConfigName: string;
@@ -290,7 +290,7 @@ export interface Node extends Meta {
   };
 }
 
-/** What one node finds when it looks at a network. */
+/** One node's results of a network check. */
 export interface NodeFindings {
   readonly NodeID: string;
   readonly Findings: readonly {
@@ -387,7 +387,7 @@ export interface Config extends Meta {
   readonly Spec: {
     readonly Name: string;
     readonly Labels?: Labels;
-    /** In base64; never there for a secret. */
+    /** Base64. Never returned for secrets. */
     readonly Data?: string;
     readonly Templating?: { readonly Name: string };
   };

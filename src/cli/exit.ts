@@ -14,19 +14,18 @@ export class ExitError extends Error {
   }
 }
 
-/** The exit code that a failure of any kind stands for. */
 export function exitCodeOf(error: unknown): number {
   if (error instanceof ExitError) return error.exitCode;
   return errorCodeOf(error) === "cancelled" ? EXIT.interrupted : EXIT.failed;
 }
 
-/** What came of each item, and the failures joined into one. */
+/** Successful results, and one error that combines all failures. */
 export interface BatchResult<T> {
   readonly found: readonly T[];
   readonly failure: ExitError | undefined;
 }
 
-/** Does `work` for each item in turn, going on after a failure. An interruption ends it at once. */
+/** Runs `work` on each item in order. Continues after failures, but stops on Ctrl-C. */
 export async function gather<T>(
   items: readonly string[],
   work: (item: string) => Promise<T>,
@@ -46,7 +45,7 @@ export async function gather<T>(
   return { found, failure: new ExitError(message, EXIT.failed, { cause: failures[0] }) };
 }
 
-/** Does `work` for each item in turn, going on after a failure; rejects at the end if any failed. */
+/** Like `gather`, but rejects at the end if any item failed. */
 export async function forEachItem(
   items: readonly string[],
   work: (item: string) => Promise<void>,
@@ -55,7 +54,7 @@ export async function forEachItem(
   throwFailures(failure);
 }
 
-/** Rejects with the failures there are, joined into one. */
+/** Throws one combined error if there are any failures. */
 export function throwFailures(...failures: readonly (ExitError | undefined)[]): void {
   const messages = failures.flatMap((failure) => (failure ? [failure.message] : []));
   if (messages.length > 0) throw new ExitError(messages.join("\n"));

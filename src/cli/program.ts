@@ -34,7 +34,7 @@ const FOOTER = `Start here:
 Run 'skein COMMAND --help' for examples and all options of a command
 `;
 
-/** Carries out one command line: prints what it has to say, and resolves to the exit code. */
+/** Runs one command line and returns the exit code. */
 export async function runSkein(
   args: readonly string[],
   environment: CliEnvironment,

@@ -12,9 +12,9 @@ import { parseJson, stringifyJson } from "../../base/json.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClientTls } from "./tls.ts";
 
-/** The newest Engine API version that this client knows. */
+/** The newest Engine API version that this client supports. */
 const NEWEST_API = "1.51";
-/** What a daemon speaks that does not say. Source: docker client, NegotiateAPIVersion. */
+/** Assumed if the daemon reports no version. Source: docker client, NegotiateAPIVersion. */
 const FALLBACK_API = "1.24";
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
 
@@ -36,9 +36,10 @@ interface ApiResponse {
 }
 
 /**
- * Calls a daemon's Docker Engine API over HTTP, at the newest version both sides know.
+ * HTTP client for the Docker Engine API. Uses the newest version that both sides support.
  *
- * Every call rejects with an OperationalError: the daemon's own message, or that it is not reachable.
+ * Failed requests reject with an OperationalError that carries the daemon's message or describes
+ * the connection failure.
  */
 export class EngineClient {
   readonly #address: DaemonAddress;
@@ -47,7 +48,7 @@ export class EngineClient {
   readonly #agent: Agent;
   #version: Promise<string> | undefined;
 
-  /** `signal` aborts every call that is under way; `tls` is for addresses of TCP. */
+  /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. */
   constructor(address: DaemonAddress, signal: AbortSignal, tls?: ClientTls) {
     this.#address = address;
     this.#signal = signal;
@@ -63,18 +64,18 @@ export class EngineClient {
     return this.#address.text;
   }
 
-  /** The API version agreed with the daemon. */
+  /** Returns the negotiated API version. */
   version(): Promise<string> {
     this.#version ??= this.#negotiate();
     return this.#version;
   }
 
-  /** The JSON that a GET answers with. The caller names its type: the daemon is trusted to keep its API. */
+  /** Sends a GET and parses the JSON response. The result is not validated against `T`. */
   async get<T>(path: string, query: Query = {}, headers: ApiRequest["headers"] = {}): Promise<T> {
     return this.#json<T>({ method: "GET", path, query, headers });
   }
 
-  /** Sends a body as JSON; gives the answer's JSON, or undefined when there is none. */
+  /** Sends `body` as JSON. Returns the parsed response, or undefined if it is empty. */
   async post<T = undefined>(
     path: string,
     body: unknown,
@@ -87,7 +88,7 @@ export class EngineClient {
     await this.#sendVersioned({ method: "DELETE", path, query });
   }
 
-  /** The bytes that a GET answers with, as they come. */
+  /** Sends a GET and streams the response body. */
   async *stream(path: string, query: Query = {}): AsyncGenerator<Uint8Array> {
     const call: ApiRequest = { method: "GET", path, query };
     const version = await this.version();
@@ -103,14 +104,14 @@ export class EngineClient {
     }
   }
 
-  /** Closes idle connections, so that the program can end. */
+  /** Closes idle connections so that the process can exit. */
   close(): void {
     this.#agent.destroy();
   }
 
   async #json<T>(call: ApiRequest): Promise<T> {
     const { text } = await this.#sendVersioned(call);
-    if (text.trim() === "") return undefined as T; // Only calls that answer nothing say T = undefined.
+    if (text.trim() === "") return undefined as T; // T is undefined for empty responses.
     try {
       return parseJson(text) as T; // The type that the API documents for this path.
     } catch (cause) {
@@ -143,9 +144,9 @@ export class EngineClient {
   }
 
   /**
-   * Sends a call; gives the head of its answer, whose body is still to be read. A daemon closes a
-   * connection that is idle, perhaps just when it is used again: what only reads is then asked once
-   * more, and what changes something never begins on a connection that was used before.
+   * Sends a request and resolves when the response headers arrive. The daemon may close an idle
+   * connection just as it is reused, so reads are retried once and writes always use a new
+   * connection.
    */
   async #open(call: ApiRequest): Promise<IncomingMessage> {
     if (call.method !== "GET" && call.method !== "HEAD") return this.#openOn(false, call);
@@ -232,7 +233,7 @@ function tlsOptions({ ca, cert, key }: ClientTls): { ca: Buffer; cert: Buffer; k
   return { ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) };
 }
 
-/** Certificates that do not fit, and servers that speak no TLS. Source: Node.js, X.509 error codes. */
+/** Matches certificate errors and non-TLS servers. Source: Node.js, X.509 error codes. */
 function isTlsError(error: unknown): boolean {
   const code = systemCode(error);
   return (
@@ -248,7 +249,7 @@ function isReset(error: unknown): boolean {
   return code === "ECONNRESET" || code === "EPIPE";
 }
 
-/** True when an API version such as "1.41" comes before another. */
+/** Compares API versions such as "1.41". */
 export function isOlderApi(version: string, other: string): boolean {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   const [otherMajor = 0, otherMinor = 0] = other.split(".").map(Number);
@@ -290,7 +291,7 @@ function messageIn(text: string): string | undefined {
     if (typeof body !== "object" || body === null || !("message" in body)) return undefined;
     return typeof body.message === "string" ? body.message : undefined;
   } catch {
-    return undefined; // Not JSON: old daemons and proxies answer in plain text, which is shown as it is.
+    return undefined; // Old daemons and proxies respond in plain text.
   }
 }
 

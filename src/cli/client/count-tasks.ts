@@ -2,8 +2,8 @@ import type { EngineClient } from "./client.ts";
 import type { Node, Service, ServiceStatus, Task } from "../engine-api.ts";
 
 /**
- * Services with how many of their tasks run: as the daemon counted, or counted here for a daemon that
- * does not (API before 1.41). Source: docker, service/list.go AppendServiceStatus.
+ * Fills in the task counts of services if the daemon omitted them (API before 1.41).
+ * Source: docker, service/list.go AppendServiceStatus.
  */
 export async function withTaskCounts(
   client: EngineClient,

@@ -2,7 +2,7 @@ import { messageOf } from "../../base/errors.ts";
 import { isRecord } from "../../base/is-record.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
-/** What a registry accepts from a user. The names are those of the X-Registry-Auth header. */
+/** Registry credentials. Field names match the X-Registry-Auth header. */
 export interface Credentials {
   readonly username?: string;
   readonly password?: string;
@@ -10,13 +10,14 @@ export interface Credentials {
   readonly registrytoken?: string;
 }
 
-/** The name of a user whose secret is an identity token. Source: docker-credential-helpers. */
+/** Username that marks the secret as an identity token. Source: docker-credential-helpers. */
 const TOKEN_USER = "<token>";
 const NOT_FOUND = /credentials not found/i;
 
 /**
- * Asks the program `docker-credential-NAME` for the credentials of a registry; undefined if it has none.
- * Throws an error with the program's own message if it fails. Source: docker-credential-helpers, README.
+ * Runs `docker-credential-NAME get`. Returns undefined if the helper has no credentials for the
+ * registry, and throws with the helper's message if it fails.
+ * Source: docker-credential-helpers, README.
  */
 export async function queryCredentialHelper(
   name: string,
@@ -40,7 +41,7 @@ export async function queryCredentialHelper(
   return username === TOKEN_USER ? { identitytoken: secret } : { username, password: secret };
 }
 
-/** The answer is in no error: it holds the secret. */
+/** The output contains the secret, so errors must not quote it. */
 function parseHelperOutput(program: string, stdout: string): Readonly<Record<string, unknown>> {
   try {
     const output: unknown = JSON.parse(stdout);

@@ -1,6 +1,5 @@
 import { err, ok, type Result } from "../../base/result.ts";
 
-/** Where the daemon listens. */
 export type DaemonAddress =
   | { readonly kind: "unix"; readonly path: string; readonly text: string }
   | {
@@ -18,7 +17,7 @@ const DEFAULT_TLS_PORT = 2376;
 const REMEDY =
   'use "unix:///path/to/socket" or "tcp://HOST:PORT" in --host, SKEIN_HOST or DOCKER_HOST';
 
-/** Reads a daemon's address as docker writes it; over TLS another port is the usual one. */
+/** Parses a daemon address in Docker's syntax. `overTls` selects the default port. */
 export function parseHost(text: string, overTls = false): Result<DaemonAddress, string> {
   if (text.startsWith("unix://")) {
     const path = text.slice("unix://".length);

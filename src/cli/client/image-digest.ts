@@ -3,10 +3,10 @@ import { isOlderApi } from "./client.ts";
 import type { CommandContext } from "../command.ts";
 import type { ServiceSpec } from "../engine-api.ts";
 
-/** The first API version whose daemon leaves looking up the digest to its client. */
+/** From this API version on, the client resolves image digests instead of the daemon. */
 const CLIENT_DIGEST_API = "1.30";
 
-/** Waits after a registry's rate limit (429), so that the service does not start without a digest. */
+/** Retry delays after a registry's 429, so that the service does not start without a digest. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000];
 const RATE_LIMITED = /too ?many ?requests|\b429\b/i;
 
@@ -16,8 +16,8 @@ interface Distribution {
 }
 
 /**
- * Pins a spec's image to what its registry has now, so that all nodes run the same, and notes the
- * platforms it runs on. A registry that cannot be asked is a warning: nodes may reach it, or have the
+ * Pins the image to its current digest, so that all nodes run the same image, and records its
+ * platforms. An unreachable registry is only a warning: the nodes may reach it or already have the
  * image. Source: docker client, service_create.go resolveContainerSpecImage.
  */
 export async function pinImage(
@@ -38,7 +38,7 @@ export async function pinImage(
   const digest = distribution.Descriptor?.digest ?? "";
   const pinned = digest === "" || image.includes("@") ? image : `${image}@${digest}`;
   const platforms = (distribution.Platforms ?? []).map((platform) => ({
-    // ARM's variants run on each other's machines: the architecture is left open.
+    // ARM variants are compatible with each other, so do not constrain the architecture.
     Architecture: platform.architecture?.toLowerCase() === "arm" ? "" : platform.architecture,
     OS: platform.os,
   }));

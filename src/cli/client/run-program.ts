@@ -11,7 +11,7 @@ export async function runProgram(
   options: { readonly env: NodeJS.ProcessEnv; readonly signal: AbortSignal },
 ): Promise<ProgramResult> {
   const child = spawn(program, args, { ...options, stdio: "pipe" });
-  child.stdin.on("error", () => undefined); // It may end without reading its input.
+  child.stdin.on("error", () => undefined); // The child may exit without reading stdin.
   child.stdin.end(input);
   const [stdout, stderr, [exitCode]] = await Promise.all([
     text(child.stdout),

@@ -5,14 +5,14 @@ interface UpdateResponse {
   readonly Warnings?: readonly string[] | null;
 }
 
-/** The path of a service given by id, name or id prefix. */
+/** `name` may be an ID, a name or an ID prefix. */
 export function servicePath(name: string): string {
   return `/services/${encodeURIComponent(name)}`;
 }
 
 /**
- * Replaces the spec of a service; refused when the service has changed since it was read. Gives the
- * daemon's warnings.
+ * Replaces a service's spec and returns the daemon's warnings. Fails if the service has changed
+ * since `current` was read.
  */
 export async function updateService(
   client: EngineClient,

@@ -3,7 +3,7 @@ import type { EngineClient } from "./client.ts";
 import type { Node, Service, Task } from "../engine-api.ts";
 import type { NamedTask } from "../format/objects/task-rows.ts";
 
-/** Gives tasks the names of their services and nodes, each looked up once; ids with `resolve` false. */
+/** Looks up the service and node names of tasks. Uses IDs if `resolve` is false. */
 export async function nameTasks(
   client: EngineClient,
   tasks: readonly Task[],
@@ -35,7 +35,7 @@ export async function nameTasks(
   });
 }
 
-/** The object, or undefined when it was removed meanwhile. */
+/** Returns undefined if the object has been removed. */
 async function findObject<T>(client: EngineClient, path: string): Promise<T | undefined> {
   try {
     return await client.get<T>(path);

@@ -4,14 +4,13 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { configFolder } from "./docker-config.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
-/** What a client shows a daemon over TCP, and whom it believes; PEM each. */
+/** Trusted CA, client certificate and private key, in PEM format. */
 export interface ClientTls {
   readonly ca: Uint8Array;
   readonly cert: Uint8Array;
   readonly key: Uint8Array;
 }
 
-/** As given before the command. */
 export interface TlsFlags {
   readonly tlsverify?: boolean;
   readonly tlscacert?: string;
@@ -26,9 +25,9 @@ const FILES = [
 ] as const;
 
 /**
- * The certificates to use over TCP; undefined where nobody asked for TLS. Asked for by --tlsverify, by any
- * of the files, or by DOCKER_TLS_VERIFY; files that are not named are looked for in DOCKER_CERT_PATH, then
- * where docker keeps them. Source: docker, "Protect the Docker daemon socket".
+ * Loads the TLS files, or returns undefined if TLS is off. --tlsverify, any file flag or
+ * DOCKER_TLS_VERIFY turns TLS on. Files default to DOCKER_CERT_PATH, then to Docker's config
+ * directory. Source: docker, "Protect the Docker daemon socket".
  */
 export async function clientTls(
   flags: TlsFlags,
@@ -49,7 +48,7 @@ export async function clientTls(
       );
     }
   }
-  return ok(contents as ClientTls); // Each of its members was read.
+  return ok(contents as ClientTls); // The loop has set every field.
 }
 
 function isSet(value: string | undefined): value is string {

@@ -5,34 +5,33 @@ import type { Flag } from "../flags/flag.ts";
 import { nearest } from "../notation/nearest.ts";
 import type { TextOutput } from "../cli-environment.ts";
 
-/** One way on from a fork: a command, or a group of them. */
 export interface Subcommand {
   readonly name: string;
   readonly aliases?: readonly string[];
   readonly summary: string;
-  /** The heading that help lists it under. */
+  /** Section heading in the help. */
   readonly heading?: string;
-  /** Goes on with what was typed after the name. */
+  /** Runs the subcommand with the arguments after its name. */
   readonly enter: (line: readonly string[], options: GlobalOptions) => Promise<void>;
 }
 
-/** The options that stood before the name of a branch, by their long names. */
+/** Options before the subcommand name, keyed by long name. */
 export type GlobalOptions = Readonly<Record<string, unknown>>;
 
-/** A command that only leads to others: the program itself, or a group. */
+/** A command that only dispatches to subcommands: the program itself or a group. */
 export interface ParentCommand {
-  /** The words that lead here: "skein node". */
+  /** Full command path, such as "skein node". */
   readonly path: string;
   readonly summary: string;
   readonly branches: readonly Subcommand[];
   readonly options?: readonly Option[];
   /** Text below the list of commands in help. */
   readonly footer: string;
-  /** What to do when no branch is named; default: print help. */
+  /** Runs if no subcommand is specified. The default prints the help. */
   readonly otherwise?: (options: GlobalOptions, printHelp: () => void) => Promise<void>;
 }
 
-/** Reads the name of a command and enters its branch; prints help when that is asked for. */
+/** Dispatches to the subcommand named in `line`, or prints the help. */
 export async function runSubcommand(
   parent: ParentCommand,
   line: readonly string[],
@@ -60,13 +59,12 @@ export async function runSubcommand(
     await command.parseAsync([...line], { from: "user" });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode === EXIT.ok) return; // Help was asked for and is printed.
+    if (error.exitCode === EXIT.ok) return; // Commander has printed the help.
     const problem = error.message.replace(/^error: /, "");
     throw new ExitError(`${problem}\n\n${commandListHint(parent)}`, EXIT.usage, { cause: error });
   }
 }
 
-/** The help of one command. */
 export function commandHelp(
   path: string,
   definition: CommandDefinition,
@@ -79,7 +77,7 @@ export function commandHelp(
   return command.helpInformation() + helpFooter(definition);
 }
 
-/** What is printed below a mistake in the use of a command. */
+/** Returns the hint printed below a usage error. */
 export function usageHint(path: string, definition: CommandDefinition): string {
   return `Usage:  ${path} ${definition.usage}\n\nRun '${path} --help' for examples and all options`;
 }
@@ -96,12 +94,12 @@ function newCommand(path: string, stdout: TextOutput): Command {
     })
     .configureOutput({
       writeOut: (text) => stdout.write(text),
-      writeErr: () => undefined, // Problems are thrown, and printed in one place.
+      writeErr: () => undefined, // Errors are thrown, and runSkein prints them.
       getOutHelpWidth: () => Math.min(stdout.columns, 100),
     });
 }
 
-/** Hands on what follows its name untouched: the branch reads that by pflag's rules. */
+/** Bypasses Commander's parser, because subcommands parse their flags by pflag's rules. */
 class PassThroughCommand extends Command {
   override parseOptions(line: string[]): { operands: string[]; unknown: string[] } {
     return { operands: [...line], unknown: [] };

@@ -1,6 +1,6 @@
 import type { CommandDefinition, CommandGroup } from "../command.ts";
 
-/** A first word of the command line, and what it loads. */
+/** A top-level command or command group. */
 export interface Entry {
   readonly name: string;
   readonly summary: string;
@@ -14,8 +14,8 @@ const NODES = "Look after nodes:";
 const OTHER = "About this installation:";
 
 /**
- * Every first word, in the order help lists them. What a word loads is imported when it is typed.
- * A new group of commands is one file in commands/ and one row here.
+ * Top-level commands in help order, imported on demand. To add a group, add a file in commands/ and
+ * an entry here.
  */
 export const ENTRIES: readonly Entry[] = [
   {

@@ -5,7 +5,7 @@ import { ExitError, gather } from "../exit.ts";
 import { textFlag } from "../flags/flag.ts";
 import { renderInspection } from "../format/inspect.ts";
 
-/** What a manager says of one object. */
+/** Response of `GET /skein/explain/{name}`. */
 interface Explanation {
   readonly Kind: "service" | "task";
   readonly ID: string;

@@ -4,7 +4,6 @@ import { printListing } from "../format/listing.ts";
 import type { NamedTask } from "../format/objects/task-rows.ts";
 import { sortTasks, taskRows, TASK_STYLE } from "../format/objects/task-rows.ts";
 
-/** The flags of every list. */
 export const LISTING_FLAGS = {
   quiet: switchFlag("quiet", "Print only IDs", { short: "q" }),
   format: textFlag(
@@ -13,7 +12,6 @@ export const LISTING_FLAGS = {
   ),
 } as const;
 
-/** The flags of every list of tasks. */
 export const TASK_LISTING_FLAGS = {
   ...LISTING_FLAGS,
   noTrunc: switchFlag("no-trunc", "Do not cut IDs, images and errors short"),
@@ -26,7 +24,6 @@ interface TaskListingFlags {
   readonly noTrunc?: boolean;
 }
 
-/** Prints tasks as the flags ask. */
 export function printTasks(
   { stdout, clock }: CommandContext,
   tasks: readonly NamedTask[],

@@ -21,7 +21,7 @@ export const version = defineCommand({
     const clientInfo = { Version: SKEIN_VERSION, ApiVersion: api ?? "", Host: client.host };
     if (format === undefined)
       stdout.write(lines("Client:", clientInfo.Version, clientInfo.ApiVersion));
-    // The client's half is printed first: it is known even when the daemon does not answer.
+    // The client version is printed first, so that it appears even if the daemon is unreachable.
     const server = await client.get<Version>("/version");
     if (format === undefined) {
       stdout.write(`\n${lines("Server:", server.Version ?? "", server.ApiVersion ?? "")}`);

@@ -5,9 +5,9 @@ const DOUBLE_QUOTED = /"((?:[^"\\]|\\[^])*)"/y;
 const SINGLE_QUOTED = /'([^']*)'/y;
 
 /**
- * The variables of a `.env` file: `NAME=value` lines, `export` before them allowed. Double quotes keep
- * blanks and know \n, single quotes keep everything, and both may hold several lines, such as a certificate. Without
- * quotes ` #` begins a comment. Source: Compose Specification, .env file syntax.
+ * Parses `[export] NAME=value` lines. Double-quoted values support escapes such as \n,
+ * single-quoted values are literal, and both may span lines. In unquoted values, ` #` starts a
+ * comment. Source: Compose Specification, .env file syntax.
  */
 export function parseDotEnv(text: string): Result<ReadonlyMap<string, string>, string> {
   const source = text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");

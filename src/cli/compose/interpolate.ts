@@ -5,20 +5,19 @@ import type { Report } from "./report.ts";
 /** The value of a variable, or undefined when it is not set. */
 export type Lookup = (name: string) => string | undefined;
 
-/** A text with its variables replaced. */
 export interface InterpolationResult {
   readonly text: string;
-  /** Variables that are not set and have no default: blanks stand in their place. */
+  /** Unset variables without a default. They expand to the empty string. */
   readonly unset: readonly string[];
 }
 
-/** Defaults within defaults. Each takes a part of the call stack. */
+/** Limits nested defaults, to prevent a stack overflow. */
 const MAX_DEPTH = 100;
 const NAME = /[A-Za-z_][A-Za-z0-9_]*/y;
 
 /**
- * Replaces variables: `$A`, `${A}`, `${A:-default}`, `${A-default}`, `${A:?message}`, `${A?message}`,
- * `${A:+instead}`, `${A+instead}`; `$$` is a dollar. What follows an operator is interpolated itself.
+ * Expands `$A`, `${A}`, `${A:-default}`, `${A-default}`, `${A:?message}`, `${A?message}`,
+ * `${A:+instead}` and `${A+instead}`, recursively. `$$` is a literal dollar sign.
  * Source: Compose Specification, interpolation.
  */
 export function interpolate(text: string, lookup: Lookup): Result<InterpolationResult, string> {
@@ -33,7 +32,7 @@ class Interpolator {
   readonly #lookup: Lookup;
   #at = 0;
   #depth = 0;
-  /** More than 0 where nothing is looked up: in the default of a variable that has a value. */
+  /** Positive inside an unused default, where unset variables are not reported. */
   #skipDepth = 0;
 
   constructor(text: string, lookup: Lookup) {
@@ -41,7 +40,7 @@ class Interpolator {
     this.#lookup = lookup;
   }
 
-  /** Reads to the end, or to the brace that closes the variable this text is in. */
+  /** Reads to the end of the text or, with `isInside`, to the closing brace. */
   read(isInside: boolean): Result<string, string> {
     let replaced = "";
     while (this.#at < this.#text.length) {
@@ -110,7 +109,7 @@ class Interpolator {
     this.#depth--;
     if (!isWordUsed) this.#skipDepth--;
     if (!word.ok) return word;
-    this.#at++; // The closing brace.
+    this.#at++; // Skip the closing brace.
     if (operator.endsWith("+")) return ok(isSet ? word.value : "");
     if (isSet) return ok(value ?? "");
     if (operator.endsWith("-") || this.#skipDepth > 0) return ok(word.value);
@@ -134,7 +133,7 @@ class Interpolator {
   }
 }
 
-/** Interpolates every text of a document that is not a key, and reports what cannot be. */
+/** Interpolates all string values of a document. Keys are not interpolated. */
 export function interpolateAll(
   node: Located,
   path: string,

@@ -9,16 +9,16 @@ import { checkReferences } from "./references.ts";
 import { Report, type Finding } from "./report.ts";
 
 export interface LoadOptions {
-  /** Variables for interpolation; undefined leaves texts as they are written. */
+  /** Variables for interpolation. Undefined disables interpolation. */
   readonly lookup: Lookup | undefined;
-  /** Services of these profiles are part of the stack; others with profiles are not. */
+  /** Active profiles. Services that have only other profiles are excluded. */
   readonly profiles: readonly string[];
 }
 
 export interface LoadResult {
-  /** Not to be used when there are errors. */
+  /** Valid only if `errors` is empty. */
   readonly model: ComposeModel;
-  /** All files as one, variables replaced. */
+  /** The merged and interpolated document. */
   readonly merged: LocatedMap;
   readonly errors: readonly Finding[];
   readonly warnings: readonly Finding[];
@@ -26,7 +26,7 @@ export interface LoadResult {
 
 const SECTIONS = new Set(["services", "networks", "volumes", "secrets", "configs", "name"]);
 
-/** A service's name becomes a part of a host name. */
+/** Service names become part of hostnames. */
 function serviceNameProblem(name: string): string | undefined {
   if (/^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(name)) return undefined;
   return "is no name for a service: use letters, digits, dots, dashes and underscores";
@@ -50,7 +50,7 @@ const file = record(
   },
 );
 
-/** Reads Compose files, later ones over earlier ones. Source: Compose Specification. */
+/** Loads Compose files. Later files override earlier ones. Source: Compose Specification. */
 export function loadCompose(files: readonly Located[], options: LoadOptions): LoadResult {
   const report = new Report();
   let merged: LocatedMap | undefined;

@@ -1,14 +1,16 @@
-/** Where something is written. */
 export interface Position {
-  /** The file as it was named on the command line. */
+  /** File name as specified on the command line. */
   readonly file: string;
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** From 1. */
+  /** 1-based. */
   readonly column: number;
 }
 
-/** `!reset` takes away what earlier files say, `!override` takes its place unmerged. Source: Compose Specification, merge. */
+/**
+ * `!reset` removes the value from earlier files, and `!override` replaces it without merging.
+ * Source: Compose Specification, merge.
+ */
 export type MergeMark = "reset" | "override";
 
 interface NodeBase {
@@ -19,7 +21,7 @@ interface NodeBase {
 export interface LocatedScalar extends NodeBase {
   readonly kind: "scalar";
   readonly value: string | number | boolean | null;
-  /** The value as it is written, without quotes: of `1.10` it keeps the zero. */
+  /** Source text without quotes. Preserves the trailing zero of `1.10`, for example. */
   readonly text: string;
 }
 
@@ -38,25 +40,24 @@ export interface LocatedEntry {
   readonly value: Located;
 }
 
-/** A document whose every value knows where it was written: what errors are told by. */
+/** A YAML value with source positions for error messages. */
 export type Located = LocatedScalar | LocatedList | LocatedMap;
 
-/** A text in the place of another value. */
 export function scalarAt(at: Position, text: string): LocatedScalar {
   return { kind: "scalar", at, value: text, text };
 }
 
-/** True for what is written as nothing, or `null`. */
+/** True for an empty value or `null`. */
 export function isNull(node: Located): boolean {
   return node.kind === "scalar" && node.value === null;
 }
 
-/** The value of a key of a map; undefined for other nodes. */
+/** Returns undefined if the key is missing or `node` is not a map. */
 export function valueOf(node: Located | undefined, key: string): Located | undefined {
   return node?.kind === "map" ? node.entries.get(key)?.value : undefined;
 }
 
-/** The same document as plain values, without places. */
+/** Converts a document to plain values without positions. */
 export function plainOf(node: Located): unknown {
   switch (node.kind) {
     case "scalar":

@@ -7,19 +7,19 @@ import {
   type LocatedMap,
 } from "./located.ts";
 
-/** How the values of one field in two files become one. */
+/** Merge strategy for a field that two files both set. */
 type Rule =
-  /** The later file's value stands. */
+  /** The later value wins. */
   | { readonly by: "replacing" }
-  /** `KEY=value` lists and maps alike become one map. */
+  /** `KEY=value` lists and maps are merged into one map. */
   | { readonly by: "key"; readonly separator: string }
-  /** A list whose items are the same thing when their identities are: the later one counts. */
+  /** A later list item replaces an earlier item with the same identity. */
   | { readonly by: "identity"; readonly identity: (item: Located) => string };
 
 const REPLACING: Rule = { by: "replacing" };
 const KEYED: Rule = { by: "key", separator: "=" };
 
-/** The last part of these paths decides; a star is one name. Source: Compose Specification, merge. */
+/** `*` matches one path segment. Source: Compose Specification, merge. */
 const RULES: readonly (readonly [path: string, rule: Rule])[] = [
   ["services.*.command", REPLACING],
   ["services.*.entrypoint", REPLACING],
@@ -41,8 +41,8 @@ const RULES: readonly (readonly [path: string, rule: Rule])[] = [
 ];
 
 /**
- * One document of two: maps are merged, lists joined, other values replaced by the later file's, but
- * where the rules of a field say otherwise; `!reset` and `!override` say so themselves.
+ * Merges maps, concatenates lists and replaces scalars, unless `RULES`, `!reset` or `!override`
+ * applies to the field.
  */
 export function mergeFiles(earlier: LocatedMap, later: LocatedMap): LocatedMap {
   return mergeMaps(earlier, later, []);
@@ -61,7 +61,7 @@ function mergeMaps(earlier: LocatedMap, later: LocatedMap, path: readonly string
 }
 
 function merge(earlier: Located, later: Located, path: readonly string[]): Located {
-  // A key with nothing after it says nothing.
+  // An empty value does not override.
   if (isNull(later)) return earlier;
   const rule = ruleOf(path);
   switch (rule?.by) {
@@ -103,13 +103,12 @@ function mergeItems(
   return { ...later, items: [...items.values()] };
 }
 
-/** A value that may be one or many, as many. */
 function toList(node: Located): LocatedList {
   if (node.kind === "list") return node;
   return { kind: "list", at: node.at, items: isNull(node) ? [] : [node] };
 }
 
-/** A list of `KEY=value` as a map. */
+/** Converts a `KEY=value` list to a map. */
 function toMap(node: Located, separator: string): LocatedMap {
   if (node.kind === "map") return node;
   const items = toList(node).items.flatMap((item): [string, LocatedEntry][] => {

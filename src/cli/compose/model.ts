@@ -1,7 +1,7 @@
 import type { ComposeNetwork, ComposeSecretOrConfig, ComposeVolume } from "./read-resources.ts";
 import type { ComposeService } from "./read-service.ts";
 
-/** What Compose files say, checked. */
+/** Validated contents of a stack's Compose files. */
 export interface ComposeModel {
   readonly services: ReadonlyMap<string, ComposeService>;
   readonly networks: ReadonlyMap<string, ComposeNetwork>;

@@ -1,6 +1,6 @@
 import { isExternal } from "./read-resources.ts";
 
-/** The name that something of a stack has in the swarm. */
+/** Returns the swarm-wide name of a stack's network, volume, secret or config. */
 export function scopedName(stack: string, key: string, named: object): string {
   if ("name" in named && typeof named.name === "string") return named.name;
   if (!isExternal(named)) return `${stack}_${key}`;

@@ -27,7 +27,7 @@ const genericResource = record({
   discrete_resource_spec: record({ kind: text, value: integer() }),
 });
 
-/** How a service runs in a swarm. Source: Compose Specification, deploy. */
+/** Source: Compose Specification, deploy. */
 export const deploy = record({
   mode: choice("replicated", "global", "replicated-job", "global-job"),
   replicas: integer(),

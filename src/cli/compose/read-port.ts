@@ -1,7 +1,7 @@
 import type { Located, Position } from "./located.ts";
 import { choice, integer, record, text, type FieldContext } from "./read.ts";
 
-/** A port that is published: on every node ("ingress") or on those that run a task ("host"). */
+/** A port published on every node ("ingress") or only on nodes that run a task ("host"). */
 export interface PublishedPort {
   readonly at: Position;
   readonly name?: string;
@@ -28,7 +28,7 @@ const longPort = record(
   { ignored: { app_protocol: "services of a swarm do not look into their traffic" } },
 );
 
-/** Ports, each of which may be written short or long; a short one with ranges is many. */
+/** Reads ports in short or long syntax, expanding ranges. */
 export function ports(node: Located, context: FieldContext): readonly PublishedPort[] | undefined {
   if (node.kind !== "list") {
     context.report.error(node.at, context.path, `must be a list: ${REMEDY}`);

@@ -14,7 +14,7 @@ import {
 
 interface External {
   readonly at: Position;
-  /** The old way to say what `name` says. */
+  /** Legacy form of the resource's `name` key. */
   readonly name?: string;
 }
 
@@ -68,10 +68,9 @@ const secretOrConfig = record({
 
 export type ComposeNetwork = NonNullable<ReadResult<typeof network>>;
 export type ComposeVolume = NonNullable<ReadResult<typeof volume>>;
-/** A secret or a config. */
 export type ComposeSecretOrConfig = NonNullable<ReadResult<typeof secretOrConfig>>;
 
-/** Everything beside `external` that an external thing cannot have: the stack does not make it. */
+/** Rejects all keys but `name` on external resources, because the stack does not create them. */
 function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read<T> {
   return (node, context) => {
     if (isNull(node)) return read({ kind: "map", at: node.at, entries: new Map() }, context);
@@ -89,12 +88,11 @@ function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read
   };
 }
 
-/** True for what exists already, outside of the stack. */
 export function isExternal(value: object): boolean {
   return "external" in value && value.external !== false && value.external !== undefined;
 }
 
-/** A secret or config with exactly one source of its data. */
+/** Requires exactly one data source, unless the resource is external. */
 function readSecretOrConfig(
   node: Located,
   context: FieldContext,

@@ -26,7 +26,7 @@ import {
 const duration = notation(parsePositiveDuration);
 const shellWords = notation(parseShellWords);
 
-/** A command: words, or one text that is split as a shell does. */
+/** Reads a list of arguments, or a string that is split by shell rules. */
 const command: Read<readonly string[]> = (node, context) =>
   node.kind === "list" ? list(text)(node, context) : shellWords(node, context);
 
@@ -39,7 +39,7 @@ const envFile = shortOrLong<RecordOf<typeof ENV_FILE_FIELDS>>(
 
 const FILE_FIELDS = { source: text, target: text, uid: text, gid: text, mode: integer() };
 
-/** A secret or config that the service's containers find as a file. */
+/** Reads a reference to a secret or config that is mounted as a file. */
 const fileUse = shortOrLong<RecordOf<typeof FILE_FIELDS>>(
   (source, at) => ({ at, source }),
   record(FILE_FIELDS),
@@ -62,7 +62,7 @@ const networkUse = record(
   },
 );
 
-/** The networks of a service: names, or names with how the service is on them. */
+/** Reads a list of network names, or a map from names to attachment options. */
 const networks: Read<ReadonlyMap<string, NetworkUse>> = (node, context) => {
   const uses = new Map<string, NetworkUse>();
   if (node.kind === "list") {
@@ -86,7 +86,7 @@ const networks: Read<ReadonlyMap<string, NetworkUse>> = (node, context) => {
 
 export type NetworkUse = NonNullable<ReadResult<typeof networkUse>>;
 
-/** `host:ip` and `host=ip` texts, or a map; as pairs of host and address. */
+/** Reads a list of `host:ip` or `host=ip` strings, or a map. */
 const extraHosts: Read<readonly (readonly [host: string, address: string])[]> = (node, context) => {
   if (node.kind === "map") {
     return [...node.entries].flatMap(([host, { value }]) =>
@@ -118,7 +118,7 @@ const ulimit = shortOrLong<RecordOf<typeof LIMIT_FIELDS>>((raw, at, context) => 
 
 const TESTS = ["NONE", "CMD", "CMD-SHELL"];
 
-/** The words of a health check; a text alone is for the shell. */
+/** Reads a health check command. A plain string runs in a shell. */
 const healthTest: Read<readonly string[]> = (node, context) => {
   if (node.kind !== "list") {
     const line = text(node, context);
@@ -145,7 +145,7 @@ const healthcheck = record({
 const RESTARTS = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
 
 const restart: Read<string> = (node, context) => {
-  // Without quotes it is a switch to some writers of YAML.
+  // Some YAML tools turn an unquoted `no` into `false`.
   const raw = node.kind === "scalar" && node.value === false ? "no" : text(node, context);
   if (raw === undefined || RESTARTS.test(raw)) return raw;
   context.report.error(
@@ -160,7 +160,7 @@ const RESOURCES_HINT = "use deploy.resources";
 const NETWORK_HINT = "services reach each other by name on a network they share";
 const ISOLATION_HINT = "a swarm's containers keep apart from their node";
 
-/** What a service is. Source: Compose Specification, services; docker, cli/compose/types. */
+/** Source: Compose Specification, services; docker, cli/compose/types. */
 export const service = record(
   {
     image: text,
@@ -265,10 +265,10 @@ export const service = record(
   },
 );
 
-/** A service as Compose files describe it, under their own key names. */
+/** Field names match the Compose keys. */
 export type ComposeService = NonNullable<ReadResult<typeof service>>;
 
-/** Reads a service, which is at least an image. */
+/** Reads a service and checks that it has an image. */
 export function readService(node: Located, context: FieldContext): ComposeService | undefined {
   if (isNull(node)) {
     context.report.error(node.at, context.path, "is empty: a service needs at least an image");

@@ -40,7 +40,7 @@ const longVolume = record(
   { refused: { image: "put the files into the service's own image" } },
 );
 
-/** A file system inside the containers of a service. */
+/** A mount in a service's containers. */
 export type VolumeUse = RecordOf<{
   source: typeof text;
   consistency: typeof text;
@@ -56,7 +56,7 @@ export type VolumeUse = RecordOf<{
   readonly mode?: number;
 };
 
-/** A use of a volume, short (`SOURCE:TARGET:ro`) or long. */
+/** Reads a mount in short (`SOURCE:TARGET:ro`) or long syntax. */
 export const volumeUse = shortOrLong<VolumeUse>(shortVolume, (node, context) => {
   const volume = longVolume(node, context);
   if (!volume) return undefined;
@@ -126,7 +126,7 @@ function shortVolume(raw: string, at: Position, context: FieldContext): VolumeUs
   return use;
 }
 
-/** Paths between colons; a single letter before one is a drive of Windows. */
+/** Splits at colons, except after a Windows drive letter. */
 function splitPaths(raw: string): readonly string[] {
   const parts: string[] = [];
   for (const part of raw.split(":")) {
@@ -138,7 +138,7 @@ function splitPaths(raw: string): readonly string[] {
   return parts;
 }
 
-/** What `tmpfs:` lists: `/run`, or `/run:size=64m,mode=1777`. */
+/** Reads `tmpfs:` entries such as `/run` or `/run:size=64m,mode=1777`. */
 export const tmpfs = oneOrMany<VolumeUse>((node, context) => {
   const raw = text(node, context);
   if (raw === undefined) return undefined;

@@ -4,29 +4,28 @@ import type { Result } from "../../base/result.ts";
 import { isNull, type Located, type Position } from "./located.ts";
 import type { Report } from "./report.ts";
 
-/** Where a reader is: the field's path, and who is told what is wrong. */
+/** Path of the field being read, and the report that collects errors. */
 export interface FieldContext {
   readonly path: string;
   readonly report: Report;
 }
 
-/** Turns a part of a document into a value; undefined after it has reported why it cannot. */
+/** Converts a YAML node to a value. On failure, reports an error and returns undefined. */
 export type Read<T> = (node: Located, context: FieldContext) => T | undefined;
 
-/** What a reader gives. */
 export type ReadResult<R> = R extends Read<infer T> ? T : never;
 
-/** The readers of a map's keys. */
+/** One reader per map key. */
 export type Fields = Readonly<Record<string, Read<unknown>>>;
 
-/** A map of known keys, read: a key that is not written is absent. */
+/** Result of `record`. Keys missing from the document are absent. */
 export type RecordOf<F extends Fields> = { readonly [Key in keyof F]?: ReadResult<F[Key]> } & {
   readonly at: Position;
-  /** Where each key stands. */
+  /** Source position of each key. */
   readonly keysAt?: ReadonlyMap<string, Position>;
 };
 
-/** Where a key of a record stands: what an error about it points at. */
+/** Returns the position of a key, falling back to the position of the record. */
 export function keyAt(
   { at, keysAt }: { readonly at: Position; readonly keysAt?: ReadonlyMap<string, Position> },
   key: string,
@@ -34,15 +33,14 @@ export function keyAt(
   return keysAt?.get(key) ?? at;
 }
 
-/** Keys that Compose knows and a swarm does not, each with what to do instead. */
+/** Compose keys that a swarm does not support, each with a hint for the user. */
 export interface UnsupportedKeys {
-  /** Told in a warning and left out. */
+  /** Skipped with a warning. */
   readonly ignored?: Readonly<Record<string, string>>;
-  /** An error: to leave it out would run something else than what is written. */
+  /** Rejected, because skipping them would change how the service runs. */
   readonly refused?: Readonly<Record<string, string>>;
 }
 
-/** One field of a map. */
 export function childContext(context: FieldContext, key: string | number): FieldContext {
   return { ...context, path: context.path === "" ? String(key) : `${context.path}.${key}` };
 }
@@ -56,14 +54,14 @@ function describeValue(node: Located): string {
   return node.value === null ? "nothing" : JSON.stringify(node.text);
 }
 
-/** A text, a number or a switch as it is written. */
+/** Reads the source text of a string, number or boolean. */
 export const text: Read<string> = (node, context) => {
   if (node.kind === "scalar" && node.value !== null) return node.text;
   reportError(node, context, `must be a text, not ${describeValue(node)}`);
   return undefined;
 };
 
-/** A text in a notation that `parse` knows. */
+/** Turns a string parser into a reader. */
 export function notation<T>(parse: (text: string) => Result<T, string>): Read<T> {
   return (node, context) => {
     const raw = text(node, context);
@@ -75,7 +73,7 @@ export function notation<T>(parse: (text: string) => Result<T, string>): Read<T>
   };
 }
 
-/** A whole number of at least `least`; with a leading zero an octal one. */
+/** A leading zero means octal. */
 export function integer(min = 0): Read<number> {
   return (node, context) => {
     const raw = node.kind === "scalar" ? node.text.trim() : "";
@@ -94,7 +92,7 @@ export function integer(min = 0): Read<number> {
   };
 }
 
-/** A number between two others. */
+/** Both bounds are inclusive. */
 export function decimal(min: number, max: number): Read<number> {
   return (node, context) => {
     const value = node.kind === "scalar" ? parseDecimal(node.text.trim()) : NaN;
@@ -108,7 +106,7 @@ export function decimal(min: number, max: number): Read<number> {
   };
 }
 
-/** True or false; as a text too, which is what interpolation leaves. */
+/** Reads a boolean. Accepts strings too, because interpolation produces them. */
 export const flag: Read<boolean> = (node, context) => {
   const word = node.kind === "scalar" ? node.text.toLowerCase() : "";
   if (["true", "y", "yes", "on"].includes(word)) return true;
@@ -117,7 +115,6 @@ export const flag: Read<boolean> = (node, context) => {
   return undefined;
 };
 
-/** One word of a few. */
 export function choice<const T extends string>(...choices: readonly T[]): Read<T> {
   return (node, context) => {
     const found = choices.find((each) => node.kind === "scalar" && each === node.text);
@@ -127,7 +124,7 @@ export function choice<const T extends string>(...choices: readonly T[]): Read<T
   };
 }
 
-/** A list of things of one kind; what cannot be read is left out, and reported. */
+/** Invalid items are reported and skipped. */
 export function list<T>(read: Read<T>): Read<readonly T[]> {
   return (node, context) => {
     if (node.kind !== "list") {
@@ -143,7 +140,6 @@ export function list<T>(read: Read<T>): Read<readonly T[]> {
   };
 }
 
-/** A list, or one thing that stands for a list of it alone. */
 export function oneOrMany<T>(read: Read<T>): Read<readonly T[]> {
   const many = list(read);
   return (node, context) => {
@@ -153,7 +149,7 @@ export function oneOrMany<T>(read: Read<T>): Read<readonly T[]> {
   };
 }
 
-/** A map from names that the author chose. */
+/** Reads a map with user-defined keys. */
 export function mapOf<T>(
   read: Read<T>,
   nameProblem: (name: string) => string | undefined = () => undefined,
@@ -176,10 +172,7 @@ export function mapOf<T>(
   };
 }
 
-/**
- * `KEY=value` texts, or a map of keys and values, as one map. A key without a value has null, which
- * `blank` says what to make of.
- */
+/** Reads a map or a list of `KEY=value` strings. Keys without a value map to `blank`. */
 export function pairs<T>(blank: T): Read<ReadonlyMap<string, string | T>> {
   return (node, context) => {
     const values = new Map<string, string | T>();
@@ -211,17 +204,16 @@ export function pairs<T>(blank: T): Read<ReadonlyMap<string, string | T>> {
   };
 }
 
-/** A reader that says which keys it knows. */
 export interface RecordReader<T> extends Read<T> {
   readonly keys: readonly string[];
 }
 
-/** The keys that a map may have, used or not: what documentation must tell of. */
+/** Returns all recognized keys, including unsupported ones. The docs must list each of them. */
 export function keysOf({ keys }: RecordReader<unknown>): readonly string[] {
   return keys;
 }
 
-/** A map of known keys. Others are refused by name, unless they begin with `x-`. */
+/** Reads a map with fixed keys. Unknown keys are errors unless they start with `x-`. */
 export function record<const F extends Fields>(
   fields: F,
   others: UnsupportedKeys = {},
@@ -250,14 +242,14 @@ export function record<const F extends Fields>(
         context.report.error(keyAt, fieldContext.path, `is not a key of Compose here: ${remedy}`);
       }
     }
-    // The loop has read each key by the reader of that key.
+    // The cast below is safe: each value came from the reader for its key.
     values["keysAt"] = new Map([...node.entries].map(([key, entry]) => [key, entry.keyAt]));
     return { ...values, at: node.at } as RecordOf<F>;
   };
   return Object.assign(read, { keys: known });
 }
 
-/** A text that stands for a record, or the record itself. */
+/** Reads scalars with `short` and everything else with `long`. */
 export function shortOrLong<T>(
   short: (text: string, at: Position, context: FieldContext) => T | undefined,
   long: Read<T>,

@@ -5,7 +5,7 @@ import { nearest } from "../notation/nearest.ts";
 import type { ComposeService, FileUse } from "./read-service.ts";
 import type { Report } from "./report.ts";
 
-/** Checks that what services name is there, and what no single field can say wrong. */
+/** Checks that referenced resources are defined, and checks rules that span several fields. */
 export function checkReferences(model: ComposeModel, report: Report): void {
   for (const [name, service] of model.services) {
     const path = `services.${name}`;
@@ -78,7 +78,7 @@ function checkHealth({ healthcheck }: ComposeService, path: string, report: Repo
   report.error(keyAt(healthcheck, "disable"), `${path}.healthcheck.disable`, message);
 }
 
-/** Two files, or two file systems, in one place. */
+/** Reports secrets, configs or mounts that share a target path. */
 function checkTargets(service: ComposeService, path: string, report: Report): void {
   const checkDuplicates = <T>(
     key: string,

@@ -1,6 +1,6 @@
 import type { Position } from "./located.ts";
 
-/** Something wrong, or worth knowing, about one place of a Compose file. */
+/** An error or warning at a position in a Compose file. */
 export interface Finding {
   readonly at: Position;
   /** The field, such as "services.web.ports.0"; empty for the whole file. */
@@ -8,7 +8,7 @@ export interface Finding {
   readonly message: string;
 }
 
-/** Collects what is found while Compose files are read, so that one run tells of everything. */
+/** Collects errors and warnings, so that one run reports all of them. */
 export class Report {
   readonly errors: Finding[] = [];
   readonly warnings: Finding[] = [];
@@ -18,7 +18,7 @@ export class Report {
     this.errors.push({ at, path, message });
   }
 
-  /** Notes what does not stop a deployment; the same of the same place once. */
+  /** Adds a warning, deduplicated by path and message. */
   warn(at: Position, path: string, message: string): void {
     const key = `${path}\0${message}`;
     if (!this.#warned.has(key)) this.warnings.push({ at, path, message });
@@ -26,7 +26,7 @@ export class Report {
   }
 }
 
-/** A finding as one line: `compose.yaml:7:5: services.web.ports.0: …`. */
+/** Formats a finding as `compose.yaml:7:5: services.web.ports.0: …`. */
 export function findingText({ at, path, message }: Finding): string {
   return `${at.file}:${at.line}:${at.column}: ${path === "" ? "" : `${path}: `}${message}`;
 }

@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "../../base/result.ts";
 
-/** Where a Windows container finds its credential spec; empty removes the one that a service has. */
+/** Source of a Windows container's credential spec. An empty object removes the spec. */
 export type CredentialSpecFlag =
   | { readonly Config: string }
   | { readonly File: string }

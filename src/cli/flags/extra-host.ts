@@ -1,12 +1,12 @@
 import { isIP } from "node:net";
 import { err, ok, type Result } from "../../base/result.ts";
 
-/** Stands for the address at which a container reaches its node; each engine fills it in. */
+/** Placeholder that each engine replaces with the host's address as seen from containers. */
 const HOST_GATEWAY = "host-gateway";
 
 /**
- * `host:ip` as an entry of a hosts file: `ip host`. The IP may be of version 6, with or without brackets, or
- * `host-gateway`.
+ * Converts `host:ip` to the hosts file format `ip host`. Also accepts IPv6, with or without
+ * brackets, and `host-gateway`.
  */
 export function parseExtraHost(text: string): Result<string, string> {
   const [, host = "", address = ""] = /^([^:=]+)[:=](.*)$/.exec(text) ?? [];
@@ -19,7 +19,6 @@ export function parseExtraHost(text: string): Result<string, string> {
   return ok(`${ip} ${host}`);
 }
 
-/** An IP address. */
 export function parseIp(text: string): Result<string, string> {
   const ip = text.trim();
   return isIP(ip) === 0 ? err(`IP address is not correctly formatted: ${text}`) : ok(ip);

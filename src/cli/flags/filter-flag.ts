@@ -2,10 +2,9 @@ import { err, ok } from "../../base/result.ts";
 import { formatChoices, listFlag, type Flag } from "./flag.ts";
 import { parseFilter } from "../notation/key-value.ts";
 
-/** Filters as they are typed: pairs of key and value. */
 export type Filters = readonly (readonly [key: string, value: string])[];
 
-/** The `--filter` flag of a list that knows the given keys. */
+/** Defines a `--filter` flag that accepts only `keys`. */
 export function filterFlag(keys: readonly string[]): Flag<Filters> {
   return listFlag(
     "filter",
@@ -22,7 +21,7 @@ export function filterFlag(keys: readonly string[]): Flag<Filters> {
   );
 }
 
-/** The API's form of filters, for a query: each key with its accepted values. */
+/** Encodes filters as the API's `filters` query parameter. */
 export function filterQuery(filters: Filters | undefined): string | undefined {
   if (filters === undefined || filters.length === 0) return undefined;
   const accepted: Record<string, Record<string, true>> = {};

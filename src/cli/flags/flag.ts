@@ -8,23 +8,22 @@ import {
   parseRatio,
 } from "../notation/numbers.ts";
 
-/** Turns the text after a flag into its value, or says what is wrong with the text. */
 export type ParseValue<T> = (text: string) => Result<T, string>;
 
-/** One flag of a command. Its value is absent unless the flag was given. */
+/** Definition of a command-line flag. */
 export interface Flag<T> {
   readonly name: string;
   readonly short?: string;
-  /** The word that stands for the value in help; absent for a switch, which needs no value. */
+  /** Value placeholder in the help. Absent for boolean flags. */
   readonly takes?: string;
   readonly describe: string;
-  /** The heading that help lists it under. */
+  /** Section heading in the help. */
   readonly heading?: string;
-  /** The first API version whose daemons do what it asks; older ones would ignore it. */
+  /** Minimum API version. Older daemons would ignore the flag. */
   readonly since?: string;
   /**
-   * The value after `text`; a repeatable flag adds to what it had `before`.
-   * A method and not a property, so that a table of flags of any types has a type.
+   * Parses one occurrence. Repeatable flags append to `before`. Declared as a method, whose
+   * parameters are bivariant, so that any flag is assignable to `Flag<unknown>`.
    */
   accept(text: string, before: T | undefined): Result<T, string>;
 }
@@ -36,7 +35,7 @@ export interface FlagOptions {
   readonly since?: string;
 }
 
-/** A flag that is either given or not: `--force`, `--force=false`. */
+/** Defines a boolean flag: `--force`, `--force=false`. */
 export function switchFlag(
   name: string,
   describe: string,
@@ -45,7 +44,7 @@ export function switchFlag(
   return { name, describe, ...options, accept: (text) => parseSwitch(text) };
 }
 
-/** A flag with one value; given twice, the last one wins. */
+/** Defines a single-value flag. If it is repeated, the last value wins. */
 export function valueFlag<T>(
   name: string,
   describe: string,
@@ -55,7 +54,7 @@ export function valueFlag<T>(
   return { name, describe, ...options, accept: (text) => parse(text) };
 }
 
-/** A flag that may be given many times, each time with one value. */
+/** Defines a repeatable flag. */
 export function listFlag<T>(
   name: string,
   describe: string,
@@ -110,7 +109,7 @@ export function ratioFlag(name: string, describe: string, options: FlagOptions =
   return valueFlag(name, describe, parseRatio, { takes: "float", ...options });
 }
 
-/** A flag that takes one word of a few. */
+/** Choices are case-insensitive. */
 export function choiceFlag<const T extends string>(
   name: string,
   describe: string,
@@ -127,7 +126,7 @@ export function choiceFlag<const T extends string>(
   });
 }
 
-/** "a", "a or b", "a, b or c". */
+/** Formats choices as `"a", "b" or "c"`. */
 export function formatChoices(choices: readonly string[]): string {
   const quoted = choices.map((choice) => `"${choice}"`);
   const last = quoted.pop() ?? "";

@@ -3,14 +3,14 @@ import type { GenericResource } from "../engine-api.ts";
 import { parseCount } from "../notation/numbers.ts";
 
 /**
- * What a task needs of a resource that nodes declare: `kind=count`, or `kind=name` for one unit.
+ * Parses a reservation: `kind=count`, or `kind=name` for a named unit.
  * Source: swarmkit api/genericresource/parse.go.
  */
 export function parseGenericResource(text: string): Result<GenericResource, string> {
   const [, kind = "", value = ""] = /^([^=]+)=([^=,\s]+)$/.exec(text) ?? [];
   const count = parseCount(value);
   if (count.ok) return ok({ DiscreteResourceSpec: { Kind: kind, Value: count.value } });
-  // A number that is no count, such as -1 or 1.5, is a mistake rather than a name.
+  // Treat numbers such as -1 or 1.5 as invalid counts, not as names.
   if (kind === "" || /^[-+]?[\d.]+$/.test(value)) {
     return err(
       `invalid generic-resource request '${text}': use KIND=COUNT, such as "gpu=2", or KIND=NAME for one unit`,

@@ -8,10 +8,10 @@ const TYPES = ["volume", "bind", "tmpfs", "npipe", "cluster"];
 
 type Group = "bind" | "volume" | "tmpfs" | undefined;
 
-/** What one key of a mount does to it; a text says what is wrong with the value. */
+/** Applies one mount option. Returns an error message if the value is invalid. */
 type SetKey = (mount: Draft, value: string) => string | undefined;
 
-/** A mount while its keys are read. */
+/** A partially parsed mount. */
 interface Draft {
   type: string;
   source?: string;
@@ -43,7 +43,7 @@ const setTarget: SetKey = (mount, value) => {
   return undefined;
 };
 
-/** Keys without a value that mean "true". */
+/** Boolean keys. Without a value they mean "true". */
 const SWITCHES = new Set(["readonly", "ro", "volume-nocopy", "bind-nonrecursive"]);
 
 /** Source: docker, opts/mount.go. */
@@ -93,7 +93,7 @@ const KEYS: Readonly<Record<string, SetKey>> = {
   },
 };
 
-/** A mount: `type=bind,source=/data,target=/data,readonly`. */
+/** Parses a mount such as `type=bind,source=/data,target=/data,readonly`. */
 export function parseMount(text: string): Result<Mount, string> {
   const fields = parseCsvRecord(text);
   if (!fields.ok) return fields;

@@ -2,15 +2,14 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { Flag } from "./flag.ts";
 import { nearest } from "../notation/nearest.ts";
 
-/** The flags of a command, by the key that its code reads them under. */
+/** A command's flags, keyed by their property name in `FlagValues`. */
 export type FlagTable = Readonly<Record<string, Flag<unknown>>>;
 
-/** What was given on the command line: a key is present only if its flag was. */
+/** Parsed flag values. Omitted flags have no key. */
 export type FlagValues<Table extends FlagTable> = {
   readonly [Key in keyof Table]?: Table[Key] extends Flag<infer Value> ? Value : never;
 };
 
-/** A command line taken apart. */
 export interface ParsedLine<Table extends FlagTable> {
   readonly flags: FlagValues<Table>;
   readonly operands: readonly string[];
@@ -18,13 +17,13 @@ export interface ParsedLine<Table extends FlagTable> {
 }
 
 interface ParseOptions {
-  /** False when everything after the first operand belongs to the operands, flags too. */
+  /** If false, flag parsing stops at the first operand. */
   readonly interspersed: boolean;
 }
 
 /**
- * Takes a command line apart the way Go's pflag does, which is what people type for docker:
- * `--flag value`, `--flag=value`, `-f value`, `-fvalue`, `-qf value`, `--switch=false`, `--`.
+ * Parses arguments like Go's pflag, which the Docker CLI uses: `--flag value`, `--flag=value`, `-f
+ * value`, `-fvalue`, `-qf value`, `--switch=false`, `--`.
  */
 export function parseFlags<const Table extends FlagTable>(
   table: Table,

@@ -51,7 +51,7 @@ export const WAIT_FLAGS = {
   ),
 } as const;
 
-/** Flags that mean the same in create and update. */
+/** Flags shared by `service create` and `service update`. */
 export const COMMON_SERVICE_FLAGS = {
   replicas: countFlag("replicas", "Number of tasks"),
   maxConcurrent: countFlag(
@@ -226,7 +226,6 @@ export const COMMON_SERVICE_FLAGS = {
   ...WAIT_FLAGS,
 } as const;
 
-/** Flags of `service create`. */
 export const CREATE_FLAGS = {
   name: textFlag("name", "Name of the service"),
   mode: choiceFlag("mode", "How many tasks there are, default replicated", [
@@ -311,7 +310,6 @@ export const CREATE_FLAGS = {
   ),
 } as const;
 
-/** Flags of `service update`. */
 export const UPDATE_FLAGS = {
   image: textFlag("image", "Image of the containers"),
   args: valueFlag("args", "Arguments of the command in the containers", parseShellWords, {

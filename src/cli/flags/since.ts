@@ -8,8 +8,8 @@ const DATE_TIME =
   /^(\d{4}-\d{2}-\d{2}T\d{2}(?::\d{2}(?::\d{2})?)?)(?:\.(\d{1,9}))?(Z|[+-]\d{2}:\d{2})?$/;
 
 /**
- * A moment for the API's `since`: Unix time in seconds, with nine digits after the point where there
- * are any. Given as such, as a date or time (local without a zone), or as how long ago: "42m".
+ * Converts a Unix time, a date, a date-time (local if it has no zone) or an age such as "42m" to
+ * the API's `since`: Unix seconds with up to nine decimals.
  * Source: docker, api/types/time/timestamp.go.
  */
 export function sinceQuery(text: string, nowMs: number): Result<string, string> {
@@ -19,7 +19,7 @@ export function sinceQuery(text: string, nowMs: number): Result<string, string> 
   if (DATE.test(text)) return unixTimestamp(`${text}T00:00:00`, "", text);
   const [, whole, fraction = "", zone = ""] = DATE_TIME.exec(text) ?? [];
   if (whole === undefined) return invalidTime(text);
-  // What is left out of the time of day is zero.
+  // Omitted minutes and seconds default to zero.
   const missing = ":00:00".slice(whole.length - "2013-01-02T15".length);
   return unixTimestamp(`${whole}${missing}${zone}`, fraction, text);
 }

@@ -20,7 +20,7 @@ const NAMES = new Set([
   "stack",
 ]);
 
-/** `name=soft[:hard]`; -1 is no limit. Source: docker/go-units, ParseUlimit. */
+/** Parses `name=soft[:hard]`. -1 means unlimited. Source: docker/go-units, ParseUlimit. */
 export function parseUlimit(text: string): Result<Ulimit, string> {
   const [, name = "", softText = "", hardText] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(text) ?? [];
   if (name === "")

@@ -2,7 +2,7 @@ const SECOND_MS = 1000;
 const MINUTES_PER_DAY = 24 * 60;
 
 /**
- * A length of time in words, roughly: "5 seconds", "About a minute", "3 weeks".
+ * Formats an approximate duration: "5 seconds", "About a minute", "3 weeks".
  * Source: docker/go-units, HumanDuration.
  */
 export function humanDuration(ms: number): string {
@@ -22,7 +22,7 @@ export function humanDuration(ms: number): string {
   return `${Math.floor(minutes / MINUTES_PER_DAY / 365)} years`;
 }
 
-/** How long ago an RFC 3339 time was: "5 seconds ago". Empty for a time that never was. */
+/** Formats an RFC 3339 time as "5 seconds ago". Returns "" for a missing or zero time. */
 export function ago(time: string | undefined, nowMs: number): string {
   const at = parseTime(time);
   return at === undefined ? "" : `${humanDuration(nowMs - at).toLowerCase()} ago`;

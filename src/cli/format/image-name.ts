@@ -1,6 +1,6 @@
 /**
- * An image's name as people write it: without its digest when it has a tag, and without the registry
- * and the library that are the defaults. Source: distribution/reference, FamiliarString.
+ * Shortens an image reference: drops the default registry, `library/`, and the digest if there is a
+ * tag. Source: distribution/reference, FamiliarString.
  */
 export function familiarImage(image: string): string {
   const [name = "", digest] = image.split("@");

@@ -3,7 +3,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { executeTemplate } from "../../base/template/execute.ts";
 import { parseTemplate } from "../../base/template/parse.ts";
 
-/** Objects as `inspect` prints them: an array of JSON, indented or (`json`) not, or a template for each. */
+/** Renders an indented JSON array, a compact one (`json`), or a template for each object. */
 export function renderInspection(
   objects: readonly unknown[],
   format: string | undefined,
@@ -21,7 +21,7 @@ export function renderInspection(
   return ok(text);
 }
 
-/** One value by a template or as `json`, on a line. */
+/** Renders one value with a template or as `json`, followed by a newline. */
 export function renderValue(value: unknown, format: string): Result<string, string> {
   if (format === "json") return ok(`${stringifyJson(value)}\n`);
   const template = parseTemplate(format);

@@ -6,20 +6,19 @@ import { escapeForTerminal } from "./terminal-text.ts";
 import { executeTemplate, type TemplateMethod } from "../../base/template/execute.ts";
 import { parseTemplate } from "../../base/template/parse.ts";
 
-/** One line of a list, by the field names that docker's templates and JSON use. */
+/** One row of a listing. Field names match Docker's templates and JSON output. */
 export type Row = Readonly<Record<string, string | boolean | TemplateMethod>>;
 
-/** How a kind of list is printed. */
 export interface ListingStyle {
   /** The template of the default table. */
   readonly table: string;
-  /** Heading of every field; a field of the rows without one cannot stand in a table. */
+  /** Column headings. Only fields with a heading can be used in a table. */
   readonly headings: Readonly<Record<string, string | TemplateMethod>>;
 }
 
 const TABLE = "table";
 
-/** A list as `--format` asks: a table (default), `json`, `table TEMPLATE` or a template a line. */
+/** `format` is empty (default table), `json`, `table TEMPLATE` or a template for each row. */
 export function renderListing(
   rows: readonly Row[],
   style: ListingStyle,
@@ -43,7 +42,7 @@ export function renderListing(
   return ok(isTable ? alignColumns(text) : text);
 }
 
-/** Prints a list as `renderListing` does. On a terminal each value stays in its own line and column. */
+/** On a terminal, escapes values so that they cannot break out of their cells. */
 export function printListing(
   output: TextOutput,
   rows: readonly Row[],
@@ -54,7 +53,7 @@ export function printListing(
   output.write(orRefuse(renderListing(escapedRows, style, format)));
 }
 
-/** What people type for a tab and a new line in a shell's quotes. */
+/** Expands `\t` and `\n`, which shells pass on literally inside quotes. */
 function unescapeWhitespace(template: string): string {
   return template.replaceAll("\\t", "\t").replaceAll("\\n", "\n");
 }

@@ -1,6 +1,6 @@
 /**
- * Orders names as people do: runs of digits by their number, so that "node2" comes before "node10".
- * Source: fvbommel/sortorder NaturalLess, which docker sorts its lists by.
+ * Compares runs of digits numerically, so that "node2" sorts before "node10".
+ * Source: fvbommel/sortorder NaturalLess, which Docker uses for its listings.
  */
 export function naturalOrder(first: string, second: string): number {
   const firstChunks = chunks(first);

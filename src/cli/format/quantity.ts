@@ -2,7 +2,9 @@ import type { Integer } from "../../base/integer.ts";
 
 const SIZES = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
-/** Bytes to four digits in powers of 1024: "23.54GiB". Source: docker/go-units, BytesSize. */
+/**
+ * Uses binary units and four significant digits: "23.54GiB". Source: docker/go-units, BytesSize.
+ */
 export function formatBytes(bytes: Integer): string {
   let size = Number(bytes);
   let unit = 0;
@@ -19,7 +21,7 @@ const UNITS = [
   ["ms", 1e6],
 ] as const;
 
-/** Nanoseconds as Go prints a duration: "5s", "1m30s", "2160h0m0s", "1.5ms". */
+/** Formats nanoseconds as a Go duration: "5s", "1m30s", "2160h0m0s", "1.5ms". */
 export function formatDuration(span: Integer): string {
   const nanoseconds = Number(span);
   if (nanoseconds < 0) return `-${formatDuration(-nanoseconds)}`;
@@ -39,7 +41,6 @@ export function formatDuration(span: Integer): string {
   return minutes > 0 ? `${minutes}m${seconds}` : seconds;
 }
 
-/** Billionths of a CPU as docker prints them: "0.5". */
 export function formatCpus(billionths: Integer): string {
   return String(Number(billionths) / 1e9);
 }

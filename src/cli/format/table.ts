@@ -2,8 +2,7 @@ const MIN_WIDTH = 10;
 const PADDING = 3;
 
 /**
- * Lines whose cells end in tabs, aligned: each column is as wide as its longest cell and three blanks,
- * at least ten characters; what follows a line's last tab is not padded.
+ * Aligns tab-terminated cells. Text after the last tab of a line is not padded.
  * Source: Go, text/tabwriter with the settings of docker's formatter (10, 1, 3).
  */
 export function alignColumns(text: string): string {
@@ -13,7 +12,7 @@ export function alignColumns(text: string): string {
   return padded.join("\n");
 }
 
-/** A column is a run of neighbouring lines that all have a cell there; runs are aligned apart. */
+/** Each run of consecutive lines that have a cell in `column` is aligned separately. */
 function alignBlock(
   lines: readonly (readonly string[])[],
   padded: string[],
@@ -41,7 +40,7 @@ function alignBlock(
   }
 }
 
-/** Characters as a terminal counts them, but for the wide and the combining ones. */
+/** Counts code points. Differs from the display width for wide and combining characters. */
 function lengthOf(text: string): number {
   return Array.from(text).length;
 }

@@ -1,24 +1,24 @@
 import type { TemplateMethod } from "../../base/template/execute.ts";
 import type { TextOutput } from "../cli-environment.ts";
 
-/** Control characters but line feed and tab, and those that reverse the direction of what follows. */
+/** Control characters other than line feed and tab, and bidirectional overrides. */
 const UNSAFE = /[^\P{Cc}\n\t]|[\u202A-\u202E\u2066-\u2069]/gu;
 const UNSAFE_IN_LINE = /\p{Cc}|[\u202A-\u202E\u2066-\u2069]/gu;
-/** Colours and the like: they change neither the cursor's place nor what was printed before. */
+/** SGR sequences such as colours. Safe, because they cannot move the cursor or erase text. */
 const STYLE = /(\u001B\[[\d;:]*m)/u;
-/** Certificates have several lines by nature, and cannot say anything else. */
+/** PEM blocks keep their line breaks, because they cannot contain arbitrary text. */
 const PEM = /^(?:-----BEGIN [A-Z ]+-----\n[\w+/=\n]+-----END [A-Z ]+-----\n*)+$/;
 const SHORT_ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
 /**
- * Text that users, containers and other nodes wrote, so that it can only be read: a terminal carries out what is
- * written to it, and a hostname could erase a line or forge one.
+ * Escapes untrusted text from users, containers and other nodes. Terminals interpret control
+ * sequences, so a hostname could otherwise erase or forge a line.
  */
 export function escapeControls(text: string): string {
   return text.replace(UNSAFE, escapeCharacter);
 }
 
-/** A line of a container's log, with its colours. */
+/** Escapes a log line but keeps its colours. */
 export function escapeLogLine(line: string): string {
   return line
     .replace(/\r(?=\n)/g, "")
@@ -27,9 +27,9 @@ export function escapeLogLine(line: string): string {
     .join("");
 }
 
-/** A value to print line by line: on a terminal each of its texts stays on one line. */
+/** On a terminal, escapes every string in `value` so that it stays on one line. */
 export function escapeForTerminal<T>({ isTerminal }: TextOutput, value: T): T {
-  return isTerminal ? (escapeStrings(value) as T) : value; // Of the same shape.
+  return isTerminal ? (escapeStrings(value) as T) : value; // Escaping preserves the shape.
 }
 
 function escapeStrings(value: unknown): unknown {
@@ -38,7 +38,7 @@ function escapeStrings(value: unknown): unknown {
   }
   if (Array.isArray(value)) return value.map(escapeStrings);
   if (typeof value === "function") {
-    const method = value as TemplateMethod; // Values that are printed have no other functions.
+    const method = value as TemplateMethod; // Rows contain no other functions.
     return (argument: string) => escapeStrings(method(argument));
   }
   if (typeof value !== "object" || value === null) return value;
@@ -53,7 +53,7 @@ function escapeCharacter(character: string): string {
   return `\\u${code.toString(16)}`;
 }
 
-/** Escapes control characters in texts for a terminal. Bytes, pipes and files are left as they are. */
+/** Escapes control characters in text written to a terminal. Raw bytes are not escaped. */
 export function safeOutput(output: TextOutput): TextOutput {
   if (!output.isTerminal) return output;
   return {

@@ -2,7 +2,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { parseCsvRecord } from "./csv.ts";
 import { cut } from "./key-value.ts";
 
-/** A network that a service is to be on, by its name as the user gave it. */
+/** Value of `--network`, before the name is resolved to an ID. */
 export interface NetworkFlag {
   readonly name: string;
   readonly aliases: readonly string[];
@@ -46,7 +46,7 @@ export function parseNetworkFlag(text: string): Result<NetworkFlag, string> {
     : ok({ name, aliases, driverOptions: Object.fromEntries(driverOptions) });
 }
 
-/** A secret or config that a container is to find as a file. */
+/** Value of `--secret` or `--config`. */
 export interface FileFlag {
   readonly source: string;
   readonly target: string;
@@ -82,7 +82,7 @@ export function parseFileFlag(text: string): Result<FileFlag, string> {
   return ok({ source, target, uid, gid, mode });
 }
 
-/** With a leading zero octal, as people write modes; decimal without, as docker reads it. */
+/** Octal with a leading zero and decimal otherwise, as in Docker. */
 function parseMode(text: string): number | undefined {
   if (/^0o?[0-7]+$/.test(text)) return parseInt(text.replace("o", ""), 8);
   return /^\d{1,9}$/.test(text) ? Number(text) : undefined;

@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "../../base/result.ts";
 
-/** A capability as the kernel's manual writes it: `CAP_NET_ADMIN`, or `ALL`. */
+/** Normalizes a capability name to the form `CAP_NET_ADMIN`, or `ALL`. */
 export function parseCapability(text: string): Result<string, string> {
   const name = text.trim().toUpperCase();
   if (!/^(?!CAP_$)[A-Z][A-Z0-9_]*$/.test(name)) {

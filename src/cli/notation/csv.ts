@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "../../base/result.ts";
 
-/** One comma-separated record; a field with a comma or a quote stands in double quotes (RFC 4180). */
+/** Parses one CSV record. Fields with commas or quotes must be double-quoted (RFC 4180). */
 export function parseCsvRecord(text: string): Result<readonly string[], string> {
   const fields: string[] = [];
   let at = 0;
@@ -10,7 +10,7 @@ export function parseCsvRecord(text: string): Result<readonly string[], string> 
     fields.push(field.value.text);
     at = field.value.end;
     if (at >= text.length) return ok(fields);
-    at++; // The comma.
+    at++; // Skip the comma.
   }
 }
 

@@ -15,8 +15,8 @@ const NANOSECONDS_IN: Readonly<Record<string, number>> = {
 const REMEDY = 'use a number and a unit of ns, us, ms, s, m or h, such as "10s" or "1m30s"';
 
 /**
- * A duration as Go writes it, in nanoseconds: "1h30m", "1.5s", "-2m", "0".
- * Exact up to 104 days; longer ones are rounded by a few nanoseconds. Source: Go, time.ParseDuration.
+ * Parses a Go duration ("1h30m", "1.5s", "-2m", "0") to nanoseconds. Exact up to 104 days; longer
+ * durations are rounded by a few nanoseconds. Source: Go, time.ParseDuration.
  */
 export function parseDuration(text: string): Result<number, string> {
   const sign = text.startsWith("-") ? -1 : 1;
@@ -43,7 +43,7 @@ export function parseDuration(text: string): Result<number, string> {
   return ok(nanoseconds === 0 ? 0 : sign * nanoseconds);
 }
 
-/** A duration that may not be negative. */
+/** Also accepts zero. */
 export function parsePositiveDuration(text: string): Result<number, string> {
   const parsed = parseDuration(text);
   if (parsed.ok && parsed.value < 0) return err(`a duration cannot be negative: ${REMEDY}`);

@@ -1,6 +1,6 @@
 /**
- * The candidate that `word` was probably meant to be, if one is near enough: a third of its letters
- * may be wrong, or it may be the beginning of the candidate.
+ * Finds a "did you mean" suggestion: the closest candidate that starts with `word` or differs from
+ * it in at most a third of its letters.
  */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined;
@@ -17,7 +17,9 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   return bestDistance <= maxDistance ? best : undefined;
 }
 
-/** Insertions, deletions, replacements and swaps of neighbours. Source: optimal string alignment. */
+/**
+ * Counts insertions, deletions, substitutions and transpositions. Source: optimal string alignment.
+ */
 function editDistance(from: string, to: string): number {
   const rows: number[][] = [Array.from({ length: to.length + 1 }, (_, column) => column)];
   const at = (row: number, column: number): number => rows[row]?.[column] ?? Infinity;

@@ -2,7 +2,9 @@ import { err, ok, type Result } from "../../base/result.ts";
 
 export const DEFAULT_CLUSTER_PORT = 2377;
 
-/** `<ip|interface>[:port]`, with the cluster's port filled in. Source: docker, swarm NodeAddrOption. */
+/**
+ * Parses `<ip|interface>[:port]` and adds the default port. Source: docker, swarm NodeAddrOption.
+ */
 export function parseListenAddress(text: string): Result<string, string> {
   const [matched, host = "", port] =
     /^(\[[0-9a-fA-F:.%\w]+\]|[^:[\]]*)(?::(\d*))?$/.exec(text) ?? [];
@@ -13,7 +15,7 @@ export function parseListenAddress(text: string): Result<string, string> {
   return ok(`${host === "" ? "0.0.0.0" : host}:${effectivePort}`);
 }
 
-/** `HOST:PORT` of a manager. The daemon looks the host up. */
+/** Parses `HOST[:PORT]`. The daemon resolves the hostname. */
 export function parseManagerAddress(text: string): Result<string, string> {
   const [matched, , port] = /^(\[[^\]]+\]|[^:]+)(?::(\d+))?$/.exec(text) ?? [];
   if (matched === undefined || Number(port ?? 1) > 65535) {

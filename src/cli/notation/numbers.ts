@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "../../base/result.ts";
 
-/** A whole number of 0 or more. */
+/** Parses a non-negative integer. */
 export function parseCount(text: string): Result<number, string> {
   if (/^-\d+$/.test(text)) return err("it cannot be negative: use a whole number of 0 or more");
   if (!/^\+?\d+$/.test(text)) return err("it is not a whole number: use digits only, such as 3");
@@ -9,7 +9,6 @@ export function parseCount(text: string): Result<number, string> {
   return ok(value);
 }
 
-/** A whole number, negative ones too. */
 export function parseInteger(text: string): Result<number, string> {
   if (!/^[-+]?\d+$/.test(text)) return err("it is not a whole number: use digits only, such as 3");
   const value = Number(text);
@@ -17,12 +16,11 @@ export function parseInteger(text: string): Result<number, string> {
   return ok(value === 0 ? 0 : value);
 }
 
-/** A decimal number such as "0.25" or "1e-3"; NaN for what else JavaScript reads as one, such as " 0x1". */
+/** Parses "0.25" or "1e-3". Unlike `Number`, returns NaN for forms such as " 0x1". */
 export function parseDecimal(text: string): number {
   return /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i.test(text) ? Number(text) : NaN;
 }
 
-/** A share of tasks, from 0 to 1. */
 export function parseRatio(text: string): Result<number, string> {
   const value = parseDecimal(text);
   if (!(value >= 0 && value <= 1)) {
@@ -31,7 +29,7 @@ export function parseRatio(text: string): Result<number, string> {
   return ok(value);
 }
 
-/** CPUs in billionths from a decimal number such as "0.5". Source: docker, opts.ParseCPUs. */
+/** Converts a decimal such as "0.5" to nano-CPUs. Source: docker, opts.ParseCPUs. */
 export function parseCpus(text: string): Result<number, string> {
   const [matched, whole = "", fraction = ""] = /^\+?(\d*)(?:\.(\d*))?$/.exec(text) ?? [];
   if (matched === undefined || whole + fraction === "") {
@@ -48,7 +46,7 @@ export function parseCpus(text: string): Result<number, string> {
 const BYTE_UNITS = ["", "k", "m", "g", "t", "p"];
 
 /**
- * Bytes from "512", "64m", "1.5GiB"; every unit is a power of 1024.
+ * Parses sizes such as "512", "64m" or "1.5GiB". All units are powers of 1024.
  * Source: docker/go-units, RAMInBytes.
  */
 export function parseBytes(text: string): Result<number, string> {

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import { cut } from "./key-value.ts";
 
-/** The descriptor of a placement preference, such as `spread=node.labels.zone`. */
+/** Extracts the descriptor from a preference such as `spread=node.labels.zone`. */
 export function parsePreference(text: string): Result<string, string> {
   const [strategy, descriptor] = cut(text, "=");
   if (descriptor === undefined || descriptor === "") {

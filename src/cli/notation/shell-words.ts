@@ -1,8 +1,8 @@
 import { err, ok, type Result } from "../../base/result.ts";
 
 /**
- * Splits text into words as a shell does: blanks separate; single quotes keep everything; double
- * quotes keep all but backslash escapes; a backslash keeps the next character; # begins a comment.
+ * Splits at whitespace, with shell-style quotes, backslash escapes and # comments. Backslashes are
+ * literal inside single quotes.
  * Source: google/shlex, which docker uses for --args and --entrypoint.
  */
 export function parseShellWords(text: string): Result<readonly string[], string> {

@@ -1,7 +1,7 @@
 import type { Node, Service, Task } from "../engine-api.ts";
 import { timeOrder } from "../format/ago.ts";
 
-/** States in the order tasks go through them; other states mean that a task does not count. */
+/** Task states in lifecycle order. Tasks in other states are ignored. */
 const STATES = [
   "new",
   "allocated",
@@ -18,37 +18,36 @@ const STATES = [
   "rejected",
 ] as const;
 
-/** The state in which a task of a service, or of a job, has done what was asked. */
+/** Target state: "running" for services, "complete" for jobs. */
 type Goal = "running" | "complete";
 
-/** The task that a slot of a service has now. */
+/** Progress of a slot's current task. */
 export interface SlotView {
   /** The slot's number, or the node's id for a global service. */
   readonly key: string;
   readonly state: string;
-  /** How far along the way to running (or complete, for a job) it is, from 0 to 1. */
+  /** Progress towards the target state, from 0 to 1. */
   readonly share: number;
-  /** Why it does not run. */
   readonly error?: string;
-  /** Where it has no error itself: that of the task before it, the reason why there is a new one. */
+  /** Error of the slot's previous task. Set only if the current task has no error. */
   readonly earlierError?: string;
 }
 
-/** How near a service is to what was asked for. */
+/** Progress of a service towards its desired state. */
 export interface Assessment {
   readonly done: number;
-  /** Undefined while it is not known: a global service whose tasks are not made yet. */
+  /** Undefined for a global service that has no tasks yet. */
   readonly wanted: number | undefined;
   readonly slots: readonly SlotView[];
   readonly converged: boolean;
   readonly isJob: boolean;
-  /** A job of which no task is under way, though some are missing: so it stays. */
+  /** True for an incomplete job whose tasks have all terminated. */
   readonly isStuck: boolean;
 }
 
 /**
- * Judges the tasks that are of the service's current spec. A task on a node that is down does not
- * count, nor does one that is wanted to be shut down.
+ * Computes progress from the tasks of the service's current spec. Ignores tasks on down nodes and
+ * tasks that are being shut down.
  * Source: docker, cli/command/service/progress/progress.go.
  */
 export function assess(
@@ -86,7 +85,7 @@ export function assess(
   };
 }
 
-/** Of each slot the task that matters: the one wanted least finished, then the least advanced. */
+/** Picks one task per slot: lowest desired state first, then lowest actual state. */
 function currentTasks(tasks: readonly Task[], isGlobal: boolean): ReadonlyMap<string, Task> {
   const bySlot = new Map<string, Task>();
   for (const task of tasks) {
@@ -105,7 +104,7 @@ function currentTasks(tasks: readonly Task[], isGlobal: boolean): ReadonlyMap<st
   return bySlot;
 }
 
-/** A slot worth showing: one that should have a task, or whose task failed and was not replaced. */
+/** A slot is displayed if its task should run, or failed and was not replaced. */
 function isDisplayed(task: Task, goal: Goal): boolean {
   const { State: state } = task.Status;
   return rankOf(task.DesiredState) <= rankOf(goal) || state === "failed" || state === "rejected";
@@ -134,7 +133,7 @@ function slotKey(task: Task, isGlobal: boolean): string {
   return isGlobal ? (task.NodeID ?? "") : String(task.Slot ?? 0);
 }
 
-/** A node whose tasks count. One that is drained will never run its task of a global service. */
+/** Drained nodes are excluded for global services, because their tasks will never run. */
 function isEligibleNode({ Status: status, Spec: spec }: Node, isGlobal: boolean): boolean {
   return status.State !== "down" && !(isGlobal && spec.Availability === "drain");
 }
@@ -152,7 +151,7 @@ function rankOf(state: string): number {
   return STATES.findIndex((each) => each === state);
 }
 
-/** Why a slot does not run, in words; undefined when nothing is wrong as far as one can tell. */
+/** Describes why a slot is not running. Returns undefined if there is no known error. */
 export function slotProblem({ state, error, earlierError }: SlotView): string | undefined {
   if (error !== undefined) return `${state}: ${error}`;
   return earlierError === undefined ? undefined : `${state} (task before it: ${earlierError})`;

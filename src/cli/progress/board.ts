@@ -2,7 +2,7 @@ import { escapeForTerminal } from "../format/terminal-text.ts";
 import type { TextOutput } from "../cli-environment.ts";
 import { slotProblem, type Assessment, type SlotView } from "./assess.ts";
 
-/** More slots than this are told as one number. Source: docker, progress.go maxProgressBars. */
+/** With more slots, only the total is shown. Source: docker, progress.go maxProgressBars. */
 const MAX_BARS = 20;
 const MAX_BAR_WIDTH = 50;
 const STATE_WIDTH = "preparing".length;
@@ -10,20 +10,19 @@ const MAX_ERROR_LENGTH = 90;
 const UP = (lines: number): string => `\u001B[${lines}A`;
 const CLEAR_LINE = "\u001B[2K";
 
-/** What the board shows besides the tasks. */
 export interface ProgressNotes {
   readonly rollingBack: boolean;
-  /** What is being waited for once all tasks run, or what went wrong meanwhile. */
+  /** Status of the monitor period, which starts once all tasks are running. */
   readonly verify?: string;
 }
 
 /**
- * Shows how far a service is: on a terminal a bar for each replica, redrawn in place; elsewhere a
- * line for whatever changed.
+ * Shows a service's progress. On a terminal, redraws one bar per replica in place. Otherwise,
+ * prints one line per change.
  */
 export class ProgressDisplay {
   readonly #output: TextOutput;
-  /** Where each slot stands, by its key: it keeps its line while others come and go. */
+  /** Line number by slot key. A slot keeps its line when other slots are added or removed. */
   readonly #positions = new Map<string, number>();
   #displayedLines: readonly Line[] = [];
 
@@ -37,7 +36,7 @@ export class ProgressDisplay {
     else this.#append(lines);
   }
 
-  /** A last line below all others. */
+  /** Prints a final line below the bars. */
   end(line: string): void {
     this.#output.write(`${line}\n`);
     this.#displayedLines = [];
@@ -67,11 +66,11 @@ export class ProgressDisplay {
       (line) =>
         CLEAR_LINE + truncate(escapeForTerminal(this.#output, drawLine(line, width)), width),
     );
-    // Lines that are no longer needed are emptied, so that the cursor stays below the board.
+    // Clear leftover lines, and leave the cursor directly below the bars.
     const spare = Math.max(0, this.#displayedLines.length - lines.length);
     const emptied = Array.from({ length: spare }, () => CLEAR_LINE);
     const board = `${up}${[...drawn, ...emptied].join("\n")}\n${spare > 0 ? UP(spare) : ""}`;
-    void this.#output.writeBytes(Buffer.from(board)); // As text its cursor movements would be escaped.
+    void this.#output.writeBytes(Buffer.from(board)); // write() would escape the cursor movements.
     this.#displayedLines = lines;
   }
 
@@ -89,9 +88,9 @@ export class ProgressDisplay {
 interface Line {
   readonly id: string;
   readonly text: string;
-  /** A share from 0 to 1 to draw as a bar. */
+  /** Filled fraction of the bar, from 0 to 1. */
   readonly share?: number;
-  /** Changes with the time alone: not worth a new line where lines stay. */
+  /** Countdown updates are printed only on a terminal. */
   readonly isCountdown?: boolean;
 }
 

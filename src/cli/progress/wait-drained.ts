@@ -21,8 +21,8 @@ const TERMINAL_STATES = new Set([
 ]);
 
 /**
- * Waits until no task is left on a node that was drained, and says how many still are. Rejects after
- * `timeout` nanoseconds, naming some of them.
+ * Waits until a drained node has no tasks left, printing the remaining count. Rejects after
+ * `timeout` nanoseconds.
  */
 export async function waitUntilDrained(
   context: CommandContext,
@@ -38,7 +38,7 @@ export async function waitUntilDrained(
     const remaining = await tasksLeft(context, node.ID).catch((error: unknown) => {
       if (errorCodeOf(error) === "cancelled") throw interruptedError(context, name, error);
       if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS) throw error;
-      return undefined; // An election.
+      return undefined; // Probably a leader election: retry.
     });
     if (remaining) {
       lastResponseMs = clock.monotonicMs();

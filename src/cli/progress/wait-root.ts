@@ -9,8 +9,8 @@ const MAX_OUTAGE_MS = 15_000;
 const MAX_LISTED_NODES = 5;
 
 /**
- * Waits until the swarm has its new root and all nodes believe in it, and tells `say` how many do. A node
- * that is away is named: it holds the change up until it is back, or removed.
+ * Waits until all nodes trust the new root certificate. The progress lines name unavailable nodes,
+ * which block the rotation until they return or are removed.
  */
 export async function waitForRoot(
   context: CommandContext,
@@ -30,7 +30,7 @@ export async function waitForRoot(
       if (isDone) return swarm;
     } catch (error) {
       if (errorCodeOf(error) === "cancelled") throw interruptedError(context, error);
-      // Connections begin anew while the root changes.
+      // Connections are re-established during the rotation.
       if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS) throw error;
     }
     await clock.sleep(POLL_MS, interrupt);

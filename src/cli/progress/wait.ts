@@ -12,23 +12,23 @@ import { ProgressDisplay } from "./board.ts";
 /** Source: docker, cli/command/service/progress/progress.go. */
 const POLL_MS = 200;
 const DEFAULT_MONITOR_MS = 5000;
-/** How long the daemon may fail to answer before waiting is given up: an election takes seconds. */
+/** Give up if the daemon is unavailable for this long. Long enough for a leader election. */
 const MAX_OUTAGE_MS = 15_000;
-/** How long no task of a job may be under way before it has failed: the next ones take a moment. */
+/** A job with no active task for this long has failed. Shorter gaps between tasks are normal. */
 const STUCK_MS = 5000;
 const NS_PER_MS = 1e6;
 
 export interface WaitOptions {
   readonly quiet: boolean;
-  /** Nanoseconds after which to stop waiting; undefined waits for as long as it takes. */
+  /** In nanoseconds. Undefined means no timeout. */
   readonly timeout: number | undefined;
-  /** True when going back is what was asked for, not what went wrong. */
+  /** True if the user requested the rollback, so that it is not a failure. */
   readonly rollbackAsked?: boolean;
 }
 
 /**
- * Waits until a service is as its spec says, and stays so for its monitor period. Shows how far it is.
- * Rejects when an update is paused or undone, at the timeout, and when the user interrupts.
+ * Shows progress until a service has converged and stayed stable for its monitor period. Rejects if
+ * the update is paused or rolled back, on timeout and on Ctrl-C.
  */
 export async function waitForService(
   context: CommandContext,
@@ -54,7 +54,6 @@ interface Observation {
   readonly assessment: Assessment;
 }
 
-/** One wait: what it has seen so far. */
 class ServiceWatcher {
   readonly #context: CommandContext;
   readonly #reference: string;
@@ -66,9 +65,8 @@ class ServiceWatcher {
   #hasConverged = false;
   #stuckMs: number | undefined;
   #last: Assessment | undefined;
-  /** The service as messages call it. */
   #name: string;
-  /** Why the swarm began to roll back: what it says at the end is only that it did. */
+  /** First rollback message. The final status no longer includes the cause. */
   #rollbackReason = "";
 
   constructor(context: CommandContext, reference: string, options: WaitOptions) {
@@ -81,12 +79,12 @@ class ServiceWatcher {
     this.#lastResponseMs = this.#startMs;
   }
 
-  /** What to call the service in a message. */
+  /** Service name for use in messages. */
   get name(): string {
     return this.#name;
   }
 
-  /** Looks once; true when the wait is over. */
+  /** Returns true when the wait is over. */
   async poll(): Promise<boolean> {
     if (this.#context.interrupt.aborted) throw new OperationalError("cancelled", "Interrupted");
     this.#checkTimeout();
@@ -100,7 +98,7 @@ class ServiceWatcher {
     if (state === "paused") throw new ExitError(`service update paused: ${message}`);
     if (state === "rollback_paused") throw new ExitError(`service rollback paused: ${message}`);
     if (state === "completed" && this.#convergedMs === undefined && !assessment.converged) {
-      return true; // The orchestrator is content: it counts tasks that are not for us to see.
+      return true; // Trust the orchestrator: it also counts tasks that our filter hides.
     }
     return this.#checkConverged(observation, state);
   }
@@ -130,14 +128,14 @@ class ServiceWatcher {
       this.#display.show(assessment, { rollingBack, verify });
       return false;
     }
-    // The swarm verifies too, from a moment that it knows better.
+    // The orchestrator runs its own monitor period, which may end later.
     if (state === "updating" || state === "rollback_started") return false;
     this.#display.show(assessment, { rollingBack, verify: `Service ${service.ID} converged` });
     if (rolledBack) throw new ExitError(`service update rolled back: ${this.#rollbackReason}`);
     return true;
   }
 
-  /** What the daemon says now; undefined when it cannot say, as while a leader is elected. */
+  /** Returns undefined on a transient failure, such as a leader election. */
   async #tryObserve(): Promise<Observation | undefined> {
     try {
       const observation = await observe(this.#context.client, this.#reference);
@@ -150,7 +148,7 @@ class ServiceWatcher {
     }
   }
 
-  /** A job whose tasks failed for good never completes: nobody should wait for it. */
+  /** Fails the wait if a job's tasks have failed permanently. */
   #checkStuck(assessment: Assessment, nowMs: number): void {
     if (!assessment.isStuck) this.#stuckMs = undefined;
     else this.#stuckMs ??= nowMs;
@@ -192,7 +190,7 @@ function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {
   return monitor === 0 ? DEFAULT_MONITOR_MS : monitor / NS_PER_MS;
 }
 
-/** Failures that an election or a restart of the daemon explains. */
+/** True for errors caused by a leader election or a daemon restart. */
 export function isTransient(error: unknown): boolean {
   return errorCodeOf(error) === "unavailable" || reasonOf(error) === "noLeader";
 }

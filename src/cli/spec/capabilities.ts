@@ -1,4 +1,3 @@
-/** Capabilities that a container is given, and that are taken from it. */
 export interface Capabilities {
   readonly CapabilityAdd?: readonly string[];
   readonly CapabilityDrop?: readonly string[];
@@ -8,7 +7,7 @@ const ALL = "ALL";
 /** Empties a list instead of adding to it. */
 const RESET = "CAP_RESET";
 
-/** The capabilities of a new service: one that is both added and dropped is added. */
+/** If a capability is both added and dropped, adding wins. */
 export function newCapabilities(
   added: readonly string[] = [],
   dropped: readonly string[] = [],
@@ -17,8 +16,8 @@ export function newCapabilities(
 }
 
 /**
- * The capabilities of a service after an update. Adding one that was dropped only undoes the drop,
- * and dropping one that was added only undoes that. Source: docker, service/update.go updateCapabilities.
+ * Adding a dropped capability only cancels the drop, and vice versa.
+ * Source: docker, service/update.go updateCapabilities.
  */
 export function changedCapabilities(
   current: Capabilities,

@@ -8,7 +8,7 @@ import type {
   Ulimit,
 } from "../engine-api.ts";
 
-/** The labels of an object after an update; adding wins over removing. */
+/** If a key is both added and removed, adding wins. */
 export function changedLabels(
   current: Labels | undefined,
   added: readonly (readonly [key: string, value: string])[] = [],
@@ -19,7 +19,7 @@ export function changedLabels(
   return Object.fromEntries([...remaining, ...added]);
 }
 
-/** A list of texts after an update: additions that are not there yet come last. */
+/** New values are appended, and duplicates are dropped. */
 export function changedStrings(
   current: readonly string[] = [],
   added: readonly string[] = [],
@@ -28,7 +28,7 @@ export function changedStrings(
   return [...new Set([...current, ...added])].filter((text) => !removed.includes(text));
 }
 
-/** Mounts after an update: one with a known target takes the place of the old one. */
+/** An added mount replaces an existing mount with the same target. */
 export function changedMounts(
   current: readonly Mount[] = [],
   added: readonly Mount[] = [],
@@ -39,7 +39,6 @@ export function changedMounts(
   return [...byTarget.values()];
 }
 
-/** Preferences after an update. */
 export function changedPreferences(
   current: readonly Preference[] = [],
   added: readonly string[] = [],
@@ -52,7 +51,7 @@ export function changedPreferences(
 }
 
 /**
- * Ports after an update. A removal names target, protocol and mode; what is published does not count.
+ * Removals match on target, protocol and mode, and ignore the published port.
  * Source: docker, cli/command/service/update.go updatePorts.
  */
 export function changedPorts(
@@ -80,7 +79,6 @@ function fullKey(port: PortConfig): string {
   return `${port.PublishedPort ?? 0}:${targetKey(port)}`;
 }
 
-/** Limits after an update, by name. */
 export function changedUlimits(
   current: readonly Ulimit[] = [],
   added: readonly Ulimit[] = [],
@@ -92,8 +90,8 @@ export function changedUlimits(
 }
 
 /**
- * Entries of the hosts file (`ip host`) after an update. A removal is `host:ip`, or `host` for all of
- * its addresses, and does not touch what is added at the same time.
+ * Updates `ip host` entries. A removal is `host:ip`, or `host` for all its addresses, and does not
+ * affect entries added in the same update.
  */
 export function changedHosts(
   current: readonly string[] = [],
@@ -109,7 +107,7 @@ export function changedHosts(
 
 type Dns = NonNullable<ContainerSpec["DNSConfig"]>;
 
-/** One list of the DNS settings after an update; undefined when it is empty. */
+/** Empty lists are omitted from the result. */
 export function changedDns(current: Dns, changes: DnsChanges): Dns {
   const lists = {
     Nameservers: changedStrings(current.Nameservers, changes.dnsAdd, changes.dnsRm),
@@ -128,7 +126,7 @@ interface DnsChanges {
   readonly dnsOptionRm?: readonly string[];
 }
 
-/** Generic resources after an update, by kind. */
+/** Added resources replace all existing resources of the same kind. */
 export function changedGenericResources(
   current: readonly GenericResource[] = [],
   added: readonly GenericResource[] = [],
@@ -139,7 +137,7 @@ export function changedGenericResources(
   return [...byKind.values()].flat();
 }
 
-/** Of a kind, several units may be named; the last number of units counts. */
+/** A kind may have several named units, but only its last count is kept. */
 function groupedByKind(
   resources: readonly GenericResource[],
 ): ReadonlyMap<string, readonly GenericResource[]> {

@@ -17,16 +17,15 @@ import {
 
 export type CreateFlags = FlagValues<typeof CREATE_FLAGS>;
 
-/** What a new service's spec is made from. */
 export interface CreateRequest {
   readonly flags: CreateFlags;
   readonly image: string;
   readonly args: readonly string[];
-  /** The containers' variables, files and own values resolved. */
+  /** Container variables, with env files and inherited values already resolved. */
   readonly environment: readonly string[];
 }
 
-/** The spec of a new service, with the fields that docker's client sends for the same flags. */
+/** Builds the same spec that the Docker CLI sends for these flags. */
 export function newServiceSpec(request: CreateRequest): Result<ServiceSpec, string> {
   const { flags } = request;
   const mode = newMode(flags);
@@ -123,15 +122,15 @@ function placement(flags: CreateFlags): Placement {
   };
 }
 
-/** Labels as an object; a later one of a key wins. */
+/** The last value of a repeated key wins. */
 export function labelsOf(pairs: readonly (readonly [key: string, value: string])[]): Labels {
   return Object.fromEntries(pairs);
 }
 
-/** The lists and maps that have something in them. */
+/** Omits empty lists and maps. */
 export function nonEmpty<T extends object>(values: T): Partial<T> {
   const entries = Object.entries(values).filter(
     ([, value]) => Object.keys(value as object).length > 0, // Lists and maps only.
   );
-  return Object.fromEntries(entries) as Partial<T>; // Same keys, less some.
+  return Object.fromEntries(entries) as Partial<T>;
 }

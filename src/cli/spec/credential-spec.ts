@@ -4,8 +4,8 @@ import type { CredentialSpecFlag } from "../flags/credential-spec.ts";
 import { idsOf } from "./references.ts";
 
 /**
- * Sets the credential spec of a service's containers; undefined leaves it as it is. One that is a config is
- * also one of the service's configs, for the engine to read.
+ * Sets a service's credential spec, unless `source` is undefined. A `config://` source is also
+ * added to the service's configs, so that the engine can read it.
  */
 export async function withCredentialSpec(
   client: EngineClient,

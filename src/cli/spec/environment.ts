@@ -5,8 +5,8 @@ import { cut } from "../notation/key-value.ts";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Variables for a container: those of files, then those of flags; `NAME` without a value takes this
- * command's own. A later one of a name replaces the earlier ones.
+ * Merges variables from files, then from flags. The last value of a name wins, and a bare `NAME`
+ * inherits from `callerEnv`.
  */
 export function newEnvironment(
   fromFiles: readonly string[],
@@ -26,7 +26,7 @@ export function newEnvironment(
   return variables;
 }
 
-/** The variables of a service after an update: replaced ones keep their place, new ones come last. */
+/** Replaced variables keep their position, and new ones are appended. */
 export function changedEnvironment(
   current: readonly string[],
   added: readonly string[],
@@ -41,8 +41,8 @@ export function changedEnvironment(
 }
 
 /**
- * The variables in a file: one a line; blank lines and those that begin with # are skipped. Throws `NotText` for a
- * line without a name. Source: docker, opts/file.go.
+ * Parses one variable per line, skipping blank lines and # comments. Throws `InvalidTextError` for
+ * a line without a valid name. Source: docker, opts/file.go.
  */
 export function parseEnvironmentFile(
   text: string,
@@ -53,7 +53,7 @@ export function parseEnvironmentFile(
   return lines.flatMap((untrimmed, index) => {
     const line = untrimmed.trimStart();
     if (line === "" || line.startsWith("#")) return [];
-    // The line itself may hold a password.
+    // Do not quote the line in the error: it may contain a password.
     if (!/^[^=\s]+(?:=|$)/.test(line)) {
       const message = `${file}: line ${index + 1} must be NAME=value, without blanks in or behind the name`;
       throw new InvalidTextError("invalidArgument", message);

@@ -1,4 +1,4 @@
-/** The image with the tag that is meant when there is neither tag nor digest. */
+/** Appends `:latest` if the image has neither a tag nor a digest. */
 export function withDefaultTag(image: string): string {
   return image.includes("@") || /:[^/]+$/.test(image) ? image : `${image}:latest`;
 }

@@ -8,7 +8,7 @@ export interface ModeFlags {
   readonly replicasMaxPerNode?: number;
 }
 
-/** The mode of a new service. Source: docker, cli/command/service/opts.go ToServiceMode. */
+/** Source: docker, cli/command/service/opts.go ToServiceMode. */
 export function newMode(flags: ModeFlags): Result<ServiceMode, string> {
   const { mode = "replicated", replicas, maxConcurrent, replicasMaxPerNode = 0 } = flags;
   const isReplicated = mode === "replicated" || mode === "replicated-job";
@@ -40,7 +40,6 @@ export function newMode(flags: ModeFlags): Result<ServiceMode, string> {
   }
 }
 
-/** The mode of a service with another number of tasks. */
 export function scaledMode(mode: ServiceMode, replicas: number): Result<ServiceMode, string> {
   if (mode.ReplicatedJob) {
     return ok({ ReplicatedJob: { ...mode.ReplicatedJob, TotalCompletions: replicas } });

@@ -10,7 +10,6 @@ import type {
 import type { FlagValues } from "../flags/parse-flags.ts";
 import type { COMMON_SERVICE_FLAGS } from "../flags/service-flags.ts";
 
-/** The values of flags that create and update share. */
 export type CommonFlags = FlagValues<typeof COMMON_SERVICE_FLAGS>;
 
 /** Source: swarmkit, api/defaults/service.go. */
@@ -25,7 +24,6 @@ const DEFAULT_UPDATE: UpdateConfig = {
 /** Source: swarmkit, api/defaults/service.go. */
 const DEFAULT_RESTART: RestartPolicy = { Condition: "any", Delay: 5e9, MaxAttempts: 0 };
 
-/** How tasks are replaced in an update: unchanged unless a flag says otherwise. */
 export function updatePolicy(
   flags: CommonFlags,
   current: UpdateConfig | undefined,
@@ -40,7 +38,6 @@ export function updatePolicy(
   });
 }
 
-/** How tasks are replaced in a rollback: unchanged unless a flag says otherwise. */
 export function rollbackPolicy(
   flags: CommonFlags,
   current: UpdateConfig | undefined,
@@ -55,7 +52,6 @@ export function rollbackPolicy(
   });
 }
 
-/** When ended tasks are replaced: unchanged unless a flag says otherwise. */
 export function restartPolicy(
   flags: CommonFlags,
   current: RestartPolicy | undefined,
@@ -68,7 +64,6 @@ export function restartPolicy(
   });
 }
 
-/** What a task may use and must have. */
 export function resources(
   flags: CommonFlags,
   current: TaskSpec["Resources"] = {},
@@ -88,7 +83,7 @@ export function resources(
   return { ...current, Limits: limits, Reservations: reservations };
 }
 
-/** How health is checked; undefined leaves it to the image. */
+/** Applies the health flags. An undefined result means that the image's health check applies. */
 export function healthcheck(
   flags: CommonFlags,
   current: Healthcheck | undefined,
@@ -111,7 +106,7 @@ export function healthcheck(
 
   const { Test: before, ...rest } = current ?? {};
   const test = flags.healthCmd === undefined ? (before ?? []) : healthTest(flags.healthCmd);
-  // A check that was switched off comes back: the image's own, unless there is a command.
+  // Any health flag re-enables a disabled check. Without a command, the image's command is used.
   const isOn = test.length > 0 && test[0] !== "NONE";
   return ok({ ...rest, ...(isOn && { Test: test }), ...timing });
 }
@@ -120,15 +115,14 @@ function healthTest(command: string): readonly string[] {
   return command === "" ? [] : ["CMD-SHELL", command];
 }
 
-/** The flags that were given, without those that were not. */
 export function omitUndefined<T extends object>(
   values: T,
 ): { [Key in keyof T]?: NonNullable<T[Key]> } {
   const entries = Object.entries(values).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries) as { [Key in keyof T]?: NonNullable<T[Key]> }; // Same keys, less some.
+  return Object.fromEntries(entries) as { [Key in keyof T]?: NonNullable<T[Key]> };
 }
 
-/** With a flag given: the current policy, or the whole default, changed by it. */
+/** Overrides `current` (or `defaults`) with the flags. Returns `current` if no flag is set. */
 function applyFlags<T extends object>(
   current: T | undefined,
   defaults: T,

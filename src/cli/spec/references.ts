@@ -16,14 +16,13 @@ interface NamedObject {
   readonly Spec: { readonly Name: string };
 }
 
-/** What a task refers to by the ids that the daemon gave it. */
 interface References {
   readonly networks: readonly NetworkAttachment[];
   readonly secrets: readonly SecretReference[];
   readonly configs: readonly ConfigReference[];
 }
 
-/** Adds what a new service refers to, looked up by name, to its spec. */
+/** Resolves network, secret and config names to IDs and adds them to a new spec. */
 export async function addReferences(
   client: EngineClient,
   spec: ServiceSpec,
@@ -40,7 +39,7 @@ export async function addReferences(
   });
 }
 
-/** Adds to and removes from what a service refers to. */
+/** Applies the add and remove flags for networks, secrets and configs. */
 export async function changeReferences(
   client: EngineClient,
   spec: ServiceSpec,
@@ -101,7 +100,6 @@ async function changedNetworks(
   return sortByTarget([...remaining, ...added]);
 }
 
-/** The id of a network that services can be on. */
 async function networkId(client: EngineClient, name: string): Promise<string> {
   const path = `/networks/${encodeURIComponent(name)}`;
   const { Id: id } = await client.get<NetworkSummary>(path, { scope: "swarm" });
@@ -122,12 +120,11 @@ async function resolveNetworks(
   return attachments;
 }
 
-/** The order that docker keeps, so that an update that changes no network changes nothing. */
+/** Matches Docker's order, so that an update with the same networks does not change the spec. */
 function sortByTarget(attachments: readonly NetworkAttachment[]): readonly NetworkAttachment[] {
   return [...attachments].sort((a, b) => (a.Target < b.Target ? -1 : 1));
 }
 
-/** Secrets by name and id, as a container's spec wants them. */
 async function resolveSecrets(
   client: EngineClient,
   flags: readonly FileFlag[],
@@ -140,7 +137,6 @@ async function resolveSecrets(
   }));
 }
 
-/** Configs by name and id, as a container's spec wants them. */
 async function resolveConfigs(
   client: EngineClient,
   flags: readonly FileFlag[],
@@ -157,7 +153,7 @@ function fileOf({ target, uid, gid, mode }: FileFlag): NonNullable<SecretReferen
   return { Name: target, UID: uid, GID: gid, Mode: mode };
 }
 
-/** Ids of all that is wished for; refuses what is not there, and two files of one name. */
+/** Resolves sources to IDs. Rejects unknown sources and duplicate targets. */
 async function idsByName(
   client: EngineClient,
   kind: "secret" | "config",
@@ -178,14 +174,14 @@ async function idsByName(
   );
 }
 
-/** Ids of secrets or configs by name; refuses names that do not exist. */
+/** Resolves secret or config names to IDs. Rejects unknown names. */
 export async function idsOf(
   client: EngineClient,
   kind: "secret" | "config",
   names: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
   const filters = filterQuery(names.map((name) => ["name", name]));
-  // The filter matches beginnings of names: what is meant is the whole name.
+  // The filter matches prefixes, so check for exact names below.
   const stored = await client.get<NamedObject[]>(`/${kind}s`, { filters });
   const ids = new Map(stored.map(({ ID: id, Spec: spec }) => [spec.Name, id]));
   for (const name of names) {

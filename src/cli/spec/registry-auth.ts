@@ -16,9 +16,9 @@ const DOCKER_HUB_HOSTS: readonly string[] = [
 ];
 
 /**
- * The header that carries the credentials of an image's registry; empty when there are none. They come
- * from the variable DOCKER_AUTH_CONFIG, a credential helper or `auths` of docker's config.json, in this
- * order. Source: docker cli/config/configfile, GetCredentialsStore.
+ * Returns the X-Registry-Auth header for an image, or no header if there are no credentials. Tries
+ * DOCKER_AUTH_CONFIG, a credential helper, then `auths` in config.json.
+ * Source: docker cli/config/configfile, GetCredentialsStore.
  */
 export async function registryAuthHeader(
   image: string,
@@ -33,7 +33,7 @@ export async function registryAuthHeader(
   return { "X-Registry-Auth": header };
 }
 
-/** CI systems give jobs their credentials in this variable, in the form of config.json. */
+/** CI systems pass credentials in DOCKER_AUTH_CONFIG, in the format of config.json. */
 function environmentAuths({ env }: CliEnvironment): JsonObject {
   const text = env["DOCKER_AUTH_CONFIG"] ?? "";
   if (text === "") return {};
@@ -54,12 +54,12 @@ async function configuredCredentials(
   try {
     const found = await queryCredentialHelper(helper, registry, cli);
     if (found) return found;
-    // `docker login https://host` stored them under that name.
+    // `docker login https://host` stores credentials under the URL, not the host.
     const isOtherName = entry !== undefined && entry.key !== registry && !stored;
     return isOtherName ? await queryCredentialHelper(helper, entry.key, cli) : stored;
   } catch (error) {
     if (cli.interrupt.aborted) throw error;
-    // Without a login to this registry, its images are public as far as docker knows.
+    // If the user never logged in to this registry, assume that the image is public.
     if (stored || (ownHelper === undefined && !entry)) return stored;
     return refuse(
       `--with-registry-auth cannot read the credentials of ${registry}: ${messageOf(error)}. ` +
@@ -73,7 +73,7 @@ interface Entry {
   readonly value: unknown;
 }
 
-/** Keys are hosts, or URLs of any path as older clients wrote them. Source: docker, ConvertToHostname. */
+/** Keys are hostnames, or URLs written by older clients. Source: docker, ConvertToHostname. */
 function entryFor(registry: string, entries: JsonObject): Entry | undefined {
   const keys = Object.keys(entries);
   const key =
@@ -86,7 +86,7 @@ function hostOf(key: string): string {
   return DOCKER_HUB_HOSTS.includes(host) ? "docker.io" : host;
 }
 
-/** `auth` holds name and password; some tools write them as fields of their own. */
+/** `auth` is base64 of `username:password`. Some tools write separate fields instead. */
 function credentialsIn(entry: Entry | undefined): Credentials | undefined {
   if (!isRecord(entry?.value)) return undefined;
   const { auth, identitytoken, registrytoken } = entry.value;
@@ -109,7 +109,7 @@ function isNonEmptyString(value: unknown): value is string {
   return typeof value === "string" && value !== "";
 }
 
-/** The host that an image's name begins with. Source: distribution/reference, splitDockerDomain. */
+/** Source: distribution/reference, splitDockerDomain. */
 function registryOf(image: string): string {
   const [first = "", ...rest] = image.split("/");
   const isHost = rest.length > 0 && (/[.:]/.test(first) || first === "localhost");
@@ -122,12 +122,12 @@ async function readConfig(cli: CliEnvironment): Promise<JsonObject> {
   try {
     text = await cli.readTextFile(path);
   } catch {
-    return {}; // No file: nobody has logged in.
+    return {}; // No config file means no logins.
   }
   return parseConfig(text, path);
 }
 
-/** The text is in no error: it holds secrets. */
+/** The text contains secrets, so errors must not quote it. */
 function parseConfig(text: string, source: string): JsonObject {
   try {
     const config: unknown = JSON.parse(text);
@@ -137,7 +137,7 @@ function parseConfig(text: string, source: string): JsonObject {
   }
 }
 
-/** Base 64 for URLs with its padding, without which engines pass over it. */
+/** Keeps the padding, because engines ignore the header without it. */
 function base64Url(text: string): string {
   return Buffer.from(text).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
 }

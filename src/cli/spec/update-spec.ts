@@ -37,7 +37,7 @@ import {
 
 export type UpdateFlags = FlagValues<typeof UPDATE_FLAGS>;
 
-/** The spec of a service changed by flags; whatever no flag names stays as it was, known here or not. */
+/** Applies update flags to a spec. All other fields are preserved, including unknown ones. */
 export function changedServiceSpec(
   current: ServiceSpec,
   flags: UpdateFlags,
@@ -122,7 +122,6 @@ function changedContainer(
   });
 }
 
-/** What a container finds around it: who its user is to the kernel, and how it resolves names. */
 function changedRuntimeOptions(current: ContainerSpec, flags: UpdateFlags): ContainerSpec {
   const { capAdd, capDrop, groupAdd, groupRm, hostAdd, hostRm } = flags;
   const { sysctlAdd, sysctlRm, ulimitAdd, ulimitRm } = flags;

@@ -21,13 +21,13 @@ import type { CliEnvironment } from "../cli-environment.ts";
 import { expandHome } from "./stack-data.ts";
 import { stackLabels } from "./stack-labels.ts";
 
-/** A secret or config as it is in the swarm. */
+/** Identifies an existing secret or config. */
 export interface StoredId {
   readonly id: string;
   readonly name: string;
 }
 
-/** What a service's spec is made from, besides the service itself. */
+/** Stack-wide inputs for building a service spec. */
 export interface StackContext {
   readonly stack: string;
   readonly model: ComposeModel;
@@ -36,11 +36,11 @@ export interface StackContext {
   readonly environments: ReadonlyMap<string, readonly string[]>;
   readonly secrets: ReadonlyMap<string, StoredId>;
   readonly configs: ReadonlyMap<string, StoredId>;
-  /** Networks, by their names in the swarm, that services cannot be on. */
+  /** Full names of the networks that the daemon could not create. */
   readonly missingNetworks: ReadonlySet<string>;
 }
 
-/** The containers of a service. Source: docker, cli/compose/convert/service.go. */
+/** Source: docker, cli/compose/convert/service.go. */
 export function containerSpec(
   name: string,
   service: ComposeService,
@@ -193,7 +193,7 @@ function mountOf(use: VolumeUse, context: StackContext): Mount {
   return { ...base, ...volumeMount(use, source, context) };
 }
 
-/** A path as nodes know it: relative ones begin at the Compose file's folder. */
+/** Resolves relative paths against the Compose file's directory. */
 function bindSource(path: string, { folder, world }: StackContext): string {
   const isWindows = /^([A-Za-z]:[\\/]|\\\\)/.test(path);
   return isWindows ? path : resolve(folder, expandHome(path, world));

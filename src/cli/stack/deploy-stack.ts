@@ -18,18 +18,18 @@ import { isSameSpec } from "./same-spec.ts";
 import { applyVersions, removeUnused, type AppliedVersions } from "./stored-versions.ts";
 
 export interface DeployOptions {
-  /** Removes what the stack has and its files no longer name. */
+  /** Remove objects that are no longer in the Compose files. */
   readonly prune: boolean;
   readonly resolveImage: "always" | "changed" | "never";
   readonly withRegistryAuth: boolean;
 }
 
-/** Source: swarmkit, api/validation: a service's name becomes a part of a host name. */
+/** Service names become part of hostnames. Source: swarmkit, api/validation. */
 const MAX_NAME = 63;
 
 /**
- * Makes the swarm have what the files of a stack say: networks, secrets and configs, then services.
- * All that can be wrong with the files is checked before anything is changed.
+ * Deploys networks, secrets and configs, then services. The files are fully validated before
+ * anything is changed.
  */
 export async function deployStack(
   context: CommandContext,
@@ -84,7 +84,7 @@ interface Externals {
   readonly configs: ReadonlyMap<string, StoredId>;
 }
 
-/** What the stack uses and does not make; rejects with everything that is not there. */
+/** Looks up the stack's external resources. Rejects with a list of all missing ones. */
 async function findExternals(
   { client }: CommandContext,
   stack: string,
@@ -141,7 +141,7 @@ async function pruneServices(
   }
 }
 
-/** Creates or updates one service; leaves it alone when it is as it should be. */
+/** Creates or updates a service. Skips the update if the spec is unchanged. */
 async function deployService(
   context: CommandContext,
   spec: ServiceSpec,
@@ -181,7 +181,7 @@ interface CreateResponse {
   readonly Warnings?: readonly string[] | null;
 }
 
-/** The image that is deployed, with its digest: it was found for the same name. */
+/** Reuses the digest and platforms that an earlier deployment resolved for the same image. */
 function withImageOf(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   const { TaskTemplate: task } = spec;
   const { ContainerSpec: container, Placement: placement } = current.TaskTemplate;
@@ -198,7 +198,7 @@ function withImageOf(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   };
 }
 
-/** A deployment forces nothing: without this every forced update would be followed by another. */
+/** Resetting the ForceUpdate counter would restart the tasks after every forced update. */
 function keepForceUpdate(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   const { ForceUpdate: force = 0 } = current.TaskTemplate;
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: force } };

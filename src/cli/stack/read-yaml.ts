@@ -14,10 +14,7 @@ import {
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Located, LocatedEntry, MergeMark, Position } from "../compose/located.ts";
 
-/**
- * Values that a file may have more because of its aliases. Real files stay far below; nested aliases that repeat each
- * other pass any limit within a few lines.
- */
+/** Limits alias expansion ("billion laughs"). Real files stay far below this. */
 const MAX_ALIASED_NODES = 1_000_000;
 const MAX_DEPTH = 100;
 const TOO_DEEP = `the file is nested too deep: at most ${MAX_DEPTH} levels`;
@@ -28,7 +25,7 @@ const MARKS = ["!reset", "!override"].flatMap((tag) => [
   { tag, resolve: (value: string) => value, default: false },
 ]);
 
-/** A YAML document whose values know where they stand; or its first mistake, with the place. */
+/** Parses YAML with source positions. On failure, returns the first error with its position. */
 export function readYaml(text: string, file: string): Result<Located, string> {
   const lines = new LineCounter();
   const at = (offset: number): Position => {
@@ -64,14 +61,14 @@ function documentsIn(
   const parser = new DepthLimitedParser(lines.addNewLine, at);
   const composer = new Composer({
     merge: true,
-    // The parser compares each key with all before it; the converter does it with a map.
+    // The library's duplicate check is quadratic, so `Converter` checks with a map instead.
     uniqueKeys: false,
     customTags: MARKS,
   });
   return [...composer.compose(parser.parse(text))];
 }
 
-/** Ends at a file that is nested too deep: the composer calls itself for each level, until the process crashes. */
+/** Rejects deep nesting early, before the recursive composer can overflow the stack. */
 class DepthLimitedParser extends Parser {
   readonly #at: (offset: number) => Position;
 
@@ -82,13 +79,13 @@ class DepthLimitedParser extends Parser {
 
   override *next(source: string): ReturnType<Parser["next"]> {
     yield* super.next(source);
-    // Some levels take two places; the converter counts exactly.
+    // Some levels use two stack entries. `Converter` enforces the exact limit.
     if (this.stack.length > 2 * MAX_DEPTH + 10)
       throw new YamlError(this.#at(this.offset), TOO_DEEP);
   }
 }
 
-/** What the parser says, with the remedy for mistakes that people make often. */
+/** Adds a hint to the parser's message for common mistakes. */
 function explain(message: string, text: string, line: number): string {
   if (message.includes("flow-map-start")) {
     return `${message}: inside {…} and […] put values with "\${…}" in quotes`;
@@ -100,16 +97,15 @@ function explain(message: string, text: string, line: number): string {
     : message;
 }
 
-/** What YAML allows and a Compose file cannot be. */
 class YamlError extends Error {
-  override readonly name = "Unreadable";
+  override readonly name = "YamlError";
 
   constructor({ file, line, column }: Position, message: string) {
     super(`${file}:${line}:${column}: ${message}`);
   }
 }
 
-/** A converted value, and how many values it has itself. An alias shares its anchor's. */
+/** A converted value and its node count. An alias shares the result of its anchor. */
 interface ConvertedNode {
   readonly value: Located;
   readonly size: number;
@@ -117,7 +113,7 @@ interface ConvertedNode {
 
 class Converter {
   readonly #at: (offset: number) => Position;
-  /** The latest value of each anchor so far; undefined inside that value. */
+  /** Latest value of each anchor. Undefined while that value is being converted. */
   readonly #anchors = new Map<string, ConvertedNode | undefined>();
   #aliasedNodes = 0;
 
@@ -198,7 +194,7 @@ class Converter {
     return { entries: new Map([...merged, ...own]), size };
   }
 
-  /** What `<<` names: of several maps the first that has a key counts. */
+  /** Applies a `<<` merge key. If several maps have a key, the first wins. */
   #mergeInto(merged: Map<string, LocatedEntry>, value: Located): void {
     for (const each of value.kind === "list" ? value.items : [value]) {
       if (each.kind !== "map")
@@ -224,7 +220,7 @@ function markOf(node: unknown): MergeMark | undefined {
   return tag === "!reset" ? "reset" : tag === "!override" ? "override" : undefined;
 }
 
-/** The text of a key as it is written, of `NULL` too; empty for what is no text. */
+/** Returns the source text of a key, even for `NULL`. Returns "" for non-scalar keys. */
 function keyOf(key: unknown): string {
   return scalarOf(key).text || (isScalar(key) ? (key.source ?? "") : "");
 }

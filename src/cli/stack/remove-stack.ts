@@ -21,15 +21,15 @@ const TERMINAL_STATES = new Set([
 ]);
 
 export interface RemoveOptions {
-  /** True does not wait for the tasks to end. */
+  /** Do not wait for the tasks to stop. */
   readonly detach: boolean;
-  /** Nanoseconds after which waiting is given up. */
+  /** In nanoseconds. Undefined means no timeout. */
   readonly timeout: number | undefined;
 }
 
 /**
- * Removes a stack in the reverse order of its making: services, their tasks, then what those used. Gives
- * false when there is nothing of it.
+ * Removes the services, waits for their tasks, then removes configs, secrets and networks. Returns
+ * false if the stack does not exist.
  */
 export async function removeStack(
   context: CommandContext,
@@ -82,7 +82,7 @@ async function networksOf(
   }
 }
 
-/** Waits until each task that there was is gone, or has ended. */
+/** Waits until all tasks in `before` have terminated or been deleted. */
 async function waitForTasks(
   { client, clock, interrupt, stdout, program }: CommandContext,
   stack: string,
@@ -110,7 +110,7 @@ async function waitForTasks(
     await clock.sleep(POLL_MS, interrupt);
     const remaining = await remainingTasks(client, waiting).catch((error: unknown) => {
       if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS) throw error;
-      return undefined; // An election.
+      return undefined; // Probably a leader election: retry.
     });
     if (remaining) [lastResponseMs, waiting] = [clock.monotonicMs(), remaining];
   }
@@ -120,7 +120,7 @@ function tasksText(count: number): string {
   return `${count} task${count === 1 ? "" : "s"}`;
 }
 
-/** Tasks of removed services have no label to be found by: they are asked for one by one. */
+/** Fetches tasks by ID, because the label filter does not match tasks of removed services. */
 async function remainingTasks(
   client: CommandContext["client"],
   waiting: readonly Task[],

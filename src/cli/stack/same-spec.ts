@@ -2,10 +2,7 @@ import { stringifyJson } from "../../base/json.ts";
 import type { PortConfig, ServiceSpec, UpdateConfig } from "../engine-api.ts";
 import { isRecord } from "../../base/is-record.ts";
 
-/**
- * True when two specs ask for the same: what one leaves out and a daemon fills in counts as said, and
- * networks may be named or given by their ids.
- */
+/** Compares specs after applying the daemon's defaults and replacing network IDs with names. */
 export function isSameSpec(
   one: ServiceSpec,
   other: ServiceSpec,
@@ -35,7 +32,7 @@ function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, st
       RestartPolicy: restart && { ...restart, Condition: restart.Condition ?? "any" },
       ContainerSpec: { ...container, Isolation: container?.Isolation ?? "default" },
     },
-    // As text: here what is empty does say something.
+    // Compare as a string, because empty objects such as `Global: {}` are significant.
     Mode: stringifyJson(replicated ?? mode),
     EndpointSpec: {
       Mode: endpoint?.Mode ?? "vip",
@@ -44,14 +41,14 @@ function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, st
   };
 }
 
-/** Source: docker, daemon/cluster/convert: what a policy says that leaves it out. */
+/** Source: docker, daemon/cluster/convert. */
 function policyWithDefaults(policy: UpdateConfig | undefined): UpdateConfig | undefined {
   return (
     policy && {
       ...policy,
       FailureAction: policy.FailureAction ?? "pause",
       Order: policy.Order === "" ? "stop-first" : policy.Order,
-      // Kept with single precision.
+      // The daemon stores this as a 32-bit float.
       MaxFailureRatio: Math.fround(policy.MaxFailureRatio),
     }
   );

@@ -15,12 +15,12 @@ import { omitUndefined } from "../spec/policies.ts";
 import { containerSpec, type StackContext } from "./container-spec.ts";
 import { IMAGE_LABEL, stackLabels } from "./stack-labels.ts";
 
-/** Networks that every engine has: names of services mean nothing on them. */
+/** The engine's built-in networks, which do not support service aliases. */
 const PREDEFINED = new Set(["host", "bridge", "none", "default"]);
 const DEFAULT_NETWORK = "default";
 
 /**
- * The spec of a stack's service, with the fields that docker's client sends for the same file.
+ * Builds the same spec that the Docker CLI sends for this Compose service.
  * Source: docker, cli/compose/convert/service.go.
  */
 export function stackServiceSpec(
@@ -67,7 +67,7 @@ function taskSpec(name: string, service: ComposeService, context: StackContext):
   };
 }
 
-/** The networks of a service by their names in the swarm; the stack's own where none is named. */
+/** A service without networks is attached to the stack's default network. */
 function networksOf(
   name: string,
   { networks }: ComposeService,
@@ -144,7 +144,7 @@ function resourcesOf(deploy: Deploy | undefined): NonNullable<TaskSpec["Resource
   };
 }
 
-/** The policy of `deploy`; without one that of `restart`, as docker reads it. */
+/** Uses `deploy.restart_policy`, falling back to `restart` like Docker. */
 function restartPolicy({ deploy, restart = "no" }: ComposeService): RestartPolicy | undefined {
   const policy = deploy?.restart_policy;
   if (policy) {

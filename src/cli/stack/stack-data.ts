@@ -12,28 +12,28 @@ import { parseEnvironmentFile } from "../spec/environment.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 import type { StackFiles } from "./stack-files.ts";
 
-/** A secret or config that the stack is to have. */
+/** Desired state of a stack's secret or config. */
 export interface DataSpec {
   /** The name in the Compose files. */
   readonly key: string;
-  /** The name in the swarm, before anything about it changes. */
+  /** The name in the swarm, without a version suffix. */
   readonly base: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Undefined where a driver has it. */
+  /** Undefined if a driver provides the data. */
   readonly data: Uint8Array | undefined;
   readonly driver?: { readonly Name: string; readonly Options?: Readonly<Record<string, string>> };
   readonly templateDriver?: string;
 }
 
-/** What the files say that Compose files name. */
+/** Contents of the files that the Compose files refer to. */
 export interface StackData {
   readonly secrets: readonly DataSpec[];
   readonly configs: readonly DataSpec[];
-  /** The variables of each service's containers, in order of their names. */
+  /** Sorted environment variables, keyed by service name. */
   readonly environments: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Reads every file that the Compose files name; rejects with all that cannot be read. */
+/** Reads all referenced files. Rejects with a list of the unreadable ones. */
 export async function readStackData(
   cli: CliEnvironment,
   stack: string,
@@ -111,14 +111,14 @@ async function dataOf(
   }
 }
 
-/** `~` at the beginning of a path is the home of whoever deploys. */
+/** Expands a leading `~` to the home directory on the client, not on the nodes. */
 export function expandHome(path: string, { env }: Pick<CliEnvironment, "env">): string {
   return path.replace(/^~(?=\/|$)/, env["HOME"] ?? "~");
 }
 
 /**
- * A service's variables: those of its files, then its own; a name alone takes the value of this
- * command's environment. Source: docker, cli/compose/loader resolveEnvironment.
+ * Merges `env_file`, then `environment`. A bare name inherits its value from the CLI's environment.
+ * Source: docker, cli/compose/loader resolveEnvironment.
  */
 async function environmentOf(
   cli: CliEnvironment,

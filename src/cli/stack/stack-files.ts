@@ -11,28 +11,27 @@ import { ExitError } from "../exit.ts";
 import { readYaml } from "./read-yaml.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
-/** Files that are read when none is named. Source: Compose Specification, Compose file. */
+/** Tried in order without --compose-file. Source: Compose Specification, Compose file. */
 const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
 
 export interface StackFileOptions {
   readonly composeFile?: readonly string[];
   readonly envFile?: readonly string[];
   readonly profile?: readonly string[];
-  /** True leaves variables as they are written. */
   readonly skipInterpolation?: boolean;
 }
 
-/** Compose files, read and checked. */
+/** Loaded and validated Compose files. */
 export interface StackFiles {
   readonly model: ComposeModel;
   readonly merged: LocatedMap;
-  /** The folder that relative paths in the files begin at. */
+  /** Base directory for relative paths in the files. */
   readonly folder: string;
-  /** A variable of the environment, or of `.env`. */
+  /** Looks up a variable in the environment, then in `.env`. */
   readonly lookup: (name: string) => string | undefined;
 }
 
-/** Reads Compose files; tells warnings on stderr, and rejects with all errors, one a line. */
+/** Reads Compose files. Prints warnings to stderr and rejects with all errors, one per line. */
 export async function readStackFiles(
   cli: CliEnvironment,
   options: StackFileOptions,
@@ -60,7 +59,7 @@ export async function readStackFiles(
 }
 
 interface SourceFile {
-  /** As messages call it. */
+  /** Name for use in messages. */
   readonly name: string;
   readonly path: string;
   readonly text: string;
@@ -101,7 +100,7 @@ async function readDefault(cli: CliEnvironment): Promise<SourceFile> {
   );
 }
 
-/** The environment, over the files that are named, or over `.env` beside the first Compose file. */
+/** The environment overrides `files`, which defaults to `.env` next to the first Compose file. */
 async function variables(
   cli: CliEnvironment,
   folder: string,
@@ -116,7 +115,7 @@ async function variables(
       for (const [name, value] of parsed.value) fromFiles.set(name, value);
     } catch (cause) {
       if (cause instanceof InvalidTextError) throw cause;
-      if (files === undefined) continue; // There need not be a .env.
+      if (files === undefined) continue; // The default .env is optional.
       throw new ExitError(`cannot read --env-file ${path}: is it there?`, undefined, { cause });
     }
   }

@@ -2,10 +2,9 @@ import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import type { EngineClient, Query } from "../client/client.ts";
 import { filterQuery, type Filters } from "../flags/filter-flag.ts";
 
-/** The label of a service that keeps its image as the Compose file names it. */
+/** Service label that records the image as written in the Compose file. */
 export const IMAGE_LABEL = "com.docker.stack.image";
 
-/** Labels with the one of the stack. */
 export function stackLabels(
   stack: string,
   labels: ReadonlyMap<string, string> | undefined,
@@ -13,7 +12,6 @@ export function stackLabels(
   return { ...Object.fromEntries(labels ?? []), [STACK_LABEL]: stack };
 }
 
-/** Everything of one kind that belongs to a stack. */
 export async function listStackObjects<T>(
   client: EngineClient,
   kind: "services" | "tasks" | "secrets" | "configs" | "networks",

@@ -8,10 +8,10 @@ import { nonEmpty } from "../spec/create-spec.ts";
 import { omitUndefined } from "../spec/policies.ts";
 import { listStackObjects, stackLabels } from "./stack-labels.ts";
 
-/** Networks of engines themselves, which need not be looked for. */
+/** The engine's built-in networks, which always exist. */
 const PREDEFINED = new Set(["host", "bridge", "none"]);
 
-/** The networks that services of the stack are on, by their names in the swarm. */
+/** Returns the networks that the stack's services use, keyed by full name. */
 function usedNetworks(
   stack: string,
   { services, networks }: ComposeModel,
@@ -26,7 +26,7 @@ function usedNetworks(
   return used;
 }
 
-/** Names of external networks that services are on and the swarm does not have. */
+/** Only checks networks that a service uses. */
 export async function missingExternalNetworks(
   client: EngineClient,
   stack: string,
@@ -50,8 +50,8 @@ async function find(client: EngineClient, name: string): Promise<NetworkSummary 
 }
 
 /**
- * Makes the networks of a stack that are not there yet. Gives the names of those that this daemon cannot
- * make, on which services then cannot be.
+ * Creates the stack's missing networks. Returns the names that were skipped because the daemon has
+ * no network API.
  */
 export async function createNetworks(
   client: EngineClient,
@@ -83,11 +83,11 @@ export async function createNetworks(
   return missing;
 }
 
-/** The names of all networks by their ids: a daemon may keep either in a spec. */
+/** Maps network IDs to names. A stored spec may contain either. */
 export async function networkNames(client: EngineClient): Promise<ReadonlyMap<string, string>> {
   try {
     const networks = await client.get<NetworkSummary[]>("/networks");
-    // The list leaves out what stands for engines' own networks.
+    // The list omits the swarm's entries for built-in networks.
     const predefined = await Promise.all([...PREDEFINED].map((name) => find(client, name)));
     const all = [...networks, ...predefined.filter((network) => network !== undefined)];
     return new Map(all.map(({ Id: id, Name: name }) => [id, name]));
@@ -107,7 +107,7 @@ async function existingNetworks(client: EngineClient, stack: string): Promise<Re
   }
 }
 
-/** A daemon without networks does not know the path: that is not how it says that one is missing. */
+/** Distinguishes an unknown route from an unknown network. Both return 404. */
 export function isNetworkApiMissing(error: unknown): boolean {
   const code = errorCodeOf(error);
   return code === "unimplemented" || (code === "notFound" && reasonOf(error) === "unknownRoute");

@@ -16,23 +16,22 @@ import { listStackObjects } from "./stack-labels.ts";
 type SecretOrConfig = Secret | Config;
 type Kind = "secrets" | "configs";
 
-/** A secret or config that another has taken the place of, or that is no longer asked for. */
+/** A secret or config that has been superseded or removed from the Compose files. */
 export interface OldVersion extends StoredId {
-  /** The name that it was first made under. */
+  /** Name without the version suffix. */
   readonly base: string;
 }
 
-/** Secrets or configs of a stack, as its services are to name them. */
 export interface AppliedVersions {
   readonly byKey: ReadonlyMap<string, StoredId>;
-  /** Those of the stack that are not of this deployment. */
+  /** Versions in the stack that this deployment does not use. */
   readonly old: readonly OldVersion[];
 }
 
 /**
- * Makes the secrets or configs that a stack asks for. What holds the same already is left alone; what
- * has changed is made anew under a name of its own, NAME-DIGEST: what is stored never changes, and the
- * tasks that use the old one keep it until they are replaced.
+ * Creates a stack's secrets or configs, reusing unchanged ones. Stored data is immutable, so
+ * changed data becomes a new object named NAME-DIGEST. Running tasks keep the old version until
+ * they are replaced.
  */
 export async function applyVersions(
   client: EngineClient,
@@ -102,7 +101,7 @@ function labelsOf(
   };
 }
 
-/** Labels are all that may change of what is stored. */
+/** Labels are the only mutable part of a secret or config. */
 async function updateLabels(
   client: EngineClient,
   kind: Kind,
@@ -137,8 +136,8 @@ function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: Dat
 }
 
 /**
- * A digest of the data. That of a secret stands where those who may not read the secret can see it: it
- * is made slowly, and with the secret's name, so that guessing a weak password is slow as well.
+ * A secret's digest is stored in a label, which users without access to the data can read. It uses
+ * scrypt, salted with the name, to slow down the guessing of weak passwords.
  */
 function digestOf(kind: Kind, { base, data, driver }: DataSpec): string {
   const bytes = data ?? new TextEncoder().encode(JSON.stringify(driver ?? {}));
@@ -149,8 +148,8 @@ function digestOf(kind: Kind, { base, data, driver }: DataSpec): string {
 }
 
 /**
- * Removes old secrets and configs that no service refers to, nor the spec that a service would roll
- * back to. Gives the names of those removed.
+ * Removes old secrets or configs that no current or previous service spec refers to. Returns their
+ * names.
  */
 export async function removeUnused(
   client: EngineClient,
@@ -168,7 +167,7 @@ function referencedIds(services: readonly Service[]): ReadonlySet<string> {
   const ids = new Set<string>();
   for (const { Spec: spec, PreviousSpec: previous } of services) {
     for (const each of [spec, previous]) {
-      // An engine answers null for lists that are empty.
+      // Engines return null for empty lists.
       const container = each?.TaskTemplate.ContainerSpec;
       for (const { SecretID: id } of container?.Secrets ?? []) ids.add(id);
       for (const { ConfigID: id } of container?.Configs ?? []) ids.add(id);

@@ -5,8 +5,8 @@ import { waitForService } from "../progress/wait.ts";
 import type { TextOutput } from "../cli-environment.ts";
 
 /**
- * Waits until every service is as its spec says, all at once, each line of progress with the name of
- * its service before it. Rejects with everything that went wrong.
+ * Waits for all services concurrently, prefixing progress lines with the service name. Rejects with
+ * all failures combined.
  */
 export async function waitForStack(
   context: CommandContext,
@@ -35,12 +35,11 @@ export async function waitForStack(
   throw new ExitError(failures.map(messageOf).join("\n"), EXIT.failed, { cause: failures[0] });
 }
 
-/** Lines with a name before each. */
 function prefixed(output: TextOutput, name: string): TextOutput {
   return {
     write: (text) => output.write(text.replace(/^(?=.)/gm, `${name}: `)),
     writeBytes: (bytes) => output.writeBytes(bytes),
-    // Several boards cannot be redrawn in one place: lines follow each other.
+    // Concurrent progress displays cannot redraw in place, so use line output.
     isTerminal: false,
     columns: output.columns,
   };

@@ -62,7 +62,6 @@ const create = defineCommand({
   },
 });
 
-/** Commands on configs. */
 export const config: CommandGroup = {
   name: "config",
   summary: "Keep configuration files for services",

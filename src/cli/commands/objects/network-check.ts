@@ -70,7 +70,7 @@ function rowsOf(
   );
   const detailOf = ({ Kind, Subject, OK, Detail }: NodeFindings["Findings"][number]): string => {
     if (Kind !== "path" || OK || !broken.has(Subject)) return Detail;
-    // The other node names the cause; a closed port is only what one node can guess alone.
+    // The peer reports the real cause, so drop this node's guess about a closed port.
     return Detail.replace(/: is UDP port .*$/, `: see network ${network} on ${nameOf(Subject)}`);
   };
   const sorted = [...nodes].sort((a, b) => naturalOrder(nameOf(a.NodeID), nameOf(b.NodeID)));

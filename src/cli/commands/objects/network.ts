@@ -129,7 +129,6 @@ const remove = defineCommand({
   },
 });
 
-/** Commands on networks. */
 export const network: CommandGroup = {
   name: "network",
   summary: "Connect services across nodes",

@@ -216,7 +216,6 @@ const remove = defineCommand({
   },
 });
 
-/** Commands on the nodes of a swarm. */
 export const node: CommandGroup = {
   name: "node",
   summary: "List, change, promote and remove nodes",
@@ -227,21 +226,21 @@ function nodePath(name: string): string {
   return `/nodes/${encodeURIComponent(name)}`;
 }
 
-/** A node by id, name or id prefix; "self" is the one that answers. */
+/** Finds a node by ID, name or ID prefix. "self" is the daemon's own node. */
 async function findNode(client: EngineClient, name: string): Promise<Node> {
   if (name !== "self") return client.get<Node>(nodePath(name));
   const { Swarm: swarm } = await client.get<Info>("/info");
   const id = swarm?.NodeID ?? "";
   if (id !== "") return client.get<Node>(nodePath(id));
-  // Not in a swarm: the daemon says so, in its own words, to any question about nodes.
+  // Outside a swarm, this request fails with the daemon's own error message.
   await client.get<Node[]>("/nodes");
   return refuse("this node does not know its own ID yet: try again, or name the node");
 }
 
-/** A node reports to its managers all the time, and each report is a new version of it. */
+/** Retry limit for version conflicts. Every status report changes a node's version. */
 const MAX_CONFLICTS = 10;
 
-/** Changes a node's spec as `change` says; undefined leaves it as it is. */
+/** Updates a node's spec, retrying on conflicts. Does nothing if `change` returns undefined. */
 async function updateNode(
   client: EngineClient,
   name: string,
@@ -274,7 +273,6 @@ function changedLabels(
   return Object.fromEntries(changed);
 }
 
-/** Gives nodes a role; one that has it already is left alone. */
 async function setRoles(
   { client, stdout }: CommandContext,
   names: readonly string[],

@@ -70,7 +70,6 @@ const create = defineCommand({
   },
 });
 
-/** Commands on secrets. */
 export const secret: CommandGroup = {
   name: "secret",
   summary: "Keep passwords and keys for services",

@@ -15,7 +15,7 @@ import { renderInspection } from "../../format/inspect.ts";
 import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";
 import { LISTING_FLAGS } from "../listing-flags.ts";
 
-/** Secrets or configs: what their commands have in common, and where they differ. */
+/** Parameters of the commands that secrets and configs share. */
 export interface DataKind<T> {
   readonly name: "secret" | "config";
   readonly filters: readonly string[];
@@ -23,7 +23,7 @@ export interface DataKind<T> {
   readonly sort: (objects: readonly T[]) => readonly T[];
   readonly row: (object: T, nowMs: number) => Row;
   readonly pretty: (object: T) => string;
-  /** What is said of removing in help. */
+  /** Help text of the `rm` command. */
   readonly removalDetails: string;
 }
 
@@ -112,17 +112,17 @@ export function removeCommand<T>(kind: DataKind<T>): CommandDefinition {
   });
 }
 
-/** What is stored, and under which name. */
+/** A secret or config to create. */
 export interface NewData {
   readonly name: string;
-  /** Undefined where a driver has it. */
+  /** Undefined if a driver provides the data. */
   readonly data?: Uint8Array | undefined;
   readonly labels: readonly (readonly [key: string, value: string])[];
   readonly templateDriver: string | undefined;
   readonly driver?: string | undefined;
 }
 
-/** Sends new data to the daemon; gives its id. */
+/** Creates a secret or config and returns its ID. */
 export async function createData(
   client: EngineClient,
   kind: "secret" | "config",
@@ -138,7 +138,7 @@ export async function createData(
   return created.ID;
 }
 
-/** The data in a file, or what is piped in where the file is called "-". */
+/** Reads `file`, or stdin if `file` is "-". */
 export async function readData(context: CommandContext, file: string): Promise<Uint8Array> {
   if (file === "-") {
     const data = await context.readInput();

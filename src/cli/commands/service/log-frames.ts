@@ -1,6 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 
-/** A piece of a multiplexed stream: usually a line. */
+/** One frame of a multiplexed stream, usually a line. */
 export interface Frame {
   readonly from: "stdout" | "stderr" | "daemon";
   readonly bytes: Uint8Array;
@@ -8,7 +8,7 @@ export interface Frame {
 
 const HEADER_BYTES = 8;
 const LENGTH_OFFSET = 4;
-/** Far more than a line that an engine passes on in one piece. */
+/** Engines send much smaller frames, so a larger length means a corrupt stream. */
 const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 const SOURCES: Readonly<Record<number, Frame["from"]>> = {
   0: "stdout",
@@ -17,7 +17,7 @@ const SOURCES: Readonly<Record<number, Frame["from"]>> = {
   3: "daemon",
 };
 
-/** Takes a multiplexed stream apart, however it is cut into chunks. Source: docker's stdcopy. */
+/** Splits a multiplexed stream into frames, across chunk boundaries. Source: docker's stdcopy. */
 export async function* framesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
   let rest = Buffer.alloc(0);
   for await (const chunk of chunks) {

@@ -11,18 +11,18 @@ const COLORS = [36, 33, 32, 35, 34, 31];
 
 export interface LineOptions {
   readonly timestamps: boolean;
-  /** Show what the daemon knows of a line besides its task. */
+  /** Show extra log attributes. */
   readonly details: boolean;
   readonly resolve: boolean;
   readonly truncate: boolean;
   readonly taskIds: boolean;
   readonly colors: boolean;
-  /** Digits of the highest slot: shorter ones are padded. */
+  /** Width to which slot numbers are padded. */
   readonly slotDigits: number;
 }
 
 /**
- * Puts the task and the node in front of each line, as docker does; their names are looked up once.
+ * Prefixes each log line with its task and node, caching their names.
  * Source: docker, cli/command/service/logs.go.
  */
 export class LogLines {
@@ -37,8 +37,8 @@ export class LogLines {
   }
 
   /**
-   * The line for people, from one that begins with (a time and) its details. On a terminal, control characters are
-   * escaped, so that a line cannot forge or erase others.
+   * Formats a line of the form `[timestamp] details text`. On a terminal, control characters are
+   * escaped, so that a line cannot forge or erase other lines.
    */
   async format(line: Uint8Array, isTerminal: boolean): Promise<Uint8Array> {
     const { timestamps, details: wantsDetails } = this.#options;
@@ -100,7 +100,7 @@ export class LogLines {
   }
 }
 
-/** What was found; undefined where it is there no more: its lines may be. */
+/** Log lines can outlive their task, service or node. */
 async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;

@@ -47,7 +47,7 @@ export const scale = defineCommand({
   },
 });
 
-/** The number of tasks by service; the last one wins for a service named twice. */
+/** If a service is listed twice, the last count wins. */
 function parseReplicaCounts(operands: readonly string[]): ReadonlyMap<string, number> {
   return new Map(
     operands.map((operand) => {

@@ -58,7 +58,7 @@ async function findService(client: EngineClient, name: string): Promise<Service>
   }
 }
 
-/** Names by id of the networks that services are on; one that was removed keeps its id. */
+/** Maps the IDs of the services' networks to names. Removed networks are omitted. */
 async function namesOfNetworks(
   client: EngineClient,
   services: readonly Service[],

@@ -74,14 +74,15 @@ export const ps = defineCommand({
     ]);
     const tasks = await client.get<Task[]>("/tasks", { filters });
     const resolve = flags.noResolve !== true;
-    // Alone, IDs are for other commands to read, which takes whole ones. As docker does here, and only here.
+    // Print full IDs with --quiet, for use in other commands. Docker does this only for `service
+    // ps`.
     const noTrunc = flags.quiet === true || flags.noTrunc === true;
     printTasks(context, await nameTasks(client, tasks, { resolve }), { ...flags, noTrunc });
     if (missing.length > 0) throw new ExitError(missing.join("\n"));
   },
 });
 
-/** The IDs of services given by ID, name or ID prefix, and a line for each that is not there. */
+/** Resolves IDs, names or ID prefixes. `missing` has an error line for each unknown service. */
 async function findServices(
   client: EngineClient,
   names: readonly string[],

@@ -61,7 +61,7 @@ export const logs = defineCommand({
       else await printFrames(context, flags, target, chunks);
     } catch (error) {
       if (errorCodeOf(error) !== "cancelled") throw error;
-      throw new ExitError("", EXIT.interrupted, { cause: error }); // Ctrl-C is how following ends.
+      throw new ExitError("", EXIT.interrupted, { cause: error }); // Ctrl-C needs no message.
     }
   },
 });
@@ -69,7 +69,7 @@ export const logs = defineCommand({
 interface Target {
   readonly path: string;
   readonly tty: boolean;
-  /** The highest slot whose lines may come. */
+  /** Highest slot number, used for padding. */
   readonly lastSlot: number;
 }
 
@@ -99,7 +99,7 @@ function queryOf(flags: LogFlags, { clock }: CommandContext): Query {
     stdout: 1,
     stderr: 1,
     tail: flags.tail ?? "all",
-    // Which task a line is of stands in its details.
+    // The details identify the task of each line.
     ...((details || !raw) && { details: 1 }),
     ...(flags.follow === true && { follow: 1 }),
     ...(flags.timestamps === true && { timestamps: 1 }),
@@ -140,5 +140,5 @@ async function printFrames(
   if (failures.length > 0) throw new ExitError(failures.join("\n"));
 }
 
-/** How the daemon begins when logs end before they should. */
+/** Prefix of the daemon's message when a log stream ends early. */
 const FAILURE = "Error grabbing logs:";

@@ -90,7 +90,7 @@ async function apply(
 ): Promise<void> {
   const { client, stdout, stderr } = context;
   const { spec, flags, headers = {}, rollBack: rollbackAsked = false } = change;
-  // Without a header of its own an update keeps the registry credentials of the service's spec.
+  // Without an auth header, the update keeps the service's current registry credentials.
   const query = { registryAuthFrom: "spec", ...(rollbackAsked && { rollback: "previous" }) };
   const warnings = await updateService(client, current, spec, { query, headers });
   for (const warning of warnings) stderr.write(`${warning}\n`);

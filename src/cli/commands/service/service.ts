@@ -1,6 +1,6 @@
 import type { CommandGroup } from "../../command.ts";
 
-/** Commands on the services of a swarm. Each is loaded when it is called: together they are large. */
+/** Subcommands are loaded on demand to keep startup fast. */
 export const service: CommandGroup = {
   name: "service",
   summary: "Create, change, scale and watch services",

@@ -58,7 +58,7 @@ export const deploy = defineCommand({
     await deployStack(context, stack, files, { prune, resolveImage, withRegistryAuth });
     if (flags.detach === true) return;
     const { quiet = false, timeout } = flags;
-    // One that is as it should be may still be on its way from an earlier deployment.
+    // Wait for unchanged services too: they may still be converging from an earlier deployment.
     const services = [...files.model.services.keys()].map((name) => `${stack}_${name}`);
     await waitForStack(context, stack, services, { quiet, timeout });
   },

@@ -24,7 +24,7 @@ export const STACK_FILE_FLAGS = {
   ),
 } as const;
 
-/** Refuses names that could not begin the names of services. */
+/** Rejects names that are not valid as a service name prefix. */
 export function checkStackName(name: string): void {
   if (/^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(name)) return;
   refuse(

@@ -1,6 +1,6 @@
 import { OperationalError, reasonOf } from "../../../base/errors.ts";
 
-/** The daemon does not know our flags: where it cannot choose an address, names the one that helps. */
+/** Adds a hint about --advertise-addr if the daemon could not choose an address. */
 export function adviseAddress(error: unknown): never {
   if (error instanceof OperationalError && reasonOf(error) === "noAddress") {
     const message = `${error.message} - specify one with --advertise-addr`;

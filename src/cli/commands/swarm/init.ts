@@ -102,7 +102,7 @@ export const init = defineCommand({
   },
 });
 
-/** A new cluster in place of the lost one would be the last thing that its operator wants. */
+/** Outside a swarm, --force-new-cluster would create an empty cluster instead of recovering one. */
 async function refuseWithoutSwarm(client: EngineClient): Promise<void> {
   const { Swarm: swarm } = await client.get<Info>("/info");
   if ((swarm?.LocalNodeState ?? "inactive") !== "inactive") return;
@@ -139,7 +139,7 @@ function initRequest(flags: FlagValues<typeof FLAGS>): unknown {
   };
 }
 
-/** Only what was asked for: the daemon fills in the rest. */
+/** Includes only explicit settings. The daemon fills in the defaults. */
 function initialSpec(flags: FlagValues<typeof FLAGS>): SwarmSpec {
   const { taskHistoryLimit, maxSnapshots, snapshotInterval, dispatcherHeartbeat, certExpiry } =
     flags;

@@ -80,7 +80,7 @@ function printRoot({ stdout }: CommandContext, { TLSInfo: tls }: Swarm): void {
   stdout.write(root.endsWith("\n") ? root : `${root}\n`);
 }
 
-/** As docker does: without --rotate they would change nothing. */
+/** Like Docker, rejects flags that have no effect without --rotate. */
 function refuseWithoutRotate({ caCert, caKey, certExpiry }: CaFlags): void {
   const rotationFlags = Object.entries({
     "ca-cert": caCert,

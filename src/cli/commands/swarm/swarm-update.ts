@@ -135,7 +135,7 @@ function changedSpec(spec: SwarmSpec, flags: SwarmFlags): SwarmSpec {
   };
 }
 
-/** Allowed is what is not forbidden: no label says so. */
+/** Remote container access is on by default, so "on" removes the label. */
 function labelsWith(
   { Labels: labels = {} }: SwarmSpec,
   setting: "on" | "off" | undefined,

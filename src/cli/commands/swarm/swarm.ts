@@ -8,7 +8,7 @@ import { inspect } from "./swarm-inspect.ts";
 import { update } from "./swarm-update.ts";
 import { unlock, unlockKey } from "./unlock-key.ts";
 
-/** The settings of the swarm; and set-up in the spelling of docker, for fingers that know it. */
+/** Includes the top-level setup commands too, so that Docker's `swarm init` form works. */
 export const swarm: CommandGroup = {
   name: "swarm",
   summary: "Change the settings of the swarm; set it up by the names docker gives",

@@ -73,7 +73,6 @@ export const unlock = defineCommand({
   },
 });
 
-/** What is printed where a swarm begins to lock its managers. */
 export async function printUnlockKey({ client, stdout, program }: CommandContext): Promise<void> {
   const { UnlockKey: key } = await client.get<UnlockKey>("/swarm/unlockkey");
   stdout.write(unlockInstructions(key, program));

@@ -3,7 +3,7 @@ import type { Cluster, Info, SwarmInfo } from "../../engine-api.ts";
 import { humanDuration } from "../ago.ts";
 import { formatBytes } from "../quantity.ts";
 
-/** The node and its part in the swarm, for people. Source of the layout: docker, system/info.go. */
+/** Source of the layout: docker, system/info.go. */
 export function infoPretty(info: Info, host: string): string {
   const lines = [
     "Client:",

@@ -21,7 +21,6 @@ export const NETWORK_STYLE: ListingStyle = {
   },
 };
 
-/** Networks by name in natural order. */
 export function sortNetworks(networks: readonly NetworkResource[]): readonly NetworkResource[] {
   return [...networks].sort((a, b) => naturalOrder(a.Name, b.Name));
 }

@@ -3,7 +3,7 @@ import { capitalise } from "./node-rows.ts";
 import { formatBytes, formatCpus } from "../quantity.ts";
 import { prettyTime } from "./stored-data.ts";
 
-/** A node for people to read. Source of the layout: docker, cli/command/node/formatter.go. */
+/** Source of the layout: docker, cli/command/node/formatter.go. */
 export function nodePretty(node: Node): string {
   const { Spec: spec, Description: description, Status: status } = node;
   const lines = [`ID:\t\t\t${node.ID}`];

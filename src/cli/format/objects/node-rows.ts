@@ -19,7 +19,6 @@ export const NODE_STYLE: ListingStyle = {
   },
 };
 
-/** Nodes by hostname in natural order. */
 export function sortNodes(nodes: readonly Node[]): readonly Node[] {
   return [...nodes].sort((a, b) =>
     naturalOrder(a.Description.Hostname ?? "", b.Description.Hostname ?? ""),

@@ -11,17 +11,13 @@ import { ago, humanDuration, parseTime } from "../ago.ts";
 import { formatBytes, formatCpus, formatDuration } from "../quantity.ts";
 import { textOf } from "../../../base/template/functions.ts";
 
-/** What a service's description needs besides the service. */
 export interface PrettyContext {
   readonly nowMs: number;
-  /** Names of networks by their ids. */
+  /** Keyed by network ID. */
   readonly networkNames: ReadonlyMap<string, string>;
 }
 
-/**
- * A service for people to read. Source of the layout: docker, cli/command/service/formatter.go, blanks
- * at the ends of lines included.
- */
+/** Source of the layout, including trailing spaces: docker, cli/command/service/formatter.go. */
 export function servicePretty(service: Service, context: PrettyContext): string {
   const { Spec: spec } = service;
   const { TaskTemplate: task } = spec;

@@ -18,7 +18,6 @@ export const SERVICE_STYLE: ListingStyle = {
   },
 };
 
-/** Services by name in natural order. */
 export function sortServices(services: readonly Service[]): readonly Service[] {
   return [...services].sort((a, b) => naturalOrder(a.Spec.Name ?? "", b.Spec.Name ?? ""));
 }
@@ -42,7 +41,7 @@ export function modeName(mode: ServiceMode): string {
   return "replicated";
 }
 
-/** `running/desired`, with what bounds or completes it in brackets. */
+/** Formats `running/desired`, followed by the per-node limit or the job's completions. */
 export function replicasText({ Spec: spec, ServiceStatus: status }: Service): string {
   if (!status) return "";
   const { RunningTasks: running, DesiredTasks: desired, CompletedTasks: completed } = status;
@@ -57,7 +56,7 @@ export function replicasText({ Spec: spec, ServiceStatus: status }: Service): st
 }
 
 /**
- * Ports that every node publishes: `*:8080->80/tcp`, neighbours of one protocol joined into a range.
+ * Formats ingress ports as `*:8080->80/tcp`, merging consecutive ports into ranges.
  * Source: docker, cli/command/service/formatter.go Ports.
  */
 export function portsText(ports: readonly PortConfig[]): string {

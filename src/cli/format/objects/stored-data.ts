@@ -26,7 +26,6 @@ export const CONFIG_STYLE: ListingStyle = {
   headings: HEADINGS,
 };
 
-/** Secrets or configs by name in natural order. */
 export function sortByName<T extends Config | Secret>(objects: readonly T[]): readonly T[] {
   return [...objects].sort((a, b) => naturalOrder(a.Spec.Name, b.Spec.Name));
 }
@@ -48,7 +47,7 @@ export function secretRow(secret: Secret, nowMs: number): Row {
   return { ...configRow(secret, nowMs), Driver: secret.Spec.Driver?.Name ?? "" };
 }
 
-/** A secret for people to read, laid out as docker does: without what it holds. */
+/** Matches Docker's layout. Omits the secret's data. */
 export function secretPretty({ ID, Spec, CreatedAt, UpdatedAt }: Secret): string {
   return lines(
     `ID:              ${ID}`,
@@ -60,7 +59,7 @@ export function secretPretty({ ID, Spec, CreatedAt, UpdatedAt }: Secret): string
   );
 }
 
-/** A config for people to read, laid out as docker does: with what it holds. */
+/** Matches Docker's layout. Includes the config's data. */
 export function configPretty({ ID, Spec, CreatedAt, UpdatedAt }: Config): string {
   return lines(
     `ID:\t\t\t${ID}`,
@@ -90,7 +89,7 @@ function lines(...texts: readonly string[]): string {
   return texts.map((text) => `${text}\n`).join("");
 }
 
-/** As docker prints a moment: `2026-11-21 04:49:37.246289884 +0000 utc`. */
+/** Formats a timestamp like Docker: `2026-11-21 04:49:37.246289884 +0000 utc`. */
 export function prettyTime(time: string): string {
   return time.replace("T", " ").replace(/Z$/, " +0000 utc");
 }

@@ -24,7 +24,7 @@ export const TASK_STYLE: ListingStyle = {
   },
 };
 
-/** A task with the names that its row shows. */
+/** A task with its display name and node name. */
 export interface NamedTask {
   readonly task: Task;
   readonly name: string;
@@ -33,20 +33,20 @@ export interface NamedTask {
 
 export interface TaskRowOptions {
   readonly nowMs: number;
-  /** Cut ids, images and errors to what fits a table. */
+  /** Truncate IDs, images and errors. */
   readonly truncate: boolean;
   /** Mark the earlier tasks of a slot with "\_". */
   readonly indentHistory: boolean;
 }
 
-/** Tasks by name, those of one slot together with the newest first. */
+/** Sorts by name, then newest first within a slot. */
 export function sortTasks(tasks: readonly NamedTask[]): readonly NamedTask[] {
   return [...tasks].sort(
     (a, b) => naturalOrder(a.name, b.name) || timeOrder(b.task.CreatedAt, a.task.CreatedAt),
   );
 }
 
-/** The rows of tasks that stand in the order of sortTasks. */
+/** `tasks` must be sorted by `sortTasks`. */
 export function taskRows(tasks: readonly NamedTask[], options: TaskRowOptions): readonly Row[] {
   return tasks.map((named, index) => {
     const earlier = options.indentHistory && tasks[index - 1]?.name === named.name;
