@@ -1,4 +1,6 @@
-import type { Node, Service, ServiceSpec, Task } from "../../src/cli/engine-api.ts";
+import type { Node } from "../../src/cli/engine-api/node.ts";
+import type { Service, ServiceSpec } from "../../src/cli/engine-api/service.ts";
+import type { Task } from "../../src/cli/engine-api/task.ts";
 
 const META = {
   Version: { Index: 7 },

@@ -2,7 +2,11 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Info, Node, Service, Swarm, Task } from "../../src/cli/engine-api.ts";
+import type { Node } from "../../src/cli/engine-api/node.ts";
+import type { Service } from "../../src/cli/engine-api/service.ts";
+import type { Swarm } from "../../src/cli/engine-api/swarm.ts";
+import type { Info } from "../../src/cli/engine-api/system.ts";
+import type { Task } from "../../src/cli/engine-api/task.ts";
 
 /** What a client asked, without the version in the path. */
 export interface Asked {

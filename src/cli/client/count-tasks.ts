@@ -1,5 +1,7 @@
 import type { EngineClient } from "./client.ts";
-import type { Node, Service, ServiceStatus, Task } from "../engine-api.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Service, ServiceStatus } from "../engine-api/service.ts";
+import type { Task } from "../engine-api/task.ts";
 
 /**
  * Fills in the task counts of services if the daemon omitted them (API before 1.41).

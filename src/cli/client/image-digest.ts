@@ -1,7 +1,7 @@
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { isOlderApi } from "./client.ts";
 import type { CommandContext } from "../command.ts";
-import type { ServiceSpec } from "../engine-api.ts";
+import type { ServiceSpec } from "../engine-api/service.ts";
 
 /** From this API version on, the client resolves image digests instead of the daemon. */
 const CLIENT_DIGEST_API = "1.30";

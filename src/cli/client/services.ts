@@ -1,5 +1,5 @@
 import type { EngineClient, Query } from "./client.ts";
-import type { Service, ServiceSpec } from "../engine-api.ts";
+import type { Service, ServiceSpec } from "../engine-api/service.ts";
 
 interface UpdateResponse {
   readonly Warnings?: readonly string[] | null;

@@ -1,6 +1,8 @@
 import { errorCodeOf } from "../../base/errors.ts";
 import type { EngineClient } from "./client.ts";
-import type { Node, Service, Task } from "../engine-api.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Service } from "../engine-api/service.ts";
+import type { Task } from "../engine-api/task.ts";
 import type { NamedTask } from "../format/objects/task-rows.ts";
 
 /** Looks up the service and node names of tasks. Uses IDs if `resolve` is false. */

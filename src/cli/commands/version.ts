@@ -1,6 +1,6 @@
 import { defineCommand } from "../command.ts";
 import { orRefuse } from "../command.ts";
-import type { Version } from "../engine-api.ts";
+import type { Version } from "../engine-api/system.ts";
 import { textFlag } from "../flags/flag.ts";
 import { renderValue } from "../format/inspect.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import type { GenericResource } from "../engine-api.ts";
+import type { GenericResource } from "../engine-api/task.ts";
 import { parseCount } from "../notation/numbers.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import type { Mount } from "../engine-api.ts";
+import type { Mount } from "../engine-api/container.ts";
 import { parseCsvRecord } from "../notation/csv.ts";
 import { cut } from "../notation/key-value.ts";
 import { parseBytes } from "../notation/numbers.ts";

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import type { PortConfig } from "../engine-api.ts";
+import type { PortConfig } from "../engine-api/network.ts";
 import { parseCsvRecord } from "../notation/csv.ts";
 import { cut } from "../notation/key-value.ts";
 

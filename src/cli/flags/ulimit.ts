@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import type { Ulimit } from "../engine-api.ts";
+import type { Ulimit } from "../engine-api/container.ts";
 import { parseInteger } from "../notation/numbers.ts";
 
 const NAMES = new Set([

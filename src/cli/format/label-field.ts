@@ -1,6 +1,6 @@
 import type { TemplateMethod } from "../../base/template/execute.ts";
 import { ownValue } from "../../base/own-value.ts";
-import type { Labels } from "../engine-api.ts";
+import type { Labels } from "../engine-api/common.ts";
 
 /** Implements `{{.Label "tier"}}`. Omitted from `--format json`. */
 export function labelField(labels: Labels | null | undefined): { readonly Label: TemplateMethod } {

@@ -1,4 +1,6 @@
-import type { Node, Service, Task } from "../engine-api.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Service } from "../engine-api/service.ts";
+import type { Task } from "../engine-api/task.ts";
 import { timeOrder } from "../format/ago.ts";
 
 /** Task states in lifecycle order. Tasks in other states are ignored. */

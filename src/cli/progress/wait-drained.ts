@@ -1,6 +1,7 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import type { CommandContext } from "../command.ts";
-import type { Node, Task } from "../engine-api.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Task } from "../engine-api/task.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { formatDuration } from "../format/quantity.ts";

@@ -1,6 +1,8 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import type { CommandContext } from "../command.ts";
-import type { Node, Swarm, TlsInfo } from "../engine-api.ts";
+import type { TlsInfo } from "../engine-api/common.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Swarm } from "../engine-api/swarm.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { isTransient } from "./wait.ts";
 

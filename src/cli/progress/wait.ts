@@ -1,7 +1,9 @@
 import { errorCodeOf, OperationalError, reasonOf } from "../../base/errors.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { CommandContext } from "../command.ts";
-import type { Node, Service, Task } from "../engine-api.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Service } from "../engine-api/service.ts";
+import type { Task } from "../engine-api/task.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { formatDuration } from "../format/quantity.ts";

@@ -1,12 +1,7 @@
-import type {
-  ContainerSpec,
-  GenericResource,
-  Labels,
-  Mount,
-  PortConfig,
-  Preference,
-  Ulimit,
-} from "../engine-api.ts";
+import type { Labels } from "../engine-api/common.ts";
+import type { ContainerSpec, Mount, Ulimit } from "../engine-api/container.ts";
+import type { PortConfig } from "../engine-api/network.ts";
+import type { GenericResource, Preference } from "../engine-api/task.ts";
 
 /** If a key is both added and removed, adding wins. */
 export function changedLabels(

@@ -1,5 +1,8 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import type { ContainerSpec, Labels, Placement, ServiceSpec, TaskSpec } from "../engine-api.ts";
+import type { Labels } from "../engine-api/common.ts";
+import type { ContainerSpec } from "../engine-api/container.ts";
+import type { ServiceSpec } from "../engine-api/service.ts";
+import type { Placement, TaskSpec } from "../engine-api/task.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
 import type { CREATE_FLAGS } from "../flags/service-flags.ts";
 import { newCapabilities } from "./capabilities.ts";

@@ -1,5 +1,6 @@
 import type { EngineClient } from "../client/client.ts";
-import type { ConfigReference, ServiceSpec } from "../engine-api.ts";
+import type { ConfigReference } from "../engine-api/container.ts";
+import type { ServiceSpec } from "../engine-api/service.ts";
 import type { CredentialSpecFlag } from "../flags/credential-spec.ts";
 import { idsOf } from "./references.ts";
 

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import type { ServiceMode } from "../engine-api.ts";
+import type { ServiceMode } from "../engine-api/service.ts";
 
 export interface ModeFlags {
   readonly mode?: "replicated" | "global" | "replicated-job" | "global-job";

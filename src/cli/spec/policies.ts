@@ -1,12 +1,7 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import type {
-  Healthcheck,
-  Limits,
-  Reservations,
-  RestartPolicy,
-  TaskSpec,
-  UpdateConfig,
-} from "../engine-api.ts";
+import type { Healthcheck } from "../engine-api/container.ts";
+import type { UpdateConfig } from "../engine-api/service.ts";
+import type { Limits, Reservations, RestartPolicy, TaskSpec } from "../engine-api/task.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
 import type { COMMON_SERVICE_FLAGS } from "../flags/service-flags.ts";
 

@@ -1,12 +1,8 @@
 import type { EngineClient } from "../client/client.ts";
 import { refuse } from "../command.ts";
-import type {
-  ConfigReference,
-  NetworkAttachment,
-  NetworkSummary,
-  SecretReference,
-  ServiceSpec,
-} from "../engine-api.ts";
+import type { ConfigReference, SecretReference } from "../engine-api/container.ts";
+import type { NetworkAttachment, NetworkSummary } from "../engine-api/network.ts";
+import type { ServiceSpec } from "../engine-api/service.ts";
 import type { FileFlag, NetworkFlag } from "../notation/attachment.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { nonEmpty } from "./create-spec.ts";

@@ -1,13 +1,8 @@
 import { increment } from "../../base/integer.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import type {
-  ContainerSpec,
-  EndpointSpec,
-  Placement,
-  ServiceMode,
-  ServiceSpec,
-  TaskSpec,
-} from "../engine-api.ts";
+import type { ContainerSpec } from "../engine-api/container.ts";
+import type { EndpointSpec, ServiceMode, ServiceSpec } from "../engine-api/service.ts";
+import type { Placement, TaskSpec } from "../engine-api/task.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
 import type { UPDATE_FLAGS } from "../flags/service-flags.ts";
 import type { CliEnvironment } from "../cli-environment.ts";

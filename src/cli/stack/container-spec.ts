@@ -10,7 +10,7 @@ import type {
   Healthcheck,
   Mount,
   SecretReference,
-} from "../engine-api.ts";
+} from "../engine-api/container.ts";
 import { refuse } from "../command.ts";
 import { parseCapability } from "../notation/capability.ts";
 import { newCapabilities } from "../spec/capabilities.ts";

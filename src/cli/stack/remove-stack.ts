@@ -1,6 +1,9 @@
 import { errorCodeOf } from "../../base/errors.ts";
 import type { CommandContext } from "../command.ts";
-import type { Config, NetworkSummary, Secret, Service, Task } from "../engine-api.ts";
+import type { NetworkSummary } from "../engine-api/network.ts";
+import type { Service } from "../engine-api/service.ts";
+import type { Config, Secret } from "../engine-api/stored-data.ts";
+import type { Task } from "../engine-api/task.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../exit.ts";
 import { formatDuration } from "../format/quantity.ts";
 import { isTransient } from "../progress/wait.ts";

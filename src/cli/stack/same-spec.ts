@@ -1,5 +1,6 @@
 import { stringifyJson } from "../../base/json.ts";
-import type { PortConfig, ServiceSpec, UpdateConfig } from "../engine-api.ts";
+import type { PortConfig } from "../engine-api/network.ts";
+import type { ServiceSpec, UpdateConfig } from "../engine-api/service.ts";
 import { isRecord } from "../../base/is-record.ts";
 
 /** Compares specs after applying the daemon's defaults and replacing network IDs with names. */

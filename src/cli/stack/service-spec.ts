@@ -1,15 +1,14 @@
 import { scopedName } from "../compose/names.ts";
 import type { Deploy } from "../compose/read-deploy.ts";
 import type { ComposeService } from "../compose/read-service.ts";
+import type { NetworkAttachment } from "../engine-api/network.ts";
 import type {
   EndpointSpec,
-  NetworkAttachment,
-  RestartPolicy,
   ServiceMode,
   ServiceSpec,
-  TaskSpec,
   UpdateConfig,
-} from "../engine-api.ts";
+} from "../engine-api/service.ts";
+import type { RestartPolicy, TaskSpec } from "../engine-api/task.ts";
 import { nonEmpty } from "../spec/create-spec.ts";
 import { omitUndefined } from "../spec/policies.ts";
 import { containerSpec, type StackContext } from "./container-spec.ts";

@@ -1,6 +1,7 @@
 import { createHash, scryptSync } from "node:crypto";
 import type { EngineClient } from "../client/client.ts";
-import type { Config, Secret, Service } from "../engine-api.ts";
+import type { Service } from "../engine-api/service.ts";
+import type { Config, Secret } from "../engine-api/stored-data.ts";
 import {
   STACK_BASE_LABEL as BASE_LABEL,
   STACK_DIGEST_BYTES,

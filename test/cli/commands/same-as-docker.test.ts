@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
-import type { Service } from "../../../src/cli/engine-api.ts";
+import type { Service } from "../../../src/cli/engine-api/service.ts";
 import { skein } from "../run-in-process.ts";
 
 // What docker's command line 28.2 posted to an engine for these arguments, one request a line, and

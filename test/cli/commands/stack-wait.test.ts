@@ -1,5 +1,5 @@
 import test from "ava";
-import type { Service } from "../../../src/cli/engine-api.ts";
+import type { Service } from "../../../src/cli/engine-api/service.ts";
 import { node, service, task } from "../cluster.ts";
 import type { Answer, Asked, Routes } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";

@@ -1,5 +1,5 @@
 import test from "ava";
-import type { Task } from "../../../src/cli/engine-api.ts";
+import type { Task } from "../../../src/cli/engine-api/task.ts";
 import { node, service, task } from "../cluster.ts";
 import type { Answer } from "../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome } from "../run-in-process.ts";

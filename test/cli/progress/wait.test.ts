@@ -1,5 +1,6 @@
 import test from "ava";
-import type { Service, Task } from "../../../src/cli/engine-api.ts";
+import type { Service } from "../../../src/cli/engine-api/service.ts";
+import type { Task } from "../../../src/cli/engine-api/task.ts";
 import { node, service, task } from "../cluster.ts";
 import type { Answer, Routes } from "../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome, type RunOptions } from "../run-in-process.ts";

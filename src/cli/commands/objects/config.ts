@@ -1,5 +1,5 @@
 import { defineCommand, entryOf, type CommandGroup } from "../../command.ts";
-import type { Config } from "../../engine-api.ts";
+import type { Config } from "../../engine-api/stored-data.ts";
 import { listFlag, textFlag } from "../../flags/flag.ts";
 import { parseLabel } from "../../notation/key-value.ts";
 import {

@@ -1,5 +1,6 @@
 import { defineCommand } from "../../command.ts";
-import type { NetworkResource, Node, NodeFindings } from "../../engine-api.ts";
+import type { NetworkResource, NodeFindings } from "../../engine-api/network.ts";
+import type { Node } from "../../engine-api/node.ts";
 import { ExitError, gather, throwFailures } from "../../exit.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { err, ok, type Result } from "../../../base/result.ts";
 import { defineCommand, entryOf, orRefuse, refuse, type CommandGroup } from "../../command.ts";
-import type { NetworkResource, NetworkSummary } from "../../engine-api.ts";
+import type { NetworkResource, NetworkSummary } from "../../engine-api/network.ts";
 import { forEachItem, gather } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { listFlag, switchFlag, textFlag } from "../../flags/flag.ts";

@@ -9,7 +9,10 @@ import {
   type CommandContext,
   type CommandGroup,
 } from "../../command.ts";
-import type { Info, Labels, Node, NodeSpec, Task } from "../../engine-api.ts";
+import type { Labels } from "../../engine-api/common.ts";
+import type { Node, NodeSpec } from "../../engine-api/node.ts";
+import type { Info } from "../../engine-api/system.ts";
+import type { Task } from "../../engine-api/task.ts";
 import { forEachItem, gather } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { choiceFlag, durationFlag, listFlag, switchFlag, textFlag } from "../../flags/flag.ts";

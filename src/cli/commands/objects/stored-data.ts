@@ -7,7 +7,7 @@ import {
   type CommandContext,
   type CommandDefinition,
 } from "../../command.ts";
-import type { Labels } from "../../engine-api.ts";
+import type { Labels } from "../../engine-api/common.ts";
 import { forEachItem, gather } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";

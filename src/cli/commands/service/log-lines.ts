@@ -2,7 +2,9 @@ import { errorCodeOf } from "../../../base/errors.ts";
 import { escapeLogLine } from "../../format/terminal-text.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { refuse } from "../../command.ts";
-import type { Node, Service, Task } from "../../engine-api.ts";
+import type { Node } from "../../engine-api/node.ts";
+import type { Service } from "../../engine-api/service.ts";
+import type { Task } from "../../engine-api/task.ts";
 
 const CONTEXT = "com.docker.swarm";
 const SHORT_ID = 12;

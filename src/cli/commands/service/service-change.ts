@@ -1,5 +1,5 @@
 import { defineCommand, orRefuse } from "../../command.ts";
-import type { Service } from "../../engine-api.ts";
+import type { Service } from "../../engine-api/service.ts";
 import { ExitError, forEachItem, gather, throwFailures } from "../../exit.ts";
 import { parseScale } from "../../notation/key-value.ts";
 import { parseCount } from "../../notation/numbers.ts";

@@ -1,7 +1,8 @@
 import { errorCodeOf } from "../../../base/errors.ts";
 import type { EngineClient, Query } from "../../client/client.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
-import type { Service, Task } from "../../engine-api.ts";
+import type { Service } from "../../engine-api/service.ts";
+import type { Task } from "../../engine-api/task.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";

@@ -1,5 +1,5 @@
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
-import type { Service, ServiceSpec } from "../../engine-api.ts";
+import type { Service, ServiceSpec } from "../../engine-api/service.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { UPDATE_FLAGS, WAIT_FLAGS } from "../../flags/service-flags.ts";
 import { pinImage } from "../../client/image-digest.ts";

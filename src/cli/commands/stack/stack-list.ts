@@ -1,7 +1,8 @@
 import { isOlderApi } from "../../client/client.ts";
 import { defineCommand, refuse } from "../../command.ts";
 import { withTaskCounts } from "../../client/count-tasks.ts";
-import type { Service, Task } from "../../engine-api.ts";
+import type { Service } from "../../engine-api/service.ts";
+import type { Task } from "../../engine-api/task.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { printListing, type ListingStyle } from "../../format/listing.ts";
 import { naturalOrder } from "../../format/natural-order.ts";

@@ -1,7 +1,9 @@
 import { ok } from "../../../base/result.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { defineCommand, refuse } from "../../command.ts";
-import type { Info, Node, Swarm, SwarmSpec } from "../../engine-api.ts";
+import type { Node } from "../../engine-api/node.ts";
+import type { Swarm, SwarmSpec } from "../../engine-api/swarm.ts";
+import type { Info } from "../../engine-api/system.ts";
 import { countFlag, durationFlag, integerFlag, listFlag, switchFlag } from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { ADDRESS_FLAGS, DEFAULT_LISTEN_ADDRESS } from "../../flags/swarm-flags.ts";

@@ -1,5 +1,7 @@
 import { defineCommand, refuse, type CommandContext } from "../../command.ts";
-import type { Info, Node, Swarm } from "../../engine-api.ts";
+import type { Node } from "../../engine-api/node.ts";
+import type { Swarm } from "../../engine-api/swarm.ts";
+import type { Info } from "../../engine-api/system.ts";
 import { switchFlag } from "../../flags/flag.ts";
 
 export const joinToken = defineCommand({

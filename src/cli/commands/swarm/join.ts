@@ -1,5 +1,5 @@
 import { defineCommand, orRefuse, refuse } from "../../command.ts";
-import type { Info } from "../../engine-api.ts";
+import type { Info } from "../../engine-api/system.ts";
 import { textFlag } from "../../flags/flag.ts";
 import { parseManagerAddress } from "../../notation/node-address.ts";
 import { ADDRESS_FLAGS, DEFAULT_LISTEN_ADDRESS } from "../../flags/swarm-flags.ts";

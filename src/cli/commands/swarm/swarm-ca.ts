@@ -1,7 +1,7 @@
 import { defineCommand, refuse, type CommandContext } from "../../command.ts";
 import { messageOf } from "../../../base/errors.ts";
 import { increment } from "../../../base/integer.ts";
-import type { Swarm, SwarmSpec } from "../../engine-api.ts";
+import type { Swarm, SwarmSpec } from "../../engine-api/swarm.ts";
 import { ExitError } from "../../exit.ts";
 import { durationFlag, switchFlag, textFlag } from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";

@@ -1,6 +1,6 @@
 import type { Integer } from "../../../base/integer.ts";
 import { defineCommand, orRefuse, refuse } from "../../command.ts";
-import type { Cluster, Swarm } from "../../engine-api.ts";
+import type { Cluster, Swarm } from "../../engine-api/swarm.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { renderInspection } from "../../format/inspect.ts";
 import { formatDuration } from "../../format/quantity.ts";

@@ -1,6 +1,6 @@
 import { defineCommand, refuse } from "../../command.ts";
 import { REMOTE_CONTAINERS_LABEL } from "../../../model/labels/remote-containers.ts";
-import type { Swarm, SwarmSpec } from "../../engine-api.ts";
+import type { Swarm, SwarmSpec } from "../../engine-api/swarm.ts";
 import {
   choiceFlag,
   countFlag,

@@ -1,5 +1,6 @@
 import { defineCommand, refuse, type CommandContext } from "../../command.ts";
-import type { Info, Swarm } from "../../engine-api.ts";
+import type { Swarm } from "../../engine-api/swarm.ts";
+import type { Info } from "../../engine-api/system.ts";
 import { switchFlag } from "../../flags/flag.ts";
 
 interface UnlockKey {

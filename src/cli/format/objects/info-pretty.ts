@@ -1,5 +1,6 @@
 import type { Integer } from "../../../base/integer.ts";
-import type { Cluster, Info, SwarmInfo } from "../../engine-api.ts";
+import type { Cluster, SwarmInfo } from "../../engine-api/swarm.ts";
+import type { Info } from "../../engine-api/system.ts";
 import { humanDuration } from "../ago.ts";
 import { formatBytes } from "../quantity.ts";
 

@@ -1,4 +1,4 @@
-import type { NetworkResource } from "../../engine-api.ts";
+import type { NetworkResource } from "../../engine-api/network.ts";
 import { LABEL_HEADING, labelField } from "../label-field.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";

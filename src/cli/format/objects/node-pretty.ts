@@ -1,4 +1,4 @@
-import type { Node } from "../../engine-api.ts";
+import type { Node } from "../../engine-api/node.ts";
 import { capitalise } from "./node-rows.ts";
 import { formatBytes, formatCpus } from "../quantity.ts";
 import { prettyTime } from "./stored-data.ts";

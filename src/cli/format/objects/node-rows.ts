@@ -1,4 +1,6 @@
-import type { Info, Node, TlsInfo } from "../../engine-api.ts";
+import type { TlsInfo } from "../../engine-api/common.ts";
+import type { Node } from "../../engine-api/node.ts";
+import type { Info } from "../../engine-api/system.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";
 

@@ -1,12 +1,7 @@
 import type { Integer } from "../../../base/integer.ts";
-import type {
-  ContainerSpec,
-  Healthcheck,
-  Service,
-  ServiceMode,
-  TaskSpec,
-  UpdateConfig,
-} from "../../engine-api.ts";
+import type { ContainerSpec, Healthcheck } from "../../engine-api/container.ts";
+import type { Service, ServiceMode, UpdateConfig } from "../../engine-api/service.ts";
+import type { TaskSpec } from "../../engine-api/task.ts";
 import { ago, humanDuration, parseTime } from "../ago.ts";
 import { formatBytes, formatCpus, formatDuration } from "../quantity.ts";
 import { textOf } from "../../../base/template/functions.ts";

@@ -1,4 +1,5 @@
-import type { PortConfig, Service, ServiceMode } from "../../engine-api.ts";
+import type { PortConfig } from "../../engine-api/network.ts";
+import type { Service, ServiceMode } from "../../engine-api/service.ts";
 import { familiarImage } from "../image-name.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";

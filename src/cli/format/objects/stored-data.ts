@@ -1,4 +1,4 @@
-import type { Config, Secret } from "../../engine-api.ts";
+import type { Config, Secret } from "../../engine-api/stored-data.ts";
 import { ago } from "../ago.ts";
 import { LABEL_HEADING, labelField } from "../label-field.ts";
 import type { ListingStyle, Row } from "../listing.ts";

@@ -1,4 +1,5 @@
-import type { PortConfig, Task } from "../../engine-api.ts";
+import type { PortConfig } from "../../engine-api/network.ts";
+import type { Task } from "../../engine-api/task.ts";
 import { ago, timeOrder } from "../ago.ts";
 import { familiarImage } from "../image-name.ts";
 import type { ListingStyle, Row } from "../listing.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
-import type { Node } from "../../../../src/cli/engine-api.ts";
+import type { Node } from "../../../../src/cli/engine-api/node.ts";
 import { node, task } from "../../cluster.ts";
 import type { Routes } from "../../recorded-daemon.ts";
 import { skein } from "../../run-in-process.ts";

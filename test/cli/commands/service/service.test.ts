@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import type { Service } from "../../../../src/cli/engine-api.ts";
+import type { Service } from "../../../../src/cli/engine-api/service.ts";
 import { node, service, task } from "../../cluster.ts";
 import type { Answer, Routes } from "../../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome } from "../../run-in-process.ts";

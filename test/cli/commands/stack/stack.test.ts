@@ -1,5 +1,6 @@
 import test, { type ExecutionContext } from "ava";
-import type { Secret, Service } from "../../../../src/cli/engine-api.ts";
+import type { Service } from "../../../../src/cli/engine-api/service.ts";
+import type { Secret } from "../../../../src/cli/engine-api/stored-data.ts";
 import { ApiScene } from "../../../api/support/api-scene.ts";
 import { skein, type Outcome } from "../../run-in-process.ts";
 

@@ -1,5 +1,5 @@
 import test from "ava";
-import type { Node } from "../../../../src/cli/engine-api.ts";
+import type { Node } from "../../../../src/cli/engine-api/node.ts";
 import { node } from "../../cluster.ts";
 import { recorded } from "../../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome } from "../../run-in-process.ts";

@@ -1,0 +1,103 @@
+import type { Integer } from "../../base/integer.ts";
+import type { Labels } from "./common.ts";
+
+export interface Mount {
+  readonly Type?: string;
+  readonly Source?: string;
+  readonly Target: string;
+  readonly ReadOnly?: boolean;
+  readonly Consistency?: string;
+  readonly BindOptions?: {
+    readonly Propagation?: string;
+    readonly NonRecursive?: boolean;
+    readonly ReadOnlyNonRecursive?: boolean;
+    readonly ReadOnlyForceRecursive?: boolean;
+  };
+  readonly VolumeOptions?: {
+    readonly NoCopy?: boolean;
+    readonly Labels?: Labels;
+    readonly Subpath?: string;
+    readonly DriverConfig?: {
+      readonly Name?: string;
+      readonly Options?: Labels;
+    };
+  };
+  readonly TmpfsOptions?: { readonly SizeBytes?: Integer; readonly Mode?: number };
+}
+
+export interface Healthcheck {
+  readonly Test?: readonly string[];
+  readonly Interval?: Integer;
+  readonly Timeout?: Integer;
+  readonly Retries?: number;
+  readonly StartPeriod?: Integer;
+  readonly StartInterval?: Integer;
+}
+
+export interface Ulimit {
+  readonly Name: string;
+  readonly Hard: Integer;
+  readonly Soft: Integer;
+}
+
+interface FileTarget {
+  readonly Name: string;
+  readonly UID: string;
+  readonly GID: string;
+  readonly Mode: number;
+}
+
+export interface SecretReference {
+  readonly File?: FileTarget;
+  readonly SecretID: string;
+  readonly SecretName: string;
+}
+
+export interface ConfigReference {
+  readonly File?: FileTarget;
+  /** Marks a config that the engine reads instead of mounting it in the container. */
+  readonly Runtime?: Readonly<Record<string, never>>;
+  readonly ConfigID: string;
+  readonly ConfigName: string;
+}
+
+export interface ContainerSpec {
+  readonly Image?: string;
+  readonly Labels?: Labels;
+  readonly Command?: readonly string[];
+  readonly Args?: readonly string[];
+  readonly Hostname?: string;
+  readonly Env?: readonly string[];
+  readonly Dir?: string;
+  readonly User?: string;
+  readonly Groups?: readonly string[];
+  readonly TTY?: boolean;
+  readonly OpenStdin?: boolean;
+  readonly ReadOnly?: boolean;
+  readonly StopSignal?: string;
+  readonly StopGracePeriod?: Integer;
+  readonly Init?: boolean;
+  readonly Mounts?: readonly Mount[];
+  readonly Healthcheck?: Healthcheck;
+  readonly Hosts?: readonly string[];
+  readonly DNSConfig?: {
+    readonly Nameservers?: readonly string[];
+    readonly Search?: readonly string[];
+    readonly Options?: readonly string[];
+  };
+  readonly Secrets?: readonly SecretReference[];
+  readonly Configs?: readonly ConfigReference[];
+  readonly CapabilityAdd?: readonly string[];
+  readonly CapabilityDrop?: readonly string[];
+  readonly Sysctls?: Labels;
+  readonly Ulimits?: readonly Ulimit[];
+  readonly Privileges?: {
+    readonly CredentialSpec?: {
+      readonly Config?: string;
+      readonly File?: string;
+      readonly Registry?: string;
+    };
+  };
+  readonly Isolation?: string;
+  readonly OomScoreAdj?: Integer;
+}
