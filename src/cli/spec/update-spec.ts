@@ -4,7 +4,7 @@ import type { ContainerSpec } from "../engine-api/container.ts";
 import type { EndpointSpec, ServiceMode, ServiceSpec } from "../engine-api/service.ts";
 import type { Placement, TaskSpec } from "../engine-api/task.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
-import type { UPDATE_FLAGS } from "../flags/service-flags.ts";
+import type { UPDATE_FLAGS } from "../flags/service-update-flags.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 import { changedCapabilities } from "./capabilities.ts";
 import {
