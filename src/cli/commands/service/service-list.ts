@@ -1,7 +1,7 @@
 import { isOlderApi } from "../../client/client.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { defineCommand, refuse } from "../../command.ts";
-import { withTaskCounts } from "../../client/count-tasks.ts";
+import { withTaskCounts } from "../../client/services.ts";
 import type { Service } from "../../engine-api/service.ts";
 import type { Task } from "../../engine-api/task.ts";
 import { ExitError } from "../../exit.ts";
