@@ -9,7 +9,7 @@ import { filterQuery } from "../flags/filter-flag.ts";
 import { formatDuration } from "../format/quantity.ts";
 import type { TextOutput } from "../cli-environment.ts";
 import { assess, slotProblem, type Assessment } from "./assess.ts";
-import { ProgressDisplay } from "./board.ts";
+import { ProgressDisplay } from "./progress-display.ts";
 
 /** Source: docker, cli/command/service/progress/progress.go. */
 const POLL_MS = 200;
