@@ -6,11 +6,10 @@ import {
   makeRootCA,
 } from "../../model/generated/types.ts";
 import type { Cluster, Node, RootRotation } from "../../model/generated/types.ts";
-import type { Certificates, RootFacts } from "../../system/certificates.ts";
+import { newRootRecord, type Certificates, type RootFacts } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
-import { newRootRecord } from "../../system/new-root.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 import { theCluster } from "./admission.ts";

@@ -4,9 +4,12 @@ import type { InitRequest } from "../../api/node-control.ts";
 import { NodeRole, makeRootCA } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
-import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
+import {
+  newRootRecord,
+  type CertificateFacts,
+  type Certificates,
+} from "../../system/certificates.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
-import { newRootRecord } from "../../system/new-root.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
 
 /** A cluster of one: its root of trust, its first objects, and its first manager's credentials. */

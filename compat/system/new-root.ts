@@ -1,0 +1,1 @@
+export { newRootRecord as keptRoot } from "../../src/system/certificates.ts";
