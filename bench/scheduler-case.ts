@@ -1,5 +1,5 @@
 import { performance } from "node:perf_hooks";
-import { stopFreezing } from "../src/base/deep-freeze.ts";
+import { stopFreezing } from "../src/base/object/deep-freeze.ts";
 import {
   NodeStatus_State,
   TaskState,

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { setMaxListeners } from "node:events";
-import { stopFreezing } from "../src/base/deep-freeze.ts";
+import { stopFreezing } from "../src/base/object/deep-freeze.ts";
 import { errorCodeOf } from "../src/base/errors.ts";
 import { daemonCommand } from "../src/node/daemon-options.ts";
 import { runDaemon } from "../src/node/run-daemon.ts";

@@ -15,7 +15,7 @@ import { realClock } from "../../src/system/real/clock.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import { openLevelStorage } from "../../src/system/real/storage.ts";
 import { serve, type ClientStream } from "../../src/system/rpc.ts";
-import type { Storage } from "../../src/system/storage.ts";
+import type { Storage } from "../../src/system/storage/storage.ts";
 import { CARRY } from "../../src/raft/wire/transport-codec.ts";
 import { serveCommands } from "./child.ts";
 import { ORGANIZATION } from "./credentials.ts";

@@ -28,7 +28,7 @@ import { messagesIn, packetOf } from "./core/packets.ts";
 import { decodePushPull, encodePushPull, streamMessage } from "./core/push-pull.ts";
 import { userMessageOn, userStreamMessage } from "./core/user-stream.ts";
 import type { Envelope } from "./envelope.ts";
-import { Publishing, wrap, type Published } from "./publishing.ts";
+import { Publishing, wrap, type Published } from "./publisher.ts";
 
 export interface GossipDeps {
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../base/result.ts";
-import { ownValue } from "../base/own-value.ts";
+import { ownValue } from "../base/object/own-value.ts";
 import { NodeRole, type Node } from "./generated/types.ts";
 import { containsIp, equalIp, parseIpAddress, parseIpSubnet } from "./ip-address.ts";
 

@@ -15,7 +15,7 @@ import { dialAnonymously } from "../rpc/dialer.ts";
 import type { CertificateFacts } from "../system/certificates.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
-import { StorageFailure } from "../system/storage.ts";
+import { StorageFailure } from "../system/storage/storage.ts";
 import { SerialQueue } from "../system/async/serial-queue.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
 import { announceStop } from "./membership/announce-stop.ts";

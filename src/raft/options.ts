@@ -2,7 +2,7 @@ import type { Clock } from "../system/clock.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
 import type { Dialer } from "../system/rpc.ts";
-import type { Storage } from "../system/storage.ts";
+import type { Storage } from "../system/storage/storage.ts";
 import type { CompactionLimits } from "./disk/compaction.ts";
 import type { Epoch } from "./core/epoch.ts";
 import type { StateMachine } from "./state-machine.ts";

@@ -1,6 +1,6 @@
 import { TaskState, type GenericResource, type Node, type Task } from "../model/generated/types.ts";
 import { PLACEMENT_LABEL } from "../model/labels/service-options.ts";
-import { isTerminal } from "../model/task-state.ts";
+import { isTerminal } from "../model/task/task-state.ts";
 import { timestampMs } from "../model/time.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
 import { groupKey, isActive, NodeInfo } from "./node-info.ts";

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import type { ValueCipher } from "../system/value-cipher.ts";
+import type { ValueCipher } from "../system/storage/value-cipher.ts";
 
 const ALGORITHM = "aes-256-gcm";
 export const DATA_KEY_BYTES = 32;

@@ -1,6 +1,6 @@
 import type { ExecutionContext } from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
-import type { Storage, StorageChange, StorageRange } from "../../src/system/storage.ts";
+import type { Storage, StorageChange, StorageRange } from "../../src/system/storage/storage.ts";
 
 /** One database that can be opened again and again. */
 export interface StorageUnderTest {

@@ -13,7 +13,7 @@ import {
   makeTaskSpec,
 } from "../../src/model/generated/types.ts";
 import type { Task } from "../../src/model/generated/types.ts";
-import { taskName } from "../../src/model/task-name.ts";
+import { taskName } from "../../src/model/task/task-name.ts";
 import { durationOf } from "../../src/model/time.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";

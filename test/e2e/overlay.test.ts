@@ -19,7 +19,7 @@ import {
   makeTaskSpec,
 } from "../../src/model/generated/types.ts";
 import type { OverlayChange, OverlayEndpoint, Task } from "../../src/model/generated/types.ts";
-import { taskName } from "../../src/model/task-name.ts";
+import { taskName } from "../../src/model/task/task-name.ts";
 import { durationOf } from "../../src/model/time.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";

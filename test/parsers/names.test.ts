@@ -2,7 +2,10 @@ import test from "ava";
 import fc from "fast-check";
 import { parseContainerRoute, urlFor } from "../../src/api/remote/endpoints.ts";
 import { familiarImage } from "../../src/cli/format/image-name.ts";
-import { formatAskedNetworks, parseAskedNetworks } from "../../src/model/labels/asked-networks.ts";
+import {
+  formatAskedNetworks,
+  parseAskedNetworks,
+} from "../../src/model/labels/requested-networks.ts";
 import { nearly } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
 

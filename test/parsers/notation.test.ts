@@ -18,7 +18,7 @@ import {
   parseIpAddress,
   parseIpSubnet,
 } from "../../src/model/ip-address.ts";
-import { parseSpanMs } from "../../src/model/span.ts";
+import { parseSpanMs } from "../../src/model/duration-text.ts";
 import { splitAddress } from "../../src/raft/address.ts";
 import { formatUnlockKey, parseUnlockKey } from "../../src/system/unlock-key.ts";
 import { parseJoinToken } from "../../src/system/join-token.ts";

@@ -12,10 +12,10 @@ import {
 import { formatIp } from "../../src/model/ip-address.ts";
 import { framesOf } from "../../src/cli/commands/service/log-frames.ts";
 import { makeLogAttr } from "../../src/model/generated/types.ts";
-import { liveFiles } from "../../src/system/real/level-manifest.ts";
-import { readLog } from "../../src/system/real/level-log.ts";
-import { checkTable } from "../../src/system/real/level-table.ts";
-import { unsnap } from "../../src/system/real/snappy.ts";
+import { liveFiles } from "../../src/system/real/leveldb/level-manifest.ts";
+import { readLog } from "../../src/system/real/leveldb/level-log.ts";
+import { checkTable } from "../../src/system/real/leveldb/level-table.ts";
+import { unsnap } from "../../src/system/real/leveldb/snappy.ts";
 import { logLines } from "../../src/worker/engine/docker-logs.ts";
 import {
   RecordType,

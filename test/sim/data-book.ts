@@ -1,5 +1,5 @@
 import { assert } from "../../src/base/assert.ts";
-import { deepEqual } from "../../src/base/deep-equal.ts";
+import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
 import { find } from "./checkers/data.ts";
 

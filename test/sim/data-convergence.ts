@@ -1,4 +1,4 @@
-import { deepEqual } from "../../src/base/deep-equal.ts";
+import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
 import { TaskState } from "../../src/model/generated/types.ts";
 import { find, heldBy, needsOf } from "./checkers/data.ts";

@@ -1,5 +1,9 @@
 import test, { type ExecutionContext } from "ava";
-import { StorageFailure, type Storage, type StorageChange } from "../../src/system/storage.ts";
+import {
+  StorageFailure,
+  type Storage,
+  type StorageChange,
+} from "../../src/system/storage/storage.ts";
 import { storageConformance } from "../conformance/storage.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { CALM_DISK, SimDisk } from "./disk.ts";

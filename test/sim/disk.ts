@@ -1,13 +1,13 @@
 import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
-import { FailStop } from "../../src/system/fail-stop.ts";
+import { FailStop } from "../../src/system/storage/fail-stop.ts";
 import {
   StorageFailure,
   type Storage,
   type StorageChange,
   type StorageRange,
-} from "../../src/system/storage.ts";
+} from "../../src/system/storage/storage.ts";
 import { SerialQueue } from "../../src/system/async/serial-queue.ts";
 import { LevelFiles, select } from "./level-files.ts";
 import type { SimProcess } from "./process.ts";

@@ -15,7 +15,7 @@ import {
   type Task,
 } from "../../src/model/generated/types.ts";
 import { compareTimes } from "../../src/model/log-position.ts";
-import { filePlaces, type TaskFile } from "../../src/model/task-file.ts";
+import { filePlaces, type TaskFile } from "../../src/model/task/task-file.ts";
 import { durationMs, timestampOf } from "../../src/model/time.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import {

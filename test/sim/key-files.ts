@@ -1,5 +1,5 @@
 import type { KeyFiles } from "../../src/node/state/key-files.ts";
-import type { Storage } from "../../src/system/storage.ts";
+import type { Storage } from "../../src/system/storage/storage.ts";
 
 /** Key files on a simulated disk. */
 export function keyFiles(storage: Storage): KeyFiles {

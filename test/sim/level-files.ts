@@ -1,7 +1,7 @@
 import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
-import type { StorageChange, StorageRange } from "../../src/system/storage.ts";
+import type { StorageChange, StorageRange } from "../../src/system/storage/storage.ts";
 
 type Batch = readonly StorageChange[];
 

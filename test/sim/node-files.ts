@@ -8,8 +8,8 @@ import {
   type NodeState,
 } from "../../src/node/state/state-file.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
-import type { EncryptedStorage } from "../../src/system/encrypted-storage.ts";
-import type { Storage } from "../../src/system/storage.ts";
+import type { EncryptedStorage } from "../../src/system/storage/encrypted-storage.ts";
+import type { Storage } from "../../src/system/storage/storage.ts";
 import { keyFiles } from "./key-files.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimProcess } from "./process.ts";

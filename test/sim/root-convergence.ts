@@ -1,4 +1,4 @@
-import { deepEqual } from "../../src/base/deep-equal.ts";
+import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
 
 /**

@@ -6,8 +6,12 @@ import { KeyVault } from "../../src/node/state/key-vault.ts";
 import type { Entry } from "../../src/raft/core/messages.ts";
 import type { Write } from "../../src/raft/core/ready.ts";
 import { LogStore } from "../../src/raft/disk/log-store.ts";
-import type { EncryptedStorage } from "../../src/system/encrypted-storage.ts";
-import { StorageFailure, type Storage, type StorageChange } from "../../src/system/storage.ts";
+import type { EncryptedStorage } from "../../src/system/storage/encrypted-storage.ts";
+import {
+  StorageFailure,
+  type Storage,
+  type StorageChange,
+} from "../../src/system/storage/storage.ts";
 import { SerialQueue } from "../../src/system/async/serial-queue.ts";
 import { SimDisk } from "../sim/disk.ts";
 import { keyFiles } from "../sim/key-files.ts";

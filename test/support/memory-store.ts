@@ -1,4 +1,4 @@
-import { deepFreeze } from "../../src/base/deep-freeze.ts";
+import { deepFreeze } from "../../src/base/object/deep-freeze.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import type {
   Change,

@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
-import { logsOf } from "../../src/system/real/level-check.ts";
-import type { Storage } from "../../src/system/storage.ts";
+import { logsOf } from "../../src/system/real/leveldb/level-check.ts";
+import type { Storage } from "../../src/system/storage/storage.ts";
 
 /**
  * Records how much of the LevelDB database in `directory` is synced. LevelDB syncs tables and manifests

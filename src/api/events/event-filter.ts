@@ -1,4 +1,4 @@
-import { ownValue } from "../../base/own-value.ts";
+import { ownValue } from "../../base/object/own-value.ts";
 import { labelsIn, valuesOf, type Filters } from "../http/filters.ts";
 import type { SwarmEvent } from "./swarm-event.ts";
 

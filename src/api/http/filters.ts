@@ -1,4 +1,4 @@
-import { isRecord } from "../../base/is-record.ts";
+import { isRecord } from "../../base/object/is-record.ts";
 import { parseJson } from "../../base/json.ts";
 import { badRequest } from "../api-error.ts";
 import { JSON_LIMITS } from "./body-limits.ts";

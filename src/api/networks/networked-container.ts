@@ -1,11 +1,11 @@
-import { isRecord } from "../../base/is-record.ts";
+import { isRecord } from "../../base/object/is-record.ts";
 import type { Network } from "../../model/generated/types.ts";
 import {
   ASKING_LABEL,
   formatAskedNetworks,
   parseAskedNetworks,
   type AskedNetwork,
-} from "../../model/labels/asked-networks.ts";
+} from "../../model/labels/requested-networks.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 
 export type Json = Readonly<Record<string, unknown>>;

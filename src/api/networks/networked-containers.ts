@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { parseJson, stringifyJson } from "../../base/json.ts";
-import { parseAskedNetworks, ASKING_LABEL } from "../../model/labels/asked-networks.ts";
+import { parseAskedNetworks, ASKING_LABEL } from "../../model/labels/requested-networks.ts";
 import {
   makeAnnotations,
   makeNetwork,

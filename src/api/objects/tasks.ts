@@ -4,7 +4,7 @@ import {
   type ListTasksRequest_Filters,
   type TaskState,
 } from "../../model/generated/types.ts";
-import { parseTaskState } from "../../model/task-state.ts";
+import { parseTaskState } from "../../model/task/task-state.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";

@@ -1,5 +1,5 @@
 import { messageOf } from "../../base/errors.ts";
-import { isRecord } from "../../base/is-record.ts";
+import { isRecord } from "../../base/object/is-record.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
 /** Registry credentials. Field names match the X-Registry-Auth header. */

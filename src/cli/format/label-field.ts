@@ -1,5 +1,5 @@
 import type { TemplateMethod } from "../../base/template/execute.ts";
-import { ownValue } from "../../base/own-value.ts";
+import { ownValue } from "../../base/object/own-value.ts";
 import type { Labels } from "../engine-api/common.ts";
 
 /** Implements `{{.Label "tier"}}`. Omitted from `--format json`. */

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import { ownValue } from "../../base/own-value.ts";
+import { ownValue } from "../../base/object/own-value.ts";
 
 const NANOSECONDS_IN: Readonly<Record<string, number>> = {
   ns: 1,

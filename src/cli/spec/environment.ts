@@ -1,4 +1,4 @@
-import { ownValue } from "../../base/own-value.ts";
+import { ownValue } from "../../base/object/own-value.ts";
 import { InvalidTextError } from "../decode-text.ts";
 import { cut } from "../notation/key-value.ts";
 

@@ -2,7 +2,7 @@ import { messageOf } from "../../base/errors.ts";
 import { refuse } from "../command.ts";
 import { queryCredentialHelper, type Credentials } from "../client/credential-helper.ts";
 import { configFolder } from "../client/docker-config.ts";
-import { isRecord } from "../../base/is-record.ts";
+import { isRecord } from "../../base/object/is-record.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 import { stringifyJson } from "../../base/json.ts";
 import type { PortConfig } from "../engine-api/network.ts";
 import type { ServiceSpec, UpdateConfig } from "../engine-api/service.ts";
-import { isRecord } from "../../base/is-record.ts";
+import { isRecord } from "../../base/object/is-record.ts";
 
 /** Compares specs after applying the daemon's defaults and replacing network IDs with names. */
 export function isSameSpec(

@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from "node:path";
 import { errorCodeOf } from "../../base/errors.ts";
-import { ownValue } from "../../base/own-value.ts";
+import { ownValue } from "../../base/object/own-value.ts";
 import { parseDotEnv } from "../compose/dot-env.ts";
 import { loadCompose } from "../compose/load.ts";
 import type { Located, LocatedMap } from "../compose/located.ts";

@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { err, type Result } from "../../base/result.ts";
 import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
 import { heldByNode, heldByService, heldByTask, isIngress, type Holding } from "./attachments.ts";

@@ -24,7 +24,7 @@ import {
   proxyProtocol,
   servesLocalFirst,
 } from "../../model/labels/service-options.ts";
-import { taskName } from "../../model/task-name.ts";
+import { taskName } from "../../model/task/task-name.ts";
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { ReadTx } from "../store/store.ts";

@@ -11,7 +11,7 @@ import {
   type NetworkAttachmentConfig,
   type Task,
 } from "../../model/generated/types.ts";
-import { isTerminal } from "../../model/task-state.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";

@@ -1,5 +1,5 @@
 import { OperationalError, messageOf } from "../../base/errors.ts";
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import {
   makeCAConfig,
   makeRootRotation,

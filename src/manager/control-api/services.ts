@@ -1,5 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import {
   UpdateServiceRequest_Rollback,
   UpdateStatus_UpdateState,

@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { Cluster, Node, Version } from "../../model/generated/types.ts";
 import type { Store } from "../store/store.ts";
 import { checkVersion } from "../validation/refuse.ts";

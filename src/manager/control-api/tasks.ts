@@ -5,7 +5,7 @@ import {
   type ListTasksRequest_Filters,
   type Task,
 } from "../../model/generated/types.ts";
-import { taskName } from "../../model/task-name.ts";
+import { taskName } from "../../model/task/task-name.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import type { ReadTx } from "../store/store.ts";

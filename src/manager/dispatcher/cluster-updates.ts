@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { Cluster, EncryptionKey, WeightedPeer } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";

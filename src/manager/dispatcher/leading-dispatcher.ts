@@ -1,7 +1,7 @@
 import type { Prng } from "../../base/prng.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { Duration, TaskStatus } from "../../model/generated/types.ts";
-import { withShortTexts } from "../../model/task-status.ts";
+import { withShortTexts } from "../../model/task/task-status.ts";
 import { durationOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";

@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generated/types.ts";
 import type { Node, NodeDescription, NodeStatus } from "../../model/generated/types.ts";

@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import { TaskState } from "../../model/generated/types.ts";
 import type { LogSelector, Task } from "../../model/generated/types.ts";
-import { isTerminal } from "../../model/task-state.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
 import type { ReadTx } from "../store/store.ts";
 
 /** Refuses a selector that selects nothing, or what does not exist. */

@@ -3,7 +3,7 @@ import {
   MAX_SERVICE_TASKS,
   MAX_UNASSIGNED_TASKS,
   requestedTasks,
-} from "../../model/task-limits.ts";
+} from "../../model/task/task-limits.ts";
 import { isUnassigned, isWanted } from "./task-order.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import {
   TaskState,

@@ -6,7 +6,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { drainLimitMs, drainsStartFirst } from "../../model/labels/service-options.ts";
-import { spanText } from "../../model/span.ts";
+import { spanText } from "../../model/duration-text.ts";
 import { availabilityOf, isDown } from "./node-fitness.ts";
 import { byAge, createdAtMs, hasSpecVersion, isWanted, stateOf } from "./task-order.ts";
 

@@ -1,5 +1,5 @@
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
-import { isTerminal } from "../../model/task-state.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
 import { endedByItself } from "./restart.ts";
 import { byAge, hasSpecVersion, isUnassigned, isWanted, newestOf, stateOf } from "./task-order.ts";
 

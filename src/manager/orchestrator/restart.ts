@@ -5,7 +5,7 @@ import {
   type Node,
   type Task,
 } from "../../model/generated/types.ts";
-import { isTerminal } from "../../model/task-state.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
 import { durationMs } from "../../model/time.ts";
 import { isAccomplished } from "./mode.ts";
 import { availabilityOf, isDown, mustLeave } from "./node-fitness.ts";

@@ -1,5 +1,5 @@
 import { TaskState, type Task } from "../../model/generated/types.ts";
-import { isTerminal } from "../../model/task-state.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
 import { timestampMs } from "../../model/time.ts";
 
 /** How far the task got. */

@@ -11,8 +11,8 @@ import {
   type UpdateConfig,
 } from "../../model/generated/types.ts";
 import { updateLimitMs } from "../../model/labels/service-options.ts";
-import { spanText } from "../../model/span.ts";
-import { taskStateName } from "../../model/task-state.ts";
+import { spanText } from "../../model/duration-text.ts";
+import { taskStateName } from "../../model/task/task-state.ts";
 import { durationMs, durationOf, timestampMs } from "../../model/time.ts";
 import { isDirty } from "./dirty.ts";
 import { availabilityOf, mustLeave } from "./node-fitness.ts";

@@ -1,5 +1,5 @@
 import type { Task } from "../../model/generated/types.ts";
-import { taskName } from "../../model/task-name.ts";
+import { taskName } from "../../model/task/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
 
 /** Shorter beginnings of ids are words as well, and mean something else. */

@@ -8,7 +8,7 @@ import {
   type PassageCall,
   type Task,
 } from "../../model/generated/types.ts";
-import { taskName } from "../../model/task-name.ts";
+import { taskName } from "../../model/task/task-name.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, untilAborted, withDeadline } from "../../system/async/deadline.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";

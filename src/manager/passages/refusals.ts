@@ -2,7 +2,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { NodeStatus_State, type Node, type Task } from "../../model/generated/types.ts";
 import { forbidsRemoteContainers } from "../../model/labels/remote-containers.ts";
-import { taskName } from "../../model/task-name.ts";
+import { taskName } from "../../model/task/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
 
 /** Throws where the cluster as a whole forbids to reach containers on other nodes. */

@@ -1,4 +1,4 @@
-import { ownValue } from "../../base/own-value.ts";
+import { ownValue } from "../../base/object/own-value.ts";
 import type { Annotations } from "../../model/generated/types.ts";
 import type { NamedTable } from "./store.ts";
 

@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { Service, Task, Version } from "../../model/generated/types.ts";
 
 /** The parts of a task that are alike in all tasks of a service. */

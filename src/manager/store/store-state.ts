@@ -1,5 +1,5 @@
-import { deepFreeze } from "../../base/deep-freeze.ts";
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepFreeze } from "../../base/object/deep-freeze.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { makeStoreSnapshot, type StoreSnapshot } from "../../model/generated/types.ts";
 import { OBJECT_KINDS, type Action, type ActionOf } from "./action.ts";
 import { Batch, performAll } from "./batch.ts";

@@ -1,4 +1,4 @@
-import { deepFreeze } from "../../base/deep-freeze.ts";
+import { deepFreeze } from "../../base/object/deep-freeze.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { makeMeta, makeVersion, type Meta, type Timestamp } from "../../model/generated/types.ts";
 import { timestampMs, timestampOf } from "../../model/time.ts";

@@ -1,5 +1,9 @@
 import type { ServiceSpec } from "../../model/generated/types.ts";
-import { MAX_CLUSTER_TASKS, MAX_SERVICE_TASKS, requestedTasks } from "../../model/task-limits.ts";
+import {
+  MAX_CLUSTER_TASKS,
+  MAX_SERVICE_TASKS,
+  requestedTasks,
+} from "../../model/task/task-limits.ts";
 import type { ReadTx } from "../store/store.ts";
 import { invalid } from "./refuse.ts";
 

@@ -1,5 +1,5 @@
 import { UpdateConfig_UpdateOrder, type Service, type ServiceSpec } from "../generated/types.ts";
-import { parseSpanMs } from "../span.ts";
+import { parseSpanMs } from "../duration-text.ts";
 
 // What Swarm's specs have no field for is said by labels of the service (not of its containers),
 // which every manager and every tool carries along.

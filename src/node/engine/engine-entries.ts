@@ -1,4 +1,4 @@
-import type { TableEntry } from "../../gossip/core/own-tables.ts";
+import type { TableEntry } from "../../gossip/core/local-tables.ts";
 import { isIngress } from "../../manager/allocator/attachments.ts";
 import type { Carriers } from "../../manager/assignment/network-usage.ts";
 import {

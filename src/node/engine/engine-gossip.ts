@@ -2,7 +2,7 @@ import { hostOf } from "../membership/addresses.ts";
 import { messageOf } from "../../base/errors.ts";
 import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";
-import type { Published } from "../../gossip/publishing.ts";
+import type { Published } from "../../gossip/publisher.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { Carriers } from "../../manager/assignment/network-usage.ts";
 import { NodeStatus_State } from "../../model/generated/types.ts";

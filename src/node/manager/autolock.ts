@@ -2,7 +2,7 @@ import { managerUnlockKey } from "../../model/unlock-key.ts";
 import type { Store } from "../../manager/store/store.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { StorageFailure } from "../../system/storage.ts";
+import { StorageFailure } from "../../system/storage/storage.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 

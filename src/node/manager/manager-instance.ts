@@ -13,7 +13,7 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import { newRaftId, type Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import type { Dialer } from "../../system/rpc.ts";
-import type { Storage } from "../../system/storage.ts";
+import type { Storage } from "../../system/storage/storage.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
 import type { ClusterSeed } from "./initial-objects.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";

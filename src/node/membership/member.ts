@@ -16,7 +16,7 @@ import { childController } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
-import { StorageFailure, type Storage } from "../../system/storage.ts";
+import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { runAgent } from "../../worker/agent/agent.ts";

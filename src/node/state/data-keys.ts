@@ -2,7 +2,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { LOG_REMEDY } from "../../raft/disk/records.ts";
 import { DATA_KEY_BYTES, aesCipher } from "../../security/value-cipher.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
-import type { Keyring, ValueCipher } from "../../system/value-cipher.ts";
+import type { Keyring, ValueCipher } from "../../system/storage/value-cipher.ts";
 import { REAL_KEY_FILES, type KeyFiles } from "./key-files.ts";
 import type { KeyVault } from "./key-vault.ts";
 

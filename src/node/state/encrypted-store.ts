@@ -1,5 +1,5 @@
-import { EncryptedStorage, isEncrypted } from "../../system/encrypted-storage.ts";
-import type { Storage } from "../../system/storage.ts";
+import { EncryptedStorage, isEncrypted } from "../../system/storage/encrypted-storage.ts";
+import type { Storage } from "../../system/storage/storage.ts";
 import { DataKeys, type DataKeysOptions } from "./data-keys.ts";
 
 export interface EncryptedStore {

@@ -1,6 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import { DATA_KEY_BYTES, aesCipher } from "../../security/value-cipher.ts";
-import type { ValueCipher } from "../../system/value-cipher.ts";
+import type { ValueCipher } from "../../system/storage/value-cipher.ts";
 import { REAL_KEY_FILES, type KeyFiles } from "./key-files.ts";
 
 const PLACE = "vault";

@@ -1,6 +1,6 @@
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { Log } from "../../system/log.ts";
-import type { Storage } from "../../system/storage.ts";
+import type { Storage } from "../../system/storage/storage.ts";
 import type { NodeState } from "./state-file.ts";
 
 /** What a member keeps on disk: a `StateDirectory` in life, simulated disks in simulation. */

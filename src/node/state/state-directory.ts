@@ -15,7 +15,7 @@ import {
   writeFileAtomically,
 } from "../../system/real/files.ts";
 import { openLevelStorage } from "../../system/real/storage.ts";
-import { StorageFailure, type Storage } from "../../system/storage.ts";
+import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
 import { readCredentials, writeCredentials } from "./credential-files.ts";
 import { DataKeys, RAFT_LOG, TASK_JOURNAL, type DataKeysOptions } from "./data-keys.ts";

@@ -1,5 +1,5 @@
 import type { RaftMember } from "../../model/generated/types.ts";
-import type { Storage } from "../../system/storage.ts";
+import type { Storage } from "../../system/storage/storage.ts";
 import { JoinResponseCodec } from "../../wire/generated/codecs.ts";
 import {
   NO_ENTRY,

@@ -1,6 +1,6 @@
 import { assert, must } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
-import type { Storage, StorageChange } from "../../system/storage.ts";
+import type { Storage, StorageChange } from "../../system/storage/storage.ts";
 import { JoinResponseCodec } from "../../wire/generated/codecs.ts";
 import type { StoredLog } from "../core/log.ts";
 import {

@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
-import type { Storage, StorageChange } from "../../system/storage.ts";
+import type { Storage, StorageChange } from "../../system/storage/storage.ts";
 import type { StoredPieces } from "../core/messages.ts";
 import { KEYS, pieceKey, placeKey, wholeSnapshotKey } from "./record-keys.ts";
 import { damaged, packPiece, packStored, unpackPiece, unseal } from "./records.ts";

@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
 import type { Clock } from "../../system/clock.ts";
-import { StorageFailure } from "../../system/storage.ts";
+import { StorageFailure } from "../../system/storage/storage.ts";
 import type { Compaction } from "../disk/compaction.ts";
 import type {
   EntryId,

@@ -2,7 +2,7 @@ import { constants } from "node:fs";
 import { access, mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { OperationalError, messageOf } from "../../base/errors.ts";
-import { StorageFailure } from "../storage.ts";
+import { StorageFailure } from "../storage/storage.ts";
 
 /** Who may read a file that is written. */
 export type Secrecy = "secret" | "open";

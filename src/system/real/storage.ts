@@ -2,12 +2,17 @@ import { access } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Level } from "level";
 import { OperationalError, messageOf } from "../../base/errors.ts";
-import { FailStop } from "../fail-stop.ts";
-import { StorageFailure, type Storage, type StorageChange, type StorageRange } from "../storage.ts";
+import { FailStop } from "../storage/fail-stop.ts";
+import {
+  StorageFailure,
+  type Storage,
+  type StorageChange,
+  type StorageRange,
+} from "../storage/storage.ts";
 import { SerialQueue } from "../async/serial-queue.ts";
 import { syncDirectory } from "./files.ts";
-import { DamagedFiles, checkLevelFiles, type TornTail } from "./level-check.ts";
-import { LogPreallocation } from "./log-preallocation.ts";
+import { DamagedFiles, checkLevelFiles, type TornTail } from "./leveldb/level-check.ts";
+import { LogPreallocation } from "./leveldb/log-preallocation.ts";
 
 export interface OpenOptions {
   /** Create the database where there is none. A node that has been initialised says false. */

@@ -4,7 +4,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
-import type { Storage } from "../../system/storage.ts";
+import type { Storage } from "../../system/storage/storage.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { CarriedNetworks } from "./carried-networks.ts";

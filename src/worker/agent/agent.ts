@@ -3,7 +3,7 @@ import type { Prng } from "../../base/prng.ts";
 import { TaskState } from "../../model/generated/types.ts";
 import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
 import { attemptTimeoutMs } from "../../model/reconnect.ts";
-import { isTerminal } from "../../model/task-state.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
 import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";

@@ -3,7 +3,7 @@ import {
   makeAttachNetworkRequest,
   makeNetworkAttachmentConfig,
 } from "../../model/generated/types.ts";
-import type { AskedNetwork } from "../../model/labels/asked-networks.ts";
+import type { AskedNetwork } from "../../model/labels/requested-networks.ts";
 import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";

@@ -1,7 +1,7 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { makeUpdateTaskStatusRequest } from "../../model/generated/types.ts";
 import type { TaskStatus } from "../../model/generated/types.ts";
-import { withShortTexts } from "../../model/task-status.ts";
+import { withShortTexts } from "../../model/task/task-status.ts";
 import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";

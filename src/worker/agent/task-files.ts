@@ -12,7 +12,7 @@ import type {
   Secret,
   Task,
 } from "../../model/generated/types.ts";
-import { filePlaces, type FilePlace, type TaskFile } from "../../model/task-file.ts";
+import { filePlaces, type FilePlace, type TaskFile } from "../../model/task/task-file.ts";
 import { templateContext } from "../task/expand-task.ts";
 
 /** The secrets and configs that this node was given. */

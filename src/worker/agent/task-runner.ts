@@ -1,6 +1,6 @@
 import { InvariantError } from "../../base/assert.ts";
 import { messageOf } from "../../base/errors.ts";
-import { isTerminal, taskStateName } from "../../model/task-state.ts";
+import { isTerminal, taskStateName } from "../../model/task/task-state.ts";
 import type { Task, TaskState, TaskStatus } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";

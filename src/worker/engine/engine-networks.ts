@@ -1,4 +1,4 @@
-import type { AskedNetwork } from "../../model/labels/asked-networks.ts";
+import type { AskedNetwork } from "../../model/labels/requested-networks.ts";
 
 /** One of this node's networks as the engine shall have it: a bridge of its own kind. */
 export interface EngineNetwork {

@@ -10,7 +10,7 @@ import type {
   Timestamp,
 } from "../../model/generated/types.ts";
 
-import type { TaskFile } from "../../model/task-file.ts";
+import type { TaskFile } from "../../model/task/task-file.ts";
 
 /**
  * What runs tasks on this node: Docker Engine, plain processes, or a simulation.

@@ -1,4 +1,4 @@
-import { isRecord } from "../../base/is-record.ts";
+import { isRecord } from "../../base/object/is-record.ts";
 
 /**
  * A way into JSON that another program wrote: what is missing or of another type reads as nothing,

@@ -18,7 +18,7 @@ import type {
   NodeDescription,
   Task,
 } from "../../model/generated/types.ts";
-import { filePlaces, type TaskFile } from "../../model/task-file.ts";
+import { filePlaces, type TaskFile } from "../../model/task/task-file.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";

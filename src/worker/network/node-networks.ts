@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import type { NetworkFinding, OverlayChange } from "../../model/generated/types.ts";
 import type { Log } from "../../system/log.ts";

@@ -4,7 +4,7 @@ import { TemplateBudget } from "../../base/template/budget.ts";
 import { executeTemplate } from "../../base/template/execute.ts";
 import { parseTemplate } from "../../base/template/parse.ts";
 import { TASK_FUNCTIONS } from "../../base/template/task-functions.ts";
-import { taskName } from "../../model/task-name.ts";
+import { taskName } from "../../model/task/task-name.ts";
 import type { ContainerSpec, Mount, NodeDescription, Task } from "../../model/generated/types.ts";
 
 /** A template that makes no sense; caught where expanding begins. */

@@ -1,4 +1,4 @@
-import { isTerminal } from "../../model/task-state.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
 import { TaskState } from "../../model/generated/types.ts";
 import type { Task } from "../../model/generated/types.ts";
 

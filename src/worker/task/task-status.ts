@@ -1,5 +1,5 @@
 import { unreachable } from "../../base/assert.ts";
-import { deepEqual } from "../../base/deep-equal.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { TaskState, makeTaskStatus } from "../../model/generated/types.ts";
 import type { ContainerStatus, PortStatus, Task, TaskStatus } from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";

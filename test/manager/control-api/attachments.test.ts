@@ -9,7 +9,7 @@ import {
   makeDetachNetworkRequest,
   makeNetworkAttachmentConfig,
 } from "../../../src/model/generated/types.ts";
-import { taskName } from "../../../src/model/task-name.ts";
+import { taskName } from "../../../src/model/task/task-name.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { ResourceAllocatorService } from "../../../src/wire/generated/services.ts";
 import { SimEntropy } from "../../sim/entropy.ts";

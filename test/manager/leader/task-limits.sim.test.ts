@@ -1,5 +1,5 @@
 import test from "ava";
-import { MAX_UNASSIGNED_TASKS } from "../../../src/model/task-limits.ts";
+import { MAX_UNASSIGNED_TASKS } from "../../../src/model/task/task-limits.ts";
 import {
   makeContainerSpec,
   makeTaskSpec,

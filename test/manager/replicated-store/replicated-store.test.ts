@@ -1,5 +1,5 @@
 import test from "ava";
-import { deepEqual } from "../../../src/base/deep-equal.ts";
+import { deepEqual } from "../../../src/base/object/deep-equal.ts";
 import { OperationalError } from "../../../src/base/errors.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { encodeActions } from "../../../src/manager/replicated-store/entry.ts";

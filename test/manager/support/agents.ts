@@ -1,5 +1,5 @@
 import { TaskState, makeTaskStatus, type Task } from "../../../src/model/generated/types.ts";
-import { isTerminal } from "../../../src/model/task-state.ts";
+import { isTerminal } from "../../../src/model/task/task-state.ts";
 import { timestampOf } from "../../../src/model/time.ts";
 import type { Store } from "../../../src/manager/store/store.ts";
 import type { Clock } from "../../../src/system/clock.ts";

@@ -18,7 +18,7 @@ import {
   type ServiceSpec,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { isTerminal } from "../../../src/model/task-state.ts";
+import { isTerminal } from "../../../src/model/task/task-state.ts";
 import type { SimProcess } from "../../sim/process.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { Agents } from "./agents.ts";

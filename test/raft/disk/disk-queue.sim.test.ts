@@ -3,7 +3,7 @@ import { errorCodeOf } from "../../../src/base/errors.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
 import { DiskQueue } from "../../../src/raft/disk/disk-queue.ts";
 import { LogStore } from "../../../src/raft/disk/log-store.ts";
-import type { Storage } from "../../../src/system/storage.ts";
+import type { Storage } from "../../../src/system/storage/storage.ts";
 import { SimDisk } from "../../sim/disk.ts";
 import { Simulation } from "../../sim/simulation.ts";
 

@@ -5,7 +5,7 @@ import type { Entry, Snapshot } from "../../../src/raft/core/messages.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
 import { LogStore, mergeWrites } from "../../../src/raft/disk/log-store.ts";
 import { seal } from "../../../src/raft/disk/records.ts";
-import type { Storage } from "../../../src/system/storage.ts";
+import type { Storage } from "../../../src/system/storage/storage.ts";
 import { CALM_DISK, SimDisk } from "../../sim/disk.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { text } from "../support/lab-member.ts";

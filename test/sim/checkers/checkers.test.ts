@@ -18,7 +18,7 @@ import {
   type Secret,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import type { TaskFile } from "../../../src/model/task-file.ts";
+import type { TaskFile } from "../../../src/model/task/task-file.ts";
 import { MemoryStore } from "../../support/memory-store.ts";
 import { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
 import { DataChecker } from "./data.ts";

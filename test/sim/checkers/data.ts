@@ -1,8 +1,8 @@
 import { assert } from "../../../src/base/assert.ts";
-import { deepEqual } from "../../../src/base/deep-equal.ts";
+import { deepEqual } from "../../../src/base/object/deep-equal.ts";
 import type { Commit, ReadTx } from "../../../src/manager/store/store.ts";
 import type { Task, TaskSpec } from "../../../src/model/generated/types.ts";
-import type { TaskFile } from "../../../src/model/task-file.ts";
+import type { TaskFile } from "../../../src/model/task/task-file.ts";
 import type { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
 
 /** `secret/ID` or `config/ID` of all that a task's container refers to. */

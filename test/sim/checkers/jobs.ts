@@ -1,7 +1,7 @@
 import { assert } from "../../../src/base/assert.ts";
 import type { Change, Commit, ReadTx } from "../../../src/manager/store/store.ts";
 import { TaskState, type Service, type Task } from "../../../src/model/generated/types.ts";
-import { isTerminal } from "../../../src/model/task-state.ts";
+import { isTerminal } from "../../../src/model/task/task-state.ts";
 import { growth, stateOf } from "./tasks.ts";
 
 type TaskChange = Extract<Change, { kind: "task" }>;

@@ -1,6 +1,6 @@
 import { drainsStartFirst } from "../../../src/model/labels/service-options.ts";
 import { assert } from "../../../src/base/assert.ts";
-import { deepEqual } from "../../../src/base/deep-equal.ts";
+import { deepEqual } from "../../../src/base/object/deep-equal.ts";
 import type { Change, Commit, ReadTx } from "../../../src/manager/store/store.ts";
 import {
   TaskState,
@@ -8,7 +8,7 @@ import {
   type Service,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { taskStateName } from "../../../src/model/task-state.ts";
+import { taskStateName } from "../../../src/model/task/task-state.ts";
 
 /** Whether its manager wants the task to run, as far as it knows of it. */
 export function isWanted(task: Task): boolean {

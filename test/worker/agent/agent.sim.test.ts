@@ -1,6 +1,6 @@
 import test from "ava";
 import type { Prng } from "../../../src/base/prng.ts";
-import { isTerminal } from "../../../src/model/task-state.ts";
+import { isTerminal } from "../../../src/model/task/task-state.ts";
 import {
   TaskState,
   makeContainerSpec,

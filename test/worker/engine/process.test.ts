@@ -12,7 +12,7 @@ import {
   makeSecretReference,
 } from "../../../src/model/generated/types.ts";
 import type { ContainerSpec } from "../../../src/model/generated/types.ts";
-import { filePlaces } from "../../../src/model/task-file.ts";
+import { filePlaces } from "../../../src/model/task/task-file.ts";
 import { durationOf } from "../../../src/model/time.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { isTemporary } from "../../../src/worker/engine/engine.ts";

@@ -1,6 +1,6 @@
 import test from "ava";
 import fc from "fast-check";
-import { isTerminal } from "../../../src/model/task-state.ts";
+import { isTerminal } from "../../../src/model/task/task-state.ts";
 import { TaskState, makeTask, makeTaskStatus } from "../../../src/model/generated/types.ts";
 import { nextStep } from "../../../src/worker/task/next-step.ts";
 import type { Step } from "../../../src/worker/task/next-step.ts";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../base/is-record.ts";
+import { isRecord } from "../../../base/object/is-record.ts";
 import { badRequest } from "../../api-error.ts";
 import { orNull, type SchemaBuilder, type JsonSchema } from "./schema.ts";
 

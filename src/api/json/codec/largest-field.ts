@@ -1,4 +1,4 @@
-import { isRecord } from "../../../base/is-record.ts";
+import { isRecord } from "../../../base/object/is-record.ts";
 import { stringifyJson } from "../../../base/json.ts";
 
 /** Path of the value that takes up most of a JSON value, such as `TaskTemplate.ContainerSpec.Env`. */

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../base/is-record.ts";
+import { isRecord } from "../../../base/object/is-record.ts";
 import type { Integer } from "../../../base/integer.ts";
 import type { Duration } from "../../../model/generated/types.ts";
 import { badRequest } from "../../api-error.ts";

@@ -1,5 +1,5 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
-import { isTerminal } from "../../../model/task-state.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 import { isDown } from "../../orchestrator/node-fitness.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";

@@ -1,5 +1,5 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
-import { isTerminal } from "../../../model/task-state.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 import { tasksInPlaceOf } from "../../orchestrator/explain/cluster-view.ts";
 import { reapable } from "../../orchestrator/reap.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";

@@ -1,5 +1,5 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
-import { isTerminal } from "../../../model/task-state.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 import { departureCause, successionCause } from "../../orchestrator/explain/cause.ts";
 import { leavesGracefully } from "../../orchestrator/drain.ts";
 import { finalState, isAccomplished, isJob, isPerNode } from "../../orchestrator/mode.ts";

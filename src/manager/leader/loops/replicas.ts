@@ -1,6 +1,6 @@
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
-import { MAX_STORED_TASKS } from "../../../model/task-limits.ts";
+import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/global.ts";
 import { reconcileGlobalJob, reconcileReplicatedJob } from "../../orchestrator/jobs.ts";

@@ -1,5 +1,9 @@
 import type { Service } from "../../../model/generated/types.ts";
-import { MAX_SERVICE_TASKS, MAX_STORED_TASKS, requestedTasks } from "../../../model/task-limits.ts";
+import {
+  MAX_SERVICE_TASKS,
+  MAX_STORED_TASKS,
+  requestedTasks,
+} from "../../../model/task/task-limits.ts";
 import type { Log } from "../../../system/log.ts";
 
 /** Reports services that do not get all of their tasks because of a limit, each once until that has changed. */

@@ -5,7 +5,7 @@ import {
   makeUpdateStatus,
   type Service,
 } from "../../../model/generated/types.ts";
-import { isTerminal } from "../../../model/task-state.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { hasSpecVersion, isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
 import {

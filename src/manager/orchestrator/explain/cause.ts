@@ -1,5 +1,5 @@
 import { NodeSpec_Availability, type Task } from "../../../model/generated/types.ts";
-import { isTerminal, taskStateName } from "../../../model/task-state.ts";
+import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { availabilityOf, isDown } from "../node-fitness.ts";
 import { endedByItself, restartsCounted } from "../restart.ts";

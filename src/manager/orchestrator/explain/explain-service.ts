@@ -4,8 +4,8 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
-import { isTerminal } from "../../../model/task-state.ts";
-import { spanText } from "../../../model/span.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { spanText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { isDirty } from "../dirty.ts";

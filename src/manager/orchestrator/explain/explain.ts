@@ -1,7 +1,7 @@
 import { createdBecause, stoppedBecause } from "../../../model/labels/task-cause.ts";
 import { drainLimitMs } from "../../../model/labels/service-options.ts";
-import { spanText } from "../../../model/span.ts";
-import { taskStateName, isTerminal } from "../../../model/task-state.ts";
+import { spanText } from "../../../model/duration-text.ts";
+import { taskStateName, isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs } from "../../../model/time.ts";
 import {
   RestartPolicy_RestartCondition,

@@ -12,7 +12,7 @@ import type {
   PortConfig,
   Task,
 } from "../../../model/generated/types.ts";
-import { taskName } from "../../../model/task-name.ts";
+import { taskName } from "../../../model/task/task-name.ts";
 import { durationMs } from "../../../model/time.ts";
 import { mountOf } from "./container-mounts.ts";
 import { securityOptions } from "./container-privileges.ts";

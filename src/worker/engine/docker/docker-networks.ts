@@ -1,6 +1,6 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
-import { ASKING_LABEL, parseAskedNetworks } from "../../../model/labels/asked-networks.ts";
+import { ASKING_LABEL, parseAskedNetworks } from "../../../model/labels/requested-networks.ts";
 import { OWNER_LABEL } from "./container-config.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {

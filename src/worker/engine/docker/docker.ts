@@ -5,8 +5,8 @@ import type {
   NodeDescription,
   Task,
 } from "../../../model/generated/types.ts";
-import { filePlaces, type TaskFile } from "../../../model/task-file.ts";
-import { taskName } from "../../../model/task-name.ts";
+import { filePlaces, type TaskFile } from "../../../model/task/task-file.ts";
+import { taskName } from "../../../model/task/task-name.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { AttachedContainers } from "./attached-containers.ts";

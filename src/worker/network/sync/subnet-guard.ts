@@ -1,4 +1,4 @@
-import { deepEqual } from "../../../base/deep-equal.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { OperationalError } from "../../../base/errors.ts";
 import type { Log } from "../../../system/log.ts";
 import type { EngineNetwork, EngineNetworks } from "../../engine/engine-networks.ts";

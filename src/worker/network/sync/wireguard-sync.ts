@@ -1,4 +1,4 @@
-import { deepEqual } from "../../../base/deep-equal.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { Entropy } from "../../../system/entropy.ts";
 import type { Log } from "../../../system/log.ts";

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import test from "ava";
 import fc from "fast-check";
-import { deepEqual } from "../../src/base/deep-equal.ts";
-import { holds } from "../support/properties.ts";
+import { deepEqual } from "../../../src/base/object/deep-equal.ts";
+import { holds } from "../../support/properties.ts";
 
 const data = fc.letrec((tie) => ({
   value: fc.oneof(

@@ -1,4 +1,4 @@
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 
 /** One change of a batch. Keys sort by their UTF-8 bytes: pad numbers. */
 export type StorageChange =

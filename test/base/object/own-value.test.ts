@@ -1,6 +1,6 @@
 import test from "ava";
-import { ownValue } from "../../src/base/own-value.ts";
-import { hasLabels } from "../../src/manager/store/filters.ts";
+import { ownValue } from "../../../src/base/object/own-value.ts";
+import { hasLabels } from "../../../src/manager/store/filters.ts";
 
 test("ownValue: returns what was put there, and nothing that objects inherit", (t) => {
   t.is(ownValue({ a: 1 }, "a"), 1);

@@ -2,10 +2,10 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync } from
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { checkLevelFiles } from "../../../src/system/real/level-check.ts";
-import { LogPreallocation } from "../../../src/system/real/log-preallocation.ts";
-import { openLevelStorage } from "../../../src/system/real/storage.ts";
-import type { Storage, StorageChange } from "../../../src/system/storage.ts";
+import { checkLevelFiles } from "../../../../src/system/real/leveldb/level-check.ts";
+import { LogPreallocation } from "../../../../src/system/real/leveldb/log-preallocation.ts";
+import { openLevelStorage } from "../../../../src/system/real/storage.ts";
+import type { Storage, StorageChange } from "../../../../src/system/storage/storage.ts";
 
 const KB = 1024;
 

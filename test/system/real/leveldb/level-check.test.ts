@@ -9,10 +9,14 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { DamagedFiles, checkLevelFiles, logsOf } from "../../../src/system/real/level-check.ts";
-import { readLog } from "../../../src/system/real/level-log.ts";
-import { openLevelStorage } from "../../../src/system/real/storage.ts";
-import type { Storage } from "../../../src/system/storage.ts";
+import {
+  DamagedFiles,
+  checkLevelFiles,
+  logsOf,
+} from "../../../../src/system/real/leveldb/level-check.ts";
+import { readLog } from "../../../../src/system/real/leveldb/level-log.ts";
+import { openLevelStorage } from "../../../../src/system/real/storage.ts";
+import type { Storage } from "../../../../src/system/storage/storage.ts";
 
 // Real LevelDB databases, damaged byte by byte.
 

@@ -1,6 +1,6 @@
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf } from "../../base/errors.ts";
+import { messageOf } from "../../../base/errors.ts";
 import { readLog, type LogContents } from "./level-log.ts";
 import { liveFiles } from "./level-manifest.ts";
 import { checkTable } from "./level-table.ts";

@@ -1,6 +1,6 @@
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { StorageChange } from "../storage.ts";
+import type { StorageChange } from "../../storage/storage.ts";
 import { logsOf } from "./level-check.ts";
 
 /** Zeros written at a time: some hundred small batches. */

@@ -1,4 +1,4 @@
-import type { ServiceSpec } from "./generated/types.ts";
+import type { ServiceSpec } from "../generated/types.ts";
 
 /** Most tasks that one service may ask for. */
 export const MAX_SERVICE_TASKS = 100_000;

@@ -1,5 +1,5 @@
 import test from "ava";
-import { OwnTables, type TableEntry } from "../../../src/gossip/core/own-tables.ts";
+import { OwnTables, type TableEntry } from "../../../src/gossip/core/local-tables.ts";
 import {
   NetworkdbTableEvent_Type,
   type NetworkdbTableEvent,

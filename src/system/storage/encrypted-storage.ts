@@ -1,4 +1,4 @@
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 import type { Storage, StorageChange, StorageRange } from "./storage.ts";
 import type { Keyring } from "./value-cipher.ts";
 

@@ -1,7 +1,7 @@
 import test from "ava";
 import { NetworkTable } from "../../src/gossip/core/network-table.ts";
-import type { TableEntry } from "../../src/gossip/core/own-tables.ts";
-import { Publishing, type Published } from "../../src/gossip/publishing.ts";
+import type { TableEntry } from "../../src/gossip/core/local-tables.ts";
+import { Publishing, type Published } from "../../src/gossip/publisher.ts";
 import {
   NetworkdbGossipMessage_Type,
   NetworkdbNetworkEvent_Type,

@@ -1,5 +1,5 @@
 import test from "ava";
-import { parseSpanMs, spanText } from "../../src/model/span.ts";
+import { parseSpanMs, spanText } from "../../src/model/duration-text.ts";
 
 test("spanText: says a span in its largest unit", (t) => {
   const said = [0, 850, 4200, 12_000, 90_000, 12 * 60_000, 3 * 3_600_000, 50 * 3_600_000];

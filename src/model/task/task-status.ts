@@ -1,5 +1,5 @@
-import { shortened } from "../base/text.ts";
-import type { TaskStatus } from "./generated/types.ts";
+import { shortened } from "../../base/text.ts";
+import type { TaskStatus } from "../generated/types.ts";
 
 /**
  * Longest text in a task's status. Errors of the engine may quote a whole command line, every manager keeps them in

@@ -1,4 +1,4 @@
-import { TaskState } from "./generated/types.ts";
+import { TaskState } from "../generated/types.ts";
 
 // A task's observed state only grows: of two observations the greater is the newer. The numbers
 // leave gaps on purpose. Source: swarmkit api/types.proto.

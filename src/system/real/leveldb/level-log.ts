@@ -1,4 +1,4 @@
-import { crc32c } from "../../base/crc32c.ts";
+import { crc32c } from "../../../base/crc32c.ts";
 
 /**
  * LevelDB's logs, read as it reads them but with no leniency: LevelDB itself drops whatever has a

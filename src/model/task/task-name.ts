@@ -1,4 +1,4 @@
-import type { Task } from "./generated/types.ts";
+import type { Task } from "../generated/types.ts";
 
 /**
  * The task's name, which its container carries: `service.slot.taskid`, with the node's id instead

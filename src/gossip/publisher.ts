@@ -20,7 +20,7 @@ import {
   NetworkdbTableEventCodec,
 } from "../wire/generated/codecs.ts";
 import type { NetworkTable } from "./core/network-table.ts";
-import { OwnTables, type TableEntry } from "./core/own-tables.ts";
+import { OwnTables, type TableEntry } from "./core/local-tables.ts";
 
 /** What a member wants to be known of networks. */
 export interface Published {

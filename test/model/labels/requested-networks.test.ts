@@ -2,7 +2,7 @@ import test from "ava";
 import {
   formatAskedNetworks,
   parseAskedNetworks,
-} from "../../../src/model/labels/asked-networks.ts";
+} from "../../../src/model/labels/requested-networks.ts";
 
 test("asked networks: names with commas between them, each with its aliases", (t) => {
   t.deepEqual(parseAskedNetworks(" back, front:www: shop ,"), [

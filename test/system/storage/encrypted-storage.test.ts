@@ -10,16 +10,16 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { OperationalError } from "../../src/base/errors.ts";
-import { KeyVault } from "../../src/node/state/key-vault.ts";
-import { DataKeys, RAFT_LOG, type DataKeysOptions } from "../../src/node/state/data-keys.ts";
-import { openEncrypted } from "../../src/node/state/encrypted-store.ts";
-import type { EncryptedStorage } from "../../src/system/encrypted-storage.ts";
-import { realEntropy } from "../../src/system/real/entropy.ts";
-import { openLevelStorage } from "../../src/system/real/storage.ts";
-import type { Storage } from "../../src/system/storage.ts";
-import { put, read, storageConformance } from "../conformance/storage.ts";
-import { PowerCut } from "../support/power-cut.ts";
+import { OperationalError } from "../../../src/base/errors.ts";
+import { KeyVault } from "../../../src/node/state/key-vault.ts";
+import { DataKeys, RAFT_LOG, type DataKeysOptions } from "../../../src/node/state/data-keys.ts";
+import { openEncrypted } from "../../../src/node/state/encrypted-store.ts";
+import type { EncryptedStorage } from "../../../src/system/storage/encrypted-storage.ts";
+import { realEntropy } from "../../../src/system/real/entropy.ts";
+import { openLevelStorage } from "../../../src/system/real/storage.ts";
+import type { Storage } from "../../../src/system/storage/storage.ts";
+import { put, read, storageConformance } from "../../conformance/storage.ts";
+import { PowerCut } from "../../support/power-cut.ts";
 
 // Real ciphers, keys and LevelDB.
 

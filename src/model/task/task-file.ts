@@ -1,4 +1,4 @@
-import type { ContainerSpec } from "./generated/types.ts";
+import type { ContainerSpec } from "../generated/types.ts";
 
 /** Where a task finds a secret or a config as a file. */
 export interface FilePlace {
