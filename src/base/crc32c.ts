@@ -58,13 +58,13 @@ function makeTables(): Tables {
     for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0x82f6_3b78 : crc >>> 1;
     first[byte] = crc;
   }
-  const after = (table: Int32Array): Int32Array =>
+  const nextTable = (table: Int32Array): Int32Array =>
     table.map((crc) => (crc >>> 8) ^ entryOf(first, crc & 0xff));
-  const second = after(first);
-  const third = after(second);
-  const fourth = after(third);
-  const fifth = after(fourth);
-  const sixth = after(fifth);
-  const seventh = after(sixth);
-  return [first, second, third, fourth, fifth, sixth, seventh, after(seventh)];
+  const second = nextTable(first);
+  const third = nextTable(second);
+  const fourth = nextTable(third);
+  const fifth = nextTable(fourth);
+  const sixth = nextTable(fifth);
+  const seventh = nextTable(sixth);
+  return [first, second, third, fourth, fifth, sixth, seventh, nextTable(seventh)];
 }

@@ -36,16 +36,17 @@ export function findLargeIntegers(json: string, limits: JsonLimits): readonly Sp
       if (end - at >= MIN_DIGITS && isLargeInteger(json.slice(at, end))) found.push([at, end]);
       at = end - 1;
     } else if (char === 0x5b || char === 0x7b) {
-      if (++depth > limits.depth) throw beyond(`it is nested deeper than ${limits.depth} levels`);
+      if (++depth > limits.depth)
+        throw limitError(`it is nested deeper than ${limits.depth} levels`);
       if (++objects > limits.objects) {
-        throw beyond(`it has more than ${limits.objects} objects and lists`);
+        throw limitError(`it has more than ${limits.objects} objects and lists`);
       }
     } else if (char === 0x5d || char === 0x7d) depth--;
   }
   return found;
 }
 
-function beyond(limit: string): SyntaxError {
+function limitError(limit: string): SyntaxError {
   return new SyntaxError(limit);
 }
 
@@ -64,7 +65,7 @@ function isEscaped(json: string, at: number, start: number): boolean {
 
 function endOfNumber(json: string, start: number): number {
   let end = start;
-  while (end < json.length && isOfNumber(json.charCodeAt(end))) end++;
+  while (end < json.length && isNumberChar(json.charCodeAt(end))) end++;
   return end;
 }
 
@@ -73,7 +74,7 @@ function isDigit(char: number): boolean {
 }
 
 /** A digit, a point, a sign, or the letter of an exponent. */
-function isOfNumber(char: number): boolean {
+function isNumberChar(char: number): boolean {
   if (isDigit(char) || char === POINT) return true;
   return char === 0x65 || char === 0x45 || char === MINUS || char === PLUS;
 }

@@ -17,7 +17,7 @@ export function parseJson(json: string, limits = UNLIMITED): unknown {
   const large = findLargeIntegers(text, limits);
   const value: unknown = JSON.parse(text);
   if (large.length === 0) return value;
-  return JSON.parse(marked(text, large), (_key, each: unknown) =>
+  return JSON.parse(markLargeIntegers(text, large), (_key, each: unknown) =>
     typeof each === "string" && each.startsWith(MARK) ? BigInt(each.slice(1)) : each,
   );
 }
@@ -35,7 +35,7 @@ export function stringifyJson(value: unknown, indent?: number): string {
 }
 
 /** Valid JSON with its large integers as marked strings. */
-function marked(json: string, large: readonly Span[]): string {
+function markLargeIntegers(json: string, large: readonly Span[]): string {
   const parts: string[] = [];
   let from = 0;
   for (const [start, end] of large) {

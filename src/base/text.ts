@@ -3,7 +3,7 @@ export function wellFormed(text: string): string {
   return text.replace(/\p{Surrogate}/gu, "\uFFFD");
 }
 
-const GAP = " … ";
+const ELLIPSIS = " … ";
 
 /**
  * The text if its size is at most `max`, else its beginning and end around an ellipsis. No character is
@@ -16,17 +16,17 @@ export function shortened(
   sizeOf: (text: string) => number = ({ length }) => length,
 ): string {
   if (text.length <= max && sizeOf(text) <= max) return text;
-  const half = Math.floor((max - sizeOf(GAP)) / 2);
+  const half = Math.floor((max - sizeOf(ELLIPSIS)) / 2);
   // More than `half` code units never fit. One more, so that a character cut in half is left out.
   const first = Array.from(wellFormed(text.slice(0, half + 1)));
   const last = Array.from(wellFormed(text.slice(-half - 1))).reverse();
-  const start = fitting(first, half, sizeOf).join("");
-  const end = fitting(last, half, sizeOf).reverse().join("");
-  return `${start}${GAP}${end}`;
+  const start = takeWithinSize(first, half, sizeOf).join("");
+  const end = takeWithinSize(last, half, sizeOf).reverse().join("");
+  return `${start}${ELLIPSIS}${end}`;
 }
 
 /** The first characters that have room in `max`. */
-function fitting(
+function takeWithinSize(
   characters: readonly string[],
   max: number,
   sizeOf: (text: string) => number,

@@ -5,9 +5,9 @@ import {
   STREAM_KIND,
   type GossipCipher,
 } from "../system/gossip-port.ts";
-import { joined, uint32 } from "./core/bytes.ts";
+import { concatBytes, uint32 } from "./core/bytes.ts";
 
-const NOTHING = new Uint8Array(0);
+const NO_HEADER = new Uint8Array(0);
 
 /** Seals with the key in use, and opens what was sealed with any of them. */
 export class Envelope {
@@ -21,25 +21,25 @@ export class Envelope {
   }
 
   sealPacket(plain: Uint8Array): Uint8Array {
-    return this.#cipher.seal(this.#keyInUse(), plain, NOTHING);
+    return this.#cipher.seal(this.#primaryKey(), plain, NO_HEADER);
   }
 
   openPacket(packet: Uint8Array): Uint8Array {
-    return this.#open(packet, NOTHING);
+    return this.#open(packet, NO_HEADER);
   }
 
   sealMessage(plain: Uint8Array): Uint8Array {
-    const head = joined([Uint8Array.of(STREAM_KIND), uint32(plain.length + SEAL_BYTES)]);
-    return joined([head, this.#cipher.seal(this.#keyInUse(), plain, head)]);
+    const header = concatBytes([Uint8Array.of(STREAM_KIND), uint32(plain.length + SEAL_BYTES)]);
+    return concatBytes([header, this.#cipher.seal(this.#primaryKey(), plain, header)]);
   }
 
   openMessage(message: Uint8Array): Uint8Array {
-    const head = message.subarray(0, STREAM_HEAD_BYTES);
-    return this.#open(message.subarray(STREAM_HEAD_BYTES), head);
+    const header = message.subarray(0, STREAM_HEAD_BYTES);
+    return this.#open(message.subarray(STREAM_HEAD_BYTES), header);
   }
 
   /** Source: moby libnetwork/agent.go, getPrimaryKeyTag. */
-  #keyInUse(): Uint8Array {
+  #primaryKey(): Uint8Array {
     const keys = this.#keys();
     const key = keys[Math.min(1, keys.length - 1)];
     if (key === undefined) {
@@ -48,9 +48,9 @@ export class Envelope {
     return key;
   }
 
-  #open(sealed: Uint8Array, head: Uint8Array): Uint8Array {
+  #open(sealed: Uint8Array, header: Uint8Array): Uint8Array {
     for (const key of this.#keys()) {
-      const plain = this.#cipher.unseal(key, sealed, head);
+      const plain = this.#cipher.unseal(key, sealed, header);
       if (plain) return plain;
     }
     throw new OperationalError("permissionDenied", "It is sealed with none of the gossip keys");

@@ -24,11 +24,11 @@ import {
 import { Membership } from "./core/membership.ts";
 import { MESSAGE, decodeMessage, encodeMessage } from "./core/messages.ts";
 import { NetworkTable } from "./core/network-table.ts";
-import { messagesIn, packetOf } from "./core/packets.ts";
+import { decodePacket, encodePacket } from "./core/packets.ts";
 import { decodePushPull, encodePushPull, streamMessage } from "./core/push-pull.ts";
-import { userMessageOn, userStreamMessage } from "./core/user-stream.ts";
+import { decodeUserMessage, encodeUserMessage } from "./core/user-stream.ts";
 import type { Envelope } from "./envelope.ts";
-import { Publishing, wrap, type Published } from "./publisher.ts";
+import { Publisher, wrap, type PublishedState } from "./publisher.ts";
 
 export interface GossipDeps {
   readonly clock: Clock;
@@ -40,15 +40,15 @@ export interface GossipDeps {
   /** Where others may be: those who are not known yet are spoken with. */
   readonly peers: () => readonly GossipAddress[];
   /** What engines are to know of their networks, beside what they know from each other. */
-  readonly published: () => Published;
+  readonly published: () => PublishedState;
 }
 
-const EXCHANGE_MS = 5_000;
+const EXCHANGE_TIMEOUT_MS = 5_000;
 /** How often peers are looked for that are not known; and how many are spoken with at once. */
-const LOOK_MS = 2_000;
-const PEERS_AT_ONCE = 4;
+const DISCOVERY_INTERVAL_MS = 2_000;
+const MAX_CONCURRENT_JOINS = 4;
 /** How often all is compared with one of those that are known. */
-const COMPARE_MS = 30_000;
+const PUSH_PULL_INTERVAL_MS = 30_000;
 const TYPE = NetworkdbGossipMessage_Type;
 const MAX_DEPTH = 4;
 
@@ -58,11 +58,11 @@ export class Gossip implements GossipListener {
   readonly #prng: Prng;
   readonly #members: Membership;
   readonly #table: NetworkTable;
-  readonly #publishing: Publishing;
+  readonly #publisher: Publisher;
   readonly #wake = new Wake();
   #port: GossipPort | undefined;
   /** Nothing was due earlier when it was last looked. */
-  #sleepsUntilMs = 0;
+  #nextTickMs = 0;
 
   constructor(deps: GossipDeps) {
     this.#deps = deps;
@@ -71,14 +71,14 @@ export class Gossip implements GossipListener {
     const node = name.join("");
     this.#members = new Membership(node, deps.address, this.#prng);
     this.#table = new NetworkTable(node);
-    this.#publishing = new Publishing({
+    this.#publisher = new Publisher({
       ...{ clock: deps.clock, node, table: this.#table, published: deps.published },
       announce: (event) => {
         const message = userMessage(TYPE.NETWORK_EVENT, NetworkdbNetworkEventCodec.encode(event));
         this.#members.broadcast(`network ${node} ${event.networkId}`, message);
         this.#wake.set();
       },
-      tell: (to, payload, signal) => this.#tell(to, payload, signal),
+      tell: (to, payload, signal) => this.#sendReliable(to, payload, signal),
     });
   }
 
@@ -88,8 +88,8 @@ export class Gossip implements GossipListener {
   }
 
   /** Something of what is to be published may have changed. */
-  mayHaveChanged(): void {
-    this.#publishing.mayHaveChanged();
+  schedulePublish(): void {
+    this.#publisher.schedulePublish();
   }
 
   /**
@@ -100,12 +100,12 @@ export class Gossip implements GossipListener {
     this.#port = port;
     try {
       await runConcurrently(signal, [
-        (inner) => this.#tellOn(inner),
-        (inner) => this.#meetOthers(inner),
-        (inner) => this.#publishing.run(inner),
+        (inner) => this.#gossipLoop(inner),
+        (inner) => this.#pushPullLoop(inner),
+        (inner) => this.#publisher.run(inner),
       ]);
     } finally {
-      if (this.#publishing.isIdle) {
+      if (this.#publisher.isIdle) {
         const leave = NetworkdbNodeEventCodec.encode(this.#table.ownLeave());
         this.#members.leave([userMessage(TYPE.NODE_EVENT, leave)]);
         this.#flush();
@@ -115,46 +115,46 @@ export class Gossip implements GossipListener {
   }
 
   packet(packet: Uint8Array, from: GossipAddress): void {
-    this.#guard(from, () => {
-      const sender = { host: bareHost(from.host), port: from.port };
-      for (const bytes of messagesIn(this.#deps.envelope.openPacket(packet))) {
+    this.#dropOnError(from, () => {
+      const sender = { host: normalizeHost(from.host), port: from.port };
+      for (const bytes of decodePacket(this.#deps.envelope.openPacket(packet))) {
         const message = decodeMessage(bytes);
         if (message?.kind === "user") this.#userMessage(message.payload, 0);
-        else if (message) this.#members.heard(message, sender, this.#nowMs());
+        else if (message) this.#members.receive(message, sender, this.#nowMs());
       }
       // Engines drop what a member has said of networks when they believe it dead.
-      if (this.#members.wasCalledDead()) this.#publishing.sayAgain();
+      if (this.#members.takeDeclaredDead()) this.#publisher.republishAll();
       this.#flush();
     });
   }
 
   message(message: Uint8Array): Uint8Array | undefined {
-    return this.#guard(undefined, () => {
+    return this.#dropOnError(undefined, () => {
       const { envelope } = this.#deps;
       const plain = streamMessage(envelope.openMessage(message));
       if (plain[0] === MESSAGE.ping) {
         const ping = decodeMessage(plain);
-        if (ping?.kind !== "ping" || !this.#members.answers(ping)) return undefined;
+        if (ping?.kind !== "ping" || !this.#members.isPingForSelf(ping)) return undefined;
         return envelope.sealMessage(encodeMessage({ kind: "ack", sequence: ping.sequence }));
       }
       if (plain[0] === MESSAGE.user) {
-        this.#userMessage(userMessageOn(plain), 0);
+        this.#userMessage(decodeUserMessage(plain), 0);
         return undefined;
       }
       this.#merge(plain);
-      return this.#tellAll(false);
+      return this.#encodeLocalState(false);
     });
   }
 
   /** Whatever comes, nothing but a line for whoever looks for the reason. */
-  #guard<T>(from: GossipAddress | undefined, work: () => T): T | undefined {
+  #dropOnError<T>(from: GossipAddress | undefined, work: () => T): T | undefined {
     try {
       return work();
     } catch (error) {
       this.#deps.log.debug("gossip was dropped", { address: from?.host, error });
       return undefined;
     } finally {
-      if (this.#members.dueMs() < this.#sleepsUntilMs) this.#wake.set();
+      if (this.#members.dueMs() < this.#nextTickMs) this.#wake.set();
     }
   }
 
@@ -162,13 +162,13 @@ export class Gossip implements GossipListener {
     return this.#deps.clock.monotonicMs();
   }
 
-  async #tellOn(signal: AbortSignal): Promise<void> {
+  async #gossipLoop(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     while (!signal.aborted) {
       this.#members.tick(this.#nowMs());
       this.#flush();
-      this.#sleepsUntilMs = Math.min(this.#members.dueMs(), this.#nowMs() + COMPARE_MS);
-      const waitMs = Math.max(1, this.#sleepsUntilMs - this.#nowMs());
+      this.#nextTickMs = Math.min(this.#members.dueMs(), this.#nowMs() + PUSH_PULL_INTERVAL_MS);
+      const waitMs = Math.max(1, this.#nextTickMs - this.#nowMs());
       const cancel = clock.after(waitMs, () => this.#wake.set());
       await this.#wake.wait(signal);
       cancel();
@@ -176,44 +176,44 @@ export class Gossip implements GossipListener {
   }
 
   /** Speaks with those that are not known yet, and from time to time with one that is. */
-  async #meetOthers(signal: AbortSignal): Promise<void> {
+  async #pushPullLoop(signal: AbortSignal): Promise<void> {
     const { clock, peers } = this.#deps;
-    let compareMs = this.#nowMs() + COMPARE_MS;
+    let nextPushPullMs = this.#nowMs() + PUSH_PULL_INTERVAL_MS;
     while (!signal.aborted) {
       const others = this.#members.others();
-      const known = new Set(others.map(({ host }) => host));
-      const strangers = peers().filter(({ host }) => !known.has(bareHost(host)));
-      const asked = this.#prng.shuffle(strangers).slice(0, PEERS_AT_ONCE);
-      if (this.#nowMs() >= compareMs && others.length > 0) {
-        compareMs = this.#nowMs() + COMPARE_MS;
-        asked.push(this.#prng.pick(others));
+      const knownHosts = new Set(others.map(({ host }) => host));
+      const unknownPeers = peers().filter(({ host }) => !knownHosts.has(normalizeHost(host)));
+      const targets = this.#prng.shuffle(unknownPeers).slice(0, MAX_CONCURRENT_JOINS);
+      if (this.#nowMs() >= nextPushPullMs && others.length > 0) {
+        nextPushPullMs = this.#nowMs() + PUSH_PULL_INTERVAL_MS;
+        targets.push(this.#prng.pick(others));
       }
-      await Promise.all(asked.map((peer) => this.#meet(peer, signal)));
+      await Promise.all(targets.map((peer) => this.#pushPull(peer, signal)));
       this.#table.prune((node) => this.#members.isMember(node), this.#nowMs());
-      await clock.sleep(LOOK_MS, signal);
+      await clock.sleep(DISCOVERY_INTERVAL_MS, signal);
     }
   }
 
-  async #meet(peer: GossipAddress, signal: AbortSignal): Promise<void> {
+  async #pushPull(peer: GossipAddress, signal: AbortSignal): Promise<void> {
     const { clock, envelope, log } = this.#deps;
     const port = this.#port;
     if (!port) return;
     try {
-      const answer = await withDeadline(clock, EXCHANGE_MS, signal, (inTime) =>
-        port.exchange(peer, this.#tellAll(true), inTime),
+      const response = await withDeadline(clock, EXCHANGE_TIMEOUT_MS, signal, (deadlineSignal) =>
+        port.exchange(peer, this.#encodeLocalState(true), deadlineSignal),
       );
-      this.#merge(streamMessage(envelope.openMessage(answer)));
+      this.#merge(streamMessage(envelope.openMessage(response)));
       this.#wake.set();
     } catch (error) {
       log.debug("no gossip with a peer", { address: peer.host, error });
     }
   }
 
-  #tellAll(join: boolean): Uint8Array {
-    const networks = this.#table.tell();
+  #encodeLocalState(join: boolean): Uint8Array {
+    const networks = this.#table.localState();
     const data = NetworkdbNetworkPushPullCodec.encode(networks);
     const userState = wrap(TYPE.PUSH_PULL, data);
-    const pushPull = { members: this.#members.tell(), join, userState };
+    const pushPull = { members: this.#members.localState(), join, userState };
     return this.#deps.envelope.sealMessage(encodePushPull(pushPull));
   }
 
@@ -226,19 +226,21 @@ export class Gossip implements GossipListener {
     const networks = NetworkdbNetworkPushPullCodec.decode(data);
     const nowMs = this.#nowMs();
     this.#members.merge(pushPull, nowMs);
-    this.#members.met(networks.nodeName, nowMs);
-    this.#table.merge(networks, (node) => this.#isOther(node), nowMs);
-    if (this.#members.wasCalledDead()) this.#publishing.sayAgain();
-    this.#publishing.mayHaveChanged();
+    this.#members.confirmAddress(networks.nodeName, nowMs);
+    this.#table.merge(networks, (node) => this.#isPeer(node), nowMs);
+    if (this.#members.takeDeclaredDead()) this.#publisher.republishAll();
+    this.#publisher.schedulePublish();
   }
 
-  async #tell(node: string, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
+  async #sendReliable(node: string, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
     const { clock, envelope, log } = this.#deps;
     const [to, port] = [this.#members.endpointOf(node), this.#port];
     if (!to || !port) return false;
     try {
-      const message = envelope.sealMessage(userStreamMessage(payload));
-      await withDeadline(clock, EXCHANGE_MS, signal, (inTime) => port.tell(to, message, inTime));
+      const message = envelope.sealMessage(encodeUserMessage(payload));
+      await withDeadline(clock, EXCHANGE_TIMEOUT_MS, signal, (deadlineSignal) =>
+        port.tell(to, message, deadlineSignal),
+      );
       return true;
     } catch (error) {
       log.debug("an engine was not told", { address: to.host, error });
@@ -254,32 +256,32 @@ export class Gossip implements GossipListener {
       }
     } else if (type === TYPE.NODE_EVENT) {
       const event = NetworkdbNodeEventCodec.decode(data);
-      if (this.#table.nodeEvent(event, this.#isOther(event.nodeName))) {
+      if (this.#table.nodeEvent(event, this.#isPeer(event.nodeName))) {
         this.#members.broadcast(`node ${event.nodeName}`, userMessage(type, data));
       }
     } else if (type === TYPE.NETWORK_EVENT) {
       const event = NetworkdbNetworkEventCodec.decode(data);
       const { nodeName, networkId } = event;
-      if (this.#table.networkEvent(event, this.#isOther(nodeName), this.#nowMs())) {
+      if (this.#table.networkEvent(event, this.#isPeer(nodeName), this.#nowMs())) {
         this.#members.broadcast(`network ${nodeName} ${networkId}`, userMessage(type, data));
-        this.#publishing.mayHaveChanged();
+        this.#publisher.schedulePublish();
       }
     } else if (type === TYPE.BULK_SYNC && depth < MAX_DEPTH) {
       const bulk = NetworkdbBulkSyncMessageCodec.decode(data);
-      if (this.#isOther(bulk.nodeName)) this.#publishing.bulkSync(bulk);
+      if (this.#isPeer(bulk.nodeName)) this.#publisher.bulkSync(bulk);
       this.#userMessage(bulk.payload, depth + 1);
     } else if (type === TYPE.TABLE_EVENT) {
-      this.#publishing.tableEvent(NetworkdbTableEventCodec.decode(data));
+      this.#publisher.tableEvent(NetworkdbTableEventCodec.decode(data));
     }
   }
 
-  #isOther(node: string): boolean {
+  #isPeer(node: string): boolean {
     return node !== this.#members.node && this.#members.isMember(node);
   }
 
   #flush(): void {
     for (const { to, messages } of this.#members.takePackets()) {
-      this.#port?.send(to, this.#deps.envelope.sealPacket(packetOf(messages)));
+      this.#port?.send(to, this.#deps.envelope.sealPacket(encodePacket(messages)));
     }
   }
 }
@@ -289,7 +291,7 @@ function userMessage(type: NetworkdbGossipMessage["type"], data: Uint8Array): Ui
 }
 
 /** Sockets that take both kinds of addresses tell IPv4 ones as IPv6 ones. */
-function bareHost(host: string): string {
+function normalizeHost(host: string): string {
   const address = parseIpAddress(host.split("%", 1)[0] ?? "");
   return address ? formatIp(address) : host;
 }

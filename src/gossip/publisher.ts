@@ -20,20 +20,20 @@ import {
   NetworkdbTableEventCodec,
 } from "../wire/generated/codecs.ts";
 import type { NetworkTable } from "./core/network-table.ts";
-import { OwnTables, type TableEntry } from "./core/local-tables.ts";
+import { LocalTables, type TableEntry } from "./core/local-tables.ts";
 
 /** What a member wants to be known of networks. */
-export interface Published {
+export interface PublishedState {
   /** Grows with each of it, whoever says it: a later word is to hold. */
   readonly version: number;
   readonly networks: ReadonlyMap<string, readonly TableEntry[]>;
 }
 
-interface PublishingDeps {
+interface PublisherDeps {
   readonly clock: Clock;
   readonly node: string;
   readonly table: NetworkTable;
-  readonly published: () => Published;
+  readonly published: () => PublishedState;
   /** Tells everybody of this member's coming and going. */
   readonly announce: (event: NetworkdbNetworkEvent) => void;
   /** Sends a message to one member; false where that was not to be. */
@@ -41,89 +41,91 @@ interface PublishingDeps {
 }
 
 /** Changes are gathered for so long; and looked for this often even if nobody spoke of any. */
-const GATHER_MS = 200;
-const LOOK_MS = 2_000;
-const AT_ONCE = 8;
+const BATCH_DELAY_MS = 200;
+const RESYNC_INTERVAL_MS = 2_000;
+const MAX_CONCURRENT_SENDS = 8;
 const TYPE = NetworkdbGossipMessage_Type;
 
 /**
  * Says to engines what is on their networks beside what they carry: joins each network of which there is
  * something to say, sends it to the engines on it, then what changes, and answers those that ask for all.
  */
-export class Publishing {
-  readonly #deps: PublishingDeps;
-  readonly #own: OwnTables;
+export class Publisher {
+  readonly #deps: PublisherDeps;
+  readonly #localTables: LocalTables;
   readonly #changed = new Wake();
-  readonly #asked = new Wake();
+  readonly #syncRequested = new Wake();
   /** Who has been sent all that is said of a network. */
-  readonly #told = new Map<string, Set<string>>();
+  readonly #syncedNodes = new Map<string, Set<string>>();
   /** Who waits for all of which networks. */
-  readonly #waiting = new Map<string, readonly string[]>();
+  readonly #syncRequests = new Map<string, readonly string[]>();
 
-  constructor(deps: PublishingDeps) {
+  constructor(deps: PublisherDeps) {
     this.#deps = deps;
-    this.#own = new OwnTables(deps.node);
+    this.#localTables = new LocalTables(deps.node);
   }
 
   get isIdle(): boolean {
-    return this.#own.networks().length === 0;
+    return this.#localTables.networks().length === 0;
   }
 
   /** Something of what is to be said, or of who is to hear it, may have changed. */
-  mayHaveChanged(): void {
+  schedulePublish(): void {
     this.#changed.set();
   }
 
   /** Everybody is to be told all of it once more. */
-  sayAgain(): void {
-    this.#told.clear();
+  republishAll(): void {
+    this.#syncedNodes.clear();
     this.#changed.set();
   }
 
   async run(signal: AbortSignal): Promise<void> {
     await runConcurrently(signal, [
       (inner) => this.#publish(inner),
-      (inner) => this.#answer(inner),
+      (inner) => this.#serveSyncRequests(inner),
     ]);
   }
 
   /** Takes all that an engine knows of networks, and notes that it waits for the same. */
   bulkSync({ lTime, unsolicited, nodeName, networks }: NetworkdbBulkSyncMessage): void {
-    this.#own.witness(lTime);
+    this.#localTables.witness(lTime);
     if (!unsolicited) return;
-    this.#waiting.set(nodeName, networks);
-    this.#asked.set();
+    this.#syncRequests.set(nodeName, networks);
+    this.#syncRequested.set();
   }
 
   /** Takes an engine's word: that on an entry of this member's is an older leader's. */
   tableEvent(event: NetworkdbTableEvent): void {
-    if (!this.#own.heard(event)) return;
-    this.#told.delete(event.networkId);
+    if (!this.#localTables.receive(event)) return;
+    this.#syncedNodes.delete(event.networkId);
     this.#changed.set();
   }
 
   async #publish(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     while (!signal.aborted) {
-      const work = [...this.#due()];
-      for (let at = 0; at < work.length && !signal.aborted; at += AT_ONCE) {
+      const work = [...this.#pendingUpdates()];
+      for (let at = 0; at < work.length && !signal.aborted; at += MAX_CONCURRENT_SENDS) {
         await Promise.all(
-          work.slice(at, at + AT_ONCE).map(async ({ node, networkIds, isAll, events }) => {
-            const message = this.#message(networkIds, events, isAll);
-            if (await this.#deps.tell(node, message, signal)) return;
-            for (const networkId of networkIds) this.#told.get(networkId)?.delete(node);
-          }),
+          work
+            .slice(at, at + MAX_CONCURRENT_SENDS)
+            .map(async ({ node, networkIds, isAll, events }) => {
+              const message = this.#message(networkIds, events, isAll);
+              if (await this.#deps.tell(node, message, signal)) return;
+              for (const networkId of networkIds) this.#syncedNodes.get(networkId)?.delete(node);
+            }),
         );
       }
-      const cancel = clock.after(LOOK_MS, () => this.#changed.set());
+      const cancel = clock.after(RESYNC_INTERVAL_MS, () => this.#changed.set());
       await this.#changed.wait(signal);
       cancel();
-      await clock.sleep(GATHER_MS, signal);
+      await clock.sleep(BATCH_DELAY_MS, signal);
     }
   }
 
   /** What is to be sent to whom for what is said to be what is wanted. */
-  *#due(): Iterable<{
+  *#pendingUpdates(): Iterable<{
     readonly node: string;
     readonly networkIds: readonly string[];
     readonly isAll: boolean;
@@ -132,37 +134,37 @@ export class Publishing {
     const { table, published, announce, clock } = this.#deps;
     const { version, networks } = published();
     const nowMs = clock.monotonicMs();
-    const own = new Set(this.#own.networks());
-    for (const networkId of own) {
+    const joinedNetworks = new Set(this.#localTables.networks());
+    for (const networkId of joinedNetworks) {
       if (networks.has(networkId)) continue;
-      this.#own.leave(networkId);
-      this.#told.delete(networkId);
+      this.#localTables.leave(networkId);
+      this.#syncedNodes.delete(networkId);
       announce(table.ownPresence(networkId, false));
     }
-    for (const [networkId, wanted] of networks) {
-      if (!own.has(networkId)) announce(table.ownPresence(networkId, true));
-      const changes = this.#own.change(networkId, wanted, version, nowMs);
-      const before = this.#told.get(networkId) ?? new Set();
+    for (const [networkId, desired] of networks) {
+      if (!joinedNetworks.has(networkId)) announce(table.ownPresence(networkId, true));
+      const changes = this.#localTables.change(networkId, desired, version, nowMs);
+      const before = this.#syncedNodes.get(networkId) ?? new Set();
       const nodes = table.nodesOn(networkId);
-      this.#told.set(networkId, new Set(nodes));
+      this.#syncedNodes.set(networkId, new Set(nodes));
       for (const node of nodes) {
         const isAll = !before.has(node);
-        const events = isAll ? this.#own.all(networkId, nowMs) : changes;
+        const events = isAll ? this.#localTables.all(networkId, nowMs) : changes;
         if (isAll || events.length > 0) yield { node, networkIds: [networkId], isAll, events };
       }
     }
   }
 
-  async #answer(signal: AbortSignal): Promise<void> {
+  async #serveSyncRequests(signal: AbortSignal): Promise<void> {
     const { clock, tell } = this.#deps;
     while (!signal.aborted) {
-      await this.#asked.wait(signal);
-      const waiting = [...this.#waiting];
-      this.#waiting.clear();
+      await this.#syncRequested.wait(signal);
+      const waiting = [...this.#syncRequests];
+      this.#syncRequests.clear();
       await Promise.all(
         waiting.map(([node, networkIds]) => {
           const nowMs = clock.monotonicMs();
-          const events = networkIds.flatMap((networkId) => this.#own.all(networkId, nowMs));
+          const events = networkIds.flatMap((networkId) => this.#localTables.all(networkId, nowMs));
           return tell(node, this.#message(networkIds, events, false), signal);
         }),
       );
@@ -181,7 +183,7 @@ export class Publishing {
       return event ? [wrap(TYPE.NETWORK_EVENT, NetworkdbNetworkEventCodec.encode(event))] : [];
     });
     const bulk = makeNetworkdbBulkSyncMessage({
-      ...{ lTime: this.#own.clock, unsolicited, nodeName: node, networks: networkIds },
+      ...{ lTime: this.#localTables.clock, unsolicited, nodeName: node, networks: networkIds },
       payload: compound(
         events.map((event) => wrap(TYPE.TABLE_EVENT, NetworkdbTableEventCodec.encode(event))),
       ),

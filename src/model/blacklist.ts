@@ -18,12 +18,12 @@ export function withBlacklisted(
   nodeId: string,
   { notAfterMs, nowMs }: { readonly notAfterMs: number; readonly nowMs: number },
 ): Cluster {
-  const kept = Object.entries(cluster.blacklistedCertificates).filter(
+  const unexpired = Object.entries(cluster.blacklistedCertificates).filter(
     ([, { expiry }]) => expiry === undefined || timestampMs(expiry) > nowMs,
   );
   const expiry = timestampOf(notAfterMs + GRACE_MS);
   return {
     ...cluster,
-    blacklistedCertificates: { ...Object.fromEntries(kept), [nodeId]: { expiry } },
+    blacklistedCertificates: { ...Object.fromEntries(unexpired), [nodeId]: { expiry } },
   };
 }

@@ -42,10 +42,10 @@ export function parseConstraints(texts: readonly string[]): Result<readonly Cons
 
 /** Whether the node is as the constraint asks. A key that nobody knows admits no node. */
 export function satisfies(node: Node, { key, operator, value }: Constraint): boolean {
-  const wanted = operator === "==";
-  if (key.toLowerCase() === "node.ip") return hasIp(node, value) === wanted;
+  const mustMatch = operator === "==";
+  if (key.toLowerCase() === "node.ip") return hasIp(node, value) === mustMatch;
   const actual = attributeOf(node, key);
-  return actual !== undefined && (actual.toLowerCase() === value.toLowerCase()) === wanted;
+  return actual !== undefined && (actual.toLowerCase() === value.toLowerCase()) === mustMatch;
 }
 
 /** Whether the node satisfies all of `texts`; one that cannot be parsed admits no node. */

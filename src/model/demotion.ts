@@ -5,7 +5,7 @@ import { timestampMs } from "./time.ts";
 export const DEMOTION_GRACE_MS = 60_000;
 
 /** What a manager knows when a node shows a manager's certificate. */
-export interface ShownCertificate {
+export interface DemotionCheck {
   /** The node as this manager's store has it. */
   readonly node: Pick<Node, "role" | "meta"> | undefined;
   /** Unknown when another manager forwarded the call. */
@@ -17,8 +17,8 @@ export interface ShownCertificate {
 }
 
 /** Whether a manager's certificate was issued before its node became a worker, and counts no more. */
-export function isFromBeforeDemotion(shown: ShownCertificate): boolean {
-  const { node, issuedAtMs, isInGrace, isLeader } = shown;
+export function isFromBeforeDemotion(check: DemotionCheck): boolean {
+  const { node, issuedAtMs, isInGrace, isLeader } = check;
   if (node?.role !== NodeRole.WORKER || isInGrace) return false;
   if (isLeader) return true;
   // Workers are issued no manager's certificate: a newer one shows that this store lags behind.

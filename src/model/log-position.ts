@@ -1,7 +1,7 @@
 import type { LogMessage, Timestamp } from "./generated/types.ts";
 
 /** How far one stream of one task was read: its newest line, and how many lines bear that time. */
-interface Mark {
+interface Cursor {
   readonly at: Timestamp;
   readonly count: number;
 }
@@ -14,7 +14,7 @@ interface Mark {
  * what comes after `resume` is compared: a clock that jumps back on a worker hides no line.
  */
 export class LogPosition {
-  readonly #marks = new Map<string, Mark>();
+  readonly #cursors = new Map<string, Cursor>();
   /** Per stream that is being read again: how many lines of its mark's time were passed over. */
   readonly #resuming = new Map<string, number>();
 
@@ -23,16 +23,16 @@ export class LogPosition {
     const { timestamp: at } = message;
     if (at === undefined) return true;
     const key = streamKey(message);
-    const mark = this.#marks.get(key);
-    if (mark !== undefined && this.#isRepeated(key, mark, at)) return false;
-    const isSame = mark !== undefined && compareTimes(mark.at, at) === 0;
-    this.#marks.set(key, { at, count: isSame ? mark.count + 1 : 1 });
+    const cursor = this.#cursors.get(key);
+    if (cursor !== undefined && this.#isRepeated(key, cursor, at)) return false;
+    const isSame = cursor !== undefined && compareTimes(cursor.at, at) === 0;
+    this.#cursors.set(key, { at, count: isSame ? cursor.count + 1 : 1 });
     return true;
   }
 
   /** What was read before an interruption may come again: of these tasks, or of all. */
   resume(taskIds?: ReadonlySet<string>): void {
-    for (const key of this.#marks.keys()) {
+    for (const key of this.#cursors.keys()) {
       if (taskIds?.has(taskOf(key)) !== false) this.#resuming.set(key, 0);
     }
   }
@@ -48,13 +48,13 @@ export class LogPosition {
     return earliest;
   }
 
-  #isRepeated(key: string, mark: Mark, at: Timestamp): boolean {
-    const passed = this.#resuming.get(key);
-    if (passed === undefined) return false;
-    const order = compareTimes(at, mark.at);
+  #isRepeated(key: string, cursor: Cursor, at: Timestamp): boolean {
+    const skippedCount = this.#resuming.get(key);
+    if (skippedCount === undefined) return false;
+    const order = compareTimes(at, cursor.at);
     if (order < 0) return true;
-    if (order === 0 && passed < mark.count) {
-      this.#resuming.set(key, passed + 1);
+    if (order === 0 && skippedCount < cursor.count) {
+      this.#resuming.set(key, skippedCount + 1);
       return true;
     }
     this.#resuming.delete(key);
@@ -64,7 +64,7 @@ export class LogPosition {
   /** The earlier end of the task's streams. */
   #earliestOf(taskId: string): Timestamp | undefined {
     let earliest: Timestamp | undefined;
-    for (const [key, { at }] of this.#marks) {
+    for (const [key, { at }] of this.#cursors) {
       if (taskOf(key) !== taskId) continue;
       if (earliest === undefined || compareTimes(at, earliest) < 0) earliest = at;
     }

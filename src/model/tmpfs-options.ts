@@ -6,7 +6,7 @@ export type TmpfsOption = readonly string[];
  * SwarmKit's own tools write options between commas.
  */
 export function tmpfsOptionsOf(text: string): readonly TmpfsOption[] {
-  const list = text.startsWith("[") ? listIn(text) : undefined;
+  const list = text.startsWith("[") ? parseJsonList(text) : undefined;
   return (
     list ??
     text
@@ -19,7 +19,7 @@ export function tmpfsOptionsOf(text: string): readonly TmpfsOption[] {
   );
 }
 
-function listIn(text: string): readonly TmpfsOption[] | undefined {
+function parseJsonList(text: string): readonly TmpfsOption[] | undefined {
   try {
     const list: unknown = JSON.parse(text);
     const isOption = (option: unknown): option is TmpfsOption =>

@@ -12,7 +12,7 @@ import { OperationalError, errorCodeOf, messageOf } from "../base/errors.ts";
 import { NodeRole, type ClusterSpec } from "../model/generated/types.ts";
 import type { NodeCredentials } from "../rpc/credentials.ts";
 import { dialAnonymously } from "../rpc/dialer.ts";
-import type { CertificateFacts } from "../system/certificates.ts";
+import type { CertificateInfo } from "../system/certificates.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { StorageFailure } from "../system/storage/storage.ts";
@@ -386,7 +386,7 @@ export class Daemon implements NodeControl {
   #start(
     state: NodeState,
     credentials: NodeCredentials,
-    facts: CertificateFacts,
+    facts: CertificateInfo,
     begin: { readonly seed?: ClusterSeed; readonly alone?: boolean } = {},
   ): void {
     this.#error = "";
@@ -421,7 +421,7 @@ export class Daemon implements NodeControl {
   }
 
   /** A worker is one as soon as it is certified; a manager once it has a vote. */
-  async #untilJoined(facts: CertificateFacts, signal: AbortSignal): Promise<void> {
+  async #untilJoined(facts: CertificateInfo, signal: AbortSignal): Promise<void> {
     if (facts.role !== NodeRole.MANAGER) return;
     await this.#until((member) => {
       const status = member.manager?.status();

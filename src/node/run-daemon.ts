@@ -10,7 +10,7 @@ import type { Log } from "../system/log.ts";
 import { realLog } from "../system/real/log.ts";
 import { makeDirectories } from "../system/real/files.ts";
 import { notifyReady } from "../system/real/service-manager.ts";
-import { endOnUncaught } from "../system/real/uncaught.ts";
+import { exitOnUncaught } from "../system/real/uncaught.ts";
 import { Daemon } from "./daemon.ts";
 import type { DaemonOptions } from "./daemon-options.ts";
 import { askDocker } from "./engine/docker-socket.ts";
@@ -30,7 +30,7 @@ export async function runDaemon(
   signal: AbortSignal,
 ): Promise<void> {
   const log = realLog({ level: options.logLevel });
-  endOnUncaught(log);
+  exitOnUncaught(log);
   captureLibraryLogs(log);
   await makeParents(options);
   const directory = await StateDirectory.open(options.stateDirectory);

@@ -30,33 +30,33 @@ const ready: Filter = () => ({
 function describeUnready(nodes: readonly NodeInfo[]): string {
   const counts = new Map<string, number>();
   for (const { node } of nodes) {
-    const word = unreadiness(node);
-    counts.set(word, (counts.get(word) ?? 0) + 1);
+    const reason = unreadyReason(node);
+    counts.set(reason, (counts.get(reason) ?? 0) + 1);
   }
-  return [...counts].map(([word, count]) => `${count} ${word}`).join(", ");
+  return [...counts].map(([reason, count]) => `${count} ${reason}`).join(", ");
 }
 
-function unreadiness({ status, spec }: Node): string {
+function unreadyReason({ status, spec }: Node): string {
   if (spec?.availability === NodeSpec_Availability.DRAIN) return "drained";
   if (spec?.availability === NodeSpec_Availability.PAUSE) return "paused";
   return status?.state === NodeStatus_State.DOWN ? "down" : "not connected";
 }
 
 const resources: Filter = ({ spec }) => {
-  const wanted = spec?.resources?.reservations;
-  if (wanted === undefined || asksNothing(wanted)) return undefined;
+  const required = spec?.resources?.reservations;
+  if (required === undefined || isEmptyReservation(required)) return undefined;
   return {
     changesWithTasks: true,
     admits: (node) =>
-      wanted.nanoCpus <= node.nanoCpus &&
-      wanted.memoryBytes <= node.memoryBytes &&
-      node.generic.covers(wanted.generic),
+      required.nanoCpus <= node.nanoCpus &&
+      required.memoryBytes <= node.memoryBytes &&
+      node.generic.covers(required.generic),
     explain: (count) => `insufficient resources on ${countOf(count, "node")}`,
-    detail: (nodes) => nearestByResources(wanted, nodes),
+    detail: (nodes) => nearestByResources(required, nodes),
   };
 };
 
-function asksNothing({ nanoCpus, memoryBytes, generic }: Resources): boolean {
+function isEmptyReservation({ nanoCpus, memoryBytes, generic }: Resources): boolean {
   return nanoCpus === 0 && memoryBytes === 0 && generic.length === 0;
 }
 
@@ -83,13 +83,13 @@ const constraints: Filter = ({ spec }) => {
     changesWithTasks: false,
     admits: ({ node }) => parsed.ok && parsed.value.every((one) => satisfies(node, one)),
     explain: (count) => `scheduling constraints not satisfied on ${countOf(count, "node")}`,
-    detail: (nodes) => (parsed.ok ? unsatisfied(parsed.value, nodes) : parsed.error),
+    detail: (nodes) => (parsed.ok ? describeUnsatisfied(parsed.value, nodes) : parsed.error),
   };
 };
 
 /** Each constraint and how many nodes do not satisfy it, most first. */
-function unsatisfied(wanted: readonly Constraint[], nodes: readonly NodeInfo[]): string {
-  return wanted
+function describeUnsatisfied(required: readonly Constraint[], nodes: readonly NodeInfo[]): string {
+  return required
     .map((constraint) => ({
       constraint,
       count: nodes.filter(({ node }) => !satisfies(node, constraint)).length,
@@ -103,25 +103,25 @@ function unsatisfied(wanted: readonly Constraint[], nodes: readonly NodeInfo[]):
 }
 
 const platforms: Filter = ({ spec }) => {
-  const wanted = spec?.placement?.platforms ?? [];
-  if (wanted.length === 0) return undefined;
+  const required = spec?.placement?.platforms ?? [];
+  if (required.length === 0) return undefined;
   return {
     changesWithTasks: false,
     admits: ({ node }) => {
       const actual = node.description?.platform;
-      return actual !== undefined && wanted.some((one) => isPlatform(one, actual));
+      return actual !== undefined && required.some((one) => isPlatform(one, actual));
     },
     explain: (count) => `unsupported platform on ${countOf(count, "node")}`,
     detail: () =>
-      `image runs on ${wanted.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`,
+      `image runs on ${required.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`,
   };
 };
 
-function isPlatform(wanted: Platform, actual: Platform): boolean {
+function isPlatform(required: Platform, actual: Platform): boolean {
   return (
-    (wanted.os === "" || wanted.os === actual.os) &&
-    (wanted.architecture === "" ||
-      architecture(wanted.architecture) === architecture(actual.architecture))
+    (required.os === "" || required.os === actual.os) &&
+    (required.architecture === "" ||
+      architecture(required.architecture) === architecture(actual.architecture))
   );
 }
 
@@ -132,14 +132,14 @@ function architecture(name: string): string {
 }
 
 const ports: Filter = (task) => {
-  const wanted = hostPorts(task);
-  if (wanted.length === 0) return undefined;
+  const required = hostPorts(task);
+  if (required.length === 0) return undefined;
   return {
     changesWithTasks: true,
-    admits: (node) => !wanted.some((port) => node.usesPort(port)),
+    admits: (node) => !required.some((port) => node.usesPort(port)),
     explain: (count) => `host-mode port already in use on ${countOf(count, "node")}`,
     detail: (nodes) =>
-      wanted
+      required
         .map(
           (port) =>
             `${port} on ${countOf(nodes.filter((node) => node.usesPort(port)).length, "node")}`,

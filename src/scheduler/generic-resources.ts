@@ -20,8 +20,8 @@ export class GenericPool {
   readonly #named = new Map<string, NamedKind>();
   readonly #counted = new Map<string, number>();
 
-  constructor(described: readonly GenericResource[]) {
-    for (const { namedResourceSpec: named, discreteResourceSpec: counted } of described) {
+  constructor(advertised: readonly GenericResource[]) {
+    for (const { namedResourceSpec: named, discreteResourceSpec: counted } of advertised) {
       if (named) {
         const all = this.#named.get(named.kind)?.all ?? [];
         this.#named.set(named.kind, { all: [...all, named.value], taken: new Set() });
@@ -31,19 +31,19 @@ export class GenericPool {
   }
 
   /** How many of `kind` are free, apart from those that `wanted` names. */
-  freeCount(kind: string, wanted: readonly GenericResource[]): number {
+  freeCount(kind: string, requested: readonly GenericResource[]): number {
     const named = this.#named.get(kind);
     if (!named) return this.#countOf(kind);
-    const byName = wanted.filter(
+    const byName = requested.filter(
       ({ namedResourceSpec: unit }) => unit?.kind === kind && this.isFree(kind, unit.value),
     );
     return named.all.length - named.taken.size - byName.length;
   }
 
-  covers(wanted: readonly GenericResource[]): boolean {
-    return wanted.every(({ discreteResourceSpec: counted, namedResourceSpec: named }) => {
+  covers(requested: readonly GenericResource[]): boolean {
+    return requested.every(({ discreteResourceSpec: counted, namedResourceSpec: named }) => {
       if (named) return this.isFree(named.kind, named.value);
-      return counted === undefined || this.freeCount(counted.kind, wanted) >= counted.value;
+      return counted === undefined || this.freeCount(counted.kind, requested) >= counted.value;
     });
   }
 
@@ -54,12 +54,12 @@ export class GenericPool {
   }
 
   /** Takes what is wanted, which must be covered; gives what it was in detail. */
-  claim(wanted: readonly GenericResource[]): readonly GenericResource[] {
-    if (wanted.length === 0) return wanted;
+  claim(requested: readonly GenericResource[]): readonly GenericResource[] {
+    if (requested.length === 0) return requested;
     // Units reserved by name first, so that none of them is chosen for a number of units.
-    const byName = wanted.filter((one) => one.namedResourceSpec !== undefined);
+    const byName = requested.filter((one) => one.namedResourceSpec !== undefined);
     this.take(byName);
-    const chosen = wanted.flatMap((one) => this.#choose(one));
+    const chosen = requested.flatMap((one) => this.#choose(one));
     this.take(chosen);
     return [...byName, ...chosen];
   }
@@ -83,8 +83,8 @@ export class GenericPool {
     this.#counted.set(kind, this.#countOf(kind) + count);
   }
 
-  #choose(wanted: GenericResource): readonly GenericResource[] {
-    const counted = wanted.discreteResourceSpec;
+  #choose(requested: GenericResource): readonly GenericResource[] {
+    const counted = requested.discreteResourceSpec;
     if (!counted) return [];
     const named = this.#named.get(counted.kind);
     if (!named) {

@@ -3,10 +3,10 @@ import { cpus, memory } from "./figures.ts";
 import type { NodeInfo } from "./node-info.ts";
 
 /** The node that comes closest to what is wanted, and what it lacks: the least that must change. */
-export function nearestByResources(wanted: Resources, nodes: readonly NodeInfo[]): string {
+export function nearestByResources(requested: Resources, nodes: readonly NodeInfo[]): string {
   let nearest: { readonly node: NodeInfo; readonly shortage: number } | undefined;
   for (const node of nodes) {
-    const shortage = shortageOn(node, wanted);
+    const shortage = shortageOn(node, requested);
     const closer =
       nearest === undefined ||
       shortage < nearest.shortage ||
@@ -15,28 +15,31 @@ export function nearestByResources(wanted: Resources, nodes: readonly NodeInfo[]
   }
   if (nearest === undefined) return "";
   const name = nearest.node.node.description?.hostname ?? "";
-  return `${name === "" ? nearest.node.id : name} lacks ${lacks(nearest.node, wanted).join(" and ")}`;
+  return `${name === "" ? nearest.node.id : name} lacks ${describeShortages(nearest.node, requested).join(" and ")}`;
 }
 
 /** The greatest part of any one resource that is missing: 0.5 when half of it is. */
 function shortageOn(node: NodeInfo, { nanoCpus, memoryBytes, generic }: Resources): number {
   const parts = [
-    partMissing(Number(nanoCpus), node.nanoCpus),
-    partMissing(Number(memoryBytes), node.memoryBytes),
+    missingFraction(Number(nanoCpus), node.nanoCpus),
+    missingFraction(Number(memoryBytes), node.memoryBytes),
     ...generic.map(({ discreteResourceSpec: counted, namedResourceSpec: named }) => {
       if (named) return node.generic.isFree(named.kind, named.value) ? 0 : 1;
       if (!counted) return 0;
-      return partMissing(Number(counted.value), node.generic.freeCount(counted.kind, generic));
+      return missingFraction(Number(counted.value), node.generic.freeCount(counted.kind, generic));
     }),
   ];
   return Math.max(...parts);
 }
 
-function partMissing(wanted: number, free: number): number {
-  return wanted <= free ? 0 : (wanted - free) / wanted;
+function missingFraction(requested: number, free: number): number {
+  return requested <= free ? 0 : (requested - free) / requested;
 }
 
-function lacks(node: NodeInfo, { nanoCpus, memoryBytes, generic }: Resources): readonly string[] {
+function describeShortages(
+  node: NodeInfo,
+  { nanoCpus, memoryBytes, generic }: Resources,
+): readonly string[] {
   const missing: string[] = [];
   if (nanoCpus > node.nanoCpus) missing.push(cpus(Number(nanoCpus) - node.nanoCpus));
   if (memoryBytes > node.memoryBytes) {

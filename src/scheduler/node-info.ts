@@ -59,7 +59,7 @@ function portKey({ protocol, publishedPort }: PortConfig): string {
 export class NodeInfo {
   readonly id: string;
   #node: Node;
-  readonly #holdings = new Map<string, Reservation>();
+  readonly #reservations = new Map<string, Reservation>();
   readonly #activeByService = new Map<string, number>();
   #activeCount = 0;
   #nanoCpus = 0;
@@ -105,7 +105,7 @@ export class NodeInfo {
   }
 
   get holdings(): ReadonlyMap<string, Reservation> {
-    return this.#holdings;
+    return this.#reservations;
   }
 
   activeOf(serviceId: string): number {
@@ -118,50 +118,50 @@ export class NodeInfo {
 
   update(node: Node): void {
     this.#node = node;
-    const described = node.description?.resources;
-    this.#nanoCpus = Number(described?.nanoCpus ?? 0);
-    this.#memoryBytes = Number(described?.memoryBytes ?? 0);
-    this.#generic = new GenericPool(described?.generic ?? []);
-    for (const holding of this.#holdings.values()) this.#reserve(holding);
+    const capacity = node.description?.resources;
+    this.#nanoCpus = Number(capacity?.nanoCpus ?? 0);
+    this.#memoryBytes = Number(capacity?.memoryBytes ?? 0);
+    this.#generic = new GenericPool(capacity?.generic ?? []);
+    for (const reservation of this.#reservations.values()) this.#reserve(reservation);
   }
 
   /** A task that wants a place here takes it; tells what of it in particular. */
   claim(task: Task): readonly GenericResource[] {
-    const wanted = task.spec?.resources?.reservations?.generic ?? [];
-    if (wanted.length === 0) {
-      this.add({ task, generic: wanted });
-      return wanted;
+    const requested = task.spec?.resources?.reservations?.generic ?? [];
+    if (requested.length === 0) {
+      this.add({ task, generic: requested });
+      return requested;
     }
-    const generic = this.#generic.claim(wanted);
+    const generic = this.#generic.claim(requested);
     this.#generic.release(generic); // Taken again with the rest.
     this.add({ task, generic });
     return generic;
   }
 
-  add(holding: Reservation): void {
-    const { task } = holding;
-    this.#holdings.set(task.id, holding);
-    this.#reserve(holding);
+  add(reservation: Reservation): void {
+    const { task } = reservation;
+    this.#reservations.set(task.id, reservation);
+    this.#reserve(reservation);
     for (const port of hostPorts(task)) this.#ports.set(port, (this.#ports.get(port) ?? 0) + 1);
     if (isActive(task)) this.#count(task.serviceId, 1);
   }
 
   /** The task as it is now, if it holds exactly what it held; else nothing is done. */
   renew(task: Task): boolean {
-    const known = this.#holdings.get(task.id);
-    if (known === undefined || isActive(known.task) !== isActive(task)) return false;
-    if (known.task.spec !== task.spec || known.task.endpoint !== task.endpoint) return false;
+    const existing = this.#reservations.get(task.id);
+    if (existing === undefined || isActive(existing.task) !== isActive(task)) return false;
+    if (existing.task.spec !== task.spec || existing.task.endpoint !== task.endpoint) return false;
     const { assignedGenericResources: generic } = task;
-    if (generic !== known.generic && generic.length + known.generic.length > 0) return false;
-    this.#holdings.set(task.id, { task, generic });
+    if (generic !== existing.generic && generic.length + existing.generic.length > 0) return false;
+    this.#reservations.set(task.id, { task, generic });
     return true;
   }
 
   remove(taskId: string): void {
-    const holding = this.#holdings.get(taskId);
-    if (!holding) return;
-    const { task, generic } = holding;
-    this.#holdings.delete(taskId);
+    const reservation = this.#reservations.get(taskId);
+    if (!reservation) return;
+    const { task, generic } = reservation;
+    this.#reservations.delete(taskId);
     const reserved = task.spec?.resources?.reservations;
     this.#nanoCpus += Number(reserved?.nanoCpus ?? 0);
     this.#memoryBytes += Number(reserved?.memoryBytes ?? 0);
@@ -177,12 +177,12 @@ export class NodeInfo {
   /** A task failed here. Told again of the same task, it counts once. */
   noteFailure(task: Task, atMs: number): void {
     const key = groupKey(task);
-    const known = (this.#failures.get(key) ?? []).filter(
+    const existing = (this.#failures.get(key) ?? []).filter(
       (failure) => failure.atMs > atMs - FAULTY_WINDOW_MS,
     );
-    if (known.some(({ taskId }) => taskId === task.id)) return;
+    if (existing.some(({ taskId }) => taskId === task.id)) return;
     if (this.#failures.size >= MAX_FAILING_GROUPS) this.#failures.clear();
-    this.#failures.set(key, [...known, { taskId: task.id, atMs }]);
+    this.#failures.set(key, [...existing, { taskId: task.id, atMs }]);
   }
 
   /** How many tasks of the group failed here lately; 0 while they are few enough to ignore. */
@@ -201,9 +201,9 @@ export class NodeInfo {
     this.#generic.take(generic);
   }
 
-  #count(serviceId: string, by: number): void {
-    this.#activeCount += by;
-    const count = this.activeOf(serviceId) + by;
+  #count(serviceId: string, delta: number): void {
+    this.#activeCount += delta;
+    const count = this.activeOf(serviceId) + delta;
     if (count > 0) this.#activeByService.set(serviceId, count);
     else this.#activeByService.delete(serviceId);
   }

@@ -18,20 +18,20 @@ interface Plugin {
  * plugins is too old to list them. A node that runs Skein says whether it can encrypt. Source: swarmkit manager/scheduler/filter.go PluginFilter.
  */
 export function missingPlugin(task: Task): ((node: Node) => string | undefined) | undefined {
-  const needed = pluginsOf(task);
-  if (needed.length === 0) return undefined;
+  const required = pluginsOf(task);
+  if (required.length === 0) return undefined;
   const encrypted = task.networks.some(({ network }) => isEncrypted(network?.driverState));
   return (node) => {
-    const listed = node.description?.engine?.plugins;
-    if (listed === undefined) return undefined;
-    const missing = needed.find((plugin) => !has(listed, plugin));
+    const installed = node.description?.engine?.plugins;
+    if (installed === undefined) return undefined;
+    const missing = required.find((plugin) => !hasPlugin(installed, plugin));
     if (missing !== undefined) return `${missing.type.toLowerCase()} ${missing.name}`;
     return encrypted && !canEncrypt(node) ? "network encryption" : undefined;
   };
 }
 
-function has(listed: readonly PluginDescription[], { type, name }: Plugin): boolean {
-  const ofType = listed.filter((plugin) => plugin.type === type);
+function hasPlugin(installed: readonly PluginDescription[], { type, name }: Plugin): boolean {
+  const ofType = installed.filter((plugin) => plugin.type === type);
   if (type === "Log" && ofType.length === 0) return true;
   return ofType.some((plugin) => plugin.name === name || plugin.name === `${name}:latest`);
 }

@@ -60,43 +60,45 @@ export class Scheduler {
   }
 
   putNode(node: Node): void {
-    const known = this.#nodes.get(node.id);
-    if (known) {
-      const before = known.node;
-      known.update(node);
-      if (isAlike(before, node)) return;
+    const existing = this.#nodes.get(node.id);
+    if (existing) {
+      const before = existing.node;
+      existing.update(node);
+      if (isSameForScheduling(before, node)) return;
     } else {
       this.#nodes.set(node.id, new NodeInfo(node));
-      const homeless = [...(this.#tasksOfUnknownNodes.get(node.id)?.values() ?? [])];
+      const orphans = [...(this.#tasksOfUnknownNodes.get(node.id)?.values() ?? [])];
       this.#tasksOfUnknownNodes.delete(node.id);
-      for (const task of homeless) this.#settle(task);
+      for (const task of orphans) this.#reserve(task);
     }
     this.#waiting.retryAll();
   }
 
   removeNode(nodeId: string): void {
-    const known = this.#nodes.get(nodeId);
-    if (!known) return;
+    const existing = this.#nodes.get(nodeId);
+    if (!existing) return;
     this.#nodes.delete(nodeId);
-    for (const { task } of known.holdings.values()) this.#settle(task);
+    for (const { task } of existing.holdings.values()) this.#reserve(task);
     this.#waiting.retryAll(); // For their explanations: there is one node less.
   }
 
   /** The task as it is now. */
   putTask(task: Task, nowMs: number): void {
     const state = task.status?.state ?? TaskState.NEW;
-    if (state === TaskState.FAILED || state === TaskState.REJECTED) this.#noteFailure(task, nowMs);
+    if (state === TaskState.FAILED || state === TaskState.REJECTED)
+      this.#recordFailure(task, nowMs);
     if (state >= TaskState.PENDING && state < TaskState.ASSIGNED && isActive(task)) {
       if (this.#release(task.id)) this.#waiting.retryAll();
       this.#waiting.put(task);
       return;
     }
     this.#waiting.delete(task.id);
-    if (this.#holdsAlike(task)) return;
+    if (this.#renewReservation(task)) return;
     const before = this.#release(task.id);
-    const holds = state >= TaskState.ASSIGNED && !isTerminal(state);
-    if (holds) this.#settle(task);
-    if (before && (!holds || isActive(before) !== isActive(task))) this.#waiting.retryAll();
+    const needsReservation = state >= TaskState.ASSIGNED && !isTerminal(state);
+    if (needsReservation) this.#reserve(task);
+    if (before && (!needsReservation || isActive(before) !== isActive(task)))
+      this.#waiting.retryAll();
   }
 
   removeTask(taskId: string): void {
@@ -118,14 +120,14 @@ export class Scheduler {
       if (first.nodeId === "") {
         this.#placeGroup(tasks, { nowMs, placements, misfits });
       } else {
-        this.#confirm(first, placements, misfits);
+        this.#placePreassigned(first, placements, misfits);
       }
     }
     return { placements, misfits, unfinished: this.hasUntried };
   }
 
   /** Checks the node that a task was given beforehand. */
-  #confirm(task: Task, placements: Placement[], misfits: UnschedulableTask[]): void {
+  #placePreassigned(task: Task, placements: Placement[], misfits: UnschedulableTask[]): void {
     const node = this.#nodes.get(task.nodeId);
     const checks = checksOf(task);
     if (node && admitsAll(checks, node)) {
@@ -150,13 +152,13 @@ export class Scheduler {
     if (first === undefined) return;
     const group = groupKey(first);
     const checks = checksOf(first);
-    const changing = checks.filter(({ changesWithTasks }) => changesWithTasks);
+    const dynamicChecks = checks.filter(({ changesWithTasks }) => changesWithTasks);
     const nodes = [...this.#nodes.values()];
     const tree = spreadTree(nodes, {
       serviceId: first.serviceId,
       preferences: first.spec?.placement?.preferences ?? [],
       admits: (node) => admitsAll(checks, node),
-      admitsMore: (node) => admitsAll(changing, node),
+      admitsMore: (node) => admitsAll(dynamicChecks, node),
       faultsOf: (node) => node.faults(group, round.nowMs),
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
     });
@@ -187,7 +189,7 @@ export class Scheduler {
   }
 
   /** Whether only the task's progress is news; what it holds of its node is as before. */
-  #holdsAlike(task: Task): boolean {
+  #renewReservation(task: Task): boolean {
     if (isTerminal(task.status?.state ?? TaskState.NEW)) return false;
     if (this.#nodeOf.get(task.id) !== task.nodeId) return false;
     return this.#nodes.get(task.nodeId)?.renew(task) ?? false;
@@ -198,30 +200,30 @@ export class Scheduler {
     const nodeId = this.#nodeOf.get(taskId);
     if (nodeId === undefined) return undefined;
     this.#nodeOf.delete(taskId);
-    const homeless = this.#tasksOfUnknownNodes.get(nodeId);
-    homeless?.delete(taskId);
-    if (homeless?.size === 0) this.#tasksOfUnknownNodes.delete(nodeId);
+    const orphans = this.#tasksOfUnknownNodes.get(nodeId);
+    orphans?.delete(taskId);
+    if (orphans?.size === 0) this.#tasksOfUnknownNodes.delete(nodeId);
     const node = this.#nodes.get(nodeId);
-    const holding = node?.holdings.get(taskId);
+    const reservation = node?.holdings.get(taskId);
     node?.remove(taskId);
-    return holding?.task;
+    return reservation?.task;
   }
 
   /** The task holds what it reserved on its node, which may not be known yet. */
-  #settle(task: Task): void {
+  #reserve(task: Task): void {
     this.#nodeOf.set(task.id, task.nodeId);
     const node = this.#nodes.get(task.nodeId);
     if (node) {
       node.add({ task, generic: task.assignedGenericResources });
       return;
     }
-    const homeless = this.#tasksOfUnknownNodes.get(task.nodeId) ?? new Map<string, Task>();
-    homeless.set(task.id, task);
-    this.#tasksOfUnknownNodes.set(task.nodeId, homeless);
+    const orphans = this.#tasksOfUnknownNodes.get(task.nodeId) ?? new Map<string, Task>();
+    orphans.set(task.id, task);
+    this.#tasksOfUnknownNodes.set(task.nodeId, orphans);
   }
 
   /** A task that was given its node beforehand fails there or nowhere: it teaches nothing. */
-  #noteFailure(task: Task, nowMs: number): void {
+  #recordFailure(task: Task, nowMs: number): void {
     if (task.slot === 0) return;
     const { appliedAt, timestamp } = task.status ?? {};
     const reportedMs = timestampMs(appliedAt ?? timestamp);
@@ -235,7 +237,7 @@ function placementOf({ serviceAnnotations }: Task): string | undefined {
 }
 
 /** Whether the change of a node is none to the scheduler. */
-function isAlike(before: Node, after: Node): boolean {
+function isSameForScheduling(before: Node, after: Node): boolean {
   return (
     before.spec === after.spec &&
     before.description === after.description &&

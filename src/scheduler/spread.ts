@@ -49,27 +49,27 @@ export function spreadTree(nodes: readonly NodeInfo[], options: SpreadOptions): 
 
 function branchOf(
   nodes: readonly NodeInfo[],
-  [key, ...deeper]: readonly string[],
+  [key, ...remainingKeys]: readonly string[],
   options: SpreadOptions,
 ): Branch {
   if (key === undefined) return new Leaf(nodes, options);
   const groups = new Map<string, NodeInfo[]>();
   for (const node of nodes) {
     const value = labelOf(node.node, key);
-    if (value === undefined) return branchOf(nodes, deeper, options); // Not a label: no preference.
+    if (value === undefined) return branchOf(nodes, remainingKeys, options); // Not a label: no preference.
     const group = groups.get(value);
     if (group) group.push(node);
     else groups.set(value, [node]);
   }
-  const branches = [...groups.values()].map((group) => branchOf(group, deeper, options));
-  return new Fork(branches, options.packs ? isFuller : isBetter);
+  const branches = [...groups.values()].map((group) => branchOf(group, remainingKeys, options));
+  return new InnerBranch(branches, options.packs ? isFuller : isBetter);
 }
 
-class Fork implements Branch {
+class InnerBranch implements Branch {
   readonly #usable: Heap<Branch>;
   #taskCount: number;
 
-  constructor(branches: readonly Branch[], better: Better) {
+  constructor(branches: readonly Branch[], better: Comparator) {
     this.#taskCount = branches.reduce((sum, { taskCount }) => sum + taskCount, 0);
     this.#usable = new Heap(
       (left, right) =>
@@ -157,12 +157,12 @@ function isFuller(left: Candidate, right: Candidate): boolean {
   return left.node.id < right.node.id;
 }
 
-type Better = (left: Candidate, right: Candidate) => boolean;
+type Comparator = (left: Candidate, right: Candidate) => boolean;
 
 function isBetterOrAny(
   left: Candidate | undefined,
   right: Candidate | undefined,
-  better: Better,
+  better: Comparator,
 ): boolean {
   if (left === undefined || right === undefined) return left !== undefined;
   return better(left, right);

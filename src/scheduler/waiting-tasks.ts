@@ -5,7 +5,7 @@ import { groupKey } from "./node-info.ts";
 interface Group {
   readonly key: string;
   /** Those that wait no more stay until they are passed by. */
-  items: Waiting[];
+  items: Entry[];
   /** No item before this one waits. */
   head: number;
   /** How many wait. */
@@ -15,16 +15,16 @@ interface Group {
   isInOrder: boolean;
 }
 
-interface Waiting {
+interface Entry {
   task: Task;
   readonly group: Group;
-  waits: boolean;
+  isWaiting: boolean;
 }
 
 /** The tasks that wait for a node, in groups that are alike. */
 export class WaitingTasks {
   readonly #groups = new Map<string, Group>();
-  readonly #waiting = new Map<string, Waiting>();
+  readonly #waiting = new Map<string, Entry>();
   /** Groups worth a try, longest waiting first; the others fitted nowhere and nothing changed. */
   readonly #untried = new Set<string>();
 
@@ -39,14 +39,14 @@ export class WaitingTasks {
   /** The task as it is now. Its group is worth a try if the task is new here. */
   put(task: Task): void {
     const key = task.nodeId === "" ? groupKey(task) : `task/${task.id}`;
-    const known = this.#waiting.get(task.id);
-    if (known?.group.key === key) {
-      known.task = task;
+    const existing = this.#waiting.get(task.id);
+    if (existing?.group.key === key) {
+      existing.task = task;
       return;
     }
-    if (known) this.delete(task.id);
+    if (existing) this.delete(task.id);
     const group = this.#groupAt(key);
-    const waiting = { task, group, waits: true };
+    const waiting = { task, group, isWaiting: true };
     if (task.slot <= group.lastSlot) group.isInOrder = false;
     group.lastSlot = task.slot;
     group.items.push(waiting);
@@ -60,7 +60,7 @@ export class WaitingTasks {
     if (waiting === undefined) return;
     this.#waiting.delete(taskId);
     const { group } = waiting;
-    waiting.waits = false;
+    waiting.isWaiting = false;
     group.count--;
     if (group.count > 0) return;
     this.#groups.delete(group.key);
@@ -99,39 +99,39 @@ export class WaitingTasks {
   }
 
   #groupAt(key: string): Group {
-    const known = this.#groups.get(key);
-    if (known) return known;
-    const made = { key, items: [], head: 0, count: 0, lastSlot: -1, isInOrder: true };
-    this.#groups.set(key, made);
-    return made;
+    const existing = this.#groups.get(key);
+    if (existing) return existing;
+    const group = { key, items: [], head: 0, count: 0, lastSlot: -1, isInOrder: true };
+    this.#groups.set(key, group);
+    return group;
   }
 }
 
 /** The first that wait, in order of slot. */
 function firstOf(group: Group, limit: number): readonly Task[] {
-  tidy(group);
+  compact(group);
   const first: Task[] = [];
   for (let at = group.head; at < group.items.length && first.length < limit; at++) {
     const item = group.items[at];
-    if (item?.waits === true) first.push(item.task);
+    if (item?.isWaiting === true) first.push(item.task);
     else if (first.length === 0) group.head = at + 1;
   }
   return first;
 }
 
 /** Puts the items in order, and drops those that wait no more once they are the most. */
-function tidy(group: Group): void {
-  const isMostlyPast = group.items.length > 2 * group.count + 64;
-  if (group.isInOrder && !isMostlyPast) return;
-  group.items = group.items.filter(({ waits }) => waits);
+function compact(group: Group): void {
+  const isMostlyStale = group.items.length > 2 * group.count + 64;
+  if (group.isInOrder && !isMostlyStale) return;
+  group.items = group.items.filter(({ isWaiting }) => isWaiting);
   group.head = 0;
   if (group.isInOrder) return;
-  group.items.sort((left, right) => inOrderOfSlot(left.task, right.task));
+  group.items.sort((left, right) => compareBySlot(left.task, right.task));
   group.lastSlot = group.items.at(-1)?.task.slot ?? -1;
   group.isInOrder = true;
 }
 
-function inOrderOfSlot(left: Task, right: Task): number {
+function compareBySlot(left: Task, right: Task): number {
   if (left.slot !== right.slot) return left.slot - right.slot;
   return left.id < right.id ? -1 : 1;
 }

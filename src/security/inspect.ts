@@ -1,7 +1,7 @@
 import { X509Certificate, createPrivateKey, createPublicKey } from "node:crypto";
 import { OperationalError } from "../base/errors.ts";
 import type { NodeRole } from "../model/generated/types.ts";
-import type { CertificateFacts, RootFacts } from "../system/certificates.ts";
+import type { CertificateInfo, RootInfo } from "../system/certificates.ts";
 import { subjectOf } from "../base/der.ts";
 import { splitBundle, withNewline } from "./pem.ts";
 import { identityOfSubject } from "./roles.ts";
@@ -17,7 +17,7 @@ export function inspectCertificate(
   nowMs: number,
   certificatePem: string,
   rootPem: string,
-): CertificateFacts {
+): CertificateInfo {
   const [leaf, ...intermediates] = parseBundle(certificatePem) ?? refuse("it is not valid PEM");
   const roots = parseBundle(rootPem) ?? refuse("the root is not valid PEM");
   if (!leaf) return refuse("there is none");
@@ -48,7 +48,7 @@ export function roleOf(certificatePem: string): NodeRole | undefined {
 }
 
 /** What one root certificate says, if it can be a cluster's root, and `key`, if given, is its own. */
-export function inspectRoot(pem: string, key?: string): RootFacts {
+export function inspectRoot(pem: string, key?: string): RootInfo {
   const [root, ...more] = parseBundle(pem) ?? refuseRoot("it is not valid PEM");
   if (!root) return refuseRoot("it is not valid PEM");
   // As Swarm words it: tools may look for this. Source: swarmkit manager/controlapi/ca_rotation.go.

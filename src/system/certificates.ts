@@ -23,7 +23,7 @@ export interface CertificateSubject {
 }
 
 /** What a node's certificate says. */
-export interface CertificateFacts extends CertificateSubject {
+export interface CertificateInfo extends CertificateSubject {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   /** Of the issuer, in DER, as nodes report them to show which root they have. */
@@ -32,7 +32,7 @@ export interface CertificateFacts extends CertificateSubject {
 }
 
 /** What a root certificate says. */
-export interface RootFacts {
+export interface RootInfo {
   /** Itself, as PEM in its usual form. */
   readonly certificate: string;
   readonly notAfterMs: number;
@@ -57,7 +57,7 @@ export interface Certificates {
    * Reads one root certificate, and checks that `key`, where it is given, is its own.
    * `invalidArgument` for what cannot be the root of a cluster, and why.
    */
-  inspectRoot(certificate: string, key?: string): Promise<RootFacts>;
+  inspectRoot(certificate: string, key?: string): Promise<RootInfo>;
   /** A new key and a request to certify it. */
   createRequest(): Promise<{ readonly csr: Uint8Array; readonly key: string }>;
   /**
@@ -78,7 +78,7 @@ export interface Certificates {
     certificate: string,
     rootCertificate: string,
     options?: { readonly allowExpired: boolean },
-  ): Promise<CertificateFacts>;
+  ): Promise<CertificateInfo>;
   /** The SHA-256 of a root bundle's PEM bytes, which join tokens carry. */
   rootDigest(rootCertificate: string): Uint8Array;
 }

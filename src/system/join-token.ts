@@ -38,14 +38,14 @@ export function parseJoinToken(text: string): JoinToken {
   const [digest = "", secret = "", ...more] = rest;
   const isBase36 = (part: string, length: number): boolean =>
     part.length === length && /^[0-9a-z]+$/.test(part);
-  const sound =
+  const isValid =
     prefix === PREFIX &&
     (version === VERSION || version === VERSION_WITH_FIPS) &&
     (fips === "0" || fips === "1") &&
     more.length === 0 &&
     isBase36(digest, DIGEST_LENGTH) &&
     isBase36(secret, SECRET_LENGTH);
-  if (!sound) {
+  if (!isValid) {
     throw new OperationalError(
       "invalidArgument",
       "invalid join token: it has the form SWMTKN-1-DIGEST-SECRET; a manager shows it with `skein join-token worker`",

@@ -20,11 +20,11 @@ export function formatUnlockKey(key: Uint8Array): string {
 
 /** Reads a key; `invalidArgument`, in Docker's words, for what is none. The text itself is never shown. */
 export function parseUnlockKey(text: string): Uint8Array {
-  const given = text.trim();
-  const encoded = given.slice(PREFIX.length);
-  if (given.startsWith(PREFIX) && /^[A-Za-z0-9+/]*$/.test(encoded) && encoded.length % 4 !== 1) {
+  const trimmed = text.trim();
+  const encoded = trimmed.slice(PREFIX.length);
+  if (trimmed.startsWith(PREFIX) && /^[A-Za-z0-9+/]*$/.test(encoded) && encoded.length % 4 !== 1) {
     const key = Uint8Array.from(atob(encoded), (character) => character.charCodeAt(0));
-    if (key.length === KEY_BYTES && formatUnlockKey(key) === given) return key;
+    if (key.length === KEY_BYTES && formatUnlockKey(key) === trimmed) return key;
   }
   throw new OperationalError("invalidArgument", "invalid key string");
 }

@@ -27,7 +27,7 @@ export function codec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T>
 }
 
 /** Readers whose input stays as it is for as long as anybody holds a part of it. */
-const lasting = new WeakSet<Reader>();
+const zeroCopyReaders = new WeakSet<Reader>();
 
 /**
  * The same, but what is decoded shares one copy of the bytes: for messages of many small fields that
@@ -38,7 +38,7 @@ export function sharingCodec<T>(name: string, write: Write<T>, read: Read<T>): C
     ...codec(name, write, read),
     decode: (bytes) => {
       const reader = protobuf.Reader.create(new Uint8Array(bytes));
-      lasting.add(reader);
+      zeroCopyReaders.add(reader);
       return decode(name, read, reader);
     },
   };
@@ -64,9 +64,9 @@ export function checkEnd(reader: Reader, end: number): void {
   if (reader.pos !== end) throw new RangeError(`a field runs past its message's end at ${end}`);
 }
 
-export function checkWire(tag: number, wanted: number): void {
-  if ((tag & 7) !== wanted) {
-    throw new RangeError(`field ${tag >>> 3} has wire type ${tag & 7}, expected ${wanted}`);
+export function checkWire(tag: number, expected: number): void {
+  if ((tag & 7) !== expected) {
+    throw new RangeError(`field ${tag >>> 3} has wire type ${tag & 7}, expected ${expected}`);
   }
 }
 
@@ -83,20 +83,20 @@ export function readEnd(reader: Reader): number {
  * when it runs out: a message of a million unknown fields must not be copied a million times.
  */
 export function keepUnknown(
-  kept: Uint8Array | undefined,
+  previous: Uint8Array | undefined,
   reader: Reader,
   start: number,
 ): Uint8Array {
   const field = reader.buf.subarray(start, reader.pos);
-  if (kept === undefined) return new Uint8Array(field);
-  const length = kept.length + field.length;
-  let room = kept.buffer;
-  if (room.byteLength < length) {
-    room = new ArrayBuffer(2 * length);
-    new Uint8Array(room).set(kept);
+  if (previous === undefined) return new Uint8Array(field);
+  const length = previous.length + field.length;
+  let buffer = previous.buffer;
+  if (buffer.byteLength < length) {
+    buffer = new ArrayBuffer(2 * length);
+    new Uint8Array(buffer).set(previous);
   }
-  const all = new Uint8Array(room, 0, length); // What was kept is always the beginning of its room.
-  all.set(field, kept.length);
+  const all = new Uint8Array(buffer, 0, length); // What was kept is always the beginning of its room.
+  all.set(field, previous.length);
   return all;
 }
 
@@ -108,18 +108,18 @@ export function grown<T>(list: readonly T[]): T[] {
 /** Copied out of the input, which the transport reuses, unless it lasts. */
 export function readBytes(reader: Reader): Uint8Array {
   const bytes = reader.bytes();
-  return lasting.has(reader) ? bytes : new Uint8Array(bytes);
+  return zeroCopyReaders.has(reader) ? bytes : new Uint8Array(bytes);
 }
 
 export function readInt64(reader: Reader): number {
-  return safe(reader.int64() as unknown as number); // A number, as Long is switched off.
+  return checkSafeInteger(reader.int64() as unknown as number); // A number, as Long is switched off.
 }
 
 export function readUint64(reader: Reader): number {
-  return safe(reader.uint64() as unknown as number); // A number, as Long is switched off.
+  return checkSafeInteger(reader.uint64() as unknown as number); // A number, as Long is switched off.
 }
 
-function safe(value: number): number {
+function checkSafeInteger(value: number): number {
   if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is beyond 2^53`);
   return value;
 }

@@ -1,7 +1,7 @@
 import test from "ava";
 import { NetworkTable } from "../../src/gossip/core/network-table.ts";
 import type { TableEntry } from "../../src/gossip/core/local-tables.ts";
-import { Publishing, type Published } from "../../src/gossip/publisher.ts";
+import { Publisher, type PublishedState } from "../../src/gossip/publisher.ts";
 import {
   NetworkdbGossipMessage_Type,
   NetworkdbNetworkEvent_Type,
@@ -60,9 +60,9 @@ function scene() {
   const told: string[] = [];
   const announced: string[] = [];
   const deaf = new Set<string>();
-  const publishing = new Publishing({
+  const publishing = new Publisher({
     ...{ clock, node: "self", table },
-    published: (): Published => ({ version: 10, networks }),
+    published: (): PublishedState => ({ version: 10, networks }),
     announce: ({ type, networkId }) => {
       const { JOIN } = NetworkdbNetworkEvent_Type;
       announced.push(`${type === JOIN ? "joins" : "leaves"} ${networkId}`);
@@ -78,7 +78,7 @@ function scene() {
     const type = NetworkdbNetworkEvent_Type.JOIN;
     const event = makeNetworkdbNetworkEvent({ type, lTime: 5, nodeName: node, networkId });
     table.networkEvent(event, true, 0);
-    publishing.mayHaveChanged();
+    publishing.schedulePublish();
   };
   const life = new AbortController();
   const running = publishing.run(life.signal);
@@ -194,7 +194,7 @@ test.serial("publishing: says all of it again when engines may have forgotten it
   networks.set("net", [entry("a", 1)]);
   arrives("e1", "net");
   const all = await heard();
-  publishing.sayAgain();
+  publishing.republishAll();
   t.deepEqual(await heard(), all);
   await end();
 });

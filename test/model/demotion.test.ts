@@ -1,13 +1,13 @@
 import test from "ava";
 import { NodeRole, makeMeta, makeNode } from "../../src/model/generated/types.ts";
-import { isFromBeforeDemotion, type ShownCertificate } from "../../src/model/demotion.ts";
+import { isFromBeforeDemotion, type DemotionCheck } from "../../src/model/demotion.ts";
 import { timestampOf } from "../../src/model/time.ts";
 
 const UPDATED_MS = 1_000_000;
-const nodeOf = (role: NodeRole): ShownCertificate["node"] =>
+const nodeOf = (role: NodeRole): DemotionCheck["node"] =>
   makeNode({ id: "n1", role, meta: makeMeta({ updatedAt: timestampOf(UPDATED_MS) }) });
 
-const OLD: ShownCertificate = {
+const OLD: DemotionCheck = {
   node: nodeOf(NodeRole.WORKER),
   issuedAtMs: UPDATED_MS - 1,
   isInGrace: false,

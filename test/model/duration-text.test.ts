@@ -1,9 +1,9 @@
 import test from "ava";
-import { parseSpanMs, spanText } from "../../src/model/duration-text.ts";
+import { parseDurationMs, durationText } from "../../src/model/duration-text.ts";
 
 test("spanText: says a span in its largest unit", (t) => {
   const said = [0, 850, 4200, 12_000, 90_000, 12 * 60_000, 3 * 3_600_000, 50 * 3_600_000];
-  t.deepEqual(said.map(spanText), [
+  t.deepEqual(said.map(durationText), [
     "0 ms",
     "850 ms",
     "4.2 s",
@@ -16,9 +16,9 @@ test("spanText: says a span in its largest unit", (t) => {
 });
 
 test("parseSpanMs: reads what Go writes, and nothing else", (t) => {
-  t.is(parseSpanMs("90s"), 90_000);
-  t.is(parseSpanMs("1h30m"), 5_400_000);
-  t.is(parseSpanMs("1.5s"), 1500);
-  t.is(parseSpanMs("500ms"), 500);
-  for (const bad of ["", "5", "s", "5 s", "-5s", "5sx"]) t.is(parseSpanMs(bad), undefined);
+  t.is(parseDurationMs("90s"), 90_000);
+  t.is(parseDurationMs("1h30m"), 5_400_000);
+  t.is(parseDurationMs("1.5s"), 1500);
+  t.is(parseDurationMs("500ms"), 500);
+  for (const bad of ["", "5", "s", "5 s", "-5s", "5sx"]) t.is(parseDurationMs(bad), undefined);
 });

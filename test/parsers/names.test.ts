@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { parseContainerRoute, urlFor } from "../../src/api/remote/endpoints.ts";
 import { familiarImage } from "../../src/cli/format/image-name.ts";
 import {
-  formatAskedNetworks,
-  parseAskedNetworks,
+  formatRequestedNetworks,
+  parseRequestedNetworks,
 } from "../../src/model/labels/requested-networks.ts";
 import { nearly } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
@@ -74,7 +74,7 @@ test("networks that a container asks for: the label reads back", (t) => {
   holds(
     t,
     fc.property(asked, (networks) => {
-      t.deepEqual(parseAskedNetworks(formatAskedNetworks(networks)), networks);
+      t.deepEqual(parseRequestedNetworks(formatRequestedNetworks(networks)), networks);
     }),
   );
 });

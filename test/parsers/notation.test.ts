@@ -18,7 +18,7 @@ import {
   parseIpAddress,
   parseIpSubnet,
 } from "../../src/model/ip-address.ts";
-import { parseSpanMs } from "../../src/model/duration-text.ts";
+import { parseDurationMs } from "../../src/model/duration-text.ts";
 import { splitAddress } from "../../src/raft/address.ts";
 import { formatUnlockKey, parseUnlockKey } from "../../src/system/unlock-key.ts";
 import { parseJoinToken } from "../../src/system/join-token.ts";
@@ -34,7 +34,7 @@ testParser({
 
 testParser({
   name: "parseSpanMs",
-  parse: orUndefined(parseSpanMs),
+  parse: orUndefined(parseDurationMs),
   valid: fc.tuple(fc.nat(1000), fc.nat(59)).map(([h, m]) => [`${h}h${m}m`, (h * 60 + m) * 60_000]),
   isRight: (text) => /^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text),
   samples: ["1h30m10.5s"],

@@ -15,7 +15,7 @@ import { makeLogAttr } from "../../src/model/generated/types.ts";
 import { liveFiles } from "../../src/system/real/leveldb/level-manifest.ts";
 import { readLog } from "../../src/system/real/leveldb/level-log.ts";
 import { checkTable } from "../../src/system/real/leveldb/level-table.ts";
-import { unsnap } from "../../src/system/real/leveldb/snappy.ts";
+import { decompressSnappy } from "../../src/system/real/leveldb/snappy.ts";
 import { logLines } from "../../src/worker/engine/docker-logs.ts";
 import {
   RecordType,
@@ -175,7 +175,7 @@ test("LevelDB's files: any bytes are read or rejected with a RangeError", (t) =>
       unlessOutOfRange(() => readLog(each));
       unlessOutOfRange(() => liveFiles([each]));
       unlessOutOfRange(() => checkTable(each));
-      if ((each[0] ?? 0) < 0x80) unlessOutOfRange(() => unsnap(each));
+      if ((each[0] ?? 0) < 0x80) unlessOutOfRange(() => decompressSnappy(each));
     }),
     1_000,
   );

@@ -3,10 +3,10 @@ import { OperationalError } from "../../src/base/errors.ts";
 import type { NodeRole } from "../../src/model/generated/types.ts";
 import {
   BACKDATED_MS,
-  type CertificateFacts,
+  type CertificateInfo,
   type Certificates,
   type CertificateSubject,
-  type RootFacts,
+  type RootInfo,
   type SigningRoot,
 } from "../../src/system/certificates.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
@@ -69,7 +69,7 @@ export class SimCertificates implements Certificates {
     return toPem("CERTIFICATE", crossed);
   }
 
-  async inspectRoot(certificate: string, key?: string): Promise<RootFacts> {
+  async inspectRoot(certificate: string, key?: string): Promise<RootInfo> {
     const root = this.#root(certificate);
     if (key !== undefined && privateOf(root.key) !== key) {
       throw new OperationalError("invalidArgument", "The root's key is not its certificate's");
@@ -123,7 +123,7 @@ export class SimCertificates implements Certificates {
     return toPem("CERTIFICATE", signed);
   }
 
-  async inspect(certificate: string, rootCertificate: string): Promise<CertificateFacts> {
+  async inspect(certificate: string, rootCertificate: string): Promise<CertificateInfo> {
     return inspectText(this.#clock.wallMs(), certificate, rootCertificate);
   }
 
@@ -141,7 +141,7 @@ export function inspectText(
   nowMs: number,
   certificate: string,
   rootCertificate: string,
-): CertificateFacts {
+): CertificateInfo {
   const [text, ...between] = fromPem(certificate);
   if (text?.kind !== "certificate") throw refuse("there is none");
   const { issuer, key: _key, kind: _kind, ...facts } = text as SignedText; // Its kind says so.

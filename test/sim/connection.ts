@@ -1,5 +1,5 @@
 import { OperationalError, type ErrorCode, type Reason } from "../../src/base/errors.ts";
-import type { CertificateFacts } from "../../src/system/certificates.ts";
+import type { CertificateInfo } from "../../src/system/certificates.ts";
 import type { Metadata } from "../../src/system/rpc.ts";
 import type { Links } from "./links.ts";
 import type { SimProcess } from "./process.ts";
@@ -44,7 +44,7 @@ export class Endpoint {
   readonly process: SimProcess;
   readonly address: string;
   /** Whose certificate the other end showed in the handshake. */
-  readonly peerIdentity: CertificateFacts | undefined;
+  readonly peerIdentity: CertificateInfo | undefined;
   /** After how long without a sign of life this end gives up. */
   readonly keepaliveMs: number;
   listener: Listener | undefined;

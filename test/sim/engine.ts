@@ -15,7 +15,7 @@ import {
   type Task,
 } from "../../src/model/generated/types.ts";
 import { compareTimes } from "../../src/model/log-position.ts";
-import { filePlaces, type TaskFile } from "../../src/model/task/task-file.ts";
+import { fileMounts, type TaskFile } from "../../src/model/task/task-file.ts";
 import { durationMs, timestampOf } from "../../src/model/time.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import {
@@ -230,7 +230,7 @@ export class SimEngineHost {
     if (held.phase !== "created") return;
     const { startError, runsMs, exitCode = 0, prints = [] } = this.fateOf(task);
     // What a container mounts must be there.
-    const places = filePlaces(held.task.spec?.container ?? makeContainerSpec());
+    const places = fileMounts(held.task.spec?.container ?? makeContainerSpec());
     assert(
       places.length === (this.files.get(task.id)?.length ?? 0),
       `Task ${task.id} is started without its files`,

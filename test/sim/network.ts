@@ -1,6 +1,6 @@
 import { OperationalError } from "../../src/base/errors.ts";
 import { NodeRole } from "../../src/model/generated/types.ts";
-import type { CertificateFacts } from "../../src/system/certificates.ts";
+import type { CertificateInfo } from "../../src/system/certificates.ts";
 import type { Channel, Dialer, Identity, Route } from "../../src/system/rpc.ts";
 import type { AuthorizationRule } from "../../src/rpc/authorize.ts";
 import type { RpcTransport } from "../../src/rpc/rpc-transport.ts";
@@ -335,7 +335,7 @@ function vouchedFor(
   process: SimProcess,
   certificate: string,
   root: string,
-): CertificateFacts | undefined {
+): CertificateInfo | undefined {
   try {
     return inspectText(process.clock.wallMs(), certificate, root);
   } catch {

@@ -1,10 +1,10 @@
 import { isRecord } from "../../base/object/is-record.ts";
 import type { Network } from "../../model/generated/types.ts";
 import {
-  ASKING_LABEL,
-  formatAskedNetworks,
-  parseAskedNetworks,
-  type AskedNetwork,
+  NETWORK_REQUEST_LABEL,
+  formatRequestedNetworks,
+  parseRequestedNetworks,
+  type RequestedNetwork,
 } from "../../model/labels/requested-networks.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 
@@ -28,7 +28,7 @@ export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Ne
   const host = membersOf(body["HostConfig"]);
   const labels = membersOf(body["Labels"]);
   const endpoints = endpointsOf(body);
-  const attachments = [...networks].map(([reference, network]): AskedNetwork => {
+  const attachments = [...networks].map(([reference, network]): RequestedNetwork => {
     const endpoint = membersOf(endpoints[reference]);
     refuseUnjoinable(reference, network, endpoint);
     const name = network.spec?.annotations?.name ?? reference;
@@ -38,10 +38,13 @@ export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Ne
   const mode = textOf(host["NetworkMode"]);
   // A network of the engine's own, or else its bridge: the way to the outside, as in Docker's swarm.
   const otherMode = networks.has(mode) ? (others[0]?.[0] ?? "bridge") : mode;
-  const before = parseAskedNetworks(textOf(labels[ASKING_LABEL]));
+  const before = parseRequestedNetworks(textOf(labels[NETWORK_REQUEST_LABEL]));
   return {
     ...body,
-    Labels: { ...labels, [ASKING_LABEL]: formatAskedNetworks([...before, ...attachments]) },
+    Labels: {
+      ...labels,
+      [NETWORK_REQUEST_LABEL]: formatRequestedNetworks([...before, ...attachments]),
+    },
     HostConfig: { ...host, NetworkMode: otherMode },
     NetworkingConfig: {
       ...membersOf(body["NetworkingConfig"]),

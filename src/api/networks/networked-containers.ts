@@ -1,6 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { parseJson, stringifyJson } from "../../base/json.ts";
-import { parseAskedNetworks, ASKING_LABEL } from "../../model/labels/requested-networks.ts";
+import {
+  parseRequestedNetworks,
+  NETWORK_REQUEST_LABEL,
+} from "../../model/labels/requested-networks.ts";
 import {
   makeAnnotations,
   makeNetwork,
@@ -119,8 +122,8 @@ export class NetworkedContainers {
       () => undefined,
     );
     if (json === undefined || membersOf(json["State"])["Running"] !== true) return true;
-    const attachments = parseAskedNetworks(
-      textOf(membersOf(membersOf(json["Config"])["Labels"])[ASKING_LABEL]),
+    const attachments = parseRequestedNetworks(
+      textOf(membersOf(membersOf(json["Config"])["Labels"])[NETWORK_REQUEST_LABEL]),
     );
     const joined = membersOf(membersOf(json["NetworkSettings"])["Networks"]);
     return attachments.every(({ network }) => Object.hasOwn(joined, network));

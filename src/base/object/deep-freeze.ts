@@ -1,11 +1,11 @@
-let freezes = true;
+let isEnabled = true;
 
 /**
  * Freezes plain data once, all the way down; parts already frozen are skipped, so an update by
  * spread pays only for what is new. Typed arrays cannot be frozen: nobody keeps a writable one.
  */
 export function deepFreeze<T>(value: T): T {
-  if (!freezes || typeof value !== "object" || value === null) return value;
+  if (!isEnabled || typeof value !== "object" || value === null) return value;
   if (ArrayBuffer.isView(value) || Object.isFrozen(value)) return value;
   Object.freeze(value);
   for (const part of Object.values(value)) deepFreeze(part);
@@ -18,5 +18,5 @@ export function deepFreeze<T>(value: T): T {
  * and memory. Tests and simulations, which run the same code, keep what writers may not do an error.
  */
 export function stopFreezing(): void {
-  freezes = false;
+  isEnabled = false;
 }

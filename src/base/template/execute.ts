@@ -3,9 +3,9 @@ import { shortened } from "../text.ts";
 import { ExecutionError, TemplateBudget } from "./budget.ts";
 import { callFunction, isTrue, paddingOf, textOf } from "./functions.ts";
 import { MAX_ERROR_LENGTH } from "./parse.ts";
-import type { Piece, Pipeline, Term } from "./syntax.ts";
+import type { TemplateNode, Pipeline, Term } from "./syntax.ts";
 
-type Branch = Extract<Piece, { readonly pipeline: unknown; readonly body: unknown }>;
+type Branch = Extract<TemplateNode, { readonly pipeline: unknown; readonly body: unknown }>;
 
 interface Scope {
   readonly dot: unknown;
@@ -31,48 +31,48 @@ interface ExecuteOptions {
 
 /** Fills a template with a value. */
 export function executeTemplate(
-  pieces: readonly Piece[],
+  nodes: readonly TemplateNode[],
   value: unknown,
   { strict, functions = {}, budget = new TemplateBudget() }: ExecuteOptions,
 ): Result<string, string> {
   const variables = new Map([["$", value]]);
   try {
-    return ok(render(pieces, { dot: value, variables, strict, functions, budget }));
+    return ok(render(nodes, { dot: value, variables, strict, functions, budget }));
   } catch (error) {
     if (error instanceof ExecutionError) return err(shortened(error.message, MAX_ERROR_LENGTH));
     throw error;
   }
 }
 
-function render(pieces: readonly Piece[], scope: Scope): string {
-  return pieces.map((piece) => renderPiece(piece, scope)).join("");
+function render(nodes: readonly TemplateNode[], scope: Scope): string {
+  return nodes.map((node) => renderNode(node, scope)).join("");
 }
 
-function renderPiece(piece: Piece, scope: Scope): string {
-  if (piece.kind === "text") return scope.budget.read(piece.text);
-  const value = evaluate(piece.pipeline, scope);
-  switch (piece.kind) {
+function renderNode(node: TemplateNode, scope: Scope): string {
+  if (node.kind === "text") return scope.budget.read(node.text);
+  const value = evaluate(node.pipeline, scope);
+  switch (node.kind) {
     case "print":
-      if (piece.pipeline.declares.length === 0) return scope.budget.read(textOf(value));
-      declare(scope, piece.pipeline.declares, [value]);
+      if (node.pipeline.declares.length === 0) return scope.budget.read(textOf(value));
+      declare(scope, node.pipeline.declares, [value]);
       return "";
     case "if":
-      return render(isTrue(value) ? piece.body : piece.otherwise, nested(scope));
+      return render(isTrue(value) ? node.body : node.otherwise, childScope(scope));
     case "with":
-      if (!isTrue(value)) return render(piece.otherwise, nested(scope));
-      return render(piece.body, nested(scope, piece.pipeline.declares, [value], value));
+      if (!isTrue(value)) return render(node.otherwise, childScope(scope));
+      return render(node.body, childScope(scope, node.pipeline.declares, [value], value));
     case "range":
-      return renderRange(piece, value, scope);
+      return renderRange(node, value, scope);
   }
 }
 
 function renderRange({ pipeline, body, otherwise }: Branch, value: unknown, scope: Scope): string {
   const entries = entriesOf(value);
-  if (entries.length === 0) return render(otherwise, nested(scope));
+  if (entries.length === 0) return render(otherwise, childScope(scope));
   return entries
     .map(([key, item]) => {
       const declared = pipeline.declares.length === 2 ? [key, item] : [item];
-      return render(body, nested(scope, pipeline.declares, declared, item));
+      return render(body, childScope(scope, pipeline.declares, declared, item));
     })
     .join("");
 }
@@ -83,7 +83,7 @@ function entriesOf(value: unknown): [unknown, unknown][] {
   return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-function nested(
+function childScope(
   scope: Scope,
   names: readonly string[] = [],
   values: readonly unknown[] = [],
@@ -141,14 +141,14 @@ function readTerm(term: Term, scope: Scope): unknown {
     case "literal":
       return term.value;
     case "dot":
-      return follow(scope.dot, term.path, scope.strict);
+      return resolvePath(scope.dot, term.path, scope.strict);
     case "variable":
       if (!scope.variables.has(term.name)) {
         throw new ExecutionError(`undefined variable "${term.name}"`);
       }
-      return follow(scope.variables.get(term.name), term.path, scope.strict);
+      return resolvePath(scope.variables.get(term.name), term.path, scope.strict);
     case "group":
-      return follow(evaluate(term.pipeline, scope), term.path, scope.strict);
+      return resolvePath(evaluate(term.pipeline, scope), term.path, scope.strict);
     case "function":
       return call(term.name, [], scope);
   }
@@ -156,21 +156,23 @@ function readTerm(term: Term, scope: Scope): unknown {
 
 function call(name: string, values: readonly unknown[], { functions, budget }: Scope): unknown {
   budget.spend(paddingOf(name, values));
-  const own = Object.hasOwn(functions, name) ? functions[name] : undefined;
-  const result = own === undefined ? callFunction(name, values) : own(...values);
+  const custom = Object.hasOwn(functions, name) ? functions[name] : undefined;
+  const result = custom === undefined ? callFunction(name, values) : custom(...values);
   if (!result.ok) throw new ExecutionError(result.error);
   return budget.read(result.value);
 }
 
-function follow(start: unknown, path: readonly string[], strict: boolean): unknown {
+function resolvePath(start: unknown, path: readonly string[], strict: boolean): unknown {
   let value = start;
   for (const field of path) {
     const present = typeof value === "object" && value !== null && Object.hasOwn(value, field);
     if (!present) {
       if (!strict) return undefined;
       const fields = typeof value === "object" && value !== null ? Object.keys(value) : [];
-      const known = fields.map((name) => `.${name}`).join(", ");
-      throw new ExecutionError(`there is no field .${field} here: use one of ${known || "none"}`);
+      const fieldNames = fields.map((name) => `.${name}`).join(", ");
+      throw new ExecutionError(
+        `there is no field .${field} here: use one of ${fieldNames || "none"}`,
+      );
     }
     value = (value as Record<string, unknown>)[field]; // Checked above to have it.
   }

@@ -42,13 +42,13 @@ const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
   pad: (value, before, after) =>
     value === "" ? "" : " ".repeat(countOf(before)) + textOf(value) + " ".repeat(countOf(after)),
   truncate: (value, length) => Array.from(textOf(value)).slice(0, countOf(length)).join(""),
-  print: (...values) => values.reduce<string>(printed, ""),
+  print: (...values) => values.reduce<string>(appendOperand, ""),
   println: (...values) => `${values.map((value) => textOf(value)).join(" ")}\n`,
   printf: (format, ...values) => sprintf(textOf(format), values),
-  html: (...values) => joined(values).replace(/[&<>"'\0]/g, (character) => HTML[character] ?? ""),
-  js: (...values) => joined(values).replace(/[\\'"<>&=\p{Cc}]/gu, escapedForJs),
+  html: (...values) => sprint(values).replace(/[&<>"'\0]/g, (character) => HTML[character] ?? ""),
+  js: (...values) => sprint(values).replace(/[\\'"<>&=\p{Cc}]/gu, escapeJs),
   urlquery: (...values) =>
-    encodeURIComponent(wellFormed(joined(values)))
+    encodeURIComponent(wellFormed(sprint(values)))
       .replace(/[!'()*]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`)
       .replaceAll("%20", "+"),
   len: (value) => lengthOf(value),
@@ -67,10 +67,10 @@ const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
 
 /** Calls a function by its name in a template. */
 export function callFunction(name: string, values: readonly unknown[]): Result<unknown, string> {
-  const found = Object.hasOwn(FUNCTIONS, name) ? FUNCTIONS[name] : undefined;
-  if (found) return ok(found(...values));
-  const known = Object.keys(FUNCTIONS).sort().join(", ");
-  return err(`function "${name}" not defined: use one of ${known}`);
+  const builtin = Object.hasOwn(FUNCTIONS, name) ? FUNCTIONS[name] : undefined;
+  if (builtin) return ok(builtin(...values));
+  const names = Object.keys(FUNCTIONS).sort().join(", ");
+  return err(`function "${name}" not defined: use one of ${names}`);
 }
 
 /** How many blanks and zeros the arguments ask for, which no length of a text limits. */
@@ -81,8 +81,13 @@ export function paddingOf(name: string, values: readonly unknown[]): number {
   const directives = textOf(format).match(/%[^a-zA-Z%]+/g) ?? [];
   const sizes = directives.flatMap((directive) => directive.match(/\d+/g) ?? []).map(Number);
   // A size may be an argument, and is that of every item of a list.
-  const given = directives.some((directive) => directive.includes("*")) ? others.map(Number) : [];
-  const sum = [...sizes, ...given].reduce((total, size) => total + (Math.abs(size) || 0), 0);
+  const argumentSizes = directives.some((directive) => directive.includes("*"))
+    ? others.map(Number)
+    : [];
+  const sum = [...sizes, ...argumentSizes].reduce(
+    (total, size) => total + (Math.abs(size) || 0),
+    0,
+  );
   return sum * Math.max(1, ...others.map(countItems));
 }
 
@@ -98,13 +103,18 @@ function countOf(value: unknown): number {
 }
 
 /** As `print` of Go: a blank stands between two values that are no texts. */
-function printed(before: string, value: unknown, index: number, all: readonly unknown[]): string {
-  const isApart = index > 0 && typeof value !== "string" && typeof all[index - 1] !== "string";
-  return `${before}${isApart ? " " : ""}${textOf(value)}`;
+function appendOperand(
+  before: string,
+  value: unknown,
+  index: number,
+  all: readonly unknown[],
+): string {
+  const needsSpace = index > 0 && typeof value !== "string" && typeof all[index - 1] !== "string";
+  return `${before}${needsSpace ? " " : ""}${textOf(value)}`;
 }
 
-function joined(values: readonly unknown[]): string {
-  return values.reduce<string>(printed, "");
+function sprint(values: readonly unknown[]): string {
+  return values.reduce<string>(appendOperand, "");
 }
 
 /** Source: Go, text/template/funcs.go. */
@@ -112,7 +122,7 @@ const HTML: Readonly<Record<string, string>> = {
   ...{ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&#34;", "'": "&#39;", "\0": "\ufffd" },
 };
 
-function escapedForJs(character: string): string {
+function escapeJs(character: string): string {
   if ("\\'\"".includes(character)) return `\\${character}`;
   return `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}`;
 }
@@ -125,17 +135,17 @@ function sliceOf(value: unknown, indexes: readonly unknown[]): unknown {
   const length = lengthOf(value);
   const [from = 0, to = length] = indexes.map(Number);
   if (indexes.length > 2) throw new ExecutionError("error calling slice: too many indexes");
-  const wrong = [from, to].find((index) => !(index >= 0 && index <= length));
-  if (wrong !== undefined) {
-    throw new ExecutionError(`error calling slice: index out of range: ${wrong}`);
+  const badIndex = [from, to].find((index) => !(index >= 0 && index <= length));
+  if (badIndex !== undefined) {
+    throw new ExecutionError(`error calling slice: index out of range: ${badIndex}`);
   }
   if (from > to)
     throw new ExecutionError(`error calling slice: invalid slice index: ${from} > ${to}`);
-  return typeof value === "string" ? bytesOf(value, from, to) : value.slice(from, to);
+  return typeof value === "string" ? sliceBytes(value, from, to) : value.slice(from, to);
 }
 
 /** The characters between two bytes; one that is cut becomes U+FFFD. */
-function bytesOf(text: string, from: number, to: number): string {
+function sliceBytes(text: string, from: number, to: number): string {
   let at = 0;
   let part = "";
   for (const character of text) {

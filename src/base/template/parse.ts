@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "../result.ts";
 import { shortened } from "../text.ts";
 import { ExecutionError, type TemplateBudget } from "./budget.ts";
-import type { Piece, Pipeline, Term } from "./syntax.ts";
+import type { TemplateNode, Pipeline, Term } from "./syntax.ts";
 
 /** Parentheses, and branches in each other: reading and executing them takes stack. */
 const MAX_DEPTH = 200;
@@ -22,9 +22,9 @@ class TemplateError extends Error {
 export function parseTemplate(
   text: string,
   budget?: TemplateBudget,
-): Result<readonly Piece[], string> {
+): Result<readonly TemplateNode[], string> {
   try {
-    return ok(parsePieces(new Queue(splitActions(text, budget)), "", 0));
+    return ok(parseNodes(new Queue(splitActions(text, budget)), "", 0));
   } catch (error) {
     const isExpected = error instanceof TemplateError || error instanceof ExecutionError;
     if (isExpected) return err(shortened(error.message, MAX_ERROR_LENGTH));
@@ -35,22 +35,22 @@ export function parseTemplate(
 /** Items that are taken from the front, each in constant time. */
 class Queue<T> {
   readonly #items: readonly T[];
-  #at = 0;
+  #position = 0;
 
   constructor(items: readonly T[]) {
     this.#items = items;
   }
 
   peek(ahead = 0): T | undefined {
-    return this.#items[this.#at + ahead];
+    return this.#items[this.#position + ahead];
   }
 
   take(): T | undefined {
-    return this.#items[this.#at++];
+    return this.#items[this.#position++];
   }
 }
 
-function deeper(depth: number): number {
+function incrementDepth(depth: number): number {
   if (depth < MAX_DEPTH) return depth + 1;
   throw new TemplateError(`nested deeper than ${MAX_DEPTH} levels`);
 }
@@ -69,8 +69,8 @@ function splitActions(text: string, budget: TemplateBudget | undefined): Part[] 
     const before = text.slice(at, open < 0 ? undefined : open);
     const trimsEnd = open >= 0 && /^-\s/.test(text.slice(open + 2, open + 4));
     const trimmed = trimsStart ? before.trimStart() : before;
-    const shown = trimsEnd ? trimmed.trimEnd() : trimmed;
-    if (shown !== "") parts.push({ kind: "text", text: shown });
+    const literal = trimsEnd ? trimmed.trimEnd() : trimmed;
+    if (literal !== "") parts.push({ kind: "text", text: literal });
     if (open < 0) return parts;
 
     const start = open + (trimsEnd ? 3 : 2);
@@ -106,28 +106,28 @@ function endOfAction(text: string, start: number): number {
 }
 
 /** Reads up to the `{{end}}` or `{{else}}` that belongs to `opener`, which stays in `parts`. */
-function parsePieces(parts: Queue<Part>, opener: string, depth: number): Piece[] {
-  const pieces: Piece[] = [];
+function parseNodes(parts: Queue<Part>, opener: string, depth: number): TemplateNode[] {
+  const nodes: TemplateNode[] = [];
   for (let part = parts.peek(); part !== undefined; part = parts.peek()) {
     if (part.kind === "text") {
-      pieces.push(part);
+      nodes.push(part);
       parts.take();
       continue;
     }
     const [, word = "", rest = ""] = /^([a-z]*)\s*([^]*)$/.exec(part.text) ?? [];
     if (word === "end" || word === "else") {
       if (opener === "") throw new TemplateError(`unexpected {{${word}}}`);
-      return pieces;
+      return nodes;
     }
     parts.take();
     if (word === "if" || word === "with" || word === "range") {
-      pieces.push(parseBranch(parts, word, rest, deeper(depth)));
+      nodes.push(parseBranch(parts, word, rest, incrementDepth(depth)));
     } else {
-      pieces.push({ kind: "print", pipeline: parsePipeline(part.text) });
+      nodes.push({ kind: "print", pipeline: parsePipeline(part.text) });
     }
   }
   if (opener !== "") throw new TemplateError(`unexpected EOF: {{${opener}}} needs its {{end}}`);
-  return pieces;
+  return nodes;
 }
 
 function parseBranch(
@@ -135,18 +135,18 @@ function parseBranch(
   kind: "if" | "with" | "range",
   text: string,
   depth: number,
-): Piece {
+): TemplateNode {
   const pipeline = parsePipeline(text);
-  const body = parsePieces(parts, kind, depth);
+  const body = parseNodes(parts, kind, depth);
   const closing = parts.take()?.text ?? "end";
   if (closing === "end") return { kind, pipeline, body, otherwise: [] };
 
   const [, chained, condition = ""] = /^else\s+(if|with)\b([^]*)$/.exec(closing) ?? [];
   if (chained === "if" || chained === "with") {
-    const otherwise = [parseBranch(parts, chained, condition, deeper(depth))];
+    const otherwise = [parseBranch(parts, chained, condition, incrementDepth(depth))];
     return { kind, pipeline, body, otherwise };
   }
-  const otherwise = parsePieces(parts, kind, depth);
+  const otherwise = parseNodes(parts, kind, depth);
   parts.take();
   return { kind, pipeline, body, otherwise };
 }
@@ -160,7 +160,7 @@ interface Token {
   readonly joined: boolean;
 }
 
-function tokens(text: string): Token[] {
+function tokenize(text: string): Token[] {
   const found: Token[] = [];
   const pattern = new RegExp(TOKEN);
   const source = text.trimEnd();
@@ -177,7 +177,7 @@ function tokens(text: string): Token[] {
 }
 
 function parsePipeline(text: string): Pipeline {
-  const queue = new Queue(tokens(text));
+  const queue = new Queue(tokenize(text));
   const pipeline = takePipeline(queue, 0);
   const rest = queue.peek();
   if (rest) throw new TemplateError(`unexpected "${rest.text}" in {{${text}}}`);
@@ -221,7 +221,7 @@ function takeTerm(queue: Queue<Token>, depth: number): Term {
   if (text.startsWith(".")) return { kind: "dot", path: takePath(queue, token, text) };
   if (text.startsWith("$")) return { kind: "variable", name: text, path: takePath(queue, token) };
   if (text === "(") {
-    const pipeline = takePipeline(queue, deeper(depth));
+    const pipeline = takePipeline(queue, incrementDepth(depth));
     const closing = queue.take();
     if (closing === undefined) throw new TemplateError("unclosed left paren");
     return { kind: "group", pipeline, path: takePath(queue, closing) };

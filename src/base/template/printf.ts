@@ -1,4 +1,4 @@
-import { floatBy, integerBy, padded, textBy, type Layout } from "./verbs.ts";
+import { formatFloat, formatInteger, pad, formatString, type Layout } from "./verbs.ts";
 
 const DIRECTIVE = /%([-+# 0]*)(\[\d+\])?(\*|\d+)?(\.(?:\*|\d+)?)?(\[\d+\])?([^]?)/gu;
 
@@ -27,63 +27,64 @@ export function sprintf(format: string, values: readonly unknown[]): string {
     ) => {
       select(first);
       const sizeOf = (size: string): number => Number(size === "*" ? values[next++] : size) || 0;
-      const wide = width === undefined ? 0 : sizeOf(width);
-      const precise = precision === undefined ? undefined : Math.max(0, sizeOf(precision.slice(1)));
+      const fieldWidth = width === undefined ? 0 : sizeOf(width);
+      const fieldPrecision =
+        precision === undefined ? undefined : Math.max(0, sizeOf(precision.slice(1)));
       select(second);
       if (verb === "") return "%!(NOVERB)";
       if (verb === "%") return "%";
       if (next < 0 || next >= values.length) {
         return `%!${verb}(${isReordered ? "BADINDEX" : "MISSING"})`;
       }
-      const isLeft = wide < 0 || flags.includes("-");
+      const isLeft = fieldWidth < 0 || flags.includes("-");
       const layout = {
         flags: isLeft ? `${flags.replaceAll("0", "")}-` : flags,
-        width: Math.abs(wide),
-        precision: precise,
+        width: Math.abs(fieldWidth),
+        precision: fieldPrecision,
       };
-      return formatted(values[next++], verb, layout);
+      return formatValue(values[next++], verb, layout);
     },
   );
   const extra = isReordered ? [] : values.slice(next);
   if (extra.length === 0) return text;
-  return `${text}%!(EXTRA ${extra.map((value) => typed(value, NO_LAYOUT)).join(", ")})`;
+  return `${text}%!(EXTRA ${extra.map((value) => formatWithType(value, NO_LAYOUT)).join(", ")})`;
 }
 
 const NO_LAYOUT: Layout = { flags: "", width: 0, precision: undefined };
 
-function formatted(value: unknown, verb: string, layout: Layout): string {
-  if (verb === "T") return padded(typeOf(value), layout);
+function formatValue(value: unknown, verb: string, layout: Layout): string {
+  if (verb === "T") return pad(typeOf(value), layout);
   if (value === undefined || value === null) {
-    return verb === "v" ? padded("<nil>", layout) : `%!${verb}(<nil>)`;
+    return verb === "v" ? pad("<nil>", layout) : `%!${verb}(<nil>)`;
   }
   if (Array.isArray(value)) {
-    return `[${value.map((item) => formatted(item, verb, layout)).join(" ")}]`;
+    return `[${value.map((item) => formatValue(item, verb, layout)).join(" ")}]`;
   }
   if (typeof value === "object") {
     const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-    const texts = entries.map((entry) => entry.map((part) => formatted(part, verb, layout)));
+    const texts = entries.map((entry) => entry.map((part) => formatValue(part, verb, layout)));
     return `map[${texts.map((pair) => pair.join(":")).join(" ")}]`;
   }
-  return scalar(value, verb, layout) ?? `%!${verb}(${typed(value, layout)})`;
+  return formatScalar(value, verb, layout) ?? `%!${verb}(${formatWithType(value, layout)})`;
 }
 
 /** Undefined if the verb is not for a value of this type. */
-function scalar(value: unknown, verb: string, layout: Layout): string | undefined {
-  if (typeof value === "string") return textBy(value, verb, layout);
+function formatScalar(value: unknown, verb: string, layout: Layout): string | undefined {
+  if (typeof value === "string") return formatString(value, verb, layout);
   if (typeof value === "boolean") {
-    return "vt".includes(verb) ? padded(String(value), layout) : undefined;
+    return "vt".includes(verb) ? pad(String(value), layout) : undefined;
   }
   if (typeof value !== "number" && typeof value !== "bigint") return undefined;
-  if ("eEfFgG".includes(verb)) return floatBy(Number(value), verb, layout);
+  if ("eEfFgG".includes(verb)) return formatFloat(Number(value), verb, layout);
   if (typeof value === "number" && !Number.isInteger(value)) {
-    return verb === "v" ? floatBy(value, "g", layout) : undefined;
+    return verb === "v" ? formatFloat(value, "g", layout) : undefined;
   }
-  return integerBy(BigInt(value), verb, layout);
+  return formatInteger(BigInt(value), verb, layout);
 }
 
-function typed(value: unknown, layout: Layout): string {
+function formatWithType(value: unknown, layout: Layout): string {
   const type = typeOf(value);
-  return type === "<nil>" ? type : `${type}=${formatted(value, "v", layout)}`;
+  return type === "<nil>" ? type : `${type}=${formatValue(value, "v", layout)}`;
 }
 
 function typeOf(value: unknown): string {

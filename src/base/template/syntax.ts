@@ -15,12 +15,12 @@ export interface Pipeline {
 }
 
 /** A piece of a template. */
-export type Piece =
+export type TemplateNode =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "print"; readonly pipeline: Pipeline }
   | {
       readonly kind: "if" | "with" | "range";
       readonly pipeline: Pipeline;
-      readonly body: readonly Piece[];
-      readonly otherwise: readonly Piece[];
+      readonly body: readonly TemplateNode[];
+      readonly otherwise: readonly TemplateNode[];
     };

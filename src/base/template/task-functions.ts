@@ -3,9 +3,9 @@ import type { TemplateFunctions } from "./execute.ts";
 import { textOf } from "./functions.ts";
 
 /** What the command line's templates can call and a task's cannot. */
-const NOT_FOR_TASKS = ["json", "lower", "upper", "title", "split", "pad", "truncate"];
+const CLI_ONLY_FUNCTIONS = ["json", "lower", "upper", "title", "split", "pad", "truncate"];
 
-const FOR_TASKS =
+const AVAILABLE_NAMES =
   "and, eq, ge, gt, html, index, join, js, le, len, lt, ne, not, or, print, printf, println, slice, urlquery";
 
 /**
@@ -16,9 +16,9 @@ const FOR_TASKS =
 export const TASK_FUNCTIONS: TemplateFunctions = {
   join: (separator, ...texts) => ok(texts.map((text) => textOf(text)).join(textOf(separator))),
   ...Object.fromEntries(
-    NOT_FOR_TASKS.map((name) => [
+    CLI_ONLY_FUNCTIONS.map((name) => [
       name,
-      () => err(`function "${name}" not defined: use one of ${FOR_TASKS}`),
+      () => err(`function "${name}" not defined: use one of ${AVAILABLE_NAMES}`),
     ]),
   ),
   ...Object.fromEntries(

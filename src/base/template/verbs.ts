@@ -15,21 +15,22 @@ const MAX_FRACTION = 100;
 const SHORTEST_EXPONENT = 6;
 
 /** A string by one of its verbs; undefined for others. */
-export function textBy(value: string, verb: string, layout: Layout): string | undefined {
+export function formatString(value: string, verb: string, layout: Layout): string | undefined {
   const { flags, precision } = layout;
-  const shown = precision === undefined ? value : Array.from(value).slice(0, precision).join("");
-  if (verb === "q" || (verb === "v" && flags.includes("#"))) return padded(quoted(shown), layout);
-  if (verb === "s" || verb === "v") return padded(shown, layout);
+  const truncated =
+    precision === undefined ? value : Array.from(value).slice(0, precision).join("");
+  if (verb === "q" || (verb === "v" && flags.includes("#"))) return pad(quote(truncated), layout);
+  if (verb === "s" || verb === "v") return pad(truncated, layout);
   if (verb !== "x" && verb !== "X") return undefined;
   const bytes = utf8Bytes(value).slice(0, precision);
   const prefix = flags.includes("#") && bytes.length > 0 ? "0x" : "";
   const separator = flags.includes(" ") ? ` ${prefix}` : "";
   const digits = bytes.map((byte) => byte.toString(16).padStart(2, "0")).join(separator);
-  return padded(inCaseOf(verb, prefix + digits), layout);
+  return pad(applyVerbCase(verb, prefix + digits), layout);
 }
 
 /** Source: Go, strconv.Quote. */
-function quoted(text: string): string {
+function quote(text: string): string {
   const escaped = wellFormed(text).replace(/["\\]|(?! )[\p{C}\p{Z}]/gu, (character) => {
     const short = SHORT_ESCAPES[character];
     if (short !== undefined) return short;
@@ -52,11 +53,11 @@ const BASES: Readonly<Record<string, readonly [base: number, prefix: string]>> =
 };
 
 /** An integer by one of its verbs; undefined for others. */
-export function integerBy(value: bigint, verb: string, layout: Layout): string | undefined {
+export function formatInteger(value: bigint, verb: string, layout: Layout): string | undefined {
   if (verb === "c" || verb === "q") {
     const isCharacter = value >= 0n && value <= 0x10ffffn;
     const character = wellFormed(isCharacter ? String.fromCodePoint(Number(value)) : "\ufffd");
-    return padded(verb === "c" ? character : `'${quoted(character).slice(1, -1)}'`, layout);
+    return pad(verb === "c" ? character : `'${quote(character).slice(1, -1)}'`, layout);
   }
   const { flags, width, precision } = layout;
   const [base, prefix] = BASES[verb] ?? [];
@@ -66,17 +67,17 @@ export function integerBy(value: bigint, verb: string, layout: Layout): string |
   const zeros = flags.includes("0") ? width - sign.length : 0;
   const digits = (value < 0n ? -value : value).toString(base).padStart(precision ?? zeros, "0");
   const isPrefixed = verb === "O" || flags.includes("#");
-  const text = inCaseOf(verb, (isPrefixed ? prefix : "") + digits);
-  return padded(sign + text, { ...layout, flags: flags.replaceAll("0", "") });
+  const text = applyVerbCase(verb, (isPrefixed ? prefix : "") + digits);
+  return pad(sign + text, { ...layout, flags: flags.replaceAll("0", "") });
 }
 
 /** A number by a verb of floats. */
-export function floatBy(value: number, verb: string, layout: Layout): string {
+export function formatFloat(value: number, verb: string, layout: Layout): string {
   const { flags, width, precision } = layout;
   const sign = signOf(value < 0 || Object.is(value, -0), flags);
-  const digits = inCaseOf(verb, floatDigits(Math.abs(value), verb.toLowerCase(), precision));
+  const digits = applyVerbCase(verb, floatDigits(Math.abs(value), verb.toLowerCase(), precision));
   const filled = flags.includes("0") ? digits.padStart(width - sign.length, "0") : digits;
-  return padded(sign + filled, layout);
+  return pad(sign + filled, layout);
 }
 
 function floatDigits(value: number, verb: string, precision: number | undefined): string {
@@ -101,12 +102,12 @@ function signOf(isNegative: boolean, flags: string): string {
   return flags.includes("+") ? "+" : flags.includes(" ") ? " " : "";
 }
 
-function inCaseOf(verb: string, text: string): string {
+function applyVerbCase(verb: string, text: string): string {
   return verb >= "A" && verb <= "Z" && verb !== "O" ? text.toUpperCase() : text;
 }
 
 /** Fills up to the width, which counts characters. */
-export function padded(text: string, { flags, width }: Layout): string {
+export function pad(text: string, { flags, width }: Layout): string {
   const missing = width - Array.from(text).length;
   if (missing <= 0) return text;
   if (flags.includes("-")) return text + " ".repeat(missing);

@@ -1,19 +1,19 @@
 import { OperationalError } from "../../base/errors.ts";
 
 /** One after the other, in one piece. */
-export function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
+  const result = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const part of parts) {
-    whole.set(part, at);
+    result.set(part, at);
     at += part.length;
   }
-  return whole;
+  return result;
 }
 
 /** What a peer sent is not what the protocol says. */
-export function malformed(what: string): OperationalError {
-  return new OperationalError("invalidArgument", `Malformed gossip: ${what}`);
+export function malformed(problem: string): OperationalError {
+  return new OperationalError("invalidArgument", `Malformed gossip: ${problem}`);
 }
 
 /** Names on the wire are plain ASCII; longer or other ones are nobody's. */

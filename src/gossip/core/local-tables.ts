@@ -12,7 +12,7 @@ export interface TableEntry {
   readonly value: Uint8Array;
 }
 
-interface OwnEntry {
+interface LocalEntry {
   readonly entry: TableEntry;
   lamportTime: number;
   /** Absent while the entry is there. */
@@ -26,9 +26,9 @@ const REAP_MS = 30 * 60_000;
  * What this member itself says of networks. Of two words on one entry the later one holds, whoever's it is,
  * by the clock of Lamport that all share.
  */
-export class OwnTables {
+export class LocalTables {
   readonly #node: string;
-  readonly #networks = new Map<string, Map<string, OwnEntry>>();
+  readonly #networks = new Map<string, Map<string, LocalEntry>>();
   #clock = 0;
 
   constructor(node: string) {
@@ -47,36 +47,37 @@ export class OwnTables {
   /** Makes what is said of a network what is wanted, later than `floor`; gives what that changes. */
   change(
     networkId: string,
-    wanted: readonly TableEntry[],
+    desired: readonly TableEntry[],
     floor: number,
     nowMs: number,
   ): readonly NetworkdbTableEvent[] {
-    const own = this.#networks.get(networkId) ?? new Map<string, OwnEntry>();
-    this.#networks.set(networkId, own);
-    const changed: OwnEntry[] = [];
+    const local = this.#networks.get(networkId) ?? new Map<string, LocalEntry>();
+    this.#networks.set(networkId, local);
+    const changed: LocalEntry[] = [];
     const put = (entry: TableEntry, deletedAtMs?: number): void => {
       this.#clock = Math.max(this.#clock, floor) + 1;
       const next = { entry, lamportTime: this.#clock, deletedAtMs };
-      own.set(keyOf(entry), next);
+      local.set(keyOf(entry), next);
       changed.push(next);
     };
-    for (const entry of wanted) {
-      const known = own.get(keyOf(entry));
-      const isSaid = known && known.deletedAtMs === undefined && deepEqual(known.entry, entry);
-      if (isSaid !== true) put(entry);
+    for (const entry of desired) {
+      const existing = local.get(keyOf(entry));
+      const isPublished =
+        existing && existing.deletedAtMs === undefined && deepEqual(existing.entry, entry);
+      if (isPublished !== true) put(entry);
     }
-    const keys = new Set(wanted.map(keyOf));
-    for (const [key, { entry, deletedAtMs }] of own) {
+    const keys = new Set(desired.map(keyOf));
+    for (const [key, { entry, deletedAtMs }] of local) {
       if (deletedAtMs === undefined && !keys.has(key)) put(entry, nowMs);
-      else if (deletedAtMs !== undefined && nowMs - deletedAtMs >= REAP_MS) own.delete(key);
+      else if (deletedAtMs !== undefined && nowMs - deletedAtMs >= REAP_MS) local.delete(key);
     }
     return changed.map((each) => this.#event(networkId, each, nowMs));
   }
 
   /** All that is said of a network. */
   all(networkId: string, nowMs: number): readonly NetworkdbTableEvent[] {
-    const own = [...(this.#networks.get(networkId)?.values() ?? [])];
-    return own.map((each) => this.#event(networkId, each, nowMs));
+    const local = [...(this.#networks.get(networkId)?.values() ?? [])];
+    return local.map((each) => this.#event(networkId, each, nowMs));
   }
 
   /** Nothing is said of the network any more. */
@@ -90,21 +91,21 @@ export class OwnTables {
   }
 
   /** Takes another one's word; true where it was on an own entry, which is to be said again. */
-  heard({ nodeName, networkId, tableName, key, lTime }: NetworkdbTableEvent): boolean {
+  receive({ nodeName, networkId, tableName, key, lTime }: NetworkdbTableEvent): boolean {
     this.witness(lTime);
-    const own = this.#networks.get(networkId)?.get(`${tableName} ${key}`);
-    if (!own || nodeName === this.#node || lTime < own.lamportTime) return false;
-    own.lamportTime = ++this.#clock;
+    const local = this.#networks.get(networkId)?.get(`${tableName} ${key}`);
+    if (!local || nodeName === this.#node || lTime < local.lamportTime) return false;
+    local.lamportTime = ++this.#clock;
     return true;
   }
 
   #event(
     networkId: string,
-    { entry, lamportTime, deletedAtMs }: OwnEntry,
+    { entry, lamportTime, deletedAtMs }: LocalEntry,
     nowMs: number,
   ): NetworkdbTableEvent {
     const { CREATE, DELETE } = NetworkdbTableEvent_Type;
-    const restMs = deletedAtMs === undefined ? 0 : deletedAtMs + REAP_MS - nowMs;
+    const remainingMs = deletedAtMs === undefined ? 0 : deletedAtMs + REAP_MS - nowMs;
     return makeNetworkdbTableEvent({
       type: deletedAtMs === undefined ? CREATE : DELETE,
       lTime: lamportTime,
@@ -113,7 +114,7 @@ export class OwnTables {
       tableName: entry.table,
       key: entry.key,
       value: entry.value,
-      residualReapTime: Math.max(0, Math.ceil(restMs / 1000)),
+      residualReapTime: Math.max(0, Math.ceil(remainingMs / 1000)),
     });
   }
 }

@@ -2,7 +2,7 @@ import type { Prng } from "../../base/prng.ts";
 import { Broadcasts } from "./broadcasts.ts";
 import {
   encodeMessage,
-  type Accusation,
+  type FailureReport,
   type Alive,
   type Endpoint,
   type IndirectPing,
@@ -12,7 +12,7 @@ import {
 import type { MemberState, PushPull } from "./push-pull.ts";
 
 /** A packet that is to be sent. */
-export interface Outgoing {
+export interface OutgoingPacket {
   readonly to: Endpoint;
   readonly messages: readonly Uint8Array[];
 }
@@ -25,7 +25,7 @@ interface Member {
 
 /** Somebody asked whether this member reaches another one. */
 interface Relay {
-  readonly asker: Endpoint;
+  readonly requester: Endpoint;
   readonly sequence: number;
   readonly nack: boolean;
   readonly untilMs: number;
@@ -39,7 +39,7 @@ const RELAY_MS = 500;
 const MAX_RELAYS = 1024;
 const MAX_MEMBERS = 10_000;
 /** So long one that is dead is remembered, so that old news does not bring it back. */
-const REMEMBER_MS = 60_000;
+const DEAD_RETENTION_MS = 60_000;
 /** Of a packet of 1400 bytes: without the head of several messages, nonce, tag and version. */
 const PACKET_BYTES = 1360;
 
@@ -55,9 +55,9 @@ export class Membership {
   readonly #relays = new Map<number, Relay>();
   #self: Alive;
   #sequence = 0;
-  #gossipedMs = -Infinity;
-  #packets: Outgoing[] = [];
-  #calledDead = false;
+  #lastGossipMs = -Infinity;
+  #packets: OutgoingPacket[] = [];
+  #declaredDead = false;
 
   constructor(node: string, endpoint: Endpoint, prng: Prng) {
     this.#prng = prng;
@@ -75,10 +75,10 @@ export class Membership {
   }
 
   /** Whether somebody has called this member dead since it was last asked. */
-  wasCalledDead(): boolean {
-    const was = this.#calledDead;
-    this.#calledDead = false;
-    return was;
+  takeDeclaredDead(): boolean {
+    const declaredDead = this.#declaredDead;
+    this.#declaredDead = false;
+    return declaredDead;
   }
 
   /** Where those are that take part, but for this member. */
@@ -92,10 +92,11 @@ export class Membership {
   }
 
   /** Takes one message, but for what rides on the gossip. */
-  heard(message: Message, from: Endpoint, nowMs: number): void {
+  receive(message: Message, from: Endpoint, nowMs: number): void {
     switch (message.kind) {
       case "ping":
-        if (this.answers(message)) this.#send(from, { kind: "ack", sequence: message.sequence });
+        if (this.isPingForSelf(message))
+          this.#send(from, { kind: "ack", sequence: message.sequence });
         return;
       case "indirectPing":
         this.#relay(message, from, nowMs);
@@ -105,15 +106,15 @@ export class Membership {
         const relay = this.#relays.get(message.sequence);
         if (!relay || message.kind === "nack") return;
         this.#relays.delete(message.sequence);
-        this.#send(relay.asker, { kind: "ack", sequence: relay.sequence });
+        this.#send(relay.requester, { kind: "ack", sequence: relay.sequence });
         return;
       }
       case "alive":
-        this.#alive(message, nowMs);
+        this.#onAlive(message, nowMs);
         return;
       case "suspect":
       case "dead":
-        this.#accused(message, nowMs);
+        this.#onSuspectOrDead(message, nowMs);
         return;
       case "user":
         return;
@@ -121,7 +122,7 @@ export class Membership {
   }
 
   /** Whether a ping is for this member: an earlier life at this address had another name. */
-  answers({ node }: Ping): boolean {
+  isPingForSelf({ node }: Ping): boolean {
     return node === "" || node === this.node;
   }
 
@@ -129,27 +130,28 @@ export class Membership {
   merge({ members }: PushPull, nowMs: number): void {
     for (const { state, ...alive } of members) {
       const { node, incarnation } = alive;
-      if (node === this.node && state === "dead") this.#calledDead = true;
-      if (state === "alive") this.#alive(alive, nowMs);
+      if (node === this.node && state === "dead") this.#declaredDead = true;
+      if (state === "alive") this.#onAlive(alive, nowMs);
       else if (state === "left") {
-        this.#accused({ kind: "dead", node, incarnation, from: node }, nowMs);
+        this.#onSuspectOrDead({ kind: "dead", node, incarnation, from: node }, nowMs);
       }
       // That it is dead may have been found by a mistake: it can contradict a suspicion.
-      else this.#accused({ kind: "suspect", node, incarnation, from: this.node }, nowMs);
+      else this.#onSuspectOrDead({ kind: "suspect", node, incarnation, from: this.node }, nowMs);
     }
   }
 
   /** The member itself was just spoken with: whoever else claims its address is an earlier life of it. */
-  met(node: string, nowMs: number): void {
-    const met = this.#members.get(node)?.alive;
-    if (!met) return;
+  confirmAddress(node: string, nowMs: number): void {
+    const peer = this.#members.get(node)?.alive;
+    if (!peer) return;
     for (const { alive } of this.#active()) {
-      if (alive.node !== node && isSame(alive.endpoint, met.endpoint)) this.#bury(alive, nowMs);
+      if (alive.node !== node && isSameEndpoint(alive.endpoint, peer.endpoint))
+        this.#declareDead(alive, nowMs);
     }
   }
 
   /** All that this member knows, for another one. */
-  tell(): PushPull["members"] {
+  localState(): PushPull["members"] {
     const others = [...this.#members.values()].map(({ alive, state }) => ({ ...alive, state }));
     return [{ ...this.#self, state: "alive" }, ...others];
   }
@@ -162,9 +164,9 @@ export class Membership {
   /** Tells everybody at once, and that this member leaves. */
   leave(messages: readonly Uint8Array[]): void {
     const { node, incarnation } = this.#self;
-    const farewell = encodeMessage({ kind: "dead", node, incarnation, from: node });
+    const leaveMessage = encodeMessage({ kind: "dead", node, incarnation, from: node });
     for (const { alive } of this.#active()) {
-      this.#packets.push({ to: alive.endpoint, messages: [...messages, farewell] });
+      this.#packets.push({ to: alive.endpoint, messages: [...messages, leaveMessage] });
     }
   }
 
@@ -173,13 +175,13 @@ export class Membership {
     for (const [sequence, relay] of this.#relays) {
       if (relay.untilMs > nowMs) continue;
       this.#relays.delete(sequence);
-      if (relay.nack) this.#send(relay.asker, { kind: "nack", sequence: relay.sequence });
+      if (relay.nack) this.#send(relay.requester, { kind: "nack", sequence: relay.sequence });
     }
     for (const [node, { changedMs }] of this.#members) {
-      if (this.#isGone(node) && nowMs - changedMs >= REMEMBER_MS) this.#members.delete(node);
+      if (this.#isGone(node) && nowMs - changedMs >= DEAD_RETENTION_MS) this.#members.delete(node);
     }
-    if (this.#broadcasts.isEmpty || nowMs - this.#gossipedMs < GOSSIP_MS) return;
-    this.#gossipedMs = nowMs;
+    if (this.#broadcasts.isEmpty || nowMs - this.#lastGossipMs < GOSSIP_MS) return;
+    this.#lastGossipMs = nowMs;
     for (const { alive } of this.#prng.shuffle(this.#active()).slice(0, GOSSIP_PEERS)) {
       const messages = this.#broadcasts.take(PACKET_BYTES, this.#members.size + 1);
       if (messages.length > 0) this.#packets.push({ to: alive.endpoint, messages });
@@ -188,11 +190,11 @@ export class Membership {
 
   /** When `tick` is to be called next; Infinity where nothing is under way. */
   dueMs(): number {
-    const gossip = this.#broadcasts.isEmpty ? Infinity : this.#gossipedMs + GOSSIP_MS;
+    const gossip = this.#broadcasts.isEmpty ? Infinity : this.#lastGossipMs + GOSSIP_MS;
     return Math.min(gossip, ...[...this.#relays.values()].map(({ untilMs }) => untilMs));
   }
 
-  takePackets(): readonly Outgoing[] {
+  takePackets(): readonly OutgoingPacket[] {
     const packets = this.#packets;
     this.#packets = [];
     return packets;
@@ -212,65 +214,65 @@ export class Membership {
   /** What is to be told to all goes along while there is room. */
   #send(to: Endpoint, message: Message): void {
     const bytes = encodeMessage(message);
-    const more = this.#broadcasts.take(PACKET_BYTES - bytes.length, this.#members.size + 1);
-    this.#packets.push({ to, messages: [bytes, ...more] });
+    const piggybacked = this.#broadcasts.take(PACKET_BYTES - bytes.length, this.#members.size + 1);
+    this.#packets.push({ to, messages: [bytes, ...piggybacked] });
   }
 
-  #relay({ sequence, target, node, nack }: IndirectPing, asker: Endpoint, nowMs: number): void {
+  #relay({ sequence, target, node, nack }: IndirectPing, requester: Endpoint, nowMs: number): void {
     if (this.#relays.size >= MAX_RELAYS) return;
     this.#sequence = (this.#sequence + 1) >>> 0;
-    this.#relays.set(this.#sequence, { asker, sequence, nack, untilMs: nowMs + RELAY_MS });
+    this.#relays.set(this.#sequence, { requester, sequence, nack, untilMs: nowMs + RELAY_MS });
     this.#send(target, { kind: "ping", sequence: this.#sequence, node });
   }
 
-  #alive(alive: Alive, nowMs: number): void {
+  #onAlive(alive: Alive, nowMs: number): void {
     const { node, incarnation, endpoint } = alive;
     if (node === this.node) {
-      if (incarnation > this.#self.incarnation) this.#contradict(incarnation);
+      if (incarnation > this.#self.incarnation) this.#refute(incarnation);
       return;
     }
-    if (isSame(endpoint, this.#self.endpoint)) {
-      this.#bury(alive, nowMs);
+    if (isSameEndpoint(endpoint, this.#self.endpoint)) {
+      this.#declareDead(alive, nowMs);
       return;
     }
-    const known = this.#members.get(node);
-    if (known && incarnation <= known.alive.incarnation) return;
-    if (known && !this.#isGone(node) && !isSame(endpoint, known.alive.endpoint)) return;
-    if (!known && this.#members.size >= MAX_MEMBERS) return;
+    const member = this.#members.get(node);
+    if (member && incarnation <= member.alive.incarnation) return;
+    if (member && !this.#isGone(node) && !isSameEndpoint(endpoint, member.alive.endpoint)) return;
+    if (!member && this.#members.size >= MAX_MEMBERS) return;
     this.#members.set(node, { alive, state: "alive", changedMs: nowMs });
     this.broadcast(node, encodeMessage(alive));
   }
 
-  #accused(accusation: Accusation, nowMs: number): void {
-    const { kind, node, incarnation, from } = accusation;
+  #onSuspectOrDead(report: FailureReport, nowMs: number): void {
+    const { kind, node, incarnation, from } = report;
     if (node === this.node) {
-      if (kind === "dead") this.#calledDead = true;
-      if (incarnation >= this.#self.incarnation) this.#contradict(incarnation);
+      if (kind === "dead") this.#declaredDead = true;
+      if (incarnation >= this.#self.incarnation) this.#refute(incarnation);
       return;
     }
-    const known = this.#members.get(node);
-    if (!known || incarnation < known.alive.incarnation || this.#isGone(node)) return;
-    if (kind === "suspect" && known.state !== "alive") return;
-    known.alive = { ...known.alive, incarnation };
-    known.state = kind === "suspect" ? "suspect" : from === node ? "left" : "dead";
-    known.changedMs = nowMs;
-    this.broadcast(node, encodeMessage(accusation));
+    const member = this.#members.get(node);
+    if (!member || incarnation < member.alive.incarnation || this.#isGone(node)) return;
+    if (kind === "suspect" && member.state !== "alive") return;
+    member.alive = { ...member.alive, incarnation };
+    member.state = kind === "suspect" ? "suspect" : from === node ? "left" : "dead";
+    member.changedMs = nowMs;
+    this.broadcast(node, encodeMessage(report));
   }
 
   /** Says that an earlier life at an address is over. */
-  #bury({ node, incarnation }: Alive, nowMs: number): void {
-    const over: Accusation = { kind: "dead", node, incarnation, from: this.node };
-    if (this.#members.has(node)) this.#accused(over, nowMs);
-    else this.broadcast(node, encodeMessage(over));
+  #declareDead({ node, incarnation }: Alive, nowMs: number): void {
+    const message: FailureReport = { kind: "dead", node, incarnation, from: this.node };
+    if (this.#members.has(node)) this.#onSuspectOrDead(message, nowMs);
+    else this.broadcast(node, encodeMessage(message));
   }
 
   /** A later incarnation than the one that others are wrong about. */
-  #contradict(incarnation: number): void {
+  #refute(incarnation: number): void {
     this.#self = { ...this.#self, incarnation: Math.min(incarnation + 1, 0xffff_ffff) };
     this.broadcast(this.node, encodeMessage(this.#self));
   }
 }
 
-function isSame(left: Endpoint, right: Endpoint): boolean {
+function isSameEndpoint(left: Endpoint, right: Endpoint): boolean {
   return left.host === right.host && left.port === right.port;
 }

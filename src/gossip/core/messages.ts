@@ -1,5 +1,5 @@
 import { isIpv4, formatIp, parseIpAddress } from "../../model/ip-address.ts";
-import { joined, malformed } from "./bytes.ts";
+import { concatBytes, malformed } from "./bytes.ts";
 import { Fields, packMap } from "./msgpack.ts";
 
 /** The first byte of each message. Source: memberlist net.go, messageType. */
@@ -40,7 +40,7 @@ export interface IndirectPing {
   readonly nack: boolean;
 }
 
-export interface Answer {
+export interface PingResponse {
   readonly kind: "ack" | "nack";
   readonly sequence: number;
 }
@@ -55,7 +55,7 @@ export interface Alive {
 }
 
 /** One member's word on another; who says of itself that it is dead has left. */
-export interface Accusation {
+export interface FailureReport {
   readonly kind: "suspect" | "dead";
   readonly node: string;
   readonly incarnation: number;
@@ -67,7 +67,7 @@ export interface UserMessage {
   readonly payload: Uint8Array;
 }
 
-export type Message = Ping | IndirectPing | Answer | Alive | Accusation | UserMessage;
+export type Message = Ping | IndirectPing | PingResponse | Alive | FailureReport | UserMessage;
 
 const MAX_META = 512;
 
@@ -127,25 +127,28 @@ export function encodeMessage(message: Message): Uint8Array {
   const type = Uint8Array.of(MESSAGE[message.kind]);
   switch (message.kind) {
     case "ping":
-      return joined([type, packMap({ SeqNo: message.sequence, Node: message.node })]);
+      return concatBytes([type, packMap({ SeqNo: message.sequence, Node: message.node })]);
     case "indirectPing": {
       const { sequence, target, node, nack } = message;
-      const where = { Target: addressBytes(target.host), Port: target.port };
-      return joined([type, packMap({ SeqNo: sequence, ...where, Node: node, Nack: nack })]);
+      const addressFields = { Target: addressBytes(target.host), Port: target.port };
+      return concatBytes([
+        type,
+        packMap({ SeqNo: sequence, ...addressFields, Node: node, Nack: nack }),
+      ]);
     }
     case "ack":
-      return joined([type, packMap({ SeqNo: message.sequence, Payload: new Uint8Array(0) })]);
+      return concatBytes([type, packMap({ SeqNo: message.sequence, Payload: new Uint8Array(0) })]);
     case "nack":
-      return joined([type, packMap({ SeqNo: message.sequence })]);
+      return concatBytes([type, packMap({ SeqNo: message.sequence })]);
     case "alive":
-      return joined([type, packMap({ Node: message.node, ...aliveFields(message) })]);
+      return concatBytes([type, packMap({ Node: message.node, ...aliveFields(message) })]);
     case "suspect":
     case "dead": {
       const { incarnation, node, from } = message;
-      return joined([type, packMap({ Incarnation: incarnation, Node: node, From: from })]);
+      return concatBytes([type, packMap({ Incarnation: incarnation, Node: node, From: from })]);
     }
     case "user":
-      return joined([type, message.payload]);
+      return concatBytes([type, message.payload]);
   }
 }
 
@@ -156,16 +159,16 @@ export function aliveFields({
   versions,
 }: Alive): Readonly<Record<string, number | Uint8Array>> {
   const { host, port } = endpoint;
-  const where = { Addr: addressBytes(host), Port: port };
-  return { Incarnation: incarnation, ...where, Meta: meta, Vsn: versions };
+  const addressFields = { Addr: addressBytes(host), Port: port };
+  return { Incarnation: incarnation, ...addressFields, Meta: meta, Vsn: versions };
 }
 
-const LOW = 12;
+const IPV4_OFFSET = 12;
 
 /** Four bytes or sixteen. */
 function addressBytes(host: string): Uint8Array {
   const address = parseIpAddress(host) ?? [];
-  return Uint8Array.from(isIpv4(address) ? address.slice(LOW) : address);
+  return Uint8Array.from(isIpv4(address) ? address.slice(IPV4_OFFSET) : address);
 }
 
 function endpointOf(bytes: Uint8Array, port: number): Endpoint {

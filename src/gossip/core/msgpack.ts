@@ -1,4 +1,4 @@
-import { asciiBytes, asciiText, joined, malformed, uint16, uint32, uintAt } from "./bytes.ts";
+import { asciiBytes, asciiText, concatBytes, malformed, uint16, uint32, uintAt } from "./bytes.ts";
 
 // MessagePack as memberlist writes it: the older edition, in which texts and bytes are one type.
 // Source: the MessagePack specification; hashicorp/go-msgpack's default handle.
@@ -15,27 +15,27 @@ const MAX_DEPTH = 8;
 export function packMap(fields: Readonly<Record<string, Packable>>): Uint8Array {
   const entries = Object.entries(fields);
   const parts = entries.flatMap(([name, value]) => [packValue(name), packValue(value)]);
-  return joined([Uint8Array.of(0x80 | entries.length), ...parts]);
+  return concatBytes([Uint8Array.of(0x80 | entries.length), ...parts]);
 }
 
 function packValue(value: Packable): Uint8Array {
   if (typeof value === "boolean") return Uint8Array.of(value ? 0xc3 : 0xc2);
   if (typeof value === "number") return packNumber(value);
   const bytes = typeof value === "string" ? asciiBytes(value) : value;
-  return joined([rawHeader(bytes.length), bytes]);
+  return concatBytes([rawHeader(bytes.length), bytes]);
 }
 
 function packNumber(value: number): Uint8Array {
   if (value < 0x80) return Uint8Array.of(value);
   if (value < 0x100) return Uint8Array.of(0xcc, value);
-  if (value < 0x1_0000) return joined([Uint8Array.of(0xcd), uint16(value)]);
-  return joined([Uint8Array.of(0xce), uint32(value)]);
+  if (value < 0x1_0000) return concatBytes([Uint8Array.of(0xcd), uint16(value)]);
+  return concatBytes([Uint8Array.of(0xce), uint32(value)]);
 }
 
 function rawHeader(length: number): Uint8Array {
   if (length < 32) return Uint8Array.of(0xa0 | length);
-  if (length < 0x1_0000) return joined([Uint8Array.of(0xda), uint16(length)]);
-  return joined([Uint8Array.of(0xdb), uint32(length)]);
+  if (length < 0x1_0000) return concatBytes([Uint8Array.of(0xda), uint16(length)]);
+  return concatBytes([Uint8Array.of(0xdb), uint32(length)]);
 }
 
 /** One value and where it ends. Throws `invalidArgument` where there is none. */
@@ -52,7 +52,7 @@ export function unpack(
   if (tag < 0xa0) return unpackList(bytes, next, tag & 0x0f, depth);
   if (tag < 0xc0) return unpackRaw(bytes, next, tag & 0x1f);
   if (tag >= 0xe0) return { value: tag - 0x100, end: next };
-  const sized = (size: number): number => uintAt(bytes, next, size);
+  const readLength = (size: number): number => uintAt(bytes, next, size);
   switch (tag) {
     case 0xc0:
       return { value: null, end: next };
@@ -61,13 +61,13 @@ export function unpack(
       return { value: tag === 0xc3, end: next };
     case 0xc4:
     case 0xd9:
-      return unpackRaw(bytes, next + 1, sized(1));
+      return unpackRaw(bytes, next + 1, readLength(1));
     case 0xc5:
     case 0xda:
-      return unpackRaw(bytes, next + 2, sized(2));
+      return unpackRaw(bytes, next + 2, readLength(2));
     case 0xc6:
     case 0xdb:
-      return unpackRaw(bytes, next + 4, sized(4));
+      return unpackRaw(bytes, next + 4, readLength(4));
     case 0xcc:
     case 0xcd:
     case 0xce:
@@ -79,9 +79,9 @@ export function unpack(
     case 0xd3:
       return unpackNumber(bytes, next, 1 << (tag - 0xd0), true);
     case 0xdc:
-      return unpackList(bytes, next + 2, sized(2), depth);
+      return unpackList(bytes, next + 2, readLength(2), depth);
     case 0xde:
-      return unpackMap(bytes, next + 2, sized(2), depth);
+      return unpackMap(bytes, next + 2, readLength(2), depth);
     default:
       throw malformed(`a value of type ${tag}`);
   }

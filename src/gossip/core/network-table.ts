@@ -16,9 +16,9 @@ interface Presence {
   leftAtMs: number | undefined;
 }
 
-const MAX_NETWORKS_OF_NODE = 4096;
+const MAX_NETWORKS_PER_NODE = 4096;
 /** So long a node that has left a network is told of, so that nobody takes it for still there. */
-const FORGET_MS = 30 * 60_000;
+const TOMBSTONE_TTL_MS = 30 * 60_000;
 
 /**
  * Which engine is on which networks, as engines gossip it: what a new one must know to ask the others
@@ -55,12 +55,12 @@ export class NetworkTable {
     this.#witness(lTime);
     if (nodeName === this.#self) return false;
     const leaves = type === NetworkdbNetworkEvent_Type.LEAVE;
-    const ofNode = this.#networks.get(nodeName) ?? new Map<string, Presence>();
-    const known = ofNode.get(networkId);
-    if (known ? known.lamportTime >= lTime : leaves || !isMember) return false;
-    if (!known && ofNode.size >= MAX_NETWORKS_OF_NODE) return false;
-    ofNode.set(networkId, { lamportTime: lTime, leftAtMs: leaves ? nowMs : undefined });
-    this.#networks.set(nodeName, ofNode);
+    const presences = this.#networks.get(nodeName) ?? new Map<string, Presence>();
+    const existing = presences.get(networkId);
+    if (existing ? existing.lamportTime >= lTime : leaves || !isMember) return false;
+    if (!existing && presences.size >= MAX_NETWORKS_PER_NODE) return false;
+    presences.set(networkId, { lamportTime: lTime, leftAtMs: leaves ? nowMs : undefined });
+    this.#networks.set(nodeName, presences);
     return true;
   }
 
@@ -80,9 +80,9 @@ export class NetworkTable {
   }
 
   /** All of it, for another member. */
-  tell(): NetworkdbNetworkPushPull {
-    const networks = [...this.#networks].flatMap(([node, ofNode]) =>
-      [...ofNode].map(([networkId, { lamportTime, leftAtMs }]) =>
+  localState(): NetworkdbNetworkPushPull {
+    const networks = [...this.#networks].flatMap(([node, presences]) =>
+      [...presences].map(([networkId, { lamportTime, leftAtMs }]) =>
         makeNetworkdbNetworkEntry({
           ...{ networkId, lTime: lamportTime, nodeName: node },
           leaving: leftAtMs !== undefined,
@@ -104,10 +104,10 @@ export class NetworkTable {
   ownPresence(networkId: string, joins: boolean): NetworkdbNetworkEvent {
     const { JOIN, LEAVE } = NetworkdbNetworkEvent_Type;
     const [nodeName, lTime] = [this.#self, ++this.#clock];
-    const own = this.#networks.get(nodeName) ?? new Map<string, Presence>();
-    this.#networks.set(nodeName, own);
-    if (joins) own.set(networkId, { lamportTime: lTime, leftAtMs: undefined });
-    else own.delete(networkId);
+    const presences = this.#networks.get(nodeName) ?? new Map<string, Presence>();
+    this.#networks.set(nodeName, presences);
+    if (joins) presences.set(networkId, { lamportTime: lTime, leftAtMs: undefined });
+    else presences.delete(networkId);
     const type = joins ? JOIN : LEAVE;
     return makeNetworkdbNetworkEvent({ type, lTime, nodeName, networkId });
   }
@@ -130,10 +130,11 @@ export class NetworkTable {
   /** Drops what nobody needs to hear any more: nodes that are gone, and networks left long ago. */
   prune(isMember: (node: string) => boolean, nowMs: number): void {
     for (const node of this.#nodeTimes.keys()) if (!isMember(node)) this.#nodeTimes.delete(node);
-    for (const [node, ofNode] of this.#networks) {
+    for (const [node, presences] of this.#networks) {
       if (!isMember(node)) this.#networks.delete(node);
-      for (const [networkId, { leftAtMs }] of ofNode) {
-        if (leftAtMs !== undefined && nowMs - leftAtMs >= FORGET_MS) ofNode.delete(networkId);
+      for (const [networkId, { leftAtMs }] of presences) {
+        if (leftAtMs !== undefined && nowMs - leftAtMs >= TOMBSTONE_TTL_MS)
+          presences.delete(networkId);
       }
     }
   }

@@ -1,4 +1,4 @@
-import { joined, malformed, uint16, uintAt } from "./bytes.ts";
+import { concatBytes, malformed, uint16, uintAt } from "./bytes.ts";
 import { crc32 } from "./crc32.ts";
 import { unpackLzw } from "./lzw.ts";
 import { MESSAGE } from "./messages.ts";
@@ -6,7 +6,7 @@ import { Fields } from "./msgpack.ts";
 
 const LZW = 0;
 const CRC_BYTES = 5;
-const MAX_WRAPS = 4;
+const MAX_NESTING = 4;
 const MAX_PARTS = 255;
 /** What one packet may become, all that is compressed in it together: it came in 64 KiB. */
 const MAX_PACKET = 256 * 1024;
@@ -17,7 +17,7 @@ const MAX_BODIES = 1_024;
  * The messages in one decrypted packet, out of what they are wrapped in: a checksum, compression, and
  * one packet for several. Throws `invalidArgument` at nonsense.
  */
-export function messagesIn(packet: Uint8Array): readonly Uint8Array[] {
+export function decodePacket(packet: Uint8Array): readonly Uint8Array[] {
   let body = packet;
   if (body[0] === MESSAGE.crc && body.length > CRC_BYTES) {
     const sum = uintAt(body, 1, 4);
@@ -37,7 +37,7 @@ interface Unwrapped {
 }
 
 function unwrap(body: Uint8Array, into: Unwrapped, depth: number): void {
-  if (depth > MAX_WRAPS) throw malformed("packets within packets");
+  if (depth > MAX_NESTING) throw malformed("packets within packets");
   if (++into.bodies > MAX_BODIES) throw malformed("too many packets within packets");
   if (body[0] === MESSAGE.compress) {
     const inner = decompress(body, MAX_PACKET - into.decompressed);
@@ -70,10 +70,10 @@ function partsOf(compound: Uint8Array): readonly Uint8Array[] {
 }
 
 /** One packet for all of `messages`: at most 255, each below 64 KiB. */
-export function packetOf(messages: readonly Uint8Array[]): Uint8Array {
+export function encodePacket(messages: readonly Uint8Array[]): Uint8Array {
   const [only] = messages;
   if (messages.length === 1 && only) return only;
-  return joined([
+  return concatBytes([
     Uint8Array.of(MESSAGE.compound, messages.length),
     ...messages.map(({ length }) => uint16(length)),
     ...messages,

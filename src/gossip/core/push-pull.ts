@@ -1,4 +1,4 @@
-import { joined, malformed } from "./bytes.ts";
+import { concatBytes, malformed } from "./bytes.ts";
 import { MESSAGE, aliveFields, decodeAlive, type Alive } from "./messages.ts";
 import { Fields, packMap } from "./msgpack.ts";
 import { decompress } from "./packets.ts";
@@ -44,7 +44,7 @@ export function decodePushPull(message: Uint8Array): PushPull {
 }
 
 export function encodePushPull({ members, join, userState }: PushPull): Uint8Array {
-  return joined([
+  return concatBytes([
     Uint8Array.of(MESSAGE.pushPull),
     packMap({ Nodes: members.length, UserStateLen: userState.length, Join: join }),
     ...members.map((member) =>

@@ -6,7 +6,7 @@ import {
   makeRootCA,
 } from "../../model/generated/types.ts";
 import type { Cluster, Node, RootRotation } from "../../model/generated/types.ts";
-import { newRootRecord, type Certificates, type RootFacts } from "../../system/certificates.ts";
+import { newRootRecord, type Certificates, type RootInfo } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
@@ -107,7 +107,7 @@ async function step(
 }
 
 /** Whether its certificate is the root's by its own word. */
-function isCertifiedBy({ description }: Node, root: RootFacts): boolean {
+function isCertifiedBy({ description }: Node, root: RootInfo): boolean {
   const { certIssuerSubject, certIssuerPublicKey } = description?.tlsInfo ?? {};
   return (
     deepEqual(certIssuerSubject, root.subject) && deepEqual(certIssuerPublicKey, root.publicKey)
@@ -144,7 +144,7 @@ function mayReport(
 async function finish(
   { store, entropy, certificates, log }: RootRotationDeps,
   rotation: RootRotation,
-  next: RootFacts,
+  next: RootInfo,
 ): Promise<boolean> {
   const { caCert, caKey } = rotation;
   const root = { certificate: textOf(caCert), key: textOf(caKey) };

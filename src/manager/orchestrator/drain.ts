@@ -6,7 +6,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { drainLimitMs, drainsStartFirst } from "../../model/labels/service-options.ts";
-import { spanText } from "../../model/duration-text.ts";
+import { durationText } from "../../model/duration-text.ts";
 import { availabilityOf, isDown } from "./node-fitness.ts";
 import { byAge, createdAtMs, hasSpecVersion, isWanted, stateOf } from "./task-order.ts";
 
@@ -66,7 +66,7 @@ export function decideDrain(view: DrainView): DrainStep {
   const limitMs = drainLimitMs(service);
   const leftMs = createdAtMs(first) + limitMs - nowMs;
   if (leftMs > 0) return { kind: "wait", inMs: leftMs };
-  const because = `its node is drained and no replacement ran within ${spanText(limitMs)}`;
+  const because = `its node is drained and no replacement ran within ${durationText(limitMs)}`;
   return { kind: "stop", taskId: task.id, because };
 }
 

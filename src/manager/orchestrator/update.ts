@@ -11,7 +11,7 @@ import {
   type UpdateConfig,
 } from "../../model/generated/types.ts";
 import { updateLimitMs } from "../../model/labels/service-options.ts";
-import { spanText } from "../../model/duration-text.ts";
+import { durationText } from "../../model/duration-text.ts";
 import { taskStateName } from "../../model/task/task-state.ts";
 import { durationMs, durationOf, timestampMs } from "../../model/time.ts";
 import { isDirty } from "./dirty.ts";
@@ -214,7 +214,7 @@ function failureAt(
   }
   if (awaited === undefined || stateOf(awaited) >= TaskState.RUNNING) return undefined;
   if (busyForMs(awaited, 0, view) > 0) return undefined;
-  const limit = spanText(updateLimitMs(view.service));
+  const limit = durationText(updateLimitMs(view.service));
   const err = awaited.status?.err ?? "";
   const why = err === "" ? `it is ${taskStateName(stateOf(awaited))}` : err;
   return `${awaited.id}: it did not run within ${limit}: ${why}`;

@@ -11,7 +11,7 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../model/generated/types.ts";
-import { faultOfOptions } from "../../model/labels/service-options.ts";
+import { findOptionError } from "../../model/labels/service-options.ts";
 import type { ReadTx } from "../store/store.ts";
 import { nameOf } from "../store/filters.ts";
 import { invalid } from "./refuse.ts";
@@ -36,7 +36,7 @@ export function validateServiceSpec(spec: ServiceSpec | undefined): asserts spec
 
 /** Labels of ours that say what specs cannot. */
 function validateOptions(annotations: Annotations | undefined): void {
-  const fault = faultOfOptions(annotations?.labels ?? {});
+  const fault = findOptionError(annotations?.labels ?? {});
   if (fault !== undefined) invalid(`Annotations: ${fault}`);
 }
 

@@ -1,5 +1,5 @@
 import { UpdateConfig_UpdateOrder, type Service, type ServiceSpec } from "../generated/types.ts";
-import { parseSpanMs } from "../duration-text.ts";
+import { parseDurationMs } from "../duration-text.ts";
 
 // What Swarm's specs have no field for is said by labels of the service (not of its containers),
 // which every manager and every tool carries along.
@@ -28,22 +28,22 @@ export const PROXY_PROTOCOL_LABEL = "skein.mesh.proxy-protocol";
 const DEFAULT_DRAIN_LIMIT_MS = 5 * 60_000;
 const DEFAULT_UPDATE_LIMIT_MS = 10 * 60_000;
 
-const WORDS: ReadonlyMap<string, readonly string[]> = new Map([
+const ALLOWED_VALUES: ReadonlyMap<string, readonly string[]> = new Map([
   [DRAIN_LABEL, ["start-first", "stop-first"]],
   [PLACEMENT_LABEL, ["spread", "binpack"]],
   [MESH_LABEL, ["local-first", "spread"]],
   [PROXY_PROTOCOL_LABEL, ["v1", "v2"]],
 ]);
-const SPANS: readonly string[] = [DRAIN_LIMIT_LABEL, UPDATE_LIMIT_LABEL, AFFINITY_LABEL];
+const DURATION_LABELS: readonly string[] = [DRAIN_LIMIT_LABEL, UPDATE_LIMIT_LABEL, AFFINITY_LABEL];
 
 /** What is wrong with the first label of ours that cannot be read; undefined when all can. */
-export function faultOfOptions(labels: Readonly<Record<string, string>>): string | undefined {
+export function findOptionError(labels: Readonly<Record<string, string>>): string | undefined {
   for (const [label, value] of Object.entries(labels)) {
-    const words = WORDS.get(label);
-    if (words && !words.includes(value)) {
-      return `label ${label}=${value}: it must be ${words.join(" or ")}`;
+    const allowed = ALLOWED_VALUES.get(label);
+    if (allowed && !allowed.includes(value)) {
+      return `label ${label}=${value}: it must be ${allowed.join(" or ")}`;
     }
-    if (SPANS.includes(label) && parseSpanMs(value) === undefined) {
+    if (DURATION_LABELS.includes(label) && parseDurationMs(value) === undefined) {
       return `label ${label}=${value}: it must be a span of time such as 90s or 10m`;
     }
   }
@@ -52,22 +52,22 @@ export function faultOfOptions(labels: Readonly<Record<string, string>>): string
 
 /** On a drained node the old task runs until its replacement does. */
 export function drainsStartFirst({ spec }: Service): boolean {
-  const said = labelOf(spec, DRAIN_LABEL);
-  if (said !== undefined) return said === "start-first";
+  const value = labelOf(spec, DRAIN_LABEL);
+  if (value !== undefined) return value === "start-first";
   return spec?.update?.order === UpdateConfig_UpdateOrder.START_FIRST;
 }
 
 export function drainLimitMs({ spec }: Service): number {
-  return parseSpanMs(labelOf(spec, DRAIN_LIMIT_LABEL) ?? "") ?? DEFAULT_DRAIN_LIMIT_MS;
+  return parseDurationMs(labelOf(spec, DRAIN_LIMIT_LABEL) ?? "") ?? DEFAULT_DRAIN_LIMIT_MS;
 }
 
 export function updateLimitMs({ spec }: Service): number {
-  return parseSpanMs(labelOf(spec, UPDATE_LIMIT_LABEL) ?? "") ?? DEFAULT_UPDATE_LIMIT_MS;
+  return parseDurationMs(labelOf(spec, UPDATE_LIMIT_LABEL) ?? "") ?? DEFAULT_UPDATE_LIMIT_MS;
 }
 
 /** Zero: each connection goes to the next task. */
 export function affinitySeconds({ spec }: Service): number {
-  return Math.ceil((parseSpanMs(labelOf(spec, AFFINITY_LABEL) ?? "") ?? 0) / 1000);
+  return Math.ceil((parseDurationMs(labelOf(spec, AFFINITY_LABEL) ?? "") ?? 0) / 1000);
 }
 
 export function servesLocalFirst({ spec }: Service): boolean {
@@ -76,8 +76,8 @@ export function servesLocalFirst({ spec }: Service): boolean {
 
 /** The version of the PROXY protocol; zero where connections are passed on as they are. */
 export function proxyProtocol({ spec }: Service): 0 | 1 | 2 {
-  const said = labelOf(spec, PROXY_PROTOCOL_LABEL);
-  return said === "v1" ? 1 : said === "v2" ? 2 : 0;
+  const value = labelOf(spec, PROXY_PROTOCOL_LABEL);
+  return value === "v1" ? 1 : value === "v2" ? 2 : 0;
 }
 
 function labelOf(spec: ServiceSpec | undefined, label: string): string | undefined {

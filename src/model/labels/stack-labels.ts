@@ -15,12 +15,12 @@ export function stackDigestSalt(base: string): string {
   return `skein stack ${base}`;
 }
 
-const DIGEST_IN_NAME = 8;
+const DIGEST_SUFFIX_LENGTH = 8;
 /** Source: swarmkit, api/validation: names of secrets and configs. */
 const MAX_NAME = 64;
 
 /** The name of a later version of what was first stored under `base`. */
 export function stackVersionName(base: string, digest: string): string {
-  const suffix = digest.slice(0, DIGEST_IN_NAME);
+  const suffix = digest.slice(0, DIGEST_SUFFIX_LENGTH);
   return `${base.slice(0, MAX_NAME - suffix.length - 1)}-${suffix}`;
 }

@@ -19,10 +19,10 @@ export function stoppedBecause({ annotations }: Task): string | undefined {
 export function withCause(
   task: Task,
   label: typeof CREATED_BECAUSE | typeof STOPPED_BECAUSE,
-  because: string | undefined,
+  reason: string | undefined,
 ): Task {
-  if (because === undefined) return task;
+  if (reason === undefined) return task;
   const annotations = task.annotations ?? makeAnnotations();
-  const labels = { ...annotations.labels, [label]: because };
+  const labels = { ...annotations.labels, [label]: reason };
   return { ...task, annotations: { ...annotations, labels } };
 }

@@ -1,7 +1,7 @@
 import type { ContainerSpec } from "../generated/types.ts";
 
 /** Where a task finds a secret or a config as a file. */
-export interface FilePlace {
+export interface FileMount {
   readonly kind: "secret" | "config";
   readonly objectId: string;
   /** The object's name, for messages. */
@@ -16,7 +16,7 @@ export interface FilePlace {
 }
 
 /** Such a file with what is in it. */
-export interface TaskFile extends FilePlace {
+export interface TaskFile extends FileMount {
   readonly data: Uint8Array;
 }
 
@@ -24,27 +24,27 @@ export interface TaskFile extends FilePlace {
 const SECRETS_DIRECTORY = "/run/secrets";
 
 /** The files that a container shall find; configs that something else reads are none. */
-export function filePlaces({ secrets, configs }: ContainerSpec): readonly FilePlace[] {
+export function fileMounts({ secrets, configs }: ContainerSpec): readonly FileMount[] {
   return [
-    ...secrets.flatMap(({ secretId, secretName, file }): FilePlace[] =>
+    ...secrets.flatMap(({ secretId, secretName, file }): FileMount[] =>
       file === undefined
         ? []
         : [
             {
               ...{ kind: "secret", objectId: secretId, objectName: secretName, name: file.name },
               target: absolute(SECRETS_DIRECTORY, file.name),
-              ...{ uid: numberOf(file.uid), gid: numberOf(file.gid), mode: file.mode },
+              ...{ uid: parseOwnerId(file.uid), gid: parseOwnerId(file.gid), mode: file.mode },
             },
           ],
     ),
-    ...configs.flatMap(({ configId, configName, file }): FilePlace[] =>
+    ...configs.flatMap(({ configId, configName, file }): FileMount[] =>
       file === undefined
         ? []
         : [
             {
               ...{ kind: "config", objectId: configId, objectName: configName, name: file.name },
               target: absolute("", file.name),
-              ...{ uid: numberOf(file.uid), gid: numberOf(file.gid), mode: file.mode },
+              ...{ uid: parseOwnerId(file.uid), gid: parseOwnerId(file.gid), mode: file.mode },
             },
           ],
     ),
@@ -56,6 +56,6 @@ function absolute(directory: string, name: string): string {
 }
 
 /** Root's where none is given; NaN for what is no number. */
-function numberOf(text: string): number {
+function parseOwnerId(text: string): number {
   return text === "" ? 0 : /^\d+$/.test(text) ? Number(text) : Number.NaN;
 }

@@ -5,8 +5,8 @@ import type { Task } from "../generated/types.ts";
  * of the slot where there is none. Source: swarmkit api/naming.
  */
 export function taskName(task: Task): string {
-  const own = task.annotations?.name ?? "";
-  if (own !== "") return own;
-  const place = task.slot > 0 ? String(task.slot) : task.nodeId;
-  return `${task.serviceAnnotations?.name ?? ""}.${place}.${task.id}`;
+  const explicitName = task.annotations?.name ?? "";
+  if (explicitName !== "") return explicitName;
+  const slotOrNode = task.slot > 0 ? String(task.slot) : task.nodeId;
+  return `${task.serviceAnnotations?.name ?? ""}.${slotOrNode}.${task.id}`;
 }

@@ -2,7 +2,7 @@ import { hostOf } from "../membership/addresses.ts";
 import { messageOf } from "../../base/errors.ts";
 import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";
-import type { Published } from "../../gossip/publisher.ts";
+import type { PublishedState } from "../../gossip/publisher.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { Carriers } from "../../manager/assignment/network-usage.ts";
 import { NodeStatus_State } from "../../model/generated/types.ts";
@@ -90,7 +90,7 @@ async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<vo
       peers: () => peersOf(deps),
       published: () => published.read(),
     });
-    const unsubscribe = published.follow(() => gossip.mayHaveChanged());
+    const unsubscribe = published.follow(() => gossip.schedulePublish());
     try {
       const port = await seams.network.open(
         { host: hostOf(deps.listenAddress), port: PORT },
@@ -118,7 +118,7 @@ async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<vo
   }
 }
 
-const NOTHING: Published = { version: 0, networks: new Map() };
+const NOTHING: PublishedState = { version: 0, networks: new Map() };
 const CONCERNING: ReadonlySet<string> = new Set(["node", "task", "service", "network"]);
 
 /** What engines are to know of the nodes that run Skein, worked out anew when something was committed. */
@@ -126,14 +126,14 @@ class PublishedEntries {
   readonly #deps: EngineGossipDeps;
   /** Who is on which network, so that not all tasks are looked at for those that engines carry. */
   readonly #carriers: Carriers;
-  #known: Published | undefined;
+  #known: PublishedState | undefined;
 
   constructor(deps: EngineGossipDeps) {
     this.#deps = deps;
     this.#carriers = deps.store.view((tx) => new Carriers(tx));
   }
 
-  read(): Published {
+  read(): PublishedState {
     const { store, leading } = this.#deps;
     if (!leading()) return NOTHING;
     this.#known ??= {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
 import type { Log } from "../../system/log.ts";
-import { exists, readFileIfThere, writeFileAtomically } from "../../system/real/files.ts";
+import { exists, readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
 
 /** Docker Engine, or plain processes of this host without images and isolation. */
 export type EngineKind = "docker" | "process";
@@ -58,7 +58,7 @@ export async function chooseEngine(
 
 async function readEngine(stateDirectory: string): Promise<NodeEngine | undefined> {
   const path = join(stateDirectory, FILE);
-  const text = await readFileIfThere(path);
+  const text = await readFileIfExists(path);
   if (text === undefined) return undefined;
   const { kind, isChanged } = parse(text);
   if ((kind === "docker" || kind === "process") && typeof isChanged === "boolean") {

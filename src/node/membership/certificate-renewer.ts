@@ -7,7 +7,7 @@ import {
   type NodeRole,
 } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
-import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
+import type { CertificateInfo, Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
@@ -44,14 +44,14 @@ export class CredentialsKeeper {
   readonly #deps: KeeperDeps;
   readonly #wake = new Wake();
   #credentials: NodeCredentials;
-  #facts: CertificateFacts;
+  #facts: CertificateInfo;
   #asked = false;
   /** The root as a manager told it last, until it is this node's. */
   #rootHeard: string | undefined;
   /** As a manager said last. */
   #role: NodeRole | undefined;
 
-  constructor(deps: KeeperDeps, credentials: NodeCredentials, facts: CertificateFacts) {
+  constructor(deps: KeeperDeps, credentials: NodeCredentials, facts: CertificateInfo) {
     this.#deps = deps;
     this.#credentials = credentials;
     this.#facts = facts;
@@ -61,7 +61,7 @@ export class CredentialsKeeper {
     return this.#credentials;
   }
 
-  get facts(): CertificateFacts {
+  get facts(): CertificateInfo {
     return this.#facts;
   }
 
@@ -155,7 +155,7 @@ export class CredentialsKeeper {
     }
   }
 
-  async #adopt(credentials: NodeCredentials, facts: CertificateFacts): Promise<void> {
+  async #adopt(credentials: NodeCredentials, facts: CertificateInfo): Promise<void> {
     await this.#deps.save(credentials);
     this.#credentials = credentials;
     this.#facts = facts;

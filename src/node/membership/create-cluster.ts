@@ -6,7 +6,7 @@ import { durationMs } from "../../model/time.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import {
   newRootRecord,
-  type CertificateFacts,
+  type CertificateInfo,
   type Certificates,
 } from "../../system/certificates.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
@@ -17,7 +17,7 @@ export interface Founded {
   readonly nodeId: string;
   readonly clusterId: string;
   readonly credentials: NodeCredentials;
-  readonly facts: CertificateFacts;
+  readonly facts: CertificateInfo;
   readonly seed: ClusterSeed;
 }
 

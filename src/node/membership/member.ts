@@ -10,7 +10,7 @@ import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { RpcTransport } from "../../rpc/rpc-transport.ts";
-import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
+import type { CertificateInfo, Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
@@ -114,7 +114,7 @@ export class Member {
     begin: {
       readonly state: NodeState;
       readonly credentials: NodeCredentials;
-      readonly facts: CertificateFacts;
+      readonly facts: CertificateInfo;
       readonly seed?: ClusterSeed;
       /** Go on as the only manager, once. */
       readonly alone?: boolean;
@@ -149,7 +149,7 @@ export class Member {
   }
 
   /** What this node is certified as, right now. */
-  get facts(): CertificateFacts {
+  get facts(): CertificateInfo {
     return this.#keeper.facts;
   }
 

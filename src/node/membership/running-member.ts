@@ -3,7 +3,7 @@ import { FAST_TIMING } from "../../raft/options.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import { gossipCipher } from "../../security/gossip-cipher.ts";
-import type { CertificateFacts, Certificates } from "../../system/certificates.ts";
+import type { CertificateInfo, Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
@@ -48,7 +48,7 @@ export interface RunningMember {
 export interface Beginning {
   readonly state: NodeState;
   readonly credentials: NodeCredentials;
-  readonly facts: CertificateFacts;
+  readonly facts: CertificateInfo;
   readonly seed?: ClusterSeed;
   readonly alone?: boolean;
 }

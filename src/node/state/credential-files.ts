@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import { keyMatches } from "../../security/inspect.ts";
-import { readFileIfThere, writeFileAtomically } from "../../system/real/files.ts";
+import { readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
 import type { KeyVault } from "./key-vault.ts";
 
 const ROOT = "root.pem";
@@ -59,7 +59,7 @@ function openKey(stored: string, vault: KeyVault): string {
 }
 
 async function readPem(path: string): Promise<string> {
-  const text = await readFileIfThere(path);
+  const text = await readFileIfExists(path);
   if (text?.includes("-----END ") === true) return text;
   throw new OperationalError(
     "dataLoss",

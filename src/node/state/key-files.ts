@@ -1,4 +1,4 @@
-import { readFileIfThere, writeFileAtomically } from "../../system/real/files.ts";
+import { readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
 
 /** Where keys are stored: files of this user, or the simulator's. */
 export interface KeyFiles {
@@ -9,6 +9,6 @@ export interface KeyFiles {
 }
 
 export const REAL_KEY_FILES: KeyFiles = {
-  read: readFileIfThere,
+  read: readFileIfExists,
   write: (path, text) => writeFileAtomically(path, text, "secret"),
 };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
 import {
   exists,
-  readFileIfThere,
+  readFileIfExists,
   syncDirectory,
   writeFileAtomically,
 } from "../../system/real/files.ts";
@@ -84,7 +84,7 @@ export class ReplacedLogs {
       throw new OperationalError("notFound", `${join(this.#root, FOLDER)} contains no log`);
     }
     const path = join(folder, STATE);
-    const state = parseNodeState((await readFileIfThere(path)) ?? "", path);
+    const state = parseNodeState((await readFileIfExists(path)) ?? "", path);
     if (await exists(join(folder, RAFT))) {
       await rm(join(this.#root, RAFT), { recursive: true, force: true });
       await rename(join(folder, RAFT), join(this.#root, RAFT));
@@ -106,7 +106,7 @@ export class ReplacedLogs {
 
   async #finish(): Promise<string> {
     const path = join(this.#root, UNFINISHED, STATE);
-    const { seenEpoch = 0 } = parseNodeState((await readFileIfThere(path)) ?? "", path);
+    const { seenEpoch = 0 } = parseNodeState((await readFileIfExists(path)) ?? "", path);
     const folder = join(this.#root, FOLDER, String(seenEpoch));
     await mkdir(join(this.#root, FOLDER), { recursive: true, mode: 0o700 });
     await rm(folder, { recursive: true, force: true });

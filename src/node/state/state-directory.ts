@@ -10,7 +10,7 @@ import { lockDirectory, type DirectoryLock } from "../../system/real/directory-l
 import {
   ensurePrivateDirectory,
   exists,
-  readFileIfThere,
+  readFileIfExists,
   syncDirectory,
   writeFileAtomically,
 } from "../../system/real/files.ts";
@@ -91,7 +91,7 @@ export class StateDirectory {
     await rm(join(this.path, RAFT_GONE), { recursive: true, force: true });
     await this.#replaced.recover();
     const path = join(this.path, "state.json");
-    const text = await readFileIfThere(path);
+    const text = await readFileIfExists(path);
     if (text === undefined) {
       await this.#refuseLeftovers();
       return undefined;
@@ -152,7 +152,7 @@ export class StateDirectory {
   async forget(): Promise<void> {
     await this.#tryLock();
     const path = join(this.path, "state.json");
-    const text = await readFileIfThere(path);
+    const text = await readFileIfExists(path);
     try {
       // Cut short from here on it is cleaned up at the next start, like a join that was cut short.
       if (text !== undefined) await this.save({ ...parseNodeState(text, path), phase: "joining" });

@@ -3,7 +3,7 @@ import type { Clock } from "../clock.ts";
 /** Each look wakes an idle process; a stall must last longer than this to be sure to be seen. */
 const PROBE_MS = 250;
 /** A stall counts for this long: what happened once under load will happen again. */
-const MEMORY_MS = 10_000;
+const WINDOW_MS = 10_000;
 
 /**
  * Knows how long this process was lately held up: a busy machine, a long pass, a stopped process.
@@ -11,7 +11,7 @@ const MEMORY_MS = 10_000;
  */
 export class StallMonitor {
   readonly #clock: Clock;
-  #worst: readonly { readonly atMs: number; readonly lateMs: number }[] = [];
+  #peaks: readonly { readonly atMs: number; readonly lateMs: number }[] = [];
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -19,8 +19,8 @@ export class StallMonitor {
 
   /** The worst delay of the last ten seconds, in milliseconds. */
   lateMs(): number {
-    const since = this.#clock.monotonicMs() - MEMORY_MS;
-    return this.#worst.reduce(
+    const since = this.#clock.monotonicMs() - WINDOW_MS;
+    return this.#peaks.reduce(
       (worst, { atMs, lateMs }) => (atMs < since ? worst : Math.max(worst, lateMs)),
       0,
     );
@@ -31,15 +31,15 @@ export class StallMonitor {
       const before = this.#clock.monotonicMs();
       await this.#clock.sleep(PROBE_MS, signal);
       const now = this.#clock.monotonicMs();
-      this.#note(now, Math.max(0, now - before - PROBE_MS));
+      this.#record(now, Math.max(0, now - before - PROBE_MS));
     }
   }
 
   /** Keeps only what may still be the worst: later delays hide smaller earlier ones. */
-  #note(atMs: number, lateMs: number): void {
-    const since = atMs - MEMORY_MS;
-    this.#worst = [
-      ...this.#worst.filter((each) => each.atMs >= since && each.lateMs > lateMs),
+  #record(atMs: number, lateMs: number): void {
+    const since = atMs - WINDOW_MS;
+    this.#peaks = [
+      ...this.#peaks.filter((each) => each.atMs >= since && each.lateMs > lateMs),
       { atMs, lateMs },
     ];
   }

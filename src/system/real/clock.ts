@@ -2,7 +2,7 @@ import { assert } from "../../base/assert.ts";
 import type { Clock } from "../clock.ts";
 
 /** The longest a Node.js timer waits; it fires at once when asked for more. */
-const LONGEST_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The machine's own time. */
 export const realClock: Clock = {
@@ -35,14 +35,14 @@ function after(ms: number, wake: () => void): () => void {
   assert(!Number.isNaN(ms), "Clock.after: not a number");
   if (ms <= 0) {
     // A timer would take a millisecond; this comes after what has arrived by now.
-    const soon = setImmediate(wake);
-    return () => clearImmediate(soon);
+    const immediate = setImmediate(wake);
+    return () => clearImmediate(immediate);
   }
   let timer: ReturnType<typeof setTimeout>;
   const wait = (leftMs: number): void => {
     timer =
-      leftMs > LONGEST_MS
-        ? setTimeout(() => wait(leftMs - LONGEST_MS), LONGEST_MS)
+      leftMs > MAX_TIMER_MS
+        ? setTimeout(() => wait(leftMs - MAX_TIMER_MS), MAX_TIMER_MS)
         : setTimeout(wake, leftMs);
   };
   wait(ms);

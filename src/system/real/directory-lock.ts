@@ -24,12 +24,12 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   } catch (error) {
     if (errorCodeOf(error) !== "failedPrecondition") throw error;
     const owner = await readFile(ownerPath, "utf8").catch(() => "");
-    const who = /^\d+\n$/.test(owner)
+    const holder = /^\d+\n$/.test(owner)
       ? `Another skeind (process ${owner.trim()})`
       : "Another skeind";
     throw new OperationalError(
       "failedPrecondition",
-      `${who} uses the state directory ${directory}: stop it first, or give this one its own with --state-dir`,
+      `${holder} uses the state directory ${directory}: stop it first, or give this one its own with --state-dir`,
       { cause: error },
     );
   }

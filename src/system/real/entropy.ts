@@ -4,12 +4,12 @@ import type { Entropy } from "../entropy.ts";
 
 /** Asking costs the same for few bytes as for many, and most want few: what is left over is kept. */
 const POOL_BYTES = 4096;
-const FEW_BYTES = 64;
+const MAX_POOLED_BYTES = 64;
 
 let pool = Buffer.alloc(0);
 let used = 0;
 
-function few(count: number): Uint8Array {
+function takeFromPool(count: number): Uint8Array {
   if (used + count > pool.length) {
     pool = randomBytes(POOL_BYTES);
     used = 0;
@@ -22,6 +22,7 @@ function few(count: number): Uint8Array {
 
 /** The operating system's chance. */
 export const realEntropy: Entropy = {
-  bytes: (count) => (count <= FEW_BYTES ? few(count) : new Uint8Array(randomBytes(count))),
+  bytes: (count) =>
+    count <= MAX_POOLED_BYTES ? takeFromPool(count) : new Uint8Array(randomBytes(count)),
   prng: () => new Prng(randomBytes(6).readUIntBE(0, 6)),
 };

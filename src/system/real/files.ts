@@ -5,7 +5,7 @@ import { OperationalError, messageOf } from "../../base/errors.ts";
 import { StorageFailure } from "../storage/storage.ts";
 
 /** Who may read a file that is written. */
-export type Secrecy = "secret" | "open";
+export type FileVisibility = "secret" | "open";
 
 /**
  * Replaces a file as a whole: after a crash at any instruction it holds the old text or the new.
@@ -14,13 +14,13 @@ export type Secrecy = "secret" | "open";
 export async function writeFileAtomically(
   path: string,
   text: string,
-  secrecy: Secrecy,
+  visibility: FileVisibility,
 ): Promise<void> {
   const temporary = `${path}.new`;
   try {
     // What a crash left may have another mode, and a secret must not pass through it.
     await rm(temporary, { force: true });
-    const file = await open(temporary, "wx", secrecy === "secret" ? 0o600 : 0o644);
+    const file = await open(temporary, "wx", visibility === "secret" ? 0o600 : 0o644);
     try {
       await file.writeFile(text);
       await file.sync();
@@ -38,7 +38,7 @@ export async function writeFileAtomically(
 }
 
 /** The file's text; undefined where there is none. */
-export async function readFileIfThere(path: string): Promise<string | undefined> {
+export async function readFileIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {
@@ -80,7 +80,7 @@ export async function makeDirectories(path: string, mode: number): Promise<void>
 
 async function isDirectory(path: string): Promise<boolean> {
   return stat(path).then(
-    (found) => found.isDirectory(),
+    (stats) => stats.isDirectory(),
     () => false,
   );
 }

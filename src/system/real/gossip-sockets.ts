@@ -18,10 +18,10 @@ const MAX_STREAMS = 32;
  * Messages above `LARGE_BYTES` that are received at once. Their sender is only known once they are
  * whole, so this bounds what strangers can make this process hold.
  */
-const MAX_LARGE = 2;
+const MAX_LARGE_MESSAGES = 2;
 const LARGE_BYTES = 2 * 1024 * 1024;
 /** All that a stream is for is said in so long, however little comes at a time. */
-const STREAM_MS = 10_000;
+const STREAM_TIMEOUT_MS = 10_000;
 
 /** UDP for packets and TCP for streams, on one port number. */
 export const gossipSockets: GossipNetwork = {
@@ -88,14 +88,14 @@ class Sockets implements GossipPort {
   }
 
   exchange(to: GossipAddress, message: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    return speak(to, signal, (stream) => {
+    return withConnection(to, signal, (stream) => {
       stream.write(message);
       return readMessage(stream, this.#large);
     });
   }
 
   tell(to: GossipAddress, message: Uint8Array, signal: AbortSignal): Promise<void> {
-    return speak(to, signal, async (stream) => {
+    return withConnection(to, signal, async (stream) => {
       stream.end(message);
       stream.resume();
       await once(stream, "close");
@@ -112,13 +112,13 @@ class Sockets implements GossipPort {
 }
 
 /** Opens a stream for what `work` does with it. */
-async function speak<T>(
+async function withConnection<T>(
   { host, port }: GossipAddress,
   signal: AbortSignal,
   work: (stream: Socket) => Promise<T>,
 ): Promise<T> {
   const stream = connect({ host, port });
-  const limit = setTimeout(() => stream.destroy(new Error("It took too long")), STREAM_MS);
+  const timer = setTimeout(() => stream.destroy(new Error("It took too long")), STREAM_TIMEOUT_MS);
   const abort = (): void => void stream.destroy(new Error("Not waited for"));
   signal.addEventListener("abort", abort, { once: true });
   if (signal.aborted) abort();
@@ -130,7 +130,7 @@ async function speak<T>(
       cause: error,
     });
   } finally {
-    clearTimeout(limit);
+    clearTimeout(timer);
     signal.removeEventListener("abort", abort);
     stream.destroy();
   }
@@ -138,12 +138,12 @@ async function speak<T>(
 
 function serve(stream: Socket, listener: GossipListener, large: LargeMessages): void {
   stream.on("error", () => undefined);
-  const limit = setTimeout(() => stream.destroy(), STREAM_MS);
-  stream.once("close", () => clearTimeout(limit));
+  const timer = setTimeout(() => stream.destroy(), STREAM_TIMEOUT_MS);
+  stream.once("close", () => clearTimeout(timer));
   readMessage(stream, large)
     .then((message) => {
-      const answer = listener.message(message);
-      if (answer) stream.end(answer);
+      const response = listener.message(message);
+      if (response) stream.end(response);
       else stream.destroy();
     })
     .catch(() => stream.destroy());
@@ -152,20 +152,21 @@ function serve(stream: Socket, listener: GossipListener, large: LargeMessages): 
 /** One message, head and all. */
 async function readMessage(stream: Socket, large: LargeMessages): Promise<Uint8Array> {
   const chunks: Buffer[] = [];
-  let have = 0;
-  let want = STREAM_HEAD_BYTES;
+  let receivedBytes = 0;
+  let expectedBytes = STREAM_HEAD_BYTES;
   let isLarge = false;
   try {
     // The stream stays open for the answer.
     for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
       const bytes = chunk as Buffer; // No encoding is set.
       chunks.push(bytes);
-      have += bytes.length;
-      if (have >= STREAM_HEAD_BYTES && want === STREAM_HEAD_BYTES) {
-        want = lengthOf(chunks);
-        isLarge = want > LARGE_BYTES && admitLarge(large);
+      receivedBytes += bytes.length;
+      if (receivedBytes >= STREAM_HEAD_BYTES && expectedBytes === STREAM_HEAD_BYTES) {
+        expectedBytes = lengthOf(chunks);
+        isLarge = expectedBytes > LARGE_BYTES && admitLarge(large);
       }
-      if (have >= want && want > STREAM_HEAD_BYTES) return Buffer.concat(chunks).subarray(0, want);
+      if (receivedBytes >= expectedBytes && expectedBytes > STREAM_HEAD_BYTES)
+        return Buffer.concat(chunks).subarray(0, expectedBytes);
     }
   } finally {
     if (isLarge) large.count--;
@@ -175,7 +176,7 @@ async function readMessage(stream: Socket, large: LargeMessages): Promise<Uint8A
 
 /** Memberlist repeats what is rejected with its next exchange. */
 function admitLarge(large: LargeMessages): true {
-  if (large.count >= MAX_LARGE) {
+  if (large.count >= MAX_LARGE_MESSAGES) {
     throw new OperationalError("resourceExhausted", "Too many large gossip messages at once");
   }
   large.count++;

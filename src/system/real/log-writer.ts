@@ -9,7 +9,7 @@ const FIRST_RETRY_MS = 5;
 const MAX_RETRY_MS = 100;
 /** At exit, the longest wait for a reader that reads nothing. */
 const EXIT_WAIT_MS = 3_000;
-const NOTHING = Buffer.alloc(0);
+const EMPTY = Buffer.alloc(0);
 
 /**
  * Writes log lines without ever waiting for their reader: a full pipe, a stalled journal or a terminal
@@ -17,11 +17,11 @@ const NOTHING = Buffer.alloc(0);
  * in memory, at exit too. Where lines had to be dropped, a line says how many.
  */
 export class LogWriter {
-  readonly #given: number;
+  readonly #originalDescriptor: number;
   readonly #descriptor: number;
   readonly #describeDropped: (count: number) => string;
   /** Being written: whole lines, of which the beginning may be written already. */
-  #current: Uint8Array = NOTHING;
+  #current: Uint8Array = EMPTY;
   #currentLines = 0;
   #lines: string[] = [];
   #waitingBytes = 0;
@@ -32,8 +32,8 @@ export class LogWriter {
 
   /** `describeDropped` returns the line that stands for `count` dropped ones. */
   constructor(descriptor: number, describeDropped: (count: number) => string) {
-    this.#given = descriptor;
-    this.#descriptor = withoutBlocking(descriptor);
+    this.#originalDescriptor = descriptor;
+    this.#descriptor = openNonBlocking(descriptor);
     this.#describeDropped = describeDropped;
   }
 
@@ -108,7 +108,7 @@ export class LogWriter {
   #dropAll(): void {
     this.#dropped += this.#currentLines + this.#lines.length;
     this.#lines = [];
-    this.#current = NOTHING;
+    this.#current = EMPTY;
     this.#waitingBytes = 0;
   }
 
@@ -125,12 +125,12 @@ export class LogWriter {
       if (!isDone()) Atomics.wait(pause, 0, 0, FIRST_RETRY_MS);
     }
     // Node.js itself prints an uncaught exception after this, and must not wait either.
-    if (!isDone()) stopBlocking(this.#given);
+    if (!isDone()) setNonBlocking(this.#originalDescriptor);
   }
 }
 
 /** A descriptor of the same pipe, terminal or socket that fails with EAGAIN instead of blocking. */
-function withoutBlocking(descriptor: number): number {
+function openNonBlocking(descriptor: number): number {
   const target = fstatSync(descriptor);
   if (target.isFIFO() || isatty(descriptor)) {
     try {
@@ -141,12 +141,12 @@ function withoutBlocking(descriptor: number): number {
       // Such as no permission: it belongs to another user.
     }
   }
-  if (target.isFIFO() || target.isSocket()) stopBlocking(descriptor);
+  if (target.isFIFO() || target.isSocket()) setNonBlocking(descriptor);
   return descriptor;
 }
 
 /** Node.js has no call to set O_NONBLOCK, but sets it for each descriptor that it makes a stream of. */
-function stopBlocking(descriptor: number): void {
+function setNonBlocking(descriptor: number): void {
   try {
     new Socket({ fd: descriptor, readable: false, writable: true }).unref();
   } catch {

@@ -61,17 +61,18 @@ function droppedLine(count: number): string {
 function wrap(logger: Logger): Log {
   const isOn = (level: string): boolean => logger.isLevelEnabled(level);
   return {
-    debug: (message, fields) => isOn("debug") && logger.debug(plain(fields), message),
-    info: (message, fields) => isOn("info") && logger.info(plain(fields), message),
-    warn: (message, fields) => isOn("warn") && logger.warn(plain(fields), message),
+    debug: (message, fields) => isOn("debug") && logger.debug(serializeFields(fields), message),
+    info: (message, fields) => isOn("info") && logger.info(serializeFields(fields), message),
+    warn: (message, fields) => isOn("warn") && logger.warn(serializeFields(fields), message),
     error: (message, fields) =>
-      isOn("error") && logger.error({ ...plain(fields), ...stackOf(fields?.error) }, message),
-    child: (component, fields) => wrap(logger.child({ component, ...plain(fields) })),
+      isOn("error") &&
+      logger.error({ ...serializeFields(fields), ...stackOf(fields?.error) }, message),
+    child: (component, fields) => wrap(logger.child({ component, ...serializeFields(fields) })),
   };
 }
 
 /** An error becomes its message and those of its causes. */
-function plain(fields: LogFields | undefined): Record<string, unknown> {
+function serializeFields(fields: LogFields | undefined): Record<string, unknown> {
   const line: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields ?? {})) {
     if (name === "error") line[name] = scrub(describeError(value));
@@ -96,5 +97,8 @@ function stackOf(error: unknown): { readonly stack?: string } {
 }
 
 function scrub(text: string): string {
-  return SECRET_TEXTS.reduce((rest, [pattern, instead]) => rest.replace(pattern, instead), text);
+  return SECRET_TEXTS.reduce(
+    (rest, [pattern, replacement]) => rest.replace(pattern, replacement),
+    text,
+  );
 }

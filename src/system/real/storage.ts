@@ -60,23 +60,23 @@ export async function openLevelStorage(
     throw describeFailure("open", error, directory, remedy);
   }
   const failOn =
-    (doing: Doing) =>
+    (operation: Operation) =>
     (error: unknown): never => {
-      throw describeFailure(doing, error, directory, remedy);
+      throw describeFailure(operation, error, directory, remedy);
     };
   // LevelDB takes what is asked of it at once on several threads, of which any may come first.
   const writes = new SerialQueue();
   const failStop = new FailStop();
-  const ahead = reserve ? new LogPreallocation(directory) : undefined;
+  const preallocation = reserve ? new LogPreallocation(directory) : undefined;
   let isLow = false;
   const commit = async (changes: readonly StorageChange[], sync: boolean): Promise<void> => {
-    if (isLow) await ahead?.extend();
-    await write(level, changes, sync || ahead?.inUse === true).catch(failOn("write"));
-    isLow = ahead?.count(changes) ?? false;
+    if (isLow) await preallocation?.extend();
+    await write(level, changes, sync || preallocation?.inUse === true).catch(failOn("write"));
+    isLow = preallocation?.count(changes) ?? false;
   };
   const batch: Storage["batch"] = (changes, { sync }) => {
-    const asCalled = [...changes];
-    return writes.run(() => failStop.write(() => commit(asCalled, sync)));
+    const snapshot = [...changes];
+    return writes.run(() => failStop.write(() => commit(snapshot, sync)));
   };
   const compact = (): Promise<void> =>
     compactable(level).compactRange(FIRST_KEY, LAST_KEY).catch(failOn("write"));
@@ -145,7 +145,7 @@ async function check(
   remedy: string,
 ): Promise<void> {
   try {
-    if (create && !(await isThere(join(directory, "CURRENT")))) return; // About to be made.
+    if (create && !(await pathExists(join(directory, "CURRENT")))) return; // About to be made.
     for (const tail of await checkLevelFiles(directory)) onTorn(tail);
   } catch (error) {
     if (!(error instanceof DamagedFiles)) throw describeFailure("read", error, directory, remedy);
@@ -161,7 +161,7 @@ function damagedDatabase(directory: string, cause: unknown, remedy: string): Ope
   );
 }
 
-async function isThere(path: string): Promise<boolean> {
+async function pathExists(path: string): Promise<boolean> {
   return access(path).then(
     () => true,
     () => false,
@@ -173,11 +173,11 @@ function bytesOf(value: Uint8Array): Uint8Array {
   return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
 }
 
-type Doing = "open" | "read" | "write";
+type Operation = "open" | "read" | "write";
 
 /** LevelDB's reasons, as an operator can act on them. */
 function describeFailure(
-  doing: Doing,
+  operation: Operation,
   error: unknown,
   directory: string,
   remedy: string,
@@ -185,26 +185,26 @@ function describeFailure(
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   const reason = messageOf(cause);
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
-  const as = (kind: OperationalError["code"], text: string): OperationalError =>
+  const failure = (kind: OperationalError["code"], text: string): OperationalError =>
     new OperationalError(kind, text, { cause: error });
   if (code === "LEVEL_LOCKED") {
-    return as("failedPrecondition", `The database ${directory} is in use by another process`);
+    return failure("failedPrecondition", `The database ${directory} is in use by another process`);
   }
   if (code === "LEVEL_DATABASE_NOT_OPEN" || code === "LEVEL_ITERATOR_NOT_OPEN") {
-    return as("unavailable", `The database ${directory} is closed`);
+    return failure("unavailable", `The database ${directory} is closed`);
   }
   if (reason.includes("does not exist")) {
-    return as("notFound", `There is no database in ${directory}`);
+    return failure("notFound", `There is no database in ${directory}`);
   }
-  if (code === "LEVEL_CORRUPTION" || (doing === "open" && reason.includes("No such file"))) {
+  if (code === "LEVEL_CORRUPTION" || (operation === "open" && reason.includes("No such file"))) {
     return damagedDatabase(directory, cause, remedy);
   }
-  return diskFailure(doing, reason, directory, error);
+  return diskFailure(operation, reason, directory, error);
 }
 
 /** The disk refuses. */
 function diskFailure(
-  doing: Doing,
+  operation: Operation,
   reason: string,
   directory: string,
   cause: unknown,
@@ -217,6 +217,6 @@ function diskFailure(
   const remedy = isFull
     ? ". Free some space and start again: nothing that was acknowledged is lost"
     : ". Look at the disk, and start again when it is well";
-  const text = `Cannot ${doing} the database ${directory}: ${reason}${remedy}`;
+  const text = `Cannot ${operation} the database ${directory}: ${reason}${remedy}`;
   return new StorageFailure("unavailable", text, { cause });
 }

@@ -4,7 +4,7 @@ import type { Log } from "../log.ts";
  * Ends the process when an exception or a rejected promise has no handler: nothing is known of the state
  * that it left behind.
  */
-export function endOnUncaught(log: Log): void {
+export function exitOnUncaught(log: Log): void {
   // Also called for rejected promises.
   process.on("uncaughtException", (error: unknown) => {
     const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);

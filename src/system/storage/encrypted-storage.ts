@@ -3,15 +3,15 @@ import type { Storage, StorageChange, StorageRange } from "./storage.ts";
 import type { Keyring } from "./value-cipher.ts";
 
 /** How far encrypting has come in a store that was not: keys up to the one in here are. */
-const MARK = "encryption";
+const PROGRESS_KEY = "encryption";
 const DONE = "\u{10ffff}";
 /** Values encrypted anew in one step, during which others wait. */
-const STEP_VALUES = 16;
+const VALUES_PER_STEP = 16;
 const KEY_ID_BYTES = 4;
 
 /** Whether `storage` is encrypted, or has begun to be: then its keys must be there. */
 export async function isEncrypted(storage: Storage): Promise<boolean> {
-  return (await storage.get(MARK)) !== undefined;
+  return (await storage.get(PROGRESS_KEY)) !== undefined;
 }
 
 /**
@@ -40,7 +40,7 @@ export class EncryptedStorage implements Storage {
   static async open(storage: Storage, keyring: Keyring, remedy: string): Promise<EncryptedStorage> {
     const encrypted = new EncryptedStorage(storage, keyring, remedy);
     await encrypted.#encryptAll();
-    if (keyring.hasOlder) await encrypted.#renewAll();
+    if (keyring.hasOlder) await encrypted.#reencryptAll();
     return encrypted;
   }
 
@@ -74,7 +74,7 @@ export class EncryptedStorage implements Storage {
     const wider = range.limit === undefined ? range : { ...range, limit: range.limit + 1 };
     let count = 0;
     for await (const [key, sealed] of this.#storage.range(wider)) {
-      if (key === MARK) continue;
+      if (key === PROGRESS_KEY) continue;
       if (++count > limit) return;
       yield [key, this.#unseal(key, sealed)];
     }
@@ -101,7 +101,7 @@ export class EncryptedStorage implements Storage {
       this.#rotating = true;
       try {
         await this.#keyring.rotate();
-        await this.#renewAll();
+        await this.#reencryptAll();
       } finally {
         this.#rotating = false;
       }
@@ -110,15 +110,15 @@ export class EncryptedStorage implements Storage {
     await rotation;
   }
 
-  async #renewAll(): Promise<void> {
+  async #reencryptAll(): Promise<void> {
     const { keyId } = this.#keyring.active();
     let from: string | undefined = "";
-    while (from !== undefined) from = await this.#renewStep(from, keyId);
+    while (from !== undefined) from = await this.#reencryptStep(from, keyId);
     await this.#keyring.forgetOlder();
   }
 
   /** Encrypts a few values anew while nobody writes; gives the key to go on from. */
-  async #renewStep(from: string, keyId: number): Promise<string | undefined> {
+  async #reencryptStep(from: string, keyId: number): Promise<string | undefined> {
     this.#checkOpen();
     let end = (): void => undefined;
     this.#step = new Promise((resolve) => (end = resolve));
@@ -128,15 +128,18 @@ export class EncryptedStorage implements Storage {
       const changes: StorageChange[] = [];
       let last: string | undefined;
       let count = 0;
-      for await (const [key, sealed] of this.#storage.range({ gte: from, limit: STEP_VALUES })) {
+      for await (const [key, sealed] of this.#storage.range({
+        gte: from,
+        limit: VALUES_PER_STEP,
+      })) {
         last = key;
         count++;
-        if (key === MARK || keyIdOf(sealed) === keyId) continue;
+        if (key === PROGRESS_KEY || keyIdOf(sealed) === keyId) continue;
         changes.push(this.#seal({ type: "put", key, value: this.#unseal(key, sealed) }));
       }
       // Each step: the last one's sync would not cover those in an older log file.
       if (changes.length > 0) await this.#storage.batch(changes, { sync: true });
-      return last === undefined || count < STEP_VALUES ? undefined : after(last);
+      return last === undefined || count < VALUES_PER_STEP ? undefined : successorOf(last);
     } finally {
       this.#step = undefined;
       end();
@@ -145,29 +148,29 @@ export class EncryptedStorage implements Storage {
 
   /** Encrypts what was written in clear. Each step says how far it came, and happens or does not. */
   async #encryptAll(): Promise<void> {
-    const mark = await this.#storage.get(MARK);
-    let done = new TextDecoder().decode(mark);
+    const progress = await this.#storage.get(PROGRESS_KEY);
+    let done = new TextDecoder().decode(progress);
     if (done === DONE) return;
-    let wasInClear = mark !== undefined;
-    const markAs = (value: string): StorageChange => {
-      return { type: "put", key: MARK, value: new TextEncoder().encode(value) };
+    let hadPlaintext = progress !== undefined;
+    const progressChange = (value: string): StorageChange => {
+      return { type: "put", key: PROGRESS_KEY, value: new TextEncoder().encode(value) };
     };
     for (;;) {
       const changes: StorageChange[] = [];
       let last: string | undefined;
-      const from = done === "" ? "" : after(done);
-      for await (const [key, value] of this.#storage.range({ gte: from, limit: STEP_VALUES })) {
+      const from = done === "" ? "" : successorOf(done);
+      for await (const [key, value] of this.#storage.range({ gte: from, limit: VALUES_PER_STEP })) {
         last = key;
-        if (key !== MARK) changes.push(this.#seal({ type: "put", key, value }));
+        if (key !== PROGRESS_KEY) changes.push(this.#seal({ type: "put", key, value }));
       }
       if (last === undefined) break;
-      wasInClear = true;
+      hadPlaintext = true;
       done = last;
-      await this.#storage.batch([...changes, markAs(done)], { sync: true });
+      await this.#storage.batch([...changes, progressChange(done)], { sync: true });
     }
     // What was overwritten is still on the disk, in clear. A crash before the last mark repeats this.
-    if (wasInClear) await this.#storage.purge();
-    await this.#storage.batch([markAs(DONE)], { sync: true });
+    if (hadPlaintext) await this.#storage.purge();
+    await this.#storage.batch([progressChange(DONE)], { sync: true });
   }
 
   #checkOpen(): void {
@@ -209,6 +212,6 @@ function keyIdOf(sealed: Uint8Array): number | undefined {
 }
 
 /** The least key behind `key`. */
-function after(key: string): string {
+function successorOf(key: string): string {
   return `${key}\u0000`;
 }

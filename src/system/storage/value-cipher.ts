@@ -2,9 +2,9 @@
 export interface ValueCipher {
   /** Names its key; kept with every value. */
   readonly keyId: number;
-  seal(place: string, plain: Uint8Array): Uint8Array;
+  seal(storageKey: string, plain: Uint8Array): Uint8Array;
   /** Undefined when it was not sealed for this place with this key, or is damaged. */
-  unseal(place: string, sealed: Uint8Array): Uint8Array | undefined;
+  unseal(storageKey: string, sealed: Uint8Array): Uint8Array | undefined;
 }
 
 /** The keys of one store, durable somewhere else. */

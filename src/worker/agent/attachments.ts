@@ -3,7 +3,7 @@ import {
   makeAttachNetworkRequest,
   makeNetworkAttachmentConfig,
 } from "../../model/generated/types.ts";
-import type { AskedNetwork } from "../../model/labels/requested-networks.ts";
+import type { RequestedNetwork } from "../../model/labels/requested-networks.ts";
 import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
@@ -95,7 +95,7 @@ async function askOverAndOver(
 async function ask(
   { channel, clock, log, rpcTimeoutMs }: AttachmentCall,
   { id, name }: AskingContainer,
-  { network, aliases }: AskedNetwork,
+  { network, aliases }: RequestedNetwork,
   signal: AbortSignal,
 ): Promise<boolean> {
   const config = makeNetworkAttachmentConfig({ target: network, aliases: [name, ...aliases] });

@@ -12,7 +12,7 @@ import type {
   Secret,
   Task,
 } from "../../model/generated/types.ts";
-import { filePlaces, type FilePlace, type TaskFile } from "../../model/task/task-file.ts";
+import { fileMounts, type FileMount, type TaskFile } from "../../model/task/task-file.ts";
 import { templateContext } from "../task/expand-task.ts";
 
 /** The secrets and configs that this node was given. */
@@ -35,7 +35,7 @@ export function taskFiles(
   const container = task.spec?.container;
   if (container === undefined) return ok([]);
   const files: TaskFile[] = [];
-  for (const place of filePlaces(container)) {
+  for (const place of fileMounts(container)) {
     const data = contentOf(place, { task, node, given, container, budget });
     if (!data.ok) return data;
     const refusal = refusalOf(place);
@@ -53,7 +53,7 @@ interface Scene {
   readonly budget: TemplateBudget;
 }
 
-function refusalOf({ kind, objectName, name, uid, gid }: FilePlace): string | undefined {
+function refusalOf({ kind, objectName, name, uid, gid }: FileMount): string | undefined {
   if (name === "") return `Cannot mount ${kind} "${objectName}": its target has no name`;
   if (Number.isNaN(uid) || Number.isNaN(gid)) {
     return `Cannot mount ${kind} "${objectName}": its owner must be given by numbers`;
@@ -61,7 +61,7 @@ function refusalOf({ kind, objectName, name, uid, gid }: FilePlace): string | un
   return undefined;
 }
 
-function contentOf(place: FilePlace, scene: Scene): Result<Uint8Array, string> {
+function contentOf(place: FileMount, scene: Scene): Result<Uint8Array, string> {
   const { kind, objectId, objectName } = place;
   const object = kind === "secret" ? scene.given.secret(objectId) : scene.given.config(objectId);
   if (object === undefined) {
@@ -74,7 +74,7 @@ function contentOf(place: FilePlace, scene: Scene): Result<Uint8Array, string> {
 }
 
 function expandContent(
-  { kind, objectName }: FilePlace,
+  { kind, objectName }: FileMount,
   data: Uint8Array,
   { name: driver }: Driver,
   scene: Scene,

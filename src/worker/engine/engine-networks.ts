@@ -1,4 +1,4 @@
-import type { AskedNetwork } from "../../model/labels/requested-networks.ts";
+import type { RequestedNetwork } from "../../model/labels/requested-networks.ts";
 
 /** One of this node's networks as the engine shall have it: a bridge of its own kind. */
 export interface EngineNetwork {
@@ -27,7 +27,7 @@ export interface AttachedContainer {
 export interface AskingContainer {
   readonly id: string;
   readonly name: string;
-  readonly networks: readonly AskedNetwork[];
+  readonly networks: readonly RequestedNetwork[];
 }
 
 /** Where those are found that ask. */

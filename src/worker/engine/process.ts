@@ -18,7 +18,7 @@ import type {
   NodeDescription,
   Task,
 } from "../../model/generated/types.ts";
-import { filePlaces, type TaskFile } from "../../model/task/task-file.ts";
+import { fileMounts, type TaskFile } from "../../model/task/task-file.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
@@ -255,7 +255,7 @@ export class ProcessEngine implements Engine {
 
   /** Tells a program where its secrets and configs are: nothing can be mounted for it. */
   #placesOf(taskId: string, spec: ContainerSpec): Readonly<Record<string, string>> {
-    const kinds = new Set(filePlaces(spec).map(({ kind }) => kind));
+    const kinds = new Set(fileMounts(spec).map(({ kind }) => kind));
     return Object.fromEntries(
       [...kinds].map((kind) => [FILE_VARIABLES[kind], this.#files.pathOf(taskId, `${kind}s`)]),
     );
@@ -305,7 +305,7 @@ function refuseUnsupported(task: Task, spec: ContainerSpec): void {
     );
   }
   if (spec.mounts.length > 0) refuse("mounts need skeind --engine docker");
-  for (const { kind, objectName, name } of filePlaces(spec)) {
+  for (const { kind, objectName, name } of fileMounts(spec)) {
     if (!name.startsWith("/") && !name.split("/").includes("..")) continue;
     refuse(
       `${kind} "${objectName}" cannot be at "${name}" without a container: give it a relative target, which the program finds in the directory $${FILE_VARIABLES[kind]}; or run skeind --engine docker`,

@@ -1,5 +1,5 @@
 import test from "ava";
-import { OwnTables, type TableEntry } from "../../../src/gossip/core/local-tables.ts";
+import { LocalTables, type TableEntry } from "../../../src/gossip/core/local-tables.ts";
 import {
   NetworkdbTableEvent_Type,
   type NetworkdbTableEvent,
@@ -17,7 +17,7 @@ function words(events: readonly NetworkdbTableEvent[]): readonly string[] {
 }
 
 test("own tables: say what has changed, each time later than before and than the floor", (t) => {
-  const own = new OwnTables("self");
+  const own = new LocalTables("self");
 
   t.deepEqual(words(own.change("n", [entry("a", 1), entry("b", 2)], 100, 0)), [
     "create a=1 at 101",
@@ -32,7 +32,7 @@ test("own tables: say what has changed, each time later than before and than the
 });
 
 test("own tables: an entry that is gone is told of for half an hour, with what is left of it", (t) => {
-  const own = new OwnTables("self");
+  const own = new LocalTables("self");
   own.change("n", [entry("a", 1)], 0, 0);
   own.change("n", [], 0, 1_000);
 
@@ -44,13 +44,13 @@ test("own tables: an entry that is gone is told of for half an hour, with what i
 });
 
 test("own tables: what another one says of an own entry, and not earlier, is said again after it", (t) => {
-  const own = new OwnTables("self");
+  const own = new LocalTables("self");
   const [said] = own.change("n", [entry("a", 1)], 0, 0);
   const other = { ...said!, nodeName: "older leader", lTime: 50 };
 
-  t.false(own.heard({ ...other, lTime: 0 }));
-  t.false(own.heard({ ...other, key: "not ours" }));
-  t.false(own.heard({ ...other, nodeName: "self", lTime: 50 }));
-  t.true(own.heard(other));
+  t.false(own.receive({ ...other, lTime: 0 }));
+  t.false(own.receive({ ...other, key: "not ours" }));
+  t.false(own.receive({ ...other, nodeName: "self", lTime: 50 }));
+  t.true(own.receive(other));
   t.deepEqual(words(own.all("n", 0)), ["create a=1 at 51"]);
 });

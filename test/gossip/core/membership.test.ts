@@ -3,7 +3,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import { Membership } from "../../../src/gossip/core/membership.ts";
 import {
   decodeMessage,
-  type Accusation,
+  type FailureReport,
   type Alive,
   type Message,
 } from "../../../src/gossip/core/messages.ts";
@@ -21,11 +21,11 @@ function alive(node: string, endpoint = ENGINE, incarnation = 1): Alive {
   return { kind: "alive", node, incarnation, endpoint, meta, versions };
 }
 
-function dead(node: string, from: string, incarnation = 1): Accusation {
+function dead(node: string, from: string, incarnation = 1): FailureReport {
   return { kind: "dead", node, from, incarnation };
 }
 
-function suspect(node: string, from: string, incarnation = 1): Accusation {
+function suspect(node: string, from: string, incarnation = 1): FailureReport {
   return { kind: "suspect", node, from, incarnation };
 }
 
@@ -40,14 +40,14 @@ function sent(one: Membership): readonly { readonly to: string; readonly message
 }
 
 function stateOf(one: Membership, node: string): string | undefined {
-  return one.tell().find((each) => each.node === node)?.state;
+  return one.localState().find((each) => each.node === node)?.state;
 }
 
 test("membership: answers a ping for it, and none for an earlier life of its", (t) => {
   const one = member();
-  one.heard({ kind: "ping", sequence: 7, node: "manager" }, ENGINE, 0);
-  one.heard({ kind: "ping", sequence: 8, node: "" }, ENGINE, 0);
-  one.heard({ kind: "ping", sequence: 9, node: "before" }, ENGINE, 0);
+  one.receive({ kind: "ping", sequence: 7, node: "manager" }, ENGINE, 0);
+  one.receive({ kind: "ping", sequence: 8, node: "" }, ENGINE, 0);
+  one.receive({ kind: "ping", sequence: 9, node: "before" }, ENGINE, 0);
 
   t.deepEqual(sent(one), [
     { to: ENGINE.host, message: { kind: "ack", sequence: 7 } },
@@ -58,8 +58,8 @@ test("membership: answers a ping for it, and none for an earlier life of its", (
 test("membership: pings for another one, and passes on the answer, or that none came", (t) => {
   const one = member();
   const asked = { kind: "indirectPing", target: OTHER, node: "c", nack: true } as const;
-  one.heard({ ...asked, sequence: 70 }, ENGINE, 0);
-  one.heard({ ...asked, sequence: 71 }, ENGINE, 0);
+  one.receive({ ...asked, sequence: 70 }, ENGINE, 0);
+  one.receive({ ...asked, sequence: 71 }, ENGINE, 0);
   const pings = sent(one);
   t.deepEqual(
     pings.map(({ to, message }) => [to, message.kind]),
@@ -70,7 +70,7 @@ test("membership: pings for another one, and passes on the answer, or that none 
   );
   const [first] = pings;
   const sequence = first?.message.kind === "ping" ? first.message.sequence : 0;
-  one.heard({ kind: "ack", sequence }, OTHER, 100);
+  one.receive({ kind: "ack", sequence }, OTHER, 100);
   t.deepEqual(sent(one), [{ to: ENGINE.host, message: { kind: "ack", sequence: 70 } }]);
 
   t.is(one.dueMs(), 500);
@@ -81,8 +81,8 @@ test("membership: pings for another one, and passes on the answer, or that none 
 
 test("membership: tells on what is news, so often as the number of members asks, and then no more", (t) => {
   const one = member();
-  one.heard(alive("a"), ENGINE, 0);
-  one.heard(alive("b", OTHER), ENGINE, 0);
+  one.receive(alive("a"), ENGINE, 0);
+  one.receive(alive("b", OTHER), ENGINE, 0);
   const told: string[] = [];
   for (let nowMs = 0; nowMs < 10_000; nowMs += 200) {
     one.tick(nowMs);
@@ -92,20 +92,20 @@ test("membership: tells on what is news, so often as the number of members asks,
   t.deepEqual(told.filter((node) => node === "a").length, 4);
   t.deepEqual(told.filter((node) => node === "b").length, 4);
   t.is(one.dueMs(), Infinity);
-  one.heard(alive("a"), ENGINE, 10_000);
+  one.receive(alive("a"), ENGINE, 10_000);
   t.is(one.dueMs(), Infinity);
 });
 
 test("membership: contradicts whoever says that it is dead or suspect, with a later incarnation", (t) => {
   const one = member();
-  one.heard(alive("a"), ENGINE, 0);
-  one.heard(dead("manager", "a", 5), ENGINE, 0);
-  one.heard(suspect("manager", "a", 1), ENGINE, 0);
+  one.receive(alive("a"), ENGINE, 0);
+  one.receive(dead("manager", "a", 5), ENGINE, 0);
+  one.receive(suspect("manager", "a", 1), ENGINE, 0);
   one.tick(0);
 
   const [self] = sent(one).filter(({ message }) => "node" in message && message.node === "manager");
   t.like(self?.message, { kind: "alive", incarnation: 6, endpoint: SELF });
-  t.like(one.tell()[0], { node: "manager", incarnation: 6, state: "alive" });
+  t.like(one.localState()[0], { node: "manager", incarnation: 6, state: "alive" });
 });
 
 test("membership: of what is said of another one the later incarnation holds, and of one the worse", (t) => {
@@ -123,25 +123,25 @@ test("membership: of what is said of another one the later incarnation holds, an
     [[dead("a", "b")], undefined],
   ] as const) {
     const one = member();
-    for (const message of story) one.heard(message, ENGINE, 0);
+    for (const message of story) one.receive(message, ENGINE, 0);
     t.is(stateOf(one, "a"), state, JSON.stringify(story));
   }
 });
 
 test("membership: a name keeps its address until it is gone", (t) => {
   const one = member();
-  one.heard(alive("a"), ENGINE, 0);
-  one.heard(alive("a", OTHER, 2), ENGINE, 0);
+  one.receive(alive("a"), ENGINE, 0);
+  one.receive(alive("a", OTHER, 2), ENGINE, 0);
   t.deepEqual(one.others(), [ENGINE]);
 
-  one.heard(dead("a", "a", 1), ENGINE, 0);
-  one.heard(alive("a", OTHER, 2), ENGINE, 0);
+  one.receive(dead("a", "a", 1), ENGINE, 0);
+  one.receive(alive("a", OTHER, 2), ENGINE, 0);
   t.deepEqual(one.others(), [OTHER]);
 });
 
 test("membership: takes over what another member knows, but only suspects whom that one calls dead", (t) => {
   const one = member();
-  one.heard(alive("b", OTHER), ENGINE, 0);
+  one.receive(alive("b", OTHER), ENGINE, 0);
   const members = [
     { ...alive("a"), state: "alive" },
     { ...alive("b", OTHER), state: "dead" },
@@ -156,9 +156,9 @@ test("membership: takes over what another member knows, but only suspects whom t
 
 test("membership: whom it has just spoken with is no earlier life at the same address", (t) => {
   const one = member();
-  one.heard(alive("before"), ENGINE, 0);
-  one.heard(alive("now"), ENGINE, 0);
-  one.met("now", 0);
+  one.receive(alive("before"), ENGINE, 0);
+  one.receive(alive("now"), ENGINE, 0);
+  one.confirmAddress("now", 0);
 
   t.is(stateOf(one, "before"), "dead");
   t.is(stateOf(one, "now"), "alive");
@@ -168,8 +168,8 @@ test("membership: whom it has just spoken with is no earlier life at the same ad
 
 test("membership: says that an earlier life of its own is over", (t) => {
   const one = member();
-  one.heard(alive("a"), ENGINE, 0);
-  one.heard(alive("yesterday", SELF), ENGINE, 0);
+  one.receive(alive("a"), ENGINE, 0);
+  one.receive(alive("yesterday", SELF), ENGINE, 0);
   one.tick(0);
 
   t.is(stateOf(one, "yesterday"), undefined);
@@ -178,8 +178,8 @@ test("membership: says that an earlier life of its own is over", (t) => {
 
 test("membership: forgets who has been dead for a minute", (t) => {
   const one = member();
-  one.heard(alive("a"), ENGINE, 0);
-  one.heard(dead("a", "b"), ENGINE, 1_000);
+  one.receive(alive("a"), ENGINE, 0);
+  one.receive(dead("a", "b"), ENGINE, 1_000);
   one.tick(60_999);
   t.true(one.isMember("a"));
   one.tick(61_000);
@@ -188,8 +188,8 @@ test("membership: forgets who has been dead for a minute", (t) => {
 
 test("membership: says farewell to everybody at once", (t) => {
   const one = member();
-  one.heard(alive("a"), ENGINE, 0);
-  one.heard(alive("b", OTHER), ENGINE, 0);
+  one.receive(alive("a"), ENGINE, 0);
+  one.receive(alive("b", OTHER), ENGINE, 0);
   one.leave([]);
 
   t.deepEqual(
@@ -203,13 +203,13 @@ test("membership: says farewell to everybody at once", (t) => {
 
 test("membership: knows that it was called dead, until it was asked", (t) => {
   const one = member();
-  one.heard(suspect("manager", "a"), ENGINE, 0);
-  t.false(one.wasCalledDead());
-  one.heard(dead("manager", "a"), ENGINE, 0);
-  t.true(one.wasCalledDead());
-  t.false(one.wasCalledDead());
+  one.receive(suspect("manager", "a"), ENGINE, 0);
+  t.false(one.takeDeclaredDead());
+  one.receive(dead("manager", "a"), ENGINE, 0);
+  t.true(one.takeDeclaredDead());
+  t.false(one.takeDeclaredDead());
 
   const members = [{ ...alive("manager", SELF), state: "dead" }] as const;
   one.merge({ members, join: false, userState: new Uint8Array(0) }, 0);
-  t.true(one.wasCalledDead());
+  t.true(one.takeDeclaredDead());
 });

@@ -15,7 +15,7 @@ function event(type: "JOIN" | "LEAVE", lTime: number, networkId = "net"): Networ
 
 function networksIn(table: NetworkTable): readonly string[] {
   return table
-    .tell()
+    .localState()
     .networks.map(({ nodeName, networkId, leaving, lTime }) =>
       [nodeName, networkId, lTime, leaving ? "leaving" : "there"].join(" "),
     );
@@ -46,10 +46,10 @@ test("network table: another member's knowledge is taken over, and its clock", (
   other.networkEvent(event("JOIN", 6, "gone"), true, 0);
   other.networkEvent(event("LEAVE", 7, "gone"), true, 0);
   table.networkEvent(event("JOIN", 2, "gone"), true, 0);
-  table.merge(other.tell(), () => true, 0);
+  table.merge(other.localState(), () => true, 0);
 
   t.deepEqual([...networksIn(table)].sort(), ["a gone 7 leaving", "a net 5 there"]);
-  t.true(table.tell().lTime > 7);
+  t.true(table.localState().lTime > 7);
   t.true(table.ownLeave().lTime > 8);
 });
 

@@ -8,7 +8,7 @@ import {
   type Message,
 } from "../../../src/gossip/core/messages.ts";
 import { packMap } from "../../../src/gossip/core/msgpack.ts";
-import { messagesIn, packetOf } from "../../../src/gossip/core/packets.ts";
+import { decodePacket, encodePacket } from "../../../src/gossip/core/packets.ts";
 import {
   STATES,
   decodePushPull,
@@ -57,7 +57,7 @@ test("packets: every message comes back as it was, alone or with others", (t) =>
   holds(
     t,
     fc.property(fc.array(message, { minLength: 1, maxLength: 255 }), (messages) => {
-      const back = messagesIn(packetOf(messages.map(encodeMessage))).map(decodeMessage);
+      const back = decodePacket(encodePacket(messages.map(encodeMessage))).map(decodeMessage);
       t.deepEqual(plain(back), plain(messages));
     }),
     50,
@@ -79,16 +79,16 @@ test("packets: what two members tell each other comes back as it was", (t) => {
 });
 
 test("packets: what Docker Engine sends is understood", (t) => {
-  const [first, second] = messagesIn(CAPTURED.events).map(decodeMessage);
+  const [first, second] = decodePacket(CAPTURED.events).map(decodeMessage);
   t.is(first?.kind, "user");
   t.is(second?.kind, "user");
 
-  t.deepEqual(messagesIn(CAPTURED.pingAndSuspect).map(decodeMessage), [
+  t.deepEqual(decodePacket(CAPTURED.pingAndSuspect).map(decodeMessage), [
     { kind: "ping", sequence: 11, node: "44732df7abfd" },
     { kind: "dead", node: "4c3d446acbbb", incarnation: 1, from: "138e8aae9b47" },
   ]);
 
-  const compressed = messagesIn(CAPTURED.compressed).map(decodeMessage);
+  const compressed = decodePacket(CAPTURED.compressed).map(decodeMessage);
   t.deepEqual(
     compressed.flatMap((each) => (each?.kind === "alive" ? [each.endpoint] : [])),
     ["10.77.0.2", "10.77.0.1", "10.77.0.3"].map((host) => ({ host, port: 7946 })),
@@ -111,24 +111,26 @@ test("packets: compression within a compression, and more than a packet may hold
     new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 0, Buf: packLzw(body) })]);
   const ping = encodeMessage({ kind: "ping", sequence: 1, node: "" });
 
-  t.deepEqual(messagesIn(compress(packetOf([ping, ping]))).length, 2);
-  t.throws(() => messagesIn(compress(compress(compress(compress(compress(ping)))))), {
+  t.deepEqual(decodePacket(compress(encodePacket([ping, ping]))).length, 2);
+  t.throws(() => decodePacket(compress(compress(compress(compress(compress(ping)))))), {
     message: /within/,
   });
-  t.throws(() => messagesIn(compress(new Uint8Array(300_000))), { message: /262144/ });
+  t.throws(() => decodePacket(compress(new Uint8Array(300_000))), { message: /262144/ });
   const otherwise = new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 1, Buf: ping })]);
-  t.throws(() => messagesIn(otherwise), { message: /compression/ });
+  t.throws(() => decodePacket(otherwise), { message: /compression/ });
 });
 
 test("packets: packets within one share its limits, so that a small one is not much work", (t) => {
   const compress = (body: Uint8Array): Uint8Array =>
     new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 0, Buf: packLzw(body) })]);
   const many = (part: Uint8Array, count: number): Uint8Array =>
-    packetOf(Array.from({ length: count }, () => part));
+    encodePacket(Array.from({ length: count }, () => part));
 
-  t.throws(() => messagesIn(many(many(new Uint8Array(0), 255), 10)), { message: /too many/ });
-  t.throws(() => messagesIn(many(compress(new Uint8Array(100_000)), 3)), { message: /more than/ });
-  t.is(messagesIn(many(compress(new Uint8Array(100_000)), 2)).length, 2);
+  t.throws(() => decodePacket(many(many(new Uint8Array(0), 255), 10)), { message: /too many/ });
+  t.throws(() => decodePacket(many(compress(new Uint8Array(100_000)), 3)), {
+    message: /more than/,
+  });
+  t.is(decodePacket(many(compress(new Uint8Array(100_000)), 2)).length, 2);
 });
 
 test("packets: a message on a stream may have 20 MiB once it is decompressed", (t) => {
@@ -142,7 +144,7 @@ test("packets: a wrong checksum is refused", (t) => {
   const wrong = new Uint8Array(CAPTURED.events);
   wrong[20] = (wrong[20] ?? 0) ^ 1;
 
-  t.throws(() => messagesIn(wrong), { message: /checksum/ });
+  t.throws(() => decodePacket(wrong), { message: /checksum/ });
 });
 
 test("packets: bytes that mean nothing are refused, never worse", (t) => {
@@ -156,7 +158,7 @@ test("packets: bytes that mean nothing are refused, never worse", (t) => {
     t,
     fc.property(fc.oneof(started, changed), (packet) => {
       for (const read of [
-        () => messagesIn(packet).map(decodeMessage),
+        () => decodePacket(packet).map(decodeMessage),
         () => decodePushPull(streamMessage(packet)),
       ]) {
         try {

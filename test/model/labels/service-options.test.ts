@@ -1,21 +1,21 @@
 import test from "ava";
-import { faultOfOptions } from "../../../src/model/labels/service-options.ts";
+import { findOptionError } from "../../../src/model/labels/service-options.ts";
 
 test("faultOfOptions: names the first label whose value cannot be read", (t) => {
   t.is(
-    faultOfOptions({ "skein.drain": "start-first", "skein.affinity": "10m", team: "core" }),
+    findOptionError({ "skein.drain": "start-first", "skein.affinity": "10m", team: "core" }),
     undefined,
   );
   t.is(
-    faultOfOptions({ "skein.mesh": "near" }),
+    findOptionError({ "skein.mesh": "near" }),
     "label skein.mesh=near: it must be local-first or spread",
   );
   t.is(
-    faultOfOptions({ "skein.drain.limit": "soon" }),
+    findOptionError({ "skein.drain.limit": "soon" }),
     "label skein.drain.limit=soon: it must be a span of time such as 90s or 10m",
   );
 });
 
 test("faultOfOptions: labels named after properties of all objects are ordinary ones", (t) => {
-  t.is(faultOfOptions({ constructor: "x", toString: "y", ["__proto__"]: "z" }), undefined);
+  t.is(findOptionError({ constructor: "x", toString: "y", ["__proto__"]: "z" }), undefined);
 });

@@ -22,7 +22,7 @@ import { realClock } from "../../../src/system/real/clock.ts";
 import { realEntropy } from "../../../src/system/real/entropy.ts";
 import {
   ensurePrivateDirectory,
-  readFileIfThere,
+  readFileIfExists,
   writeFileAtomically,
 } from "../../../src/system/real/files.ts";
 import { realLog } from "../../../src/system/real/log.ts";
@@ -55,12 +55,12 @@ test("entropy: ids and raft ids have their form and do not repeat", (t) => {
 test("files: a file is replaced as a whole, with its mode, and nothing else is left", async (t) => {
   const path = folder(t);
   const file = join(path, "key");
-  t.is(await readFileIfThere(file), undefined);
+  t.is(await readFileIfExists(file), undefined);
   await writeFileAtomically(file, "one", "secret");
   t.is(statSync(file).mode & 0o777, 0o600);
   await writeFileAtomically(file, "two", "secret");
 
-  t.is(await readFileIfThere(file), "two");
+  t.is(await readFileIfExists(file), "two");
   t.deepEqual(readdirSync(path), ["key"]);
 });
 
@@ -81,7 +81,7 @@ test("files: what cannot be written or read is named, and the old file stays", a
   const file = join(path, "taken");
   mkdirSync(join(file, "below"), { recursive: true });
 
-  for (const failing of [writeFileAtomically(file, "x", "open"), readFileIfThere(file)]) {
+  for (const failing of [writeFileAtomically(file, "x", "open"), readFileIfExists(file)]) {
     const error = await t.throwsAsync(failing, { instanceOf: OperationalError });
     t.regex(error.message, new RegExp(`^Cannot (read|write) ${file}: `));
   }

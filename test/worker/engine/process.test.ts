@@ -12,7 +12,7 @@ import {
   makeSecretReference,
 } from "../../../src/model/generated/types.ts";
 import type { ContainerSpec } from "../../../src/model/generated/types.ts";
-import { filePlaces } from "../../../src/model/task/task-file.ts";
+import { fileMounts } from "../../../src/model/task/task-file.ts";
 import { durationOf } from "../../../src/model/time.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { isTemporary } from "../../../src/worker/engine/engine.ts";
@@ -105,7 +105,7 @@ test("process engine: a program finds its secrets in memory, and nobody finds th
     const file = makeFileTarget({ name: "db/key", mode: 0o400 });
     const secrets = [makeSecretReference({ secretId: "x", secretName: "key", file })];
     const task = engineTask(shell('cat "$SKEIN_SECRETS/db/key"', { secrets }));
-    const [place] = filePlaces(task.spec!.container!);
+    const [place] = fileMounts(task.spec!.container!);
     const memory = join("/dev/shm", basename(directory));
     await engine.provide(task, [{ ...place!, data: new TextEncoder().encode("sesame") }]);
     t.deepEqual(await engine.provided(), [task.id]);

@@ -5,7 +5,7 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import { spanText } from "../../../model/duration-text.ts";
+import { durationText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { isDirty } from "../dirty.ts";
@@ -76,7 +76,9 @@ function updateText(
   ).length;
   const total = service.spec?.replicated?.replicas ?? wanted.length;
   const sinceMs = nowMs - timestampMs(status.startedAt);
-  return [`${status.message}, for ${spanText(sinceMs)}: ${done} of ${total} tasks are as asked.`];
+  return [
+    `${status.message}, for ${durationText(sinceMs)}: ${done} of ${total} tasks are as asked.`,
+  ];
 }
 
 /** What tasks wait for, the commonest reason first. */

@@ -1,6 +1,6 @@
 import { createdBecause, stoppedBecause } from "../../../model/labels/task-cause.ts";
 import { drainLimitMs } from "../../../model/labels/service-options.ts";
-import { spanText } from "../../../model/duration-text.ts";
+import { durationText } from "../../../model/duration-text.ts";
 import { taskStateName, isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs } from "../../../model/time.ts";
 import {
@@ -99,7 +99,7 @@ function reliefText(view: ClusterView, task: Task, nowMs: number): string {
     (service ? drainLimitMs(service) : 0) + timestampMs(first?.meta?.createdAt) - nowMs;
   const err = relief.status?.err ?? "";
   const state = `${taskStateName(stateOf(relief))}${err === "" ? "" : `: ${err}`}`;
-  return `${name} runs on until task ${relief.id} does (${state}), for ${spanText(leftMs)} at most.`;
+  return `${name} runs on until task ${relief.id} does (${state}), for ${durationText(leftMs)} at most.`;
 }
 
 function countText(count: number, noun: string): string {
@@ -130,13 +130,13 @@ function presentState(view: ClusterView, task: Task, nowMs: number): string {
   if (isUnassigned(task) && isWanted(task)) {
     const created = Math.max(0, nowMs - timestampMs(task.meta?.createdAt));
     const reason = err === "" ? ": the scheduler has not looked at it yet" : why;
-    return `${name} has waited for a node for ${spanText(created)}${reason}.`;
+    return `${name} has waited for a node for ${durationText(created)}${reason}.`;
   }
   const on = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
   const code = status?.container?.exitCode ?? 0;
   const exit =
     isTerminal(state) && code !== 0 && !err.includes(String(code)) ? ` (exit ${code})` : "";
-  return `${name} is ${taskStateName(state)}${on} since ${spanText(sinceMs)}${exit}${why}.`;
+  return `${name} is ${taskStateName(state)}${on} since ${durationText(sinceMs)}${exit}${why}.`;
 }
 
 function madeBecause(task: Task): readonly string[] {
@@ -179,12 +179,12 @@ function startText(
   const findNode = (id: string): Node | undefined => view.nodes.get(id);
   const inMs = startInMs(task, slotTasks, findNode, nowMs);
   if (endedEarly(task))
-    return `Another is tried in ${spanText(inMs)}, when the restart delay is over.`;
+    return `Another is tried in ${durationText(inMs)}, when the restart delay is over.`;
   const stopping = waitsToStop(task, slotTasks, findNode);
   if (stopping === undefined) {
-    return `It starts in ${spanText(inMs)}, when its restart delay is over.`;
+    return `It starts in ${durationText(inMs)}, when its restart delay is over.`;
   }
-  return `It starts when task ${stopping.id} has stopped, in ${spanText(inMs)} at the latest.`;
+  return `It starts when task ${stopping.id} has stopped, in ${durationText(inMs)} at the latest.`;
 }
 
 function retiredText(task: Task, slotTasks: readonly Task[]): string {

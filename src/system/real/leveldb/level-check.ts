@@ -27,7 +27,7 @@ export async function checkLevelFiles(directory: string): Promise<readonly TornT
     throw new DamagedFiles(`it cannot be listed: ${messageOf(error)}`, { cause: error });
   });
   const manifest = await readCurrent(directory, names);
-  const { logNumber, tables } = await checked(directory, manifest, (bytes) =>
+  const { logNumber, tables } = await parseFile(directory, manifest, (bytes) =>
     liveFiles(recordsOf(readLog(bytes))),
   );
   const live = logsOf(names).filter((name) => Number.parseInt(name) >= logNumber);
@@ -36,7 +36,7 @@ export async function checkLevelFiles(directory: string): Promise<readonly TornT
   }
   const torn: TornTail[] = [];
   for (const file of live) {
-    await checked(directory, file, (bytes) => {
+    await parseFile(directory, file, (bytes) => {
       const { end } = readLog(bytes);
       if (end.kind === "torn") {
         torn.push({ file, offset: end.offset, bytes: bytes.length - end.offset });
@@ -78,7 +78,7 @@ async function checkTableFile(
   if (file === undefined) {
     throw new DamagedFiles(`the table ${fileName(number, "ldb")} is missing`);
   }
-  await checked(directory, file, (bytes) => {
+  await parseFile(directory, file, (bytes) => {
     if (bytes.length !== size) {
       throw new RangeError(`it has ${bytes.length} bytes and should have ${size}`);
     }
@@ -87,14 +87,14 @@ async function checkTableFile(
 }
 
 /** What `look` finds in a file; what it throws is the file's damage. */
-async function checked<T>(
+async function parseFile<T>(
   directory: string,
   file: string,
-  look: (bytes: Uint8Array) => T,
+  parse: (bytes: Uint8Array) => T,
 ): Promise<T> {
   const bytes = await readFile(join(directory, file));
   try {
-    return look(bytes);
+    return parse(bytes);
   } catch (error) {
     throw new DamagedFiles(`the file ${file}: ${messageOf(error)}`, { cause: error });
   }

@@ -1,6 +1,6 @@
 import { LevelReader } from "./level-reader.ts";
 import { maskedCrc } from "./level-log.ts";
-import { unsnap } from "./snappy.ts";
+import { decompressSnappy } from "./snappy.ts";
 
 /**
  * Checks every block of a table: LevelDB compares their checksums only when it is told to, which its
@@ -17,7 +17,7 @@ const MAGIC = 0xdb4775248b80fb57n;
 const TRAILER_BYTES = 5;
 const [PLAIN, SNAPPY] = [0, 1] as const;
 
-interface Place {
+interface BlockHandle {
   readonly offset: number;
   readonly size: number;
 }
@@ -29,13 +29,13 @@ export function checkTable(bytes: Uint8Array): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset + footerAt, FOOTER_BYTES);
   if (view.getBigUint64(FOOTER_BYTES - 8, true) !== MAGIC) throw new RangeError("it has no footer");
   const footer = new LevelReader(bytes, footerAt);
-  for (const place of [placeIn(footer), placeIn(footer)]) {
-    for (const inner of placesIn(blockAt(bytes, place))) blockAt(bytes, inner);
+  for (const handle of [readHandle(footer), readHandle(footer)]) {
+    for (const inner of readIndexHandles(blockAt(bytes, handle))) blockAt(bytes, inner);
   }
 }
 
 /** The contents of a block whose checksum is right. */
-function blockAt(bytes: Uint8Array, { offset, size }: Place): Uint8Array {
+function blockAt(bytes: Uint8Array, { offset, size }: BlockHandle): Uint8Array {
   const at = `the block at byte ${offset}`;
   const end = offset + size;
   if (end + TRAILER_BYTES > bytes.length) throw new RangeError(`${at} ends too soon`);
@@ -45,27 +45,27 @@ function blockAt(bytes: Uint8Array, { offset, size }: Place): Uint8Array {
   }
   const contents = bytes.subarray(offset, end);
   if (bytes[end] === PLAIN) return contents;
-  if (bytes[end] === SNAPPY) return unsnap(contents);
+  if (bytes[end] === SNAPPY) return decompressSnappy(contents);
   throw new RangeError(`${at} is compressed in an unknown way`);
 }
 
 /** The places that an index block lists: its entries' values, in front of its restart points. */
-function placesIn(block: Uint8Array): readonly Place[] {
+function readIndexHandles(block: Uint8Array): readonly BlockHandle[] {
   if (block.length < 4) throw new RangeError("its index ends too soon");
   const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
   const entriesEnd = block.length - 4 - 4 * view.getUint32(block.length - 4, true);
-  const places: Place[] = [];
+  const handles: BlockHandle[] = [];
   const reader = new LevelReader(block);
   while (reader.at < entriesEnd) {
     reader.varint(); // How much of its key is the one before's.
     const keyBytes = reader.varint();
     const valueBytes = reader.varint();
     reader.bytes(keyBytes);
-    places.push(placeIn(new LevelReader(reader.bytes(valueBytes))));
+    handles.push(readHandle(new LevelReader(reader.bytes(valueBytes))));
   }
-  return places;
+  return handles;
 }
 
-function placeIn(reader: LevelReader): Place {
+function readHandle(reader: LevelReader): BlockHandle {
   return { offset: reader.varint(), size: reader.varint() };
 }

@@ -4,13 +4,13 @@ import type { StorageChange } from "../../storage/storage.ts";
 import { logsOf } from "./level-check.ts";
 
 /** Zeros written at a time: some hundred small batches. */
-const RESERVE_BYTES = 256 * 1024;
+const PREALLOCATE_BYTES = 256 * 1024;
 /** So little left asks for more. */
-const LOW_BYTES = 32 * 1024;
+const LOW_WATER_BYTES = 32 * 1024;
 /** What is larger costs so much that the file's growth does not matter. */
-const SMALL_BYTES = 8 * 1024;
+const MAX_SMALL_BATCH_BYTES = 8 * 1024;
 /** A database that is hardly written to gets none. */
-const FIRST_AFTER = 32;
+const WARM_UP_BATCHES = 32;
 
 /** What LevelDB's log adds to a batch and to each change, at most. */
 const [BATCH_BYTES, CHANGE_BYTES] = [40, 16] as const;
@@ -27,8 +27,8 @@ export class LogPreallocation {
   readonly #directory: string;
   #batches = 0;
   /** Bounds of what is left of the zeros, as the log's exact size is LevelDB's affair. */
-  #leastLeft = 0;
-  #mostLeft = 0;
+  #minRemaining = 0;
+  #maxRemaining = 0;
   /** Asked for, or refused for good. */
   #idle = true;
 
@@ -41,7 +41,7 @@ export class LogPreallocation {
    * of power may leave the second without the first: the zeros are no longer the end of the file.
    */
   get inUse(): boolean {
-    return this.#mostLeft > 0;
+    return this.#maxRemaining > 0;
   }
 
   /** Counts a batch that was written; true when it is time to `extend`. */
@@ -50,13 +50,13 @@ export class LogPreallocation {
     for (const change of changes) {
       bytes += change.key.length + (change.type === "put" ? change.value.length : 0);
     }
-    this.#mostLeft = Math.max(0, this.#mostLeft - bytes);
-    this.#leastLeft = Math.max(
+    this.#maxRemaining = Math.max(0, this.#maxRemaining - bytes);
+    this.#minRemaining = Math.max(
       0,
-      this.#leastLeft - bytes - BATCH_BYTES - CHANGE_BYTES * changes.length,
+      this.#minRemaining - bytes - BATCH_BYTES - CHANGE_BYTES * changes.length,
     );
-    if (bytes > SMALL_BYTES || ++this.#batches <= FIRST_AFTER) return false;
-    const isDue = this.#idle && this.#leastLeft < LOW_BYTES;
+    if (bytes > MAX_SMALL_BATCH_BYTES || ++this.#batches <= WARM_UP_BATCHES) return false;
+    const isDue = this.#idle && this.#minRemaining < LOW_WATER_BYTES;
     this.#idle &&= !isDue;
     return isDue;
   }
@@ -68,12 +68,12 @@ export class LogPreallocation {
       const log = await open(join(this.#directory, newest), "r+");
       try {
         const { size } = await log.stat();
-        await log.write(new Uint8Array(RESERVE_BYTES), 0, RESERVE_BYTES, size);
+        await log.write(new Uint8Array(PREALLOCATE_BYTES), 0, PREALLOCATE_BYTES, size);
       } finally {
         await log.close();
       }
-      this.#leastLeft = RESERVE_BYTES;
-      this.#mostLeft += RESERVE_BYTES;
+      this.#minRemaining = PREALLOCATE_BYTES;
+      this.#maxRemaining += PREALLOCATE_BYTES;
       this.#idle = true;
     } catch {
       // Not asked again.

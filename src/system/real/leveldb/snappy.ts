@@ -4,27 +4,27 @@ import { LevelReader } from "./level-reader.ts";
  * What was compressed; LevelDB compresses its blocks. Throws a RangeError for what was not.
  * Source: Snappy, format_description.txt.
  */
-export function unsnap(compressed: Uint8Array): Uint8Array {
+export function decompressSnappy(compressed: Uint8Array): Uint8Array {
   const reader = new LevelReader(compressed);
-  const whole = new Uint8Array(reader.varint());
+  const output = new Uint8Array(reader.varint());
   let at = 0;
   while (!reader.isAtEnd) {
     const tag = reader.byte();
     if ((tag & 3) === 0) {
       const literal = reader.bytes(literalLength(tag >> 2, reader));
-      whole.set(literal, at);
+      output.set(literal, at);
       at += literal.length;
       continue;
     }
     const { offset, length } = copyOf(tag, reader);
-    if (offset === 0 || offset > at || at + length > whole.length) {
+    if (offset === 0 || offset > at || at + length > output.length) {
       throw new RangeError("it copies from outside of itself");
     }
     // Byte by byte: what is copied may be what is being written.
-    for (const end = at + length; at < end; at++) whole[at] = whole[at - offset] ?? 0;
+    for (const end = at + length; at < end; at++) output[at] = output[at - offset] ?? 0;
   }
-  if (at !== whole.length) throw new RangeError("it ends too soon");
-  return whole;
+  if (at !== output.length) throw new RangeError("it ends too soon");
+  return output;
 }
 
 function literalLength(code: number, reader: LevelReader): number {

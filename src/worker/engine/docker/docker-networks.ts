@@ -1,6 +1,9 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
-import { ASKING_LABEL, parseAskedNetworks } from "../../../model/labels/requested-networks.ts";
+import {
+  NETWORK_REQUEST_LABEL,
+  parseRequestedNetworks,
+} from "../../../model/labels/requested-networks.ts";
 import { OWNER_LABEL } from "./container-config.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {
@@ -123,19 +126,19 @@ export class DockerNetworks implements EngineNetworks {
   }
 
   async asking(signal: AbortSignal): Promise<readonly AskingContainer[]> {
-    const filters = JSON.stringify({ label: [ASKING_LABEL], status: ["running"] });
+    const filters = JSON.stringify({ label: [NETWORK_REQUEST_LABEL], status: ["running"] });
     const listed = await this.#http.call({ path: pathOf("/containers/json", { filters }) }, signal);
     return listed.items().map((each) => ({
       id: each.at("Id").text(),
       name: each.at("Names").items()[0]?.text().replace(/^\//, "") ?? "",
-      networks: parseAskedNetworks(each.at("Labels", ASKING_LABEL).text()),
+      networks: parseRequestedNetworks(each.at("Labels", NETWORK_REQUEST_LABEL).text()),
     }));
   }
 
   async followAsking(onChange: () => void, signal: AbortSignal): Promise<void> {
     const filters = JSON.stringify({
       ...{ type: ["container"], event: ["start"] },
-      label: [ASKING_LABEL],
+      label: [NETWORK_REQUEST_LABEL],
     });
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);
     for await (const event of events) if (event.at("Type").text() !== "") onChange();

@@ -5,7 +5,7 @@ import type {
   NodeDescription,
   Task,
 } from "../../../model/generated/types.ts";
-import { filePlaces, type TaskFile } from "../../../model/task/task-file.ts";
+import { fileMounts, type TaskFile } from "../../../model/task/task-file.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
@@ -114,7 +114,7 @@ export class DockerEngine implements Engine {
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const attached = AttachedContainers.idOf(task);
     if (attached !== undefined) return this.#attached.join(attached, task, signal);
-    const files = filePlaces(containerSpecOf(task)).map(({ target }, index) => ({
+    const files = fileMounts(containerSpecOf(task)).map(({ target }, index) => ({
       source: this.#files.pathOf(task.id, String(index)),
       target,
     }));
