@@ -3,16 +3,15 @@ import type { Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
 import type { NodeControl } from "./node-control.ts";
 
-/** What the HTTP API needs of the daemon it is part of. */
 export interface ApiDeps {
   readonly node: NodeControl;
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
-  /** Names for this machine that clients may use over TCP without TLS, besides the loopback ones. */
+  /** Host names, besides loopback, that clients may use over plain TCP. */
   readonly allowedHosts?: readonly string[] | undefined;
-  /** Group that may use the API's Unix socket, by name or number; absent: `docker`, if it exists. */
+  /** Name or id of the group that may use the Unix socket. Defaults to `docker` if that exists. */
   readonly socketGroup?: string | undefined;
-  /** Requests wait for it: until then the node does not know whether it is part of a swarm. */
+  /** Resolves once the node has loaded its swarm state. Requests wait for it. */
   readonly started?: Promise<void>;
 }

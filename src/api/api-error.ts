@@ -7,7 +7,7 @@ import {
   type ReasonOptions,
 } from "../base/errors.ts";
 
-/** A request that the HTTP API itself refuses, with the status and the text that Docker's has. */
+/** Error with an HTTP status. Statuses and messages follow Docker's. */
 export class ApiError extends ErrorWithReason {
   override readonly name = "ApiError";
   readonly status: number;
@@ -22,7 +22,7 @@ export function badRequest(message: string): never {
   throw new ApiError(400, message);
 }
 
-/** What tools may see of one error: gRPC's name of its code, and HTTP's status for it. */
+/** gRPC code name and HTTP status for an error code. */
 interface Translation {
   readonly grpc: string;
   readonly status: number;
@@ -41,7 +41,7 @@ const TRANSLATIONS: Readonly<Record<ErrorCode, Translation>> = {
   failedPrecondition: { grpc: "FailedPrecondition", status: 400 },
   aborted: { grpc: "Aborted", status: 500 },
   outOfRange: { grpc: "OutOfRange", status: 400 },
-  // Docker answers 501, but these are requests that another client could send right.
+  // Docker returns 501, but the client can fix these requests.
   unimplemented: { grpc: "Unimplemented", status: 400 },
   internal: { grpc: "Internal", status: 500 },
   unavailable: { grpc: "Unavailable", status: 503 },
@@ -49,7 +49,6 @@ const TRANSLATIONS: Readonly<Record<ErrorCode, Translation>> = {
   unauthenticated: { grpc: "Unauthenticated", status: 401 },
 };
 
-/** The status and message that a failed request is answered with. */
 export function errorResponseOf(error: unknown): {
   readonly status: number;
   readonly message: string;
@@ -61,7 +60,7 @@ export function errorResponseOf(error: unknown): {
   return { status: 500, message: "Internal error; the daemon's log says more" };
 }
 
-/** An error of the cluster's Control service, as Docker's managers word it. */
+/** Formats a Control service error the way Docker does. */
 export function fromControl(error: unknown): unknown {
   if (!(error instanceof OperationalError)) return error;
   const { grpc, status } = TRANSLATIONS[error.code];

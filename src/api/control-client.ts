@@ -5,10 +5,10 @@ import type { UnaryMethod } from "../system/rpc.ts";
 import { ApiError, fromControl, withoutRpcPrefix } from "./api-error.ts";
 import type { NodeControl } from "./node-control.ts";
 
-/** How long the cluster may take over one call. Source: moby daemon/cluster swarmRequestTimeout. */
+/** Source: moby daemon/cluster swarmRequestTimeout. */
 const CALL_TIMEOUT_MS = 20_000;
 
-/** Calls the leader's Control service; refusals come in the words that Docker's clients know. */
+/** Calls the leader's Control service and translates errors to Docker's format. */
 export type ControlCall = <Request, Response>(
   method: UnaryMethod<Request, Response>,
   request: Request,
@@ -36,14 +36,14 @@ export function controlOf(
   };
 }
 
-/** Docker's managers answer a cluster without a leader as an error of no kind. */
+/** Docker reports a missing leader with the code Unknown. */
 function asNoLeaderError(error: unknown): ApiError | undefined {
   if (reasonOf(error) !== "noLeader") return undefined;
   const message = `rpc error: code = Unknown desc = ${withoutRpcPrefix(messageOf(error))}`;
   return new ApiError(500, message, { reason: "noLeader", cause: error });
 }
 
-/** A request whose objects do not fit one transaction: it never succeeds. */
+/** The request exceeds the transaction size limit, so retrying cannot help. */
 export class TooLargeError extends ApiError {}
 
 function asTooLargeError(error: unknown): ApiError | undefined {

@@ -9,22 +9,21 @@ import type {
 } from "../model/generated/types.ts";
 import type { Channel } from "../system/rpc.ts";
 
-/** Whether this node is part of a cluster, as `docker info` names it. */
+/** Membership state, as shown by `docker info`. */
 export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "locked";
 
-/** What this node is to its cluster right now. */
 export interface NodeStatus {
   readonly localState: LocalNodeState;
-  /** Empty while the node is in no cluster, as are the two after it. */
+  /** `nodeId`, `clusterId` and `nodeAddress` are empty outside a swarm. */
   readonly nodeId: string;
   readonly clusterId: string;
-  /** The address others reach this node by, without a port. */
+  /** Advertised address, without a port. */
   readonly nodeAddress: string;
-  /** This node is a manager and can read and change the cluster. */
+  /** True if this node is a running manager. */
   readonly controlAvailable: boolean;
-  /** Why the node is in state `error`; empty otherwise. */
+  /** Error message in state `error`; empty otherwise. */
   readonly error: string;
-  /** What an operator should know although the node works. */
+  /** Non-fatal problem, shown by `docker info`. */
   readonly warning?: string;
   readonly remoteManagers: readonly { readonly nodeId: string; readonly address: string }[];
 }
@@ -32,16 +31,16 @@ export interface NodeStatus {
 export interface InitRequest {
   /** `host:port`; the host may be an interface's name. */
   readonly listenAddress: string;
-  /** As above; empty: found out, if that can be done without guessing. */
+  /** Same format. If empty, the address is detected, provided that it is unambiguous. */
   readonly advertiseAddress: string;
   readonly availability: NodeSpec_Availability;
-  /** Merged over the defaults already. */
+  /** Already merged with the defaults. */
   readonly spec: ClusterSpec;
   readonly defaultAddressPool: readonly string[];
   readonly subnetSize: number;
   /** UDP port of overlay networks. */
   readonly dataPathPort: number;
-  /** Goes on alone from this manager's disk, when the others are lost for ever; the rest is ignored but the addresses. */
+  /** Recovers from a lost quorum using this manager's log. Only the address fields apply. */
   readonly forceNewCluster: boolean;
 }
 
@@ -54,7 +53,7 @@ export interface JoinRequest {
   readonly joinToken: string;
 }
 
-/** The machine and what runs its tasks, for `info` and `version`. */
+/** Host details for `/info` and `/version`. */
 export interface HostInfo {
   readonly hostname: string;
   readonly operatingSystem: string;
@@ -65,41 +64,41 @@ export interface HostInfo {
   readonly engine: "docker" | "process";
 }
 
-/** The node behind the API: its life in a cluster, and the way to that cluster's managers. */
+/** The API's view of the node: swarm membership and access to the managers. */
 export interface NodeControl {
   status(): NodeStatus;
   host(): HostInfo;
-  /** The settings that a new cluster gets where `init` says nothing. */
+  /** Defaults for settings that `init` omits. */
   readonly defaultClusterSpec: ClusterSpec;
-  /** Makes a cluster of this node; gives the node's id. */
+  /** Creates a single-node cluster and returns the node id. */
   init(request: InitRequest, signal: AbortSignal): Promise<string>;
   join(request: JoinRequest, signal: AbortSignal): Promise<void>;
   leave(options: { readonly force: boolean }, signal: AbortSignal): Promise<void>;
   /**
-   * Opens the keys of a manager that was started again; false for a key that does not. Throws
-   * `invalidArgument` for what is no key, `failedPrecondition` where nothing is locked.
+   * Unlocks a restarted manager. Returns false for the wrong key. Throws `invalidArgument` if the
+   * key is malformed, and `failedPrecondition` if the node is not locked.
    */
   unlock(unlockKey: string, signal: AbortSignal): Promise<boolean>;
   /**
-   * The leader's Control service, wherever it is. Throws `unavailable`, in Docker's words, where
-   * this node is no manager or no manager leads.
+   * Returns a channel to the leader. Throws `unavailable`, with Docker's message, if this node is
+   * not a manager or there is no leader.
    */
   control(): Channel;
   /**
-   * Calls `listener` with what changes in the cluster while this node is a manager, once it has caught
-   * up with it; gives the function that ends it. The listener may only note what it is told.
+   * Subscribes to cluster changes, delivered while this node is a manager that has caught up. The
+   * listener must only record them. Returns a function that unsubscribes.
    */
   watch(listener: (change: ClusterChange) => void): () => void;
-  /** Where this node's Docker Engine listens; undefined where tasks run without one. */
+  /** Socket path of the Docker Engine; undefined if the node has none. */
   engineSocket(): string | undefined;
-  /** The engine's own answer to GET `path`, such as `/info`; undefined where no Docker Engine answers. */
+  /** Fetches `path`, such as `/info`, from the engine. Returns undefined if no engine responds. */
   askEngine(
     path: string,
     signal: AbortSignal,
   ): Promise<Readonly<Record<string, unknown>> | undefined>;
 }
 
-/** What the events tell of. Tasks are told of by the engines that run them. */
+/** Object kinds that produce events. Tasks are covered by the engines' container events. */
 interface EventObjects {
   readonly service: Service;
   readonly node: Node;
@@ -108,14 +107,13 @@ interface EventObjects {
   readonly network: Network;
 }
 
-/** One of the cluster's objects created, updated or removed. */
 export type ClusterChange = {
   readonly [K in keyof EventObjects]: {
     readonly kind: K;
-    /** As it is now; as it last was when removed. */
+    /** Current state, or the last state of a removed object. */
     readonly object: EventObjects[K];
     readonly action: "create" | "update" | "remove";
-    /** As it was before an update. */
+    /** State before an update. */
     readonly previous?: EventObjects[K] | undefined;
   };
 }[keyof EventObjects];

@@ -16,7 +16,7 @@ import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
 import { taskRoutes } from "./objects/tasks.ts";
 
-/** Every route of the API. Where two match, the first counts. */
+/** Lists all routes. The first match wins. */
 export function apiRoutes(
   { node, clock, entropy }: Pick<ApiDeps, "node" | "clock" | "entropy">,
   engine: LocalEngine | undefined,
@@ -42,7 +42,7 @@ export function apiRoutes(
 const CLUSTER_PATH =
   /^(\/v[0-9.]+)?\/(swarm|services|nodes|tasks|secrets|configs|explanations)(\/|$)/;
 
-/** Whether a path is the cluster's, and never the engine's, which may be part of another swarm. */
+/** True for paths that must never reach the engine, which may belong to a different swarm. */
 export function isClusterPath(path: string): boolean {
   return CLUSTER_PATH.test(path);
 }

@@ -31,17 +31,14 @@ import { writeResponse, writeError, writeVersionHeaders } from "./http/write-res
 
 /** As in Docker: `service ps` of many services names all of them in the query. */
 const MAX_HEADER_BYTES = 1024 * 1024;
-/** How long requests under way may take once the server closes. */
+/** Grace period for in-flight requests on shutdown. */
 const DRAIN_MS = 3_000;
-/** Longer than clients keep a connection for their next request. */
+/** Longer than the clients' idle timeouts, so that they close first. */
 const KEEP_ALIVE_MS = 5 * 60_000;
 
 type AnyServer = Server | TlsServer;
 
-/**
- * The daemon's Docker-shaped HTTP API. Every request is answered, whatever goes wrong, and a bug in
- * one request ends that request only.
- */
+/** Docker-compatible HTTP API. An unexpected exception fails only the request that caused it. */
 export class ApiServer {
   readonly #deps: ApiDeps;
   readonly #router: Router;
@@ -50,9 +47,9 @@ export class ApiServer {
   readonly #networked: NetworkedContainers | undefined;
   readonly #events: EventRing;
   readonly #servers: AnyServer[] = [];
-  /** Connections over TCP with TLS, which the HTTP server knows only once their clients are known. */
+  /** Tracked separately, because the HTTP server sees a TLS socket only after the handshake. */
   readonly #tlsSockets = new Set<Socket>();
-  /** Streams, which end when the server does; other requests are given time to finish. */
+  /** Streaming requests, which are aborted on shutdown without a grace period. */
   readonly #streams = new Set<AbortController>();
   #closing = false;
 
@@ -69,8 +66,8 @@ export class ApiServer {
   }
 
   /**
-   * Listens on every one of `hosts` (`unix:///path` or `tcp://host:port`), or on none. Over TCP with
-   * `tls`; without it only where this machine alone can reach it.
+   * Listens on all `hosts` (`unix:///path` or `tcp://host:port`), or closes them all if one fails.
+   * Without `tls`, TCP is limited to loopback.
    */
   static async open(
     deps: ApiDeps,
@@ -88,7 +85,7 @@ export class ApiServer {
     }
   }
 
-  /** Stops accepting, ends the streams, and lets what is under way finish for a moment. */
+  /** Stops accepting connections, aborts streams and drains other requests. */
   async close(): Promise<void> {
     this.#closing = true;
     for (const stream of this.#streams) stream.abort(new OperationalError("cancelled", "Closing"));
@@ -121,7 +118,7 @@ export class ApiServer {
       ? createTlsServer({ ...tls, maxHeaderSize: MAX_HEADER_BYTES }, listener)
       : createServer({ maxHeaderSize: MAX_HEADER_BYTES }, listener);
     if (secured) this.#trackTlsSockets(server, host);
-    // Streams stay open for as long as their client wants them.
+    // Streams may stay open indefinitely.
     server.requestTimeout = 0;
     server.keepAliveTimeout = KEEP_ALIVE_MS;
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -132,7 +129,7 @@ export class ApiServer {
       });
     });
     await listenOn(server, host, { log, secured, group: this.#deps.socketGroup });
-    // Such as no file descriptor for another connection.
+    // For example, accept fails when file descriptors run out.
     server.on("error", ({ message: reason }) => log.warn("API server", { address: host, reason }));
     this.#servers.push(server);
   }
@@ -154,13 +151,13 @@ export class ApiServer {
   ): Promise<void> {
     const controller = new AbortController();
     response.on("close", () => {
-      // An answer that went out whole leaves nothing to give up.
+      // A completed response needs no abort.
       if (!response.writableFinished) {
         controller.abort(new OperationalError("cancelled", "The client went away"));
       }
       if (this.#closing) closeIdle(this.#servers);
     });
-    response.on("error", () => undefined); // "close" follows, and says the same.
+    response.on("error", () => undefined); // Handled by the "close" event that follows.
     try {
       if (guard) rejectCrossSite(request.headers, guard);
       await this.#deps.started;
@@ -205,7 +202,7 @@ export class ApiServer {
     await writeResponse(response, result, controller.signal);
   }
 
-  /** What is not the cluster's is the engine's to answer. */
+  /** Handles requests that match no route. */
   async #forwardToEngine(
     request: IncomingMessage,
     response: ServerResponse,
@@ -232,12 +229,12 @@ export class ApiServer {
     await passThrough(this.#engine, request, response, controller.signal);
   }
 
-  /** A request for a container that may be on another node; undefined for any other. */
+  /** Returns undefined unless the request may target a container on another node. */
   #containerRoute({ method = "", url = "/" }: IncomingMessage): ContainerRoute | undefined {
     return this.#containers.isManager ? parseContainerRoute(method, url) : undefined;
   }
 
-  /** A request that would have its connection for itself: the engine's, as nothing of ours takes one. */
+  /** Forwards an upgrade request to an engine. None of the daemon's own routes upgrade. */
   async #upgrade(
     request: IncomingMessage,
     socket: Duplex,
@@ -267,21 +264,21 @@ export class ApiServer {
     }
   }
 
-  /** Clients that offer HTTP/2 with every request take an answer in HTTP/1.1 for no. */
+  /** Responds over HTTP/1.1, for clients that offer h2c with every request. */
   async #declineUpgrade(
     request: IncomingMessage,
     socket: Duplex,
     guard: BrowserGuard | undefined,
   ): Promise<void> {
     if (!(socket instanceof Socket)) {
-      socket.destroy(); // A server that listens on sockets hands over nothing else.
+      socket.destroy(); // Unreachable: the server only listens on real sockets.
       return;
     }
     const response = new ServerResponse(request);
     response.shouldKeepAlive = false;
     response.assignSocket(socket);
     response.on("finish", () => socket.end());
-    socket.on("error", () => undefined); // "close" follows, and says the same.
+    socket.on("error", () => undefined); // Handled by the "close" event that follows.
     await this.#serve(request, response, guard);
   }
 
@@ -314,7 +311,7 @@ function isCrossSite({ headers }: IncomingMessage, guard: BrowserGuard): boolean
     rejectCrossSite(headers, guard);
     return false;
   } catch {
-    return true; // The answer says why.
+    return true; // `#serve` repeats the check and sends the error.
   }
 }
 
@@ -325,7 +322,7 @@ function closeServer(server: AnyServer): Promise<void> {
   });
 }
 
-/** Clients keep connections open for their next request, which will not be answered. */
+/** Idle keep-alive connections would delay shutdown. */
 function closeIdle(servers: readonly AnyServer[]): void {
   for (const server of servers) server.closeIdleConnections();
 }

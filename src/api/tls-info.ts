@@ -5,8 +5,8 @@ const BEGIN = "-----BEGIN CERTIFICATE-----";
 const END = "-----END CERTIFICATE-----";
 
 /**
- * What members must trust to be up to date, as they report it themselves: the root, and the subject
- * and key that sign for it now (the new root's while the root changes).
+ * Returns the TLS info that an up-to-date node reports: the trust root and the issuer's subject and
+ * key. During a rotation the issuer is the new root.
  * Source: swarmkit ca, IssuerFromAPIRootCA.
  */
 export function tlsInfoOf(rootCa: RootCA | undefined): NodeTLSInfo {

@@ -4,17 +4,17 @@ import type { Identity, Metadata, Method } from "../system/rpc.ts";
 import { RaftService, RaftTransportService } from "../wire/generated/services.ts";
 import { originOf, type CallOrigin } from "./forwarded.ts";
 
-/** Why a node that was removed may do nothing; the node itself looks for it. */
+/** Older nodes match this text to detect their removal. */
 export const NODE_REMOVED = "the node was removed from this cluster";
 
 export interface AuthorizationRule {
-  /** The cluster's id: a certificate of any other organization is a stranger's. */
+  /** Cluster id. Certificates of other organizations are rejected. */
   readonly organization: string;
-  /** Whether a node was removed from the cluster; its certificate may still be valid. */
+  /** A removed node is rejected even if its certificate is still valid. */
   readonly isRemoved: (nodeId: string) => boolean;
   /**
-   * Whether a node with a manager's certificate has been a worker for long enough to replace it.
-   * `issuedAtMs` is unknown for a caller whom another manager speaks for.
+   * True if the node was demoted long enough ago to have replaced its manager certificate.
+   * `issuedAtMs` is undefined for forwarded calls.
    */
   readonly isDemoted: (nodeId: string, issuedAtMs: number | undefined) => boolean;
 }
@@ -22,7 +22,7 @@ export interface AuthorizationRule {
 /** The other end of a connection. */
 export interface Peer {
   readonly caller: Identity | undefined;
-  /** When the caller's certificate was issued. */
+  /** Issue time of the caller's certificate. */
   readonly issuedAtMs: number | undefined;
   readonly remoteAddress: string;
 }
@@ -30,8 +30,8 @@ export interface Peer {
 type MethodInfo = Pick<Method<unknown, unknown>, "path" | "authorized">;
 
 /**
- * Their handlers tell a demoted manager that its member was removed, and refuse everything else that it
- * sends. They know it by the caller's role, which is a worker's.
+ * Methods that stay open to a demoted manager, so that it learns of its removal from Raft. Their
+ * handlers see the worker role and reject its messages.
  */
 const REMOVAL_NOTICES: ReadonlySet<string> = new Set([
   RaftService.ProcessRaftMessage.path,
@@ -41,9 +41,9 @@ const REMOVAL_NOTICES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Finds out who calls: `peer` itself, or the node that it forwards a call of. Throws `permissionDenied` if either may
- * not do that. A demoted manager calls as the worker that it is, whatever its certificate says. `whyNobody` is the
- * reason for a peer without a valid certificate.
+ * Authorizes a call and returns its origin. A forwarded call needs both the peer and the original
+ * caller to be authorized. A demoted manager counts as a worker, regardless of its certificate.
+ * Throws `permissionDenied`, citing `certificateProblem` if the peer has no valid certificate.
  */
 export function admit(
   method: MethodInfo,
@@ -54,11 +54,11 @@ export function admit(
 ): CallOrigin {
   const origin = originOf(peer, metadata);
   const { caller, remoteAddress, forwardedBy } = origin;
-  // The agent of a manager calls through that manager.
+  // A manager also forwards the calls of its own agent.
   const isOwn = forwardedBy === undefined || forwardedBy === caller?.nodeId;
   if (isOwn) {
     const identity = authorize(method, peer, rule, certificateProblem);
-    // Only a manager may say that the call came from another address.
+    // Only a manager may override the remote address.
     return identity === peer.caller
       ? { ...origin, caller: identity }
       : { caller: identity, remoteAddress: peer.remoteAddress };
@@ -71,7 +71,7 @@ export function admit(
   return { ...origin, caller: authorize(method, original, rule, certificateProblem) };
 }
 
-/** Why a call that was admitted must end now; undefined if it may continue. */
+/** Reauthorizes an open call. Returns the error to end it with, if any. */
 export function revocationError(
   method: MethodInfo,
   peer: Peer,

@@ -1,6 +1,6 @@
-/** What a node shows of itself, and whom it believes; PEM texts. */
+/** A node's TLS identity and trust root, in PEM. */
 export interface NodeCredentials {
-  /** The cluster's root, or a bundle of them while it rotates. */
+  /** Root certificate, or a bundle during root rotation. */
   readonly root: string;
   readonly certificate: string;
   readonly key: string;

@@ -9,23 +9,23 @@ const OPTIONS: grpc.ClientOptions = {
   "grpc.max_receive_message_length": -1,
   "grpc.max_send_message_length": -1,
   "grpc.enable_channelz": 0,
-  // Members reach each other directly, whatever proxy the machine uses for the world outside.
+  // Nodes connect directly and ignore proxy environment variables.
   "grpc.enable_http_proxy": 0,
   // A connection that hangs must not be shared with the channel that replaces it.
   "grpc.use_local_subchannel_pool": 1,
-  // Failing over is waiting for a peer to come back: ask often.
+  // A short backoff keeps failover fast.
   "grpc.initial_reconnect_backoff_ms": 100,
   "grpc.max_reconnect_backoff_ms": 1000,
   "grpc.enable_retries": 0,
   "grpc.service_config_disable_resolution": 1,
-  // Finds a frozen peer on a silent stream; TCP keepalive finds one that vanished. Docker's managers
-  // close a connection after three pings less than 5 minutes apart without data in between.
-  // Source: gRPC for Go, keepalive.EnforcementPolicy.
+  // Detects frozen peers, which TCP keepalive cannot. Docker's managers close a connection after
+  // three pings less than 5 minutes apart without data in between. Source: gRPC for Go,
+  // keepalive.EnforcementPolicy.
   "grpc.keepalive_time_ms": 310_000,
   "grpc.keepalive_timeout_ms": 10_000,
 };
 
-/** Dials over TLS. `credentials` is asked at each call, so that a renewed certificate is used. */
+/** Dials over TLS. Reads `credentials` on every call to pick up renewed certificates. */
 export function grpcDialer(credentials: () => NodeCredentials): Dialer {
   const toChannelCredentials = credentialsCache();
   return {
@@ -35,7 +35,7 @@ export function grpcDialer(credentials: () => NodeCredentials): Dialer {
   };
 }
 
-/** Reads keys and certificates only when they have changed: that costs more than a handshake. */
+/** Parses credentials only when they change, because parsing costs more than a handshake. */
 function credentialsCache(): (credentials: NodeCredentials) => grpc.ChannelCredentials {
   let last: NodeCredentials | undefined;
   let secure: grpc.ChannelCredentials | undefined;
@@ -52,7 +52,7 @@ function credentialsCache(): (credentials: NodeCredentials) => grpc.ChannelCrede
   };
 }
 
-/** Dials without a certificate; without a root, whoever answers is believed. */
+/** Dials without a client certificate. Without `root`, the server's certificate is not verified. */
 export function dialAnonymously(address: string, root?: string): Channel {
   const secure =
     root === undefined

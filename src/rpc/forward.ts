@@ -13,17 +13,14 @@ import type {
 import { childController } from "../system/async/deadline.ts";
 import { forwardedMetadata } from "./forwarded.ts";
 
-/** Who leads: this very member, another one to be reached through a channel, or nobody known. */
+/** Undefined if no leader is known. */
 export type LeaderAddress = "self" | Channel | undefined;
 
 export const NO_LEADER =
   "The swarm does not have a leader. It's possible that too few managers are online. " +
   "Make sure more than half of the managers are online.";
 
-/**
- * The same routes, but a call that arrives at a manager that does not lead goes on to the leader,
- * in its caller's name. Needs only the seams, so it runs in simulation as well.
- */
+/** Wraps routes so that followers forward calls to the leader on the caller's behalf. */
 export function forwardToLeader(
   routes: readonly Route[],
   leader: () => LeaderAddress,
@@ -32,13 +29,13 @@ export function forwardToLeader(
 }
 
 /**
- * The same routes, answered only while this manager leads. Whoever asks a manager that has led until
- * a moment ago, or has just been started again, must not be told what its store held then.
+ * Wraps routes to reject calls on non-leaders, so that a deposed or restarted manager never serves
+ * stale data.
  */
 export function leadersOnly(routes: readonly Route[], isLeader: () => boolean): readonly Route[] {
   return routes.map(({ method, handler }) => {
     assert(method.kind === "unary", `leadersOnly: ${method.path} is a stream`);
-    const handle = handler as UnaryHandler<unknown, unknown>; // By its kind.
+    const handle = handler as UnaryHandler<unknown, unknown>; // Asserted above.
     const guarded: UnaryHandler<unknown, unknown> = async (request, context) => {
       if (!isLeader()) throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
       return handle(request, context);
@@ -63,7 +60,7 @@ function wrap(
     metadata: forwardedMetadata(context),
   });
 
-  // The casts follow the method's kind, which a route's handler is made for.
+  // The casts are safe: a route's handler always matches its method's kind.
   switch (method.kind) {
     case "unary":
       return async (request: unknown, context: CallContext) => {
@@ -90,7 +87,7 @@ function wrap(
       return async (requests: AsyncIterable<unknown>, context: CallContext) => {
         const channel = remoteLeader();
         if (!channel) return (handler as ClientStreamHandler<unknown, unknown>)(requests, context);
-        // Ends the leader's side too when the caller's breaks off.
+        // Cancel the call to the leader if the incoming stream fails.
         const { controller, release } = childController(context.signal);
         try {
           const stream = channel.clientStream(

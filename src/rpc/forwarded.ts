@@ -3,7 +3,7 @@ import { NodeRole } from "../model/generated/types.ts";
 import { identityOfSubject, unitOf } from "../security/roles.ts";
 import type { CallContext, Identity, Metadata } from "../system/rpc.ts";
 
-// How a manager that does not lead tells the leader for whom it speaks. Source: swarmkit
+// Metadata keys that identify the original caller of a forwarded call. Source: swarmkit
 // ca/forward.go and the generated raft proxies.
 const MARK = "forwarded_cert";
 const NAME = "forwarded_cert_cn";
@@ -12,7 +12,7 @@ const ORGANIZATION = "forwarded_cert_org";
 const REMOTE_ADDRESS = "remote_addr";
 const REDIRECT = "redirect";
 
-/** Metadata that carries a call's caller along. Refused for a call that was carried already. */
+/** Builds the metadata for forwarding a call. Throws if the call was already forwarded. */
 export function forwardedMetadata(context: CallContext): Metadata {
   if (context.metadata[REDIRECT] !== undefined) {
     throw new OperationalError(
@@ -33,7 +33,7 @@ export function forwardedMetadata(context: CallContext): Metadata {
   };
 }
 
-/** For whom a call speaks. Only a manager may speak for another. */
+/** The original caller, which differs from the peer for forwarded calls. */
 export interface CallOrigin {
   readonly caller: Identity | undefined;
   readonly remoteAddress: string;
@@ -41,7 +41,7 @@ export interface CallOrigin {
   readonly forwardedBy?: string;
 }
 
-/** Whom a call is from: the peer itself, or the one that a certified manager carries it for. */
+/** Identifies the original caller. Only managers may forward calls. */
 export function originOf(
   peer: Pick<CallOrigin, "caller" | "remoteAddress">,
   metadata: Metadata,

@@ -3,23 +3,22 @@ import type { NodeCredentials } from "./credentials.ts";
 import { grpcDialer } from "./dialer.ts";
 import { RpcServer, type RpcServerOptions } from "./server.ts";
 
-/** A port that is served. */
 export interface RpcListener {
-  /** Serves more from now on; a method that is served already stays as it is. */
+  /** Ignores methods that are already registered. */
   addRoutes(routes: readonly Route[]): void;
-  /** New connections use these from now on; the ones there are stay. */
+  /** Applies to new connections. */
   setCredentials(credentials: NodeCredentials): void;
-  /** Ends open streams whose callers may not make those calls any more. */
+  /** Ends open streams whose callers are no longer authorized. */
   recheckCalls(): void;
-  /** Takes no more, lets what is under way end for a moment, then cuts what is left. */
+  /** Stops accepting calls, drains briefly, then closes all connections. */
   close(): Promise<void>;
 }
 
-/** What carries calls between nodes: gRPC over mutual TLS in life, a simulated network in simulation. */
+/** Transport between nodes: gRPC over mutual TLS, or a simulated network in tests. */
 export interface RpcTransport {
-  /** Listens on `host:port`. `unavailable` when the port is taken. */
+  /** Listens on `host:port`. Throws `unavailable` if the port is in use. */
   listen(address: string, options: RpcServerOptions): Promise<RpcListener>;
-  /** Dials with what `credentials` gives at each dial, so that a renewed certificate is used. */
+  /** Reads `credentials` on every dial to pick up renewed certificates. */
   dialer(credentials: () => NodeCredentials): Dialer;
 }
 

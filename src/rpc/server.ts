@@ -29,35 +29,35 @@ export interface RpcServerOptions extends AuthorizationRule {
 
 /** Requests larger than this are refused. Source: swarmkit, gRPC's default. */
 const MAX_REQUEST_BYTES = 4 * 1024 * 1024;
-/** Whoever is not certified only ever asks for a certificate. */
+/** Anonymous peers only request certificates, so they get tight limits. */
 const MAX_ANONYMOUS_REQUEST_BYTES = 256 * 1024;
 const MAX_ANONYMOUS_CALLS = 16;
 const MAX_ANONYMOUS_IDLE_MS = 60_000;
-/** A peer that has not finished its handshake by then is not going to. */
+/** Peers that take longer are disconnected. */
 const HANDSHAKE_MS = 10_000;
-/** Nodes begin to speak at once. A connection that sends nothing after its handshake is closed. */
+/** Connections that send nothing for this long after the handshake are closed. */
 const FIRST_BYTES_MS = 15_000;
-/** Connections of one address without a valid certificate. Further ones are closed. */
+/** Further connections without a valid certificate are closed. */
 const MAX_ANONYMOUS_PER_ADDRESS = 256;
-/** Time for calls under way to end, before connections are cut. */
+/** Grace period for in-flight calls on shutdown. */
 const DRAIN_MS = 1000;
 
 const GRPC_OPTIONS: grpc.ServerOptions = {
   "grpc.max_send_message_length": -1,
   "grpc.enable_channelz": 0,
-  // Finds peers that vanished while there was something on its way to them, where TCP goes on trying.
+  // Detects dead peers while data is unacknowledged, when TCP keepalive does not apply.
   "grpc.keepalive_time_ms": 20_000,
   "grpc.keepalive_timeout_ms": 10_000,
 };
 
 /**
- * One port for peers with and without a certificate. gRPC's own server cannot ask for an optional
- * certificate, so TLS is Node's and gRPC is handed the sockets: by one server to members and by
- * another to strangers, who must not be able to fill the memory.
+ * Serves authenticated and anonymous peers on one port. grpc-js does not support optional client
+ * certificates, so Node.js terminates TLS. Anonymous peers go to a second gRPC server with tight
+ * limits, so that they cannot exhaust memory.
  */
 export class RpcServer {
   readonly #tls: TlsServer;
-  /** Also those that have not got as far as a handshake. */
+  /** Includes connections that have not completed the handshake. */
   readonly #connections = new Set<Socket>();
   readonly #anonymousLimit = new AnonymousLimit(MAX_ANONYMOUS_PER_ADDRESS);
   readonly #servers: readonly grpc.Server[];
@@ -75,7 +75,7 @@ export class RpcServer {
     this.#root = credentials.root;
     this.#peers = new Peers(clock);
     this.#stop = new AbortController();
-    setMaxListeners(0, this.#stop.signal); // Every stream listens to it.
+    setMaxListeners(0, this.#stop.signal); // Every open stream adds a listener.
     const stopping = this.#stop.signal;
     this.#state = { rule: options, peers: this.#peers, log, stopping, rechecks: new Set() };
     const members = createGrpc({ "grpc.max_receive_message_length": MAX_REQUEST_BYTES });
@@ -94,8 +94,8 @@ export class RpcServer {
           reason: refusal,
         });
       }
-      // Docker Engines name no protocol once they have renewed their certificate; node:http2 would
-      // take them for HTTP/1.1, which nobody speaks here.
+      // Docker Engines omit ALPN after renewing their certificate, and node:http2 would treat them
+      // as HTTP/1.1 clients.
       if (socket.alpnProtocol === false) socket.alpnProtocol = "h2";
       if (identity) this.#anonymousLimit.markAuthenticated(socket);
       this.#closeIfSilent(socket);
@@ -125,7 +125,7 @@ export class RpcServer {
     socket.once("close", cancel);
   }
 
-  /** Listens on `host:port`. `unavailable` when the port is taken, with what to do. */
+  /** Listens on `host:port`. Throws `unavailable` if the port is in use. */
   static async listen(address: string, options: RpcServerOptions): Promise<RpcServer> {
     const tls = createServer({
       ...secureContext(options.credentials),
@@ -146,13 +146,13 @@ export class RpcServer {
     return new RpcServer(tls, options);
   }
 
-  /** The port it listens on, of use where 0 was asked for. */
+  /** Bound port, useful after listening on port 0. */
   get port(): number {
-    const address = this.#tls.address() as AddressInfo; // A TCP server that listens has one.
+    const address = this.#tls.address() as AddressInfo;
     return address.port;
   }
 
-  /** Serves more from now on. A method that is served already stays as it is. */
+  /** Ignores methods that are already registered. */
   addRoutes(routes: readonly Route[]): void {
     const fresh = routes.filter(({ method }) => !this.#servedPaths.has(method.path));
     for (const { definition, implementation } of serviceOf(fresh, this.#state)) {
@@ -162,8 +162,8 @@ export class RpcServer {
   }
 
   /**
-   * New connections use these from now on. The ones there are stay, unless the root has changed to
-   * one that does not vouch for their peer.
+   * Applies to new connections. If the root changed, also closes connections that it does not
+   * verify.
    */
   setCredentials(credentials: NodeCredentials): void {
     this.#tls.setSecureContext(secureContext(credentials));
@@ -172,12 +172,11 @@ export class RpcServer {
     this.#peers.closeUntrusted(credentials.root);
   }
 
-  /** Ends open streams whose callers may not make those calls any more. */
   recheckCalls(): void {
     for (const recheck of [...this.#state.rechecks]) recheck();
   }
 
-  /** Takes no more, ends streams, lets other calls end for a moment, then cuts what is left. */
+  /** Stops accepting connections, ends streams, and drains unary calls for up to `DRAIN_MS`. */
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#tls.close(() => resolve()));
     this.#stop.abort(new OperationalError("unavailable", "The manager is stopping"));
@@ -193,7 +192,7 @@ export class RpcServer {
   }
 }
 
-/** A gRPC server that is handed its connections. */
+/** Creates a gRPC server that serves injected sockets instead of listening. */
 function createGrpc(options: grpc.ServerOptions): {
   readonly server: grpc.Server;
   readonly inject: (socket: Duplex) => void;
@@ -204,19 +203,19 @@ function createGrpc(options: grpc.ServerOptions): {
   return { server, inject: (socket) => injector.injectConnection(socket) };
 }
 
-/** All options of the context: `setSecureContext` resets those that it is not given. */
+/** Must return every option, because `setSecureContext` resets omitted ones. */
 function secureContext({ root, certificate, key }: NodeCredentials): SecureContextOptions {
   return {
     ca: root,
     cert: certificate,
     key,
     minVersion: "TLSv1.2",
-    // A resumed session would keep what a certificate was worth when it began.
+    // Session resumption would skip certificate verification.
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
 }
 
-/** `host:port`, the host possibly an IPv6 address in brackets. */
+/** Parses `host:port` or `[IPv6]:port`. */
 export function splitAddress(address: string): { readonly host: string; readonly port: number } {
   const match = /^(?:\[(.+)\]|([^:]*)):(\d{1,5})$/.exec(address);
   const port = Number(match?.[3]);

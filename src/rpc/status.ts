@@ -37,8 +37,8 @@ export function codeOfStatus(status: grpc.status): ErrorCode {
 const MAX_DETAILS_BYTES = 4096;
 
 /**
- * An error's message as the details of a gRPC status. grpc-js passes them to `encodeURI`, which throws
- * on a lone surrogate. Long messages lose their middle.
+ * Makes a message safe for a gRPC status. Replaces lone surrogates, on which grpc-js's `encodeURI`
+ * throws, and shortens long messages in the middle.
  */
 export function detailsOf(message: string): string {
   return shortened(wellFormed(message), MAX_DETAILS_BYTES, (text) => encodeURI(text).length);

@@ -119,7 +119,7 @@ async function sign(
     {
       serialNumber: randomSerial(),
       subject: [{ O: [subject.organization] }, { OU: [role] }, { CN: [subject.nodeId] }],
-      issuer: issuer.subjectName, // Byte for byte: Go's verifiers compare no other way.
+      issuer: issuer.subjectName, // Go compares names byte for byte.
       ...validity(clock, validityMs),
       signingAlgorithm: algorithm,
       publicKey,
@@ -146,14 +146,17 @@ async function sign(
   return withNewline(certificate.toString("pem"));
 }
 
-/** Whole seconds: fractions are against the rules, and Go refuses them. Source: RFC 5280, 4.1.2.5. */
+/**
+ * Rounds down to whole seconds: fractions are forbidden, and Go rejects them. Source: RFC 5280,
+ * 4.1.2.5.
+ */
 function validity(clock: Clock, validityMs: number): { notBefore: Date; notAfter: Date } {
   const now = clock.wallMs();
   const second = (ms: number): Date => new Date(Math.floor(ms / 1000) * 1000);
   return { notBefore: second(now - BACKDATED_MS), notAfter: second(now + validityMs) };
 }
 
-/** The root to sign with. `failedPrecondition` when it cannot. */
+/** Loads the signing root. Throws `failedPrecondition` if it is unusable. */
 async function readRoot(
   root: SigningRoot,
 ): Promise<SigningKey & { readonly issuer: X509.X509Certificate }> {
@@ -171,7 +174,7 @@ async function readRoot(
   try {
     privateKey = createPrivateKey(root.key);
   } catch {
-    return refuse("its key cannot be read"); // The reason might show a part of it.
+    return refuse("its key cannot be read"); // The cause could leak key material.
   }
   const certificate = new X509Certificate(pem);
   if (!createPublicKey(privateKey).equals(certificate.publicKey)) {
@@ -180,7 +183,7 @@ async function readRoot(
   return { issuer: new lib.X509Certificate(pem), ...(await importSigningKey(privateKey)) };
 }
 
-/** Names the issuer's key as the issuer itself does: there are several ways to derive the name. */
+/** Reuses the issuer's own key identifier, because there are several ways to derive one. */
 async function authorityKeyIdentifier(
   issuer: X509.X509Certificate,
 ): Promise<X509.AuthorityKeyIdentifierExtension> {
@@ -191,7 +194,7 @@ async function authorityKeyIdentifier(
     : new lib.AuthorityKeyIdentifierExtension(keyId, false);
 }
 
-/** The public key of a request that is signed by that very key. */
+/** Verifies the CSR's signature and returns its public key. */
 async function readRequest(csr: Uint8Array): Promise<X509.PublicKey> {
   const lib = await x509();
   try {
@@ -207,7 +210,7 @@ async function readRequest(csr: Uint8Array): Promise<X509.PublicKey> {
   }
 }
 
-/** Positive, 128 bits. */
+/** Returns a positive 128-bit serial number. */
 function randomSerial(): string {
   const bytes = randomBytes(16);
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;

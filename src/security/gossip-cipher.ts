@@ -13,8 +13,8 @@ const PADDED = 0;
 const PLAIN = 1;
 
 /**
- * AES-GCM as memberlist uses it: ┌ version 1 ┬ nonce 12 ┬ ciphertext ─┬ tag 16 ┐. In version 0 what is encrypted was
- * filled up to whole blocks before. Source: memberlist security.go.
+ * AES-GCM in memberlist's format: version (1 byte), nonce (12), ciphertext, tag (16). Version 0
+ * pads the plaintext to whole blocks. Source: memberlist security.go.
  */
 export const gossipCipher: GossipCipher = {
   seal(key, plain, head) {

@@ -6,12 +6,12 @@ import { subjectOf } from "../base/der.ts";
 import { splitBundle, withNewline } from "./pem.ts";
 import { identityOfSubject } from "./roles.ts";
 
-/** Longer than any honest chain: a node's certificate, a root certified by the one before, a root. */
+/** Real chains have at most three certificates: node, cross-signed root, root. */
 const MAX_CHAIN_LENGTH = 4;
 
 /**
- * What a node's certificate says, if a certificate of the `rootPem` bundle vouches for it, by way
- * of those that follow it in `certificatePem` if need be, and all of them are valid at `nowMs`.
+ * Verifies a node certificate against the `rootPem` bundle at `nowMs`, and returns its identity,
+ * validity and issuer. Intermediates may follow the leaf in `certificatePem`.
  */
 export function inspectCertificate(
   nowMs: number,
@@ -22,7 +22,7 @@ export function inspectCertificate(
   const roots = parseBundle(rootPem) ?? refuse("the root is not valid PEM");
   if (!leaf) return refuse("there is none");
   const issuer = issuerOf(leaf, intermediates, roots, nowMs);
-  // What a node is called by is read as TLS reads it of a peer.
+  // Parse the subject the same way as for a TLS peer.
   const identity = identityOfSubject(leaf.toLegacyObject().subject);
   if (!identity)
     return refuse(`it names no node with a role (${leaf.subject.replace("\n", ", ")})`);
@@ -35,23 +35,26 @@ export function inspectCertificate(
   };
 }
 
-/** When a node's certificate expires, in milliseconds since 1970; never where it is unreadable. */
+/** Returns the expiry in Unix milliseconds, or Infinity if the certificate is unreadable. */
 export function expiryOf(certificatePem: string): number {
   const [leaf] = parseBundle(certificatePem) ?? [];
   return leaf ? Date.parse(leaf.validTo) : Infinity;
 }
 
-/** Role in a node's certificate, which is not verified; undefined if it names none. */
+/** Reads the role without verifying the certificate. */
 export function roleOf(certificatePem: string): NodeRole | undefined {
   const [leaf] = parseBundle(certificatePem) ?? [];
   return leaf && identityOfSubject(leaf.toLegacyObject().subject)?.role;
 }
 
-/** What one root certificate says, if it can be a cluster's root, and `key`, if given, is its own. */
+/**
+ * Parses a root certificate. Throws unless it is a single CA certificate that matches `key`, if
+ * provided.
+ */
 export function inspectRoot(pem: string, key?: string): RootInfo {
   const [root, ...more] = parseBundle(pem) ?? refuseRoot("it is not valid PEM");
   if (!root) return refuseRoot("it is not valid PEM");
-  // As Swarm words it: tools may look for this. Source: swarmkit manager/controlapi/ca_rotation.go.
+  // The text is SwarmKit's; tools may match it. Source: swarmkit manager/controlapi/ca_rotation.go.
   if (more.length > 0)
     return refuseRoot("the desired CA certificate cannot contain multiple certificates");
   if (!root.ca) return refuseRoot("it is no certificate authority's (basicConstraints CA:TRUE)");
@@ -70,11 +73,10 @@ function isKeyOf(certificate: X509Certificate, privateKeyPem: string): boolean {
   try {
     return createPublicKey(createPrivateKey(privateKeyPem)).equals(certificate.publicKey);
   } catch {
-    return false; // The reason might show a part of the key.
+    return false; // The error could leak key material.
   }
 }
 
-/** Whether a private key belongs to a certificate. */
 export function keyMatches(certificatePem: string, privateKeyPem: string): boolean {
   const [leaf] = parseBundle(certificatePem) ?? [];
   if (!leaf) return false;
@@ -82,7 +84,7 @@ export function keyMatches(certificatePem: string, privateKeyPem: string): boole
   return publicKey.equals(leaf.publicKey);
 }
 
-/** Follows the chain up to a root; gives the first certificate above `leaf`. */
+/** Verifies the chain up to a root and returns the direct issuer of `leaf`. */
 function issuerOf(
   leaf: X509Certificate,
   intermediates: readonly X509Certificate[],
@@ -123,7 +125,7 @@ function parseBundle(pem: string): readonly X509Certificate[] | undefined {
     const certificates = splitBundle(pem).map((each) => new X509Certificate(each));
     return certificates.length > 0 ? certificates : undefined;
   } catch {
-    return undefined; // Said by the caller, who knows what it was for.
+    return undefined; // The caller reports the error with context.
   }
 }
 

@@ -1,14 +1,14 @@
 import { createPrivateKey, webcrypto, type KeyObject } from "node:crypto";
 import { OperationalError } from "../base/errors.ts";
 
-/** ECDSA over P-256, as Swarm's own keys. */
+/** The same algorithm as Docker Swarm's keys. */
 export const KEY_ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
 export async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
   return webcrypto.subtle.generateKey(KEY_ALGORITHM, true, ["sign", "verify"]);
 }
 
-/** A private key as PKCS #8 in PEM. */
+/** Exports the private key as PKCS #8 PEM. */
 export async function keyPem({ privateKey }: webcrypto.CryptoKeyPair): Promise<string> {
   const der = Buffer.from(await webcrypto.subtle.exportKey("pkcs8", privateKey));
   return createPrivateKey({ key: der, format: "der", type: "pkcs8" })
@@ -16,13 +16,13 @@ export async function keyPem({ privateKey }: webcrypto.CryptoKeyPair): Promise<s
     .toString();
 }
 
-/** How the key of a root signs: operators may bring roots of other kinds than Swarm's own. */
+/** Root key with its algorithm, which varies for roots supplied by operators. */
 export interface SigningKey {
   readonly key: webcrypto.CryptoKey;
   readonly algorithm: { readonly name: string; readonly hash?: string };
 }
 
-/** Reads a root's private key, in PKCS #8 or, as Docker's clusters keep theirs, in SEC 1. */
+/** Imports a root key into WebCrypto. Also works for Docker's SEC 1 keys. */
 export async function importSigningKey(key: KeyObject): Promise<SigningKey> {
   const algorithm = algorithmOf(key);
   const der = key.export({ type: "pkcs8", format: "der" });

@@ -1,15 +1,15 @@
 import { NodeRole } from "../model/generated/types.ts";
 import type { Identity } from "../system/rpc.ts";
 
-// What the organizational unit of a certificate says. Source: swarmkit ca/certificates.go.
+// Organizational unit (OU) for each role. Source: swarmkit ca/certificates.go.
 const UNITS: readonly (readonly [NodeRole, string])[] = [
   [NodeRole.WORKER, "swarm-worker"],
   [NodeRole.MANAGER, "swarm-manager"],
 ];
 
-/** The server name of whoever issues certificates; managers' certificates carry it. */
+/** TLS server name of the CA service, included in manager certificates. */
 export const CA_SERVER_NAME = "swarm-ca";
-/** The server name of every other surface. */
+/** TLS server name of all other services. */
 export const MANAGER_SERVER_NAME = "swarm-manager";
 
 export function unitOf(role: NodeRole): string {
@@ -20,14 +20,14 @@ export function roleOfUnit(unit: string): NodeRole | undefined {
   return UNITS.find(([, name]) => name === unit)?.[0];
 }
 
-/** The parts of a certificate's subject that name a node; Node.js gives a list where one repeats. */
+/** Subject fields that identify a node. Node.js returns an array for repeated fields. */
 export interface SubjectNames {
   readonly CN?: string | readonly string[];
   readonly OU?: string | readonly string[];
   readonly O?: string | readonly string[];
 }
 
-/** Whom a subject names; undefined where it is not that of a node. */
+/** Returns undefined if the subject does not identify a node. */
 export function identityOfSubject({ CN, OU, O }: SubjectNames): Identity | undefined {
   const [nodeId, role, organization] = [first(CN), roleOfUnit(first(OU)), first(O)];
   return nodeId === "" || role === undefined || organization === ""

@@ -8,8 +8,9 @@ const PREFIX_BYTES = 8;
 const TAG_BYTES = 16;
 
 /**
- * AES-256-GCM with the place as additional data: ┌ nonce 12 ┬ ciphertext ─┬ tag 16 ┐. A nonce is 64 bits of
- * chance, drawn anew every 2^32 values, and a counter, so that none comes twice. Source: NIST SP 800-38D §8.2.
+ * AES-256-GCM with the storage key as additional data. Format: nonce (12 bytes), ciphertext, tag
+ * (16). To stay unique, a nonce is a random 64-bit prefix and a 32-bit counter; the prefix changes
+ * when the counter wraps. Source: NIST SP 800-38D §8.2.
  */
 export function aesCipher(keyId: number, key: Uint8Array): ValueCipher {
   const nonce = Buffer.alloc(NONCE_BYTES);

@@ -2,9 +2,7 @@ import type * as X509 from "@peculiar/x509";
 
 let loaded: Promise<typeof X509> | undefined;
 
-/**
- * The X.509 library, loaded when first needed: it costs 9 MB, which a worker at rest does without.
- */
+/** Loads the X.509 library lazily, which saves 9 MB on an idle worker. */
 export function x509(): Promise<typeof X509> {
   loaded ??= import("reflect-metadata").then(() => import("@peculiar/x509"));
   return loaded;

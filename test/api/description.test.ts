@@ -12,7 +12,7 @@ import { ApiScene } from "./support/api-scene.ts";
 import { keyOf } from "./support/checked-routes.ts";
 import { SoloNode } from "./support/solo-node.ts";
 
-test("the API's description: every route is in it, and nothing else", (t) => {
+test("OpenAPI: describes exactly the registered routes", (t) => {
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const node = new SoloNode(deps);
   const engine = new LocalEngine("/nowhere.sock", realClock);
@@ -24,11 +24,11 @@ test("the API's description: every route is in it, and nothing else", (t) => {
   t.deepEqual([...new Set(routes.map(keyOf))].sort(), Object.keys(OPERATIONS).sort());
 });
 
-test("docs/openapi.json: is what the API's forms say; if not, npm run docs", (t) => {
+test("docs/openapi.json: is up to date (regenerate with npm run docs)", (t) => {
   t.is(readFileSync("docs/openapi.json", "utf8"), `${JSON.stringify(apiDocument(), null, 2)}\n`);
 });
 
-test("the API's description: the daemon answers with it, and every reference in it leads somewhere", async (t) => {
+test("OpenAPI: the daemon serves the document, and all references resolve", async (t) => {
   await using scene = await ApiScene.open();
   const { status, text } = await scene.get("/skein/openapi.json");
   const document = JSON.parse(text) as { components: { schemas: Record<string, object> } };

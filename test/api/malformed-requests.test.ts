@@ -3,12 +3,12 @@ import { ApiScene } from "./support/api-scene.ts";
 import { MalformedClient, faultOf } from "./support/malformed-client.ts";
 import { BODY_ROUTES, REPORTED, malformedRequests } from "./support/malformed-requests.ts";
 
-/** More than CI needs: `SKEIN_REQUESTS=10000 npx ava build/test/api/malformed-requests.test.js`. */
+/** For a longer run: `SKEIN_REQUESTS=10000 npx ava build/test/api/malformed-requests.test.js`. */
 const COUNT = Number(process.env["SKEIN_REQUESTS"] ?? 300);
-/** Of the scene: the request does not fit its description, which is what makes it malformed. */
+/** Status from `checkedRoutes` for a schema violation, which is expected here. */
 const NOT_AS_DESCRIBED = 599;
 
-test("malformed requests: each is refused as the client's error or succeeds, within 2 s", async (t) => {
+test("malformed requests: each succeeds or gets a 4xx within 2 s", async (t) => {
   await using scene = await ApiScene.managing();
   const client = new MalformedClient(scene.socket, "own");
   await client.prepare();
@@ -23,7 +23,7 @@ test("malformed requests: each is refused as the client's error or succeeds, wit
   t.deepEqual(faults, []);
 });
 
-test("malformed requests: every route that reads a body gets some", (t) => {
+test("malformed requests: cover every route that reads a body", (t) => {
   const paths = malformedRequests(1, COUNT).map(({ method, path }) => `${method} ${path}`);
 
   t.true(BODY_ROUTES.length >= 10);

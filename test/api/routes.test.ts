@@ -38,7 +38,7 @@ async function registryAuth(scene: ApiScene, name: string): Promise<string | und
   return auth;
 }
 
-test("services: a password for the registry survives updates that do not bring one", async (t) => {
+test("services: an update without registry credentials keeps the stored ones", async (t) => {
   await using scene = await ApiScene.managing();
   const auth = { "X-Registry-Auth": "b25l" };
   const update = async (query: string, headers: Readonly<Record<string, string>> = {}) => {
@@ -59,7 +59,7 @@ test("services: a password for the registry survives updates that do not bring o
   t.false((await scene.get("/services/web")).text.includes("b25l"));
 });
 
-test("services: one without a name gets one, again if it is taken", async (t) => {
+test("services: unnamed services get unique random names", async (t) => {
   await using scene = await ApiScene.managing();
 
   for (let at = 0; at < 3; at++) {
@@ -73,7 +73,7 @@ test("services: one without a name gets one, again if it is taken", async (t) =>
   for (const name of names) t.regex(name, /^[a-z]+_[a-z]+$/);
 });
 
-test("services: found by id, name or the beginning of an id, if only one is", async (t) => {
+test("services: are resolved by id, name or unique id prefix", async (t) => {
   await using scene = await ApiScene.managing();
   await scene.node.write((tx) => {
     for (const id of ["aaaa1", "aaaa2", "bbbb1"]) {
@@ -96,7 +96,7 @@ test("services: found by id, name or the beginning of an id, if only one is", as
   t.is(reason(await scene.get("/services/%zz")), 'invalid URL escape in "%zz"');
 });
 
-test("services: what an old client's version does not know is left out", async (t) => {
+test("services: fields newer than the client's API version are dropped", async (t) => {
   await using scene = await ApiScene.managing();
   const { Secrets: _s, Configs: _c, ...container } = FULL_SPEC.TaskTemplate.ContainerSpec;
   const { Reservations: _r, ...resources } = FULL_SPEC.TaskTemplate.Resources;
@@ -132,7 +132,7 @@ test("services: what an old client's version does not know is left out", async (
   t.deepEqual((await serviceOf(scene, "job")).Spec.Mode, { Replicated: { Replicas: 1 } });
 });
 
-test("filters: a value that is switched off is none, and what is no filter is refused", async (t) => {
+test("filters: false values are ignored, and malformed filters are rejected", async (t) => {
   await using scene = await ApiScene.managing();
   await scene.post("/services/create", spec("web"));
   const count = async (value: unknown): Promise<number> =>
@@ -146,7 +146,7 @@ test("filters: a value that is switched off is none, and what is no filter is re
   }
 });
 
-test("nodes: an update leaves the membership, of which the API does not speak", async (t) => {
+test("nodes: an update preserves the membership", async (t) => {
   await using scene = await ApiScene.managing();
   const { ID, Version } = (await scene.get("/nodes/solo")).json() as ServiceJson;
 
@@ -171,7 +171,7 @@ interface SwarmJson {
   readonly TLSInfo: Readonly<Record<string, string>>;
 }
 
-test("swarm: an update changes what it says and leaves the rest", async (t) => {
+test("swarm: an update changes only the specified settings", async (t) => {
   await using scene = await ApiScene.managing();
   const before = (await scene.get("/swarm")).json() as SwarmJson;
 
@@ -196,7 +196,7 @@ test("swarm: an update changes what it says and leaves the rest", async (t) => {
   t.false((await scene.get("/swarm")).text.includes("a secret key"));
 });
 
-test("swarm: init refuses what this daemon cannot do, and names it", async (t) => {
+test("swarm: init rejects unsupported options by name", async (t) => {
   await using scene = await ApiScene.open();
   const init = (fields: object): Promise<HttpAnswer> =>
     scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377", ...fields });
@@ -220,7 +220,7 @@ test("swarm: init refuses what this daemon cannot do, and names it", async (t) =
   t.is(swarm.DataPathPort, 5000);
 });
 
-test("swarm: join says where to, with which token, and when it takes too long", async (t) => {
+test("swarm: join passes its options to the node and maps a timeout to 503", async (t) => {
   await using scene = await ApiScene.open();
   const body = {
     ...{ ListenAddr: "0.0.0.0:2377", AdvertiseAddr: "eth0", JoinToken: "token" },
@@ -244,7 +244,7 @@ test("swarm: join says where to, with which token, and when it takes too long", 
   t.is(reason(late), "Timeout was reached");
 });
 
-test("info: the engine's own answer with this node's swarm, or what a node without one knows", async (t) => {
+test("info: reports the swarm state with and without an engine", async (t) => {
   await using scene = await ApiScene.open();
   interface Info {
     readonly Name: string;
@@ -277,7 +277,7 @@ test("info: the engine's own answer with this node's swarm, or what a node witho
   t.is(leaderless.Swarm["Error"], "rpc error: code = Unavailable desc = no quorum");
 });
 
-test("version: the engine's, with what this daemon speaks and is", async (t) => {
+test("version: adds Skein's component and API version to the engine's response", async (t) => {
   await using scene = await ApiScene.open();
   interface Version {
     readonly Version: string;
@@ -307,7 +307,7 @@ test("version: the engine's, with what this daemon speaks and is", async (t) => 
   );
 });
 
-test("distribution: says no at once, names with slashes too", async (t) => {
+test("distribution: returns 501 without an engine, including for names with slashes", async (t) => {
   await using scene = await ApiScene.managing();
 
   for (const image of ["busybox", "registry.example.org/team/app:1"]) {

@@ -16,7 +16,7 @@ import { SoloNode } from "./support/solo-node.ts";
 
 const message = (text: string): string => `${JSON.stringify({ message: text })}\n`;
 
-test("transport: every route is there with a version in front and without", async (t) => {
+test("transport: routes work with and without a version prefix", async (t) => {
   await using scene = await ApiScene.managing();
 
   for (const path of ["/services", "/v1.24/services", "/v1.51/services"]) {
@@ -30,7 +30,7 @@ test("transport: every route is there with a version in front and without", asyn
   }
 });
 
-test("transport: an unknown path, method or trailing slash is no page", async (t) => {
+test("transport: an unknown path, method or trailing slash yields 404", async (t) => {
   await using scene = await ApiScene.managing();
   const asks = [
     { path: "/nowhere" },
@@ -49,7 +49,7 @@ test("transport: an unknown path, method or trailing slash is no page", async (t
   }
 });
 
-test("transport: a request line may have nearly 1 MiB, and a longer one is refused", async (t) => {
+test("transport: the request line is limited to 1 MiB", async (t) => {
   await using scene = await ApiScene.managing();
   const filters = (count: number): string =>
     JSON.stringify({ name: Array.from({ length: count }, (_, at) => `service-${at}`) });
@@ -60,7 +60,7 @@ test("transport: a request line may have nearly 1 MiB, and a longer one is refus
   t.is((await scene.get(services(60_000))).status, 431);
 });
 
-test("transport: a version that is too new or too old is refused, and told which are not", async (t) => {
+test("transport: the error for an unsupported API version names the supported limit", async (t) => {
   await using scene = await ApiScene.open();
 
   const tooNew = await scene.get("/v1.52/services");
@@ -80,7 +80,7 @@ test("transport: a version that is too new or too old is refused, and told which
   );
 });
 
-test("ping: says what it speaks and what the node is", async (t) => {
+test("ping: reports the node's swarm state in a header", async (t) => {
   await using scene = await ApiScene.open();
 
   const outside = await scene.get("/_ping");
@@ -95,7 +95,7 @@ test("ping: says what it speaks and what the node is", async (t) => {
   t.is(inside.headers["swarm"], "active/manager");
 });
 
-test("body: what is no JSON, too large or of another type is refused", async (t) => {
+test("body: rejects invalid JSON, oversized bodies and other content types", async (t) => {
   await using scene = await ApiScene.managing();
   const create = { method: "POST", path: "/services/create" };
   const asText = { "Content-Type": "text/plain" };
@@ -119,7 +119,7 @@ test("body: what is no JSON, too large or of another type is refused", async (t)
   }
 });
 
-test("errors: each code of the cluster has its status, and gRPC's words", async (t) => {
+test("errors: each error code maps to an HTTP status and a gRPC code name", async (t) => {
   const expected: Readonly<Record<ErrorCode, readonly [number, string]>> = {
     cancelled: [500, "Canceled"],
     unknown: [500, "Unknown"],
@@ -141,7 +141,6 @@ test("errors: each code of the cluster has its status, and gRPC's words", async 
   await using scene = await ApiScene.managing();
 
   for (const [code, [status, name]] of Object.entries(expected)) {
-    // The keys of the table above.
     scene.node.controlError = new OperationalError(code as ErrorCode, "the reason");
     const answer = await scene.get("/services");
     t.is(answer.status, status, code);
@@ -163,7 +162,7 @@ test("errors: each code of the cluster has its status, and gRPC's words", async 
   t.false(bug.text.includes("details"));
 });
 
-test("errors: outside a swarm the swarm's routes say so", async (t) => {
+test("errors: swarm routes return 503 outside a swarm", async (t) => {
   await using scene = await ApiScene.open();
 
   for (const path of ["/services", "/tasks", "/nodes/x", "/swarm", "/swarm/unlockkey"]) {
@@ -173,7 +172,7 @@ test("errors: outside a swarm the swarm's routes say so", async (t) => {
   }
 });
 
-test("streams: one stays open without a word, and ends when the server does", async (t) => {
+test("streams: an idle stream stays open until the server closes", async (t) => {
   await using scene = await ApiScene.open();
   const stream = await openStream(scene.socket, "/events");
 
@@ -185,7 +184,7 @@ test("streams: one stays open without a word, and ends when the server does", as
   t.true(realClock.monotonicMs() - startedMs < 2_000);
 });
 
-test("close: what is under way is answered first", async (t) => {
+test("close: waits for in-flight requests", async (t) => {
   await using scene = await ApiScene.managing();
   let release: () => void = () => undefined;
   scene.node.beforeControl = () => new Promise<void>((resolve) => (release = resolve));
@@ -199,7 +198,7 @@ test("close: what is under way is answered first", async (t) => {
   await closed;
 });
 
-test("a client that goes away takes its request along", async (t) => {
+test("server: a client disconnect aborts its request", async (t) => {
   await using scene = await ApiScene.managing();
   scene.node.beforeControl = () => new Promise<void>(() => undefined);
   const socket = connect(scene.socket);
@@ -233,7 +232,7 @@ test("server: requests wait until the daemon knows whether it is in a swarm", as
   t.truthy(server);
 });
 
-test("listen: the socket is the owner's and its group's, and a stale one is replaced", async (t) => {
+test("listen: the socket has mode 0660 and can be reused only after it is closed", async (t) => {
   await using folder = temporary();
   const path = join(folder.path, "deep", "daemon.sock");
   const stale = createServer().listen(join(folder.path, "stale.sock"));
@@ -250,7 +249,7 @@ test("listen: the socket is the owner's and its group's, and a stale one is repl
   t.truthy(again);
 });
 
-test("listen: what is no socket, no address or taken is refused, and says what to do", async (t) => {
+test("listen: rejects a regular file, an invalid address and a port in use", async (t) => {
   await using folder = temporary();
   const file = join(folder.path, "file");
   writeFileSync(file, "");
@@ -266,7 +265,7 @@ test("listen: what is no socket, no address or taken is refused, and says what t
   other.close();
 });
 
-test("listen: a socket left by a daemon that was killed does not stand in the way", async (t) => {
+test("listen: replaces the stale socket of a killed daemon", async (t) => {
   await using folder = temporary();
   const path = join(folder.path, "daemon.sock");
   // Bound by a process that dies without closing it.

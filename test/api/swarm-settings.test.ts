@@ -5,7 +5,7 @@ import { ApiScene } from "./support/api-scene.ts";
 const run = (scene: ApiScene, ...args: readonly string[]): Promise<Outcome> =>
   skein(["swarm", ...args], { host: `unix://${scene.socket}` });
 
-test("swarm update: changes what the flags name, and swarm inspect shows it", async (t) => {
+test("swarm update: applies each flag, and swarm inspect shows the result", async (t) => {
   await using scene = await ApiScene.managing();
 
   const updated = await run(
@@ -44,7 +44,7 @@ test("swarm update: changes what the flags name, and swarm inspect shows it", as
   });
 });
 
-test("swarm update: refuses what makes no sense, and says why", async (t) => {
+test("swarm update: rejects missing, incomplete and out-of-range settings", async (t) => {
   await using scene = await ApiScene.managing();
 
   t.regex((await run(scene, "update")).stderr, /^nothing to update: name a setting/);

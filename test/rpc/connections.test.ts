@@ -45,7 +45,7 @@ import {
 } from "./lab.ts";
 import { beat, heartbeat, openSession, publish, reader, session } from "./routes.ts";
 
-test("connections: one that outlives its peer's certificate is cut", async (t) => {
+test("connections: are closed once the peer's certificate expires", async (t) => {
   let offsetMs = 0;
   const clock: Clock = { ...realClock, wallMs: () => Date.now() + offsetMs };
   const { address } = await listen(t, { routes: [beat, session], clock });
@@ -60,12 +60,12 @@ test("connections: one that outlives its peer's certificate is cut", async (t) =
   t.is(errorCodeOf(await t.throwsAsync(stream.next() as Promise<unknown>)), "unavailable");
 });
 
-test("connections: a new root keeps the peers it vouches for and cuts the others", async (t) => {
+test("connections: a root change disconnects only peers that it does not verify", async (t) => {
   const next = await certificates.createRoot();
   const both = `${root.certificate}${next.certificate}`;
   const old = await credentials("old", NodeRole.WORKER, { trusts: both });
   const renewed = await credentials("new", NodeRole.WORKER, { trusts: both, signer: next });
-  // Certified by the new root, and through it by the old one.
+  // Signed by the new root, which is cross-signed by the old one.
   const between = await credentials("between", NodeRole.WORKER, { trusts: both, signer: next });
   const crossed = { ...between, certificate: between.certificate + crossSign(t) };
   const { server, address } = await listen(t, {
@@ -117,7 +117,7 @@ test("connections: a new root keeps the peers it vouches for and cuts the others
   }
 });
 
-test("connections: no session is resumed: a certificate is looked at each time", async (t) => {
+test("connections: TLS sessions are never resumed", async (t) => {
   const { server, address } = await listen(t, { routes: [beat] });
   const [host, port] = address.split(":");
   const connect = (earlier?: Buffer): Promise<{ socket: TLSSocket; tickets: Buffer[] }> =>
@@ -144,7 +144,7 @@ test("connections: no session is resumed: a certificate is looked at each time",
   t.false(await isResumed(), "after the server's certificate was renewed");
 });
 
-test("connections: strangers get little room, members as much as they need", async (t) => {
+test("connections: anonymous peers have tighter size and stream limits than members", async (t) => {
   const certificate = new Uint8Array(20 * 1024 * 1024);
   const { address } = await listen(t, {
     routes: [
@@ -171,7 +171,7 @@ test("connections: strangers get little room, members as much as they need", asy
   t.is(response.certificate.length, certificate.length);
 });
 
-test("connections: what is no TLS, no HTTP/2 or no gRPC harms nobody", async (t) => {
+test("connections: the server survives invalid TLS, HTTP/2 and gRPC", async (t) => {
   const { address } = await listen(t, { routes: [beat] });
   const [host, port] = address.split(":") as [string, string];
   const garbage = Buffer.from(Array.from({ length: 2000 }, (_, index) => (index * 37) & 0xff));
@@ -201,7 +201,7 @@ test("connections: what is no TLS, no HTTP/2 or no gRPC harms nobody", async (t)
   await t.notThrowsAsync(heartbeat(dial(t, worker, address)));
 });
 
-test("connections: malformed messages are told so, within streams as well", async (t) => {
+test("connections: malformed stream messages yield INVALID_ARGUMENT", async (t) => {
   const routes = [
     session,
     serve(LogBrokerService.PublishLogs, async (messages) => {
@@ -224,7 +224,7 @@ test("connections: malformed messages are told so, within streams as well", asyn
   t.is((await rawCall(raw, path, Buffer.concat([fine, fine]))).status, "0");
 });
 
-test("connections: a peer's deadline ends its call on this side too", async (t) => {
+test("connections: the client's deadline aborts the handler", async (t) => {
   const seen: CallContext[] = [];
   const slow = serve(DispatcherService.Heartbeat, async (_request, context) => {
     seen.push(context);
@@ -242,7 +242,7 @@ test("connections: a peer's deadline ends its call on this side too", async (t) 
   await until(() => seen[0]?.signal.aborted === true, "the handler's signal");
 });
 
-test("connections: a client stream that breaks off ends its reader", async (t) => {
+test("streams: cancellation or a lost connection aborts the reader of a client stream", async (t) => {
   const { route, ends, read } = reader();
   const { address } = await listen(t, { routes: [route] });
   const life = new AbortController();
@@ -271,7 +271,7 @@ test("connections: a client stream that breaks off ends its reader", async (t) =
   t.deepEqual(ends, ["cancelled true", "cancelled true"]);
 });
 
-test("connections: no cancelled stream ever looks finished to its reader", async (t) => {
+test("streams: a cancelled stream never appears complete to the server", async (t) => {
   const { route, ends } = reader();
   const { address } = await listen(t, { routes: [route] });
   const channel = dial(t, worker, address);
@@ -280,7 +280,7 @@ test("connections: no cancelled stream ever looks finished to its reader", async
     const life = new AbortController();
     const stream = channel.clientStream(LogBrokerService.PublishLogs, { signal: life.signal });
     for (let sent = 0; sent < round % 4; sent++) await stream.send(publish("x".repeat(round * 20)));
-    // Before, while and after the messages are on their way.
+    // Cancel before, during and after delivery.
     if (round % 3 > 0) await realClock.sleep(round % 3, never);
     life.abort();
     await t.throwsAsync(stream.finish());
@@ -294,7 +294,7 @@ test("connections: no cancelled stream ever looks finished to its reader", async
   );
 });
 
-test("connections: a stream can be cancelled by its signal and again by its channel", async (t) => {
+test("streams: closing the channel after an abort does not throw", async (t) => {
   const { route, ends, read } = reader();
   const { address } = await listen(t, { routes: [route] });
   const channel = dial(t, worker, address);
@@ -311,7 +311,7 @@ test("connections: a stream can be cancelled by its signal and again by its chan
   t.deepEqual(ends, ["cancelled true"]);
 });
 
-test("connections: a client stream may be answered before its end", async (t) => {
+test("streams: the server may respond before a client stream ends", async (t) => {
   const { route } = reader();
   const { address } = await listen(t, { routes: [route] });
   const channel = dial(t, worker, address);
@@ -339,7 +339,7 @@ test("connections: a client stream may be answered before its end", async (t) =>
   t.is(getEventListeners(life.signal, "abort").length, 0);
 });
 
-test("connections: a slow reader holds a client's stream back", async (t) => {
+test("streams: a slow server applies backpressure to a client stream", async (t) => {
   let letRead: () => void = () => undefined;
   const mayRead = new Promise<void>((resolve) => (letRead = resolve));
   const slow = serve(LogBrokerService.PublishLogs, async (messages) => {
@@ -363,7 +363,7 @@ test("connections: a slow reader holds a client's stream back", async (t) => {
   await t.notThrowsAsync(stream.finish());
 });
 
-test("connections: a reader that leaves a stream ends it on the other side", async (t) => {
+test("streams: leaving a server stream early aborts its handler", async (t) => {
   const ended: string[] = [];
   const endless = serve(
     LogBrokerService.ListenSubscriptions,
@@ -395,7 +395,7 @@ test("connections: a reader that leaves a stream ends it on the other side", asy
   t.is(getEventListeners(life.signal, "abort").length, 0);
 });
 
-test("connections: a stream whose handler fails says why, after what it sent", async (t) => {
+test("streams: a handler's error arrives after its earlier messages", async (t) => {
   const failing = serve(LogBrokerService.ListenSubscriptions, async function* () {
     yield makeSubscriptionMessage({ id: "first" });
     throw new OperationalError("aborted", "Leadership was lost");
@@ -418,7 +418,7 @@ test("connections: a stream whose handler fails says why, after what it sent", a
   t.deepEqual(got, ["first"]);
 });
 
-test("stopping: streams end at once, calls under way may finish, stuck ones are cut", async (t) => {
+test("stopping: ends streams, drains unary calls and aborts stuck ones", async (t) => {
   let letFinish: () => void = () => undefined;
   const mayFinish = new Promise<void>((resolve) => (letFinish = resolve));
   const stuck: CallContext[] = [];
@@ -458,7 +458,7 @@ test("stopping: streams end at once, calls under way may finish, stuck ones are 
   await t.notThrowsAsync(heartbeat(dial(t, worker, again.address)));
 });
 
-test("stopping: a connection that never got to a handshake holds nothing up", async (t) => {
+test("stopping: a connection without a handshake does not block shutdown", async (t) => {
   const { server, address } = await listen(t, { routes: [beat] });
   const [host, port] = address.split(":") as [string, string];
   const silent = connectTcp(Number(port), host);
@@ -472,7 +472,7 @@ test("stopping: a connection that never got to a handshake holds nothing up", as
   t.true(Date.now() - since < 5000, `${Date.now() - since} ms`);
 });
 
-test("connections: a failed handshake closes the socket, and so does silence after a good one", async (t) => {
+test("connections: are closed after a failed handshake or if no data follows the handshake", async (t) => {
   const waits: (() => void)[] = [];
   const clock: Clock = {
     ...realClock,
@@ -500,7 +500,7 @@ test("connections: a failed handshake closes the socket, and so does silence aft
   await t.notThrowsAsync(heartbeat(busy));
 });
 
-test("connections: an address has 256 without a certificate at most, and members as many as they need", async (t) => {
+test("connections: the limit of 256 per address applies only to anonymous peers", async (t) => {
   const { address } = await listen(t, { routes: [beat] });
   const [host, port] = address.split(":") as [string, string];
   let closedCount = 0;
@@ -513,7 +513,7 @@ test("connections: an address has 256 without a certificate at most, and members
   t.teardown(() => sockets.forEach((socket) => socket.destroy()));
   await until(() => closedCount === 4, "the connections beyond the limit to close");
 
-  // Members are strangers until their handshake is done. Each then leaves its place to the next.
+  // Members count against the limit only until their handshake completes.
   for (const socket of sockets.filter(({ destroyed }) => !destroyed).slice(0, 2)) socket.destroy();
   await until(() => closedCount === 6, "room for a handshake");
   for (let count = 0; count < 5; count++) {
@@ -521,7 +521,7 @@ test("connections: an address has 256 without a certificate at most, and members
   }
 });
 
-test("connections: calls that are cancelled before the server sees them harm nobody", async (t) => {
+test("connections: the server survives calls cancelled before dispatch", async (t) => {
   const { address } = await listen(t, { routes: [beat] });
   for (let session = 0; session < 10; session++) {
     const raw = rawSession(t, address);

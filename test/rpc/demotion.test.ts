@@ -84,7 +84,7 @@ function forwardedFrom(nodeId: string, unit: string): Metadata {
   };
 }
 
-test("demotion: an old manager's certificate is worth a worker's", async (t) => {
+test("demotion: an old manager certificate grants only worker access", async (t) => {
   const scene = await Scene.begin(t);
   await scene.list();
   const ageMs = Date.now() - scene.issuedAtMs[0]!;
@@ -97,7 +97,7 @@ test("demotion: an old manager's certificate is worth a worker's", async (t) => 
   t.is(scene.seen.at(-1)?.caller?.role, NodeRole.WORKER);
 });
 
-test("demotion: a demoted manager forwards no calls but its own", async (t) => {
+test("demotion: a demoted manager may forward only its own calls", async (t) => {
   const scene = await Scene.begin(t);
   await scene.beat(forwardedFrom("w1", "swarm-worker"));
   t.is(scene.seen.at(-1)?.caller?.nodeId, "w1");
@@ -119,7 +119,7 @@ test("demotion: a demoted manager forwards no calls but its own", async (t) => {
   await t.throwsAsync(scene.list(own), DENIED);
 });
 
-test("demotion: open streams that only managers may have end, others stay", async (t) => {
+test("demotion: ends manager-only streams and keeps the others", async (t) => {
   const scene = await Scene.begin(t);
   const life = new AbortController();
   const { signal } = life;

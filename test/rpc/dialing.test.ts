@@ -36,13 +36,13 @@ import {
 } from "./lab.ts";
 import { beat, heartbeat, openSession, publish, reader, session } from "./routes.ts";
 
-test("dialing: a peer that comes back is found within two seconds", async (t) => {
+test("dialing: reconnects to a restarted peer within two seconds", async (t) => {
   const first = await listen(t, { routes: [beat, session] });
   const channel = dial(t, worker, first.address);
   const stream = await openSession(channel);
   await first.server.close();
   await t.throwsAsync(stream.next() as Promise<unknown>);
-  // Long enough for the pauses between attempts to have grown.
+  // Let the reconnect backoff grow.
   for (let attempt = 0; attempt < 8; attempt++) {
     t.is(errorCodeOf(await t.throwsAsync(heartbeat(channel))), "unavailable");
     await realClock.sleep(100, never);
@@ -57,7 +57,7 @@ test("dialing: a peer that comes back is found within two seconds", async (t) =>
   t.true(Date.now() - since < 2000, `${Date.now() - since} ms`);
 });
 
-test("dialing: why a peer is not reached is said in words, with its address", async (t) => {
+test("dialing: connection errors name the address and the cause", async (t) => {
   const asWorker = await listen(t, { routes: [beat], credentials: worker });
   const foreign = await certificates.createRoot();
   const stranger = { ...manager, root: foreign.certificate };
@@ -81,7 +81,7 @@ test("dialing: why a peer is not reached is said in words, with its address", as
   }
 });
 
-test.serial("dialing: the machine's proxy for the world outside is not used", async (t) => {
+test.serial("dialing: ignores http_proxy", async (t) => {
   const { address } = await listen(t, { routes: [beat] });
   const before = process.env["http_proxy"];
   process.env["http_proxy"] = "http://127.0.0.1:1";
@@ -93,7 +93,7 @@ test.serial("dialing: the machine's proxy for the world outside is not used", as
   await t.notThrowsAsync(heartbeat(dial(t, worker, address)));
 });
 
-test("dialing: an aborted signal ends a call at once and leaves nothing behind", async (t) => {
+test("dialing: an abort cancels the call and leaks no listeners", async (t) => {
   const { address } = await listen(t, {
     routes: [
       serve(DispatcherService.Heartbeat, async (_request, { signal }) => {
@@ -114,7 +114,7 @@ test("dialing: an aborted signal ends a call at once and leaves nothing behind",
   t.is(getEventListeners(life.signal, "abort").length, 0);
 });
 
-test("dialing: a renewed certificate is shown by the next channel", async (t) => {
+test("dialing: a new channel uses the renewed certificate", async (t) => {
   const callers: string[] = [];
   const { address } = await listen(t, {
     routes: [
@@ -136,7 +136,7 @@ test("dialing: a renewed certificate is shown by the next channel", async (t) =>
   t.deepEqual(callers, ["worker1", "worker2"]);
 });
 
-test("forwarding: a stream that breaks off here ends at the leader too", async (t) => {
+test("forwarding: a stream that fails at the follower also ends at the leader", async (t) => {
   const { route, ends, read } = reader();
   const leader = await listen(t, { routes: [route] });
   const toLeader = dial(t, manager, leader.address);
@@ -161,7 +161,7 @@ test("forwarding: a stream that breaks off here ends at the leader too", async (
   await until(() => ends.length === 2, "the second stream's end at the leader");
 });
 
-test("forwarding: only managers of this cluster speak for others, and strangers stay strangers", async (t) => {
+test("forwarding: requires a manager of this cluster, and keeps anonymous callers anonymous", async (t) => {
   const seen: CallContext[] = [];
   const open = serve(CAService.GetRootCACertificate, async (_request, context) => {
     seen.push(context);
@@ -209,13 +209,13 @@ test("forwarding: only managers of this cluster speak for others, and strangers 
   t.is(seen[0]?.metadata["forwarded_cert"], "true");
 });
 
-test("peers: an address is one that can be dialled", async (t) => {
+test("peers: remote addresses are normalized for dialing", async (t) => {
   t.is(dialableAddress("192.0.2.1:2377"), "192.0.2.1:2377");
   t.is(dialableAddress("::ffff:192.0.2.1:2377"), "192.0.2.1:2377");
   t.is(dialableAddress("2001:db8::1:2377"), "[2001:db8::1]:2377");
   t.is(dialableAddress("unknown"), "unknown");
 
-  // A server for both families sees IPv4 peers under mapped addresses.
+  // A dual-stack server sees IPv4 peers as mapped addresses.
   const seen: string[] = [];
   const server = await RpcServer.listen("[::]:0", {
     credentials: manager,

@@ -102,7 +102,7 @@ const heartbeat = (channel: Channel, sessionId = "s"): Promise<unknown> =>
 const listNodes = (channel: Channel): Promise<unknown> =>
   channel.unary(ControlService.ListNodes, makeListNodesRequest(), { signal: never });
 
-test.serial("grpc: a certified caller is known by its certificate", async (t) => {
+test.serial("grpc: identifies the caller by its certificate", async (t) => {
   await heartbeat(dial(t, worker));
 
   t.deepEqual(seen.at(-1)?.caller, {
@@ -113,7 +113,7 @@ test.serial("grpc: a certified caller is known by its certificate", async (t) =>
   t.regex(seen.at(-1)?.remoteAddress ?? "", /^127\.0\.0\.1:\d+$/);
 });
 
-test("grpc: a caller without a certificate may call what anyone may, and nothing else", async (t) => {
+test("grpc: anonymous callers may use only public methods", async (t) => {
   const blind = dialAnonymously(address);
   const trusting = dialAnonymously(address, root.certificate);
   for (const channel of [blind, trusting]) t.teardown(() => channel.close());
@@ -128,7 +128,7 @@ test("grpc: a caller without a certificate may call what anyone may, and nothing
   t.is(error.code, "permissionDenied");
 });
 
-test("grpc: a client with a root of its own refuses this server", async (t) => {
+test("grpc: a client with a different root rejects the server", async (t) => {
   const other = await certificates.createRoot();
   const channel = dialAnonymously(address, other.certificate);
   t.teardown(() => channel.close());
@@ -136,7 +136,7 @@ test("grpc: a client with a root of its own refuses this server", async (t) => {
   await t.throwsAsync(heartbeat(channel), { message: /Cannot reach .*certificate/i });
 });
 
-test("grpc: roles, organizations, roots, age and removal decide who may call", async (t) => {
+test("grpc: authorization checks role, organization, root, expiry and removal", async (t) => {
   const foreignRoot = await certificates.createRoot();
   const refused: readonly (readonly [NodeCredentials, RegExp])[] = [
     [worker, /only a manager may call this/],
@@ -159,7 +159,7 @@ test("grpc: roles, organizations, roots, age and removal decide who may call", a
   }
 });
 
-test("grpc: errors keep their code and words, and unexpected ones tell nothing", async (t) => {
+test("grpc: errors keep their code and message, but unexpected ones hide their details", async (t) => {
   const channel = dial(t, worker);
   const unknown = {
     ...DispatcherService.Heartbeat,
@@ -186,7 +186,7 @@ test("grpc: an error of any length and with any characters leaves the connection
     const { message } = await t.throwsAsync(heartbeat(channel, failWith(`begins ${text} ends`)));
     t.regex(message, /^begins [^]* ends$/);
     t.false(/\p{Surrogate}/u.test(message));
-    // A header block that is too long blocks every call of the connection, and without an error.
+    // An oversized header block would silently hang every call on the connection.
     const signal = AbortSignal.timeout(10_000);
     await t.notThrowsAsync(
       channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest(), { signal }),
@@ -203,7 +203,7 @@ test("grpc: a stream may end with a long error", async (t) => {
   await t.throwsAsync(stream.finish(), { message: /^✓+ … ✓+\uFFFD$/ });
 });
 
-test("grpc: nobody at the address is said with the address", async (t) => {
+test("grpc: a connection error names the address", async (t) => {
   const channel = grpcDialer(() => worker).certified("127.0.0.1:1");
   t.teardown(() => channel.close());
 
@@ -231,7 +231,7 @@ test.serial("grpc: a stream ends for the server when its client cancels", async 
   t.true(seen.at(-1)?.signal.aborted);
 });
 
-test("grpc: a slow reader holds a stream back", async (t) => {
+test("grpc: a slow client applies backpressure to a server stream", async (t) => {
   const stream = dial(t, worker).serverStream(
     LogBrokerService.ListenSubscriptions,
     makeListenSubscriptionsRequest(),
@@ -247,7 +247,7 @@ test("grpc: a slow reader holds a stream back", async (t) => {
   t.is(count, 200);
 });
 
-test("grpc: a client streams, and gets its answer at the end", async (t) => {
+test("grpc: a client stream delivers its messages in order", async (t) => {
   const stream = dial(t, worker).clientStream(LogBrokerService.PublishLogs, { signal: never });
 
   for (const subscriptionId of ["a", "b", "c"])
@@ -260,7 +260,7 @@ test("grpc: a client streams, and gets its answer at the end", async (t) => {
   );
 });
 
-test("grpc: a stream is accepted before it ends, or its client keeps all that it sent", async (t) => {
+test("grpc: the server sends headers before a client stream ends", async (t) => {
   const stream = rawSession(t, address, worker).request({
     ":method": "POST",
     ":path": LogBrokerService.PublishLogs.path,
@@ -275,7 +275,7 @@ test("grpc: a stream is accepted before it ends, or its client keeps all that it
   stream.close();
 });
 
-test("grpc: malformed and oversized messages are refused, and the server goes on", async (t) => {
+test("grpc: rejects malformed and oversized messages and keeps serving", async (t) => {
   const session = rawSession(t, address, worker);
   const send = async (body: Buffer): Promise<string> =>
     (await rawCall(session, DispatcherService.Heartbeat.path, body)).status;
@@ -286,7 +286,7 @@ test("grpc: malformed and oversized messages are refused, and the server goes on
   await t.notThrowsAsync(heartbeat(dial(t, worker)));
 });
 
-test("grpc: a port that is taken is named, with what to do", async (t) => {
+test("grpc: listen reports a port in use and an invalid address", async (t) => {
   const again = RpcServer.listen(address, {
     ...options,
     routes,
@@ -310,7 +310,7 @@ test("grpc: a port that is taken is named, with what to do", async (t) => {
   );
 });
 
-test("grpc: a renewed certificate is shown to new connections, and old ones stay", async (t) => {
+test("grpc: existing and new connections work after the server renews its certificate", async (t) => {
   const own = await RpcServer.listen("127.0.0.1:0", {
     ...options,
     routes,
@@ -331,7 +331,7 @@ test("grpc: a renewed certificate is shown to new connections, and old ones stay
 });
 
 test.serial(
-  "forwarding: a follower carries every kind of call in its caller's name, and once only",
+  "forwarding: a follower forwards every kind of call as the caller, for one hop only",
   async (t) => {
     let leader: "self" | Channel | undefined = dial(t, manager);
     const follower = await RpcServer.listen("127.0.0.1:0", {
@@ -371,7 +371,7 @@ test.serial(
   },
 );
 
-test.serial("forwarding: a worker may not speak for another node", async (t) => {
+test.serial("forwarding: a worker may not forward calls", async (t) => {
   const channel = dial(t, worker);
   const metadata = {
     forwarded_cert: "true",

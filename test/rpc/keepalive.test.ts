@@ -32,7 +32,7 @@ test("keepalive: a silent stream sends no more pings than Docker's managers allo
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   t.teardown(() => server.close());
-  const { port } = server.address() as { port: number }; // A TCP server that listens has one.
+  const { port } = server.address() as { port: number };
 
   const stream = await openSession(dial(t, worker, `127.0.0.1:${port}`));
   await until(() => pingsAtMs.length >= 4, "four pings");

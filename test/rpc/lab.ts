@@ -37,7 +37,7 @@ export async function credentials(
 export const manager = await credentials("manager1", NodeRole.MANAGER);
 export const worker = await credentials("worker1", NodeRole.WORKER);
 
-/** A server on a port of its own, gone with the test. */
+/** Starts a server that is closed when the test ends. */
 export async function listen(
   t: ExecutionContext,
   options: Partial<RpcServerOptions> & Pick<RpcServerOptions, "routes">,
@@ -62,7 +62,7 @@ export function dial(t: ExecutionContext, from: NodeCredentials, address: string
   return channel;
 }
 
-/** A connection that says what a gRPC library would not. */
+/** Opens a raw HTTP/2 session for sending invalid gRPC. */
 export function rawSession(
   t: ExecutionContext,
   address: string,
@@ -78,7 +78,7 @@ export function rawSession(
   return session;
 }
 
-/** Sends bytes as a call's body; gives the call's gRPC status. */
+/** Sends a raw request body and returns the gRPC status. */
 export function rawCall(
   session: ClientHttp2Session,
   path: string,
@@ -104,7 +104,7 @@ export function rawCall(
   });
 }
 
-/** A message as gRPC frames it. */
+/** Adds gRPC's length prefix. */
 export function framed(bytes: Uint8Array, compressed = 0): Buffer {
   const head = Buffer.alloc(5);
   head.writeUInt8(compressed, 0);
@@ -112,7 +112,7 @@ export function framed(bytes: Uint8Array, compressed = 0): Buffer {
   return Buffer.concat([head, bytes]);
 }
 
-/** Real events, not our timers, decide when something happens here. */
+/** Polls in real time, because these tests depend on socket events. */
 export async function until(condition: () => boolean, what: string): Promise<void> {
   for (let turn = 0; turn < 500; turn++) {
     if (condition()) return;

@@ -10,7 +10,7 @@ import { leadersOnly } from "../../src/rpc/forward.ts";
 import { serve } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 
-test("leadersOnly: a manager that does not lead shows nothing of what its store holds", async (t) => {
+test("leadersOnly: rejects calls unless this manager is the leader", async (t) => {
   let leads = false;
   const routes = leadersOnly(
     [serve(ControlService.ListNodes, async () => makeListNodesResponse({ nodes: [] }))],

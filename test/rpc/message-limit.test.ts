@@ -15,7 +15,7 @@ const TOO_LARGE = {
   message: /^The message is too large: 4194305 bytes; 127\.0\.0\.1:\d+ accepts at most 4194304$/,
 };
 
-/** The text of a message's only field that makes the message `bytes` long. */
+/** Returns a string that makes a single-field message exactly `bytes` long. */
 function filling(bytes: number): string {
   const overhead = 5; // The tag, and a length of four bytes.
   return "x".repeat(bytes - overhead);
@@ -40,7 +40,7 @@ test("grpc: the largest message passes, one more byte fails and leaves the conne
   await other.send(makePublishLogsMessage({ subscriptionId: "before" }));
 
   await send(MAX_BYTES);
-  // Several: each leaves more unread bytes than the connection's flow control allows.
+  // Repeat: each rejected message leaves more unread bytes than the flow-control window.
   for (let count = 0; count < 3; count++) await t.throwsAsync(send(MAX_BYTES + 1), TOO_LARGE);
   await send(MAX_BYTES);
 

@@ -25,7 +25,7 @@ import {
 } from "./lab.ts";
 import { heartbeat, openSession, session } from "./routes.ts";
 
-test("renewal: new calls of an open channel show the new certificate, streams stay where they are", async (t) => {
+test("renewal: new calls use the new certificate, and open streams continue", async (t) => {
   const callers: (string | undefined)[] = [];
   const beat = serve(DispatcherService.Heartbeat, async (_request, { caller }) => {
     callers.push(caller?.nodeId);
@@ -50,7 +50,7 @@ test("renewal: new calls of an open channel show the new certificate, streams st
   t.false(isOpen, "closing the channel ends calls of before, too");
 });
 
-test("renewal: a peer that names no protocol in its handshake speaks gRPC, as Docker Engines do then", async (t) => {
+test("renewal: accepts a peer without ALPN, like a Docker Engine after renewal", async (t) => {
   const beat = serve(DispatcherService.Heartbeat, async () => makeHeartbeatResponse());
   const { address } = await listen(t, { routes: [beat] });
   const [host, port] = address.split(":");
@@ -67,7 +67,7 @@ test("renewal: a peer that names no protocol in its handshake speaks gRPC, as Do
   t.is((await rawCall(peer, DispatcherService.Heartbeat.path, body)).status, "0");
 });
 
-/** A node of the next root, for those who know only the root before. */
+/** Issues credentials from a new root that is cross-signed by the current one. */
 async function crossed(nodeId: string, role: NodeRole, trusts: string): Promise<NodeCredentials> {
   const next = await certificates.createRoot();
   const node = await credentials(nodeId, role, { signer: next, trusts });
@@ -75,7 +75,7 @@ async function crossed(nodeId: string, role: NodeRole, trusts: string): Promise<
   return { ...node, certificate: node.certificate + between };
 }
 
-test("renewal: while the root changes, nodes of both roots reach each other over TLS", async (t) => {
+test("renewal: during root rotation, nodes of both roots can connect", async (t) => {
   const beat = serve(DispatcherService.Heartbeat, async () => makeHeartbeatResponse());
   const old = await credentials("old", NodeRole.WORKER);
   const newManager = await crossed("new manager", NodeRole.MANAGER, root.certificate);
@@ -95,7 +95,7 @@ test("renewal: while the root changes, nodes of both roots reach each other over
   }
 });
 
-test("renewal: a root that is believed from now on cuts who has nothing of it, and nobody else", async (t) => {
+test("renewal: switching to the new root disconnects only nodes with old certificates", async (t) => {
   const next = await certificates.createRoot();
   const between = await certificates.crossSign(root, next.certificate);
   const ofNext = async (nodeId: string, role: NodeRole): Promise<NodeCredentials> => {

@@ -13,7 +13,7 @@ import { DispatcherService, LogBrokerService } from "../../src/wire/generated/se
 import { never } from "./lab.ts";
 
 export const beat = serve(DispatcherService.Heartbeat, async () => makeHeartbeatResponse());
-/** A stream that says one thing and then lasts. */
+/** Sends one message and stays open. */
 export const session = serve(DispatcherService.Session, async function* (_request, { signal }) {
   yield makeSessionMessage({ sessionId: "s1" });
   await realClock.sleep(600_000, signal);
@@ -22,7 +22,7 @@ export const session = serve(DispatcherService.Session, async function* (_reques
 export const heartbeat = (channel: Channel, signal = never): Promise<unknown> =>
   channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest(), { signal });
 
-/** Opens a session and takes its first message; gives the rest of the stream. */
+/** Opens a session, consumes the first message and returns the stream. */
 export async function openSession(
   channel: Channel,
   signal = never,
@@ -35,7 +35,7 @@ export async function openSession(
   return messages;
 }
 
-/** A handler that reads until its caller's stream ends, and notes how it did. */
+/** Creates a client stream handler that records its messages and outcomes. */
 export function reader(): {
   readonly route: Route;
   readonly ends: string[];

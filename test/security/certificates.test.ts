@@ -19,7 +19,7 @@ const { csr, key } = await certificates.createRequest();
 const subject = { nodeId: "n1".padEnd(25, "x"), role: NodeRole.MANAGER, organization: "cluster1" };
 const node = await certificates.sign(root, csr, subject, 24 * HOUR);
 
-test("certificates: a node's certificate says who it is and who issued it", async (t) => {
+test("certificates: a node certificate has the requested identity, key and validity", async (t) => {
   const facts = await certificates.inspect(node, root.certificate);
 
   t.like(facts, subject);
@@ -80,7 +80,7 @@ test("certificates: foreign, expired, not yet valid and damaged certificates are
   t.regex(refused(Date.now(), root.certificate, root.certificate), /names no node/);
 });
 
-test("certificates: what is no request, or not signed by its own key, is refused", async (t) => {
+test("certificates: rejects a malformed CSR or an invalid CSR signature", async (t) => {
   const other = await certificates.createRequest();
   const signWith = (bytes: Uint8Array): Promise<string> =>
     certificates.sign(root, bytes, subject, HOUR);
@@ -95,7 +95,7 @@ test("certificates: what is no request, or not signed by its own key, is refused
   });
 });
 
-test("certificates: a request is answered with exactly the key it asks for", async (t) => {
+test("certificates: uses the CSR's key and ignores its subject", async (t) => {
   const folder = folderOf(t);
   for (const curve of ["prime256v1", "secp384r1"]) {
     const keyFile = join(folder, `${curve}.key`);
@@ -128,7 +128,7 @@ for (const [kind, generate] of ROOTS) {
     const folder = folderOf(t);
     const [keyFile, rootFile, nodeFile] = ["key", "root", "node"].map((name) => join(folder, name));
     openssl(...generate, "-out", keyFile!);
-    // A subject in UTF-8 strings and a key identifier that no hash gives.
+    // Use a UTF-8 subject and a key identifier that is not a hash.
     const config = fileOf(
       t,
       [
@@ -159,7 +159,7 @@ for (const [kind, generate] of ROOTS) {
   });
 }
 
-test("certificates: a root whose key is another's, or none, signs nothing and shows nothing", async (t) => {
+test("certificates: a mismatched or unreadable root key fails without leaking the key", async (t) => {
   const other = await certificates.createRoot();
   for (const key of [
     other.key,
@@ -171,13 +171,13 @@ test("certificates: a root whose key is another's, or none, signs nothing and sh
       instanceOf: OperationalError,
       message: /^Cannot sign with this cluster's root: its key/,
     });
-    // Not the request's fault, which would be held against the node.
+    // `invalidArgument` would blame the requesting node.
     t.is(error.code, "failedPrecondition");
     t.notRegex(`${error.message} ${String(error.cause)}`, /secret/);
   }
 });
 
-test("certificates: times are whole seconds, in the last century of two digits and after it", async (t) => {
+test("certificates: validity times are whole seconds before and after 2050", async (t) => {
   for (const year of [2026, 2031, 2049]) {
     const clock = { ...realClock, wallMs: () => Date.UTC(year, 5, 1, 12, 0, 0, 789) };
     const then = x509Certificates(clock);
@@ -194,7 +194,7 @@ test("certificates: times are whole seconds, in the last century of two digits a
   }
 });
 
-test("certificates: while the root changes, those who know either root believe a node", async (t) => {
+test("certificates: a cross-signed chain verifies against either root", async (t) => {
   const next = await certificates.createRoot();
   const crossed = crossSign(t, next, root, "CA:TRUE", "30");
   const pem = (await certificates.sign(next, csr, subject, HOUR)) + crossed;
@@ -212,7 +212,7 @@ test("certificates: while the root changes, those who know either root believe a
   });
 });
 
-test("certificates: only a valid authority can stand between a node and the root", async (t) => {
+test("certificates: an intermediate must be an unexpired CA certificate", async (t) => {
   const next = await certificates.createRoot();
   const leaf = await certificates.sign(next, csr, subject, HOUR);
   const refused = async (between: string, message: RegExp): Promise<unknown> =>
@@ -220,7 +220,7 @@ test("certificates: only a valid authority can stand between a node and the root
 
   await refused(crossSign(t, next, root, "CA:FALSE", "30"), /another root/);
   await refused(crossSign(t, next, root, "CA:TRUE", "-1"), /issuer's certificate expired/);
-  // A node that signs with its own key is no authority.
+  // A node certificate cannot act as a CA.
   const rogue = { certificate: node, key };
   const forged = await certificates.sign(rogue, csr, { ...subject, nodeId: "n2" }, HOUR);
   await t.throwsAsync(certificates.inspect(forged + node, root.certificate), {
@@ -229,7 +229,7 @@ test("certificates: only a valid authority can stand between a node and the root
   await t.throwsAsync(certificates.inspect(forged, node), { message: /another root/ });
 });
 
-test("certificates: a subject names a node only when it says all three things", (t) => {
+test("certificates: a node's subject requires CN, OU and O", (t) => {
   t.deepEqual(identityOfSubject({ CN: "n1", OU: "swarm-worker", O: "c1" }), {
     nodeId: "n1",
     role: NodeRole.WORKER,
@@ -266,7 +266,7 @@ function fileOf(t: ExecutionContext, text: string): string {
   return file;
 }
 
-/** The key of `next`, certified by `old`. */
+/** Cross-signs `next` with `old`. */
 function crossSign(
   t: ExecutionContext,
   next: SigningRoot,

@@ -12,7 +12,7 @@ const HEAD = Uint8Array.of(10, 0, 0, 0, 5);
 const same = (left: Uint8Array | undefined, right: Uint8Array): boolean =>
   left !== undefined && Buffer.from(left).equals(right);
 
-test("gossip cipher: what was sealed comes back with its key and its head alone", (t) => {
+test("gossip cipher: decrypts only with the same key and header", (t) => {
   holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom(16, 24, 32), (plain, size) => {
@@ -28,7 +28,7 @@ test("gossip cipher: what was sealed comes back with its key and its head alone"
   );
 });
 
-test("gossip cipher: takes what older members sealed, whose messages fill whole blocks", (t) => {
+test("gossip cipher: decrypts padded version 0 messages", (t) => {
   const nonce = new Uint8Array(12).fill(5);
   const plain = new TextEncoder().encode("hello");
   const seal = (padding: number): Uint8Array => {
@@ -44,7 +44,7 @@ test("gossip cipher: takes what older members sealed, whose messages fill whole 
   t.is(gossipCipher.unseal(KEY, seal(17), HEAD), undefined);
 });
 
-test("gossip cipher: whatever else comes is refused, never worse", (t) => {
+test("gossip cipher: rejects random input without throwing", (t) => {
   holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) =>

@@ -32,7 +32,6 @@ const PING: Operations[string] = {
   answers: { 200: { description: "It is.", type: "text/plain" } },
 };
 
-/** The daemon, the swarm, its nodes and its tasks. */
 export const CLUSTER_OPERATIONS: Operations = {
   "GET /_ping": PING,
   "HEAD /_ping": PING,

@@ -10,7 +10,7 @@ import {
   type Operations,
 } from "./operation.ts";
 
-/** Every route that is the daemon's own; what is not here is the engine's to describe. */
+/** Routes that the daemon serves itself. Routes forwarded to the engine are not described. */
 export const OPERATIONS: Operations = { ...CLUSTER_OPERATIONS, ...OBJECT_OPERATIONS };
 
 type Json = Readonly<Record<string, unknown>>;
@@ -18,16 +18,13 @@ type Json = Readonly<Record<string, unknown>>;
 const JSON_TYPE = "application/json";
 const ERROR_BODY: JsonSchema = objectOf({ message: TEXT });
 
-/**
- * The API as an OpenAPI document, made of what reads requests and writes answers. Source: OpenAPI
- * 3.1.1; the API is Docker's, as far as a swarm is concerned.
- */
+/** Builds the OpenAPI document from the JSON codecs. Source: OpenAPI 3.1.1. */
 export function apiDocument(): Json {
   const schemas = new Map<string, JsonSchema>();
   const registry = {
     refer: (name: string, describe: () => JsonSchema): JsonSchema => {
       if (!schemas.has(name)) {
-        schemas.set(name, {}); // Taken, while it is described.
+        schemas.set(name, {}); // Placeholder that stops recursion.
         schemas.set(name, describe());
       }
       return { $ref: `#/components/schemas/${name}` };
@@ -80,7 +77,7 @@ export function apiDocument(): Json {
   };
 }
 
-/** OpenAPI has no parameters of several segments. */
+/** OpenAPI does not support multi-segment path parameters. */
 function pathOf(path: string): string {
   return path.replaceAll("*}", "}");
 }
@@ -105,7 +102,7 @@ function parametersIn(
   }));
 }
 
-/** `GET /services/{id}/logs` is getServicesIdLogs. */
+/** Converts `GET /services/{id}/logs` to `getServicesIdLogs`. */
 function operationId(key: string): string {
   const [first = "", ...words] = key
     .toLowerCase()

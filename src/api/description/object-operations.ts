@@ -45,7 +45,7 @@ const LOGS: Operation = {
   },
 };
 
-/** Secrets and configs are handled alike. */
+/** Operations shared by secrets and configs. */
 function storedOperations(
   noun: string,
   spec: SchemaBuilder,
@@ -80,7 +80,7 @@ function storedOperations(
   };
 }
 
-/** A network of the cluster, or one of the engine's own, whose members are the engine's. */
+/** A swarm network, or a local network in the engine's own format. */
 const anyNetwork: SchemaBuilder = (registry) => ({
   anyOf: [
     networkDescription(registry),
@@ -100,7 +100,6 @@ const finding = objectOf({
   Detail: TEXT,
 });
 
-/** What users declare: services, networks, secrets and configs. */
 export const OBJECT_OPERATIONS: Operations = {
   "GET /services": {
     summary: "The services.",

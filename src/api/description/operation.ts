@@ -1,30 +1,29 @@
 import type { SchemaBuilder, JsonSchema } from "../json/codec/schema.ts";
 
-/** What one route takes and gives, for those who write clients. */
+/** OpenAPI description of one route. */
 export interface Operation {
   readonly summary: string;
-  /** By name. */
   readonly query?: Readonly<Record<string, JsonSchema>>;
   readonly headers?: Readonly<Record<string, JsonSchema>>;
   readonly body?: SchemaBuilder;
-  /** By status; refusals are the same everywhere. */
+  /** Successful responses by status. All routes share one error format. */
   readonly answers: Readonly<Record<number, ResponseDescription>>;
 }
 
 export interface ResponseDescription {
   readonly description: string;
-  /** The JSON of the body, if that is what it is. */
+  /** Schema of a JSON body. */
   readonly json?: SchemaBuilder;
-  /** What else it is: a media type. */
+  /** Media type of any other body. */
   readonly type?: string;
 }
 
-/** By `METHOD /path`, as routes have it. */
+/** Keyed by `METHOD /path`. */
 export type Operations = Readonly<Record<string, Operation>>;
 
 export const anyObject: SchemaBuilder = () => ({ type: "object" });
 
-/** Leaves nothing out and adds nothing: for shapes that are written in one place only. */
+/** Builds an object schema in which every property is required. */
 export function objectOf(properties: Readonly<Record<string, JsonSchema>>): JsonSchema {
   return { type: "object", properties, required: Object.keys(properties) };
 }
@@ -45,7 +44,6 @@ export const stringParameter = (description: string): JsonSchema => ({
   description,
 });
 
-/** The version that an update starts from: another one in between, and it is refused. */
 export const objectVersion: JsonSchema = {
   type: "integer",
   minimum: 0,

@@ -5,10 +5,9 @@ import { ApiError } from "../api-error.ts";
 import { pathForEngine, unreachable } from "./pass-through.ts";
 import type { EngineTransport } from "./engine-transport.ts";
 
-/** A question that the engine answers with all it has to say at once. */
 export interface EngineRequest {
   readonly method: string;
-  /** The path and query, as clients write them; put into a version that the engine speaks. */
+  /** Path and query. The API version is lowered if the engine is older. */
   readonly url: string;
   readonly body?: unknown;
   readonly signal: AbortSignal;
@@ -16,11 +15,14 @@ export interface EngineRequest {
 
 export interface EngineResponse {
   readonly status: number;
-  /** Its JSON; undefined where it says nothing. */
+  /** Parsed body; undefined if it is empty or not JSON. */
   readonly value: unknown;
 }
 
-/** Asks the engine. Throws what it refuses as it refuses it, and 503 where it does not answer. */
+/**
+ * Sends a request and buffers the response. Throws the engine's errors as `ApiError`, or 503 if the
+ * engine is unreachable.
+ */
 export async function callEngine(
   engine: EngineTransport,
   { method, url, body, signal }: EngineRequest,
@@ -33,7 +35,7 @@ export async function callEngine(
       ...(text !== "" && { "Content-Type": "application/json" }),
     },
   });
-  const pending = once(call, "response") as Promise<[IncomingMessage]>; // Its one argument.
+  const pending = once(call, "response") as Promise<[IncomingMessage]>;
   call.end(text);
   const [response] = await pending.catch((error: unknown) => {
     throw unreachable(engine, error);
@@ -50,7 +52,7 @@ function valueOf(text: string): unknown {
   try {
     return parseJson(text);
   } catch {
-    return undefined; // Nothing, or the plain text of an old engine's error.
+    return undefined; // Empty body, or a plain-text error from an old engine.
   }
 }
 

@@ -1,22 +1,22 @@
 import type { ClientRequest, RequestOptions } from "node:http";
 import type { Clock } from "../../system/clock.ts";
 
-/** What an engine says of itself in answer to a ping. */
+/** Versions from the engine's `/_ping` headers. */
 export interface EngineVersions {
-  /** The newest version of the API that it speaks. */
+  /** Newest supported API version. */
   readonly apiVersion: string;
-  /** `2` where BuildKit builds, absent where the engine does not say. */
+  /** `2` for BuildKit. */
   readonly builderVersion: string | undefined;
 }
 
-/** A way to a Docker Engine: this node's, or the one of a node that has a task's container. */
+/** HTTP client for a local or remote Docker Engine. */
 export interface EngineTransport {
-  /** Whose engine it is, as errors call it: `this node`. */
+  /** Names the engine's node in error messages, such as `this node`. */
   readonly owner: string;
   readonly clock: Clock;
   request(options: RequestOptions): ClientRequest;
-  /** A request over a connection of its own, either half of which may close before the other. */
+  /** Sends a request over a dedicated connection that supports half-close. */
   requestAlone(options: RequestOptions): ClientRequest;
-  /** What the engine says of itself; undefined while it does not answer, or where it is not to be asked. */
+  /** Returns undefined if the engine is unreachable or remote. */
   facts(): Promise<EngineVersions | undefined>;
 }

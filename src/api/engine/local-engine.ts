@@ -4,13 +4,13 @@ import type { Clock } from "../../system/clock.ts";
 import { NEWEST, isOlder, parseApiVersion } from "../http/api-version.ts";
 import type { EngineVersions, EngineTransport } from "./engine-transport.ts";
 
-/** How long what the engine said of itself is believed. It may be another one after a restart. */
+/** Short, because a restarted engine may have a different version. */
 const PING_CACHE_MS = 5_000;
 const PING_TIMEOUT_MS = 2_000;
-/** Connections kept for the next request. */
+/** Size of the keep-alive connection pool. */
 const MAX_IDLE = 64;
 
-/** The way to this node's Docker Engine for requests that are the engine's to answer. */
+/** HTTP client for this node's Docker Engine. */
 export class LocalEngine implements EngineTransport {
   readonly owner = "this node";
   readonly #socketPath: string;
@@ -24,19 +24,16 @@ export class LocalEngine implements EngineTransport {
     this.clock = clock;
   }
 
-  /** A request over one of the connections that are kept. */
   request(options: RequestOptions): ClientRequest {
     return request({ ...options, socketPath: this.#socketPath, agent: this.#agent });
   }
 
-  /** A request over a connection of its own, either half of which may close before the other. */
   requestAlone(options: RequestOptions): ClientRequest {
     const createConnection = (): ReturnType<typeof connect> =>
       connect({ path: this.#socketPath, allowHalfOpen: true });
     return request({ ...options, createConnection });
   }
 
-  /** What the engine says of itself; undefined while it does not answer. */
   facts(): Promise<EngineVersions | undefined> {
     const nowMs = this.clock.monotonicMs();
     if (this.#cachedPing === undefined || nowMs >= this.#cachedPing.untilMs) {
@@ -64,7 +61,7 @@ export class LocalEngine implements EngineTransport {
       });
       call.on("timeout", () => call.destroy());
       call.on("error", () => {
-        this.#cachedPing = undefined; // It may be back at once.
+        this.#cachedPing = undefined; // Do not cache failures.
         resolve(undefined);
       });
       call.end();
@@ -72,7 +69,7 @@ export class LocalEngine implements EngineTransport {
   }
 }
 
-/** The newest version that both this daemon and the engine speak. */
+/** Returns the newest API version that both the daemon and the engine support. */
 export function commonVersion(engine: EngineVersions | undefined): string {
   if (engine === undefined) return NEWEST;
   return isOlder(parseApiVersion(engine.apiVersion), NEWEST) ? engine.apiVersion : NEWEST;

@@ -4,22 +4,20 @@ import { ApiError } from "../api-error.ts";
 import { isBefore, parseApiVersion } from "../http/api-version.ts";
 import type { EngineTransport } from "./engine-transport.ts";
 
-/** Headers of one connection, which say nothing on the next. Source: RFC 9110 §7.6.1. */
+/** Headers that a proxy must not forward. Source: RFC 9110 §7.6.1. */
 const HOP_BY_HOP = new Set(["connection", "keep-alive", "proxy-connection", "upgrade", "expect"]);
 const VERSIONED = /^\/v([0-9.]+)(?=\/)/;
 
-/** What of a request is to be other than what came. */
 export interface RequestOverrides {
-  /** The path and query. */
+  /** Path and query. */
   readonly url?: string;
-  /** A body that was read already. */
+  /** Request body, if the caller has already consumed the stream. */
   readonly body?: Buffer;
 }
 
 /**
- * Hands a request to the engine and its answer back, both as streams: nothing is held back, neither
- * side is read faster than the other takes it, and when one goes away the other is let go. Resolves
- * once the answer has been sent, throws where the engine gave none.
+ * Proxies a request to the engine, streaming both ways with backpressure. If one side disconnects,
+ * the other is closed. Resolves once the response is sent; throws if the engine does not respond.
  */
 export async function passThrough(
   engine: EngineTransport,
@@ -30,7 +28,7 @@ export async function passThrough(
   await forwardResponse(await forwardRequest(engine, incoming, signal), response, signal);
 }
 
-/** Hands a request to the engine; gives its answer, whose body is still to come. */
+/** Forwards a request to the engine. Resolves when the response headers arrive. */
 export async function forwardRequest(
   engine: EngineTransport,
   incoming: IncomingMessage,
@@ -53,7 +51,7 @@ export async function forwardRequest(
   );
 }
 
-/** Gives the client an engine's answer as it comes. */
+/** Streams the engine's response to the client. */
 export async function forwardResponse(
   upstream: IncomingMessage,
   response: ServerResponse,
@@ -64,12 +62,12 @@ export async function forwardResponse(
     upstream.statusMessage,
     withoutHopByHop(upstream.rawHeaders, ["transfer-encoding"]),
   );
-  // The client learns that its stream is open before there is anything to say.
+  // Send the headers now: the first data may come much later.
   response.flushHeaders();
   await pipeResponse(upstream, response, signal);
 }
 
-/** As the client wrote it, in a version that the engine speaks: ours may be newer. */
+/** Lowers the API version in `url` if the engine does not support it. */
 export async function pathForEngine(engine: EngineTransport, url: string): Promise<string> {
   const version = VERSIONED.exec(url)?.[1];
   if (version === undefined) return url;
@@ -82,7 +80,7 @@ export async function pathForEngine(engine: EngineTransport, url: string): Promi
   return `/v${versions.apiVersion}${url.slice(version.length + 2)}`;
 }
 
-/** A flat list of names and values, as they came, but for those that concern the connection. */
+/** Removes hop-by-hop headers from a list in `rawHeaders` format. */
 export function withoutHopByHop(
   raw: readonly string[],
   alsoDrop: readonly string[] = [],
@@ -102,7 +100,7 @@ function requestHeaders(incoming: IncomingMessage, body: Buffer | undefined): st
     return [...headers, "Content-Length", String(body.length)];
   }
   const headers = withoutHopByHop(incoming.rawHeaders);
-  // A body of no stated length would be sent in chunks, and be no longer absent.
+  // Without a length, Node.js would send an empty chunked body instead of no body.
   if (!hasBody(incoming) && incoming.headers["content-length"] === undefined) {
     const { method = "" } = incoming;
     if (method === "POST" || method === "PUT") headers.push("Content-Length", "0");
@@ -114,7 +112,7 @@ function hasBody({ headers }: IncomingMessage): boolean {
   return headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? "0") > 0;
 }
 
-/** Sends the request; once more, where that can be, if a kept connection had gone stale. */
+/** Retries if a pooled connection turns out to be stale and the body can be resent. */
 function sendWithRetry(
   engine: EngineTransport,
   send: () => ClientRequest,
@@ -158,7 +156,7 @@ export function unreachable({ owner }: Pick<EngineTransport, "owner">, error: un
   );
 }
 
-/** Writes all of `answer`; an answer that breaks off breaks off for the client as well. */
+/** Destroys the client's connection if the engine's response is truncated. */
 function pipeResponse(
   upstream: IncomingMessage,
   response: ServerResponse,

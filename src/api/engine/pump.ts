@@ -1,12 +1,11 @@
 import type { Duplex } from "node:stream";
 
-/** How far a writer may be ahead of its reader. */
+/** Buffered bytes at which the source is paused. */
 const HIGH_WATER_BYTES = 256 * 1024;
 
 /**
- * Carries what one side says to the other, and its end. As `pipe` does, but the source is stopped only
- * when the other side falls behind, not after every part that is larger than a socket's own mark:
- * stopping and starting was a third of what a fast stream costs.
+ * Like `pipe`, but with a higher high-water mark. `pipe` pauses after every large chunk, which
+ * accounted for a third of the cost of a fast stream.
  */
 export function pump(from: Duplex, to: Duplex): void {
   from.on("data", (chunk: Buffer) => {

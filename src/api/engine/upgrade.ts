@@ -6,20 +6,18 @@ import { pathForEngine, unreachable, withoutHopByHop } from "./pass-through.ts";
 import { pump } from "./pump.ts";
 import type { EngineTransport } from "./engine-transport.ts";
 
-/** Larger than what starts an exec; what comes after it belongs to the stream. */
+/** Ample for an exec start request. Stream data after the body does not count. */
 const MAX_BODY_BYTES = 1024 * 1024;
 
-/** Where a request goes: an engine, and what its path and query are there. */
 export interface UpgradeTarget {
   readonly way: EngineTransport;
   readonly url: string;
 }
 
 /**
- * Hands a request that wants to turn its connection into a stream of its own (attach, exec, a build's
- * session) to the engine, and then every byte in both directions, each of which may end before the
- * other. Where the engine answers in the ordinary way the client gets that, and a closed connection;
- * of what it does not have, the engine that `elsewhere` gives is asked.
+ * Proxies an upgrade request (attach, exec, build session) and then the raw stream, with
+ * half-close. A regular response is forwarded and closes the connection. After a 404, the request
+ * is retried on the engine that `fallback` returns.
  */
 export async function passUpgrade(
   target: UpgradeTarget,
@@ -31,7 +29,7 @@ export async function passUpgrade(
 ): Promise<void> {
   const abort = (): void => void client.destroy();
   signal.addEventListener("abort", abort, { once: true });
-  client.on("error", () => undefined); // "close" follows, and says the same.
+  client.on("error", () => undefined); // Handled by the "close" event that follows.
   try {
     const { body, rest } = await readBody(incoming, client, head);
     if (rest.length > 0) client.unshift(rest);
@@ -52,7 +50,7 @@ export async function passUpgrade(
   }
 }
 
-/** Answers a request that wanted an upgrade with an error, and closes. */
+/** Sends an error response and closes the connection. */
 export function refuseUpgrade(client: Duplex, error: unknown): void {
   if (client.destroyed) return;
   const { status, message } = errorResponseOf(error);
@@ -63,7 +61,7 @@ export function refuseUpgrade(client: Duplex, error: unknown): void {
   );
 }
 
-/** How an engine took a request: with a stream, or with an answer of the ordinary kind. */
+/** Either an upgraded stream or a regular response. */
 type UpgradeResult =
   | {
       readonly call: ClientRequest;
@@ -125,7 +123,7 @@ function headOf(answer: IncomingMessage, headers: readonly string[]): string {
   return `${lines.join("\r\n")}\r\n\r\n`;
 }
 
-/** Both directions, each ended when its source ends; `done` once both are closed. */
+/** Copies data in both directions. Calls `done` once both sockets are closed. */
 function joinStreams(
   clock: Clock,
   client: Duplex,
@@ -140,7 +138,7 @@ function joinStreams(
   };
   client.on("close", closed);
   engine.on("close", closed);
-  // A side that broke off takes the other along; one that ended well has only said all it had to say.
+  // An error closes both sides; a clean end closes only one direction.
   engine.on("error", () => client.destroy());
   client.on("close", () => engine.destroy());
   engine.on("close", () => {
@@ -148,11 +146,11 @@ function joinStreams(
   });
   pump(client, engine);
   if (early.length > 0) engine.unshift(early);
-  // Clients that read the head of the answer drop what they read along with it.
+  // Delay the stream: some clients discard data that arrives together with the headers.
   clock.after(1, () => pump(engine, client));
 }
 
-/** The request's body, of the length that it states, and what was read beyond it. */
+/** Reads Content-Length bytes. `rest` contains any stream data that followed them. */
 async function readBody(
   incoming: IncomingMessage,
   client: Duplex,
@@ -179,7 +177,7 @@ function nextChunk(client: Duplex): Promise<Buffer> {
       act();
     };
     const readable = (): void => {
-      const chunk = client.read() as Buffer | null; // A socket without an encoding gives buffers.
+      const chunk = client.read() as Buffer | null; // No encoding is set.
       if (chunk !== null) settle(() => resolve(chunk));
     };
     const ended = (): void => settle(() => reject(new Error("the client went away")));

@@ -1,7 +1,6 @@
 import { ApiError } from "../api-error.ts";
 import { json, type ApiResponse } from "../http/request.ts";
 
-/** What there is none of on a node without an engine. */
 const EMPTY_LISTS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ["/containers/json", []],
   ["/images/json", []],
@@ -12,7 +11,7 @@ const EMPTY_LISTS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
 const ENGINE_PATH =
   /^\/(auth|build|commit|containers|distribution|exec|grpc|images|networks|plugins|session|system|volumes)(\/|$)/;
 
-/** What a node without a Docker Engine answers where the engine would. */
+/** Handles an engine request on a node that has no Docker Engine. */
 export function withoutEngine(method: string, path: string): ApiResponse {
   const plain = path.replace(/^\/v[0-9.]+(?=\/)/, "");
   if (!ENGINE_PATH.test(plain))

@@ -2,13 +2,13 @@ import { ownValue } from "../../base/object/own-value.ts";
 import { labelsIn, valuesOf, type Filters } from "../http/filters.ts";
 import type { SwarmEvent } from "./swarm-event.ts";
 
-/** Filters that name an object of a type, by its id or name or the beginning of either. */
+/** Filters that match a prefix of an object's id or name. */
 const OBJECTS = [
   ...["container", "plugin", "volume", "network", "daemon"],
   ...["node", "service", "secret", "config", "image"],
 ];
 
-/** Whether a swarm's event passes the filters of a request. Source: moby daemon/events/filter.go. */
+/** Source: moby daemon/events/filter.go. */
 export function matchesFilters(event: SwarmEvent, filters: Filters): boolean {
   const { type, action, id, attributes } = event;
   const matchesValue = (key: string, word: string): boolean => {

@@ -3,10 +3,10 @@ import type { Clock } from "../../system/clock.ts";
 import type { NodeControl } from "../node-control.ts";
 import { eventOf, type SwarmEvent } from "./swarm-event.ts";
 
-/** As many as Docker keeps for those who ask for the past. */
+/** History available to `since` queries; the same size as Docker's. */
 const MAX_EVENTS = 256;
 
-/** The cluster's last events, and those that come. */
+/** Buffers recent cluster events and publishes new ones. */
 export class EventRing {
   readonly #last: SwarmEvent[] = [];
   readonly #listeners = new Set<(event: SwarmEvent) => void>();
@@ -21,12 +21,12 @@ export class EventRing {
     });
   }
 
-  /** What is kept, oldest first. */
+  /** Buffered events, oldest first. */
   get last(): readonly SwarmEvent[] {
     return this.#last;
   }
 
-  /** Calls `listener` with every event from now on; gives the function that ends it. */
+  /** Subscribes to new events. Returns a function that unsubscribes. */
   listen(listener: (event: SwarmEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

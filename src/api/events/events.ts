@@ -13,7 +13,7 @@ import { matchesFilters } from "./event-filter.ts";
 import type { EventRing } from "./event-ring.ts";
 import { eventLine, type SwarmEvent } from "./swarm-event.ts";
 
-/** Lines that may wait for a slow client before the engine is no longer read. */
+/** Queue length at which reading from the engine pauses. */
 const MAX_QUEUED = 1024;
 const NEWLINE = 0x0a;
 
@@ -23,7 +23,7 @@ interface Deps {
   readonly clock: Clock;
 }
 
-/** The engine's events and the cluster's, in one stream. Source: moby daemon/events. */
+/** Merges engine and cluster events into one stream. Source: moby daemon/events. */
 export function eventRoutes(deps: Deps): readonly ApiRoute[] {
   return [
     {
@@ -51,7 +51,7 @@ function readEventQuery({ query }: ApiRequest, clock: Clock): EventQuery {
     const text = query.get(name) ?? "";
     if (text === "") return undefined;
     if (/^\d+(\.\d{1,9})?$/.test(text)) return Number(text) * 1000;
-    // Docker's status, which is that of a failure of its own.
+    // Docker also returns 500 for this client error.
     throw new ApiError(500, `could not parse ${name}: "${text}" is no Unix time in seconds`);
   };
   const [sinceMs, untilMs] = [readTime("since"), readTime("until")];
@@ -60,7 +60,7 @@ function readEventQuery({ query }: ApiRequest, clock: Clock): EventQuery {
       `\`since\` time (${query.get("since")}) cannot be after \`until\` time (${query.get("until")})`,
     );
   }
-  // A moment ahead of this machine's clock has nothing to show yet.
+  // A `since` in the future is clamped to now.
   const nowMs = clock.wallMs();
   return {
     filters: parseFilters(query.get("filters") ?? ""),
@@ -69,18 +69,18 @@ function readEventQuery({ query }: ApiRequest, clock: Clock): EventQuery {
   };
 }
 
-/** The engine's own stream; undefined on a node whose engine does not answer. */
+/** Opens the engine's event stream. Returns undefined if the engine is unreachable. */
 async function openEngine(
   engine: LocalEngine | undefined,
   { url, signal }: ApiRequest,
 ): Promise<IncomingMessage | undefined> {
   if (!engine) return undefined;
   const call = engine.request({ method: "GET", path: await pathForEngine(engine, url), signal });
-  call.on("error", () => undefined); // It breaks off when the client goes.
+  call.on("error", () => undefined); // Expected when the client disconnects.
   call.end();
   const response = await once(call, "response").then(
-    ([response]) => response as IncomingMessage, // The one argument of "response".
-    () => undefined, // Its end is "error".
+    ([response]) => response as IncomingMessage,
+    () => undefined, // The connection failed.
   );
   if (response === undefined || response.statusCode === 200) return response;
   let text = "";
@@ -90,7 +90,6 @@ async function openEngine(
 
 function messageIn(text: string): string {
   try {
-    // The engine's errors are objects with a message.
     return String((JSON.parse(text) as { readonly message?: unknown }).message);
   } catch {
     return text;
@@ -113,7 +112,7 @@ async function* mergeEvents(
   const enqueue = (event: SwarmEvent): void => {
     if (!isInRange(event) || !matchesFilters(event, filters)) return;
     queue.push(eventLine(event));
-    // A client so slow would miss some: it is cut off, and knows.
+    // Disconnect a slow client instead of silently dropping events.
     if (queue.length > 2 * MAX_QUEUED) controller.abort();
     wake.set();
   };
@@ -124,7 +123,7 @@ async function* mergeEvents(
     untilMs === undefined
       ? undefined
       : clock.after(Math.max(0, untilMs - clock.wallMs()), () => {
-          // The engine ends its own part at that moment.
+          // With an engine, the stream ends when the engine's stream does.
           if (!engine) controller.abort();
         });
   wake.set();
@@ -146,7 +145,7 @@ async function* mergeEvents(
   }
 }
 
-/** Puts the engine's whole lines with the others, and stops reading while many wait. */
+/** Queues complete lines from the engine, with backpressure. */
 function readLines(
   engine: IncomingMessage,
   queue: (Uint8Array | string)[],

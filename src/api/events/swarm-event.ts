@@ -19,7 +19,7 @@ export interface SwarmEvent {
   readonly time: Timestamp;
 }
 
-/** The event of one change. Source: moby daemon/events.go, generateClusterEvent. */
+/** Source: moby daemon/events.go, generateClusterEvent. */
 export function eventOf(change: ClusterChange, now: Timestamp): SwarmEvent {
   const { kind, action, object } = change;
   const { createdAt, updatedAt } = object.meta ?? {};
@@ -30,7 +30,7 @@ export function eventOf(change: ClusterChange, now: Timestamp): SwarmEvent {
   };
 }
 
-/** One line of the stream. Nanoseconds are beyond what a number holds exactly. */
+/** Builds the JSON by hand, because `timeNano` exceeds the safe integer range. */
 export function eventLine({ type, action, id, attributes, time }: SwarmEvent): string {
   const sorted = Object.fromEntries(
     Object.entries(attributes).sort(([a], [b]) => (a < b ? -1 : 1)),
@@ -87,7 +87,7 @@ function nodeDifferences(before: Node, now: Node): Readonly<Record<string, strin
   return Object.assign(
     {},
     ...Object.keys(current).map((name) => difference(name, old[name], current[name])),
-  ) as Record<string, string>; // What is assigned are all records of text.
+  ) as Record<string, string>;
 }
 
 function difference(

@@ -6,7 +6,7 @@ export interface ApiVersion {
   readonly minor: number;
 }
 
-/** The newest version that this daemon speaks, and the oldest that it answers. */
+/** Range of supported API versions. */
 export const NEWEST = "1.51";
 export const OLDEST = "1.24";
 
@@ -19,19 +19,18 @@ type VersionLiteral = `${number}.${number}`;
 
 const parsed = new Map<VersionLiteral, ApiVersion>();
 
-/** Whether `version` is older than the one written as `text`, one of the few that this code knows. */
+/** Caches the parsed `text`, so pass only constants. */
 export function isOlder(version: ApiVersion, text: VersionLiteral): boolean {
   let other = parsed.get(text);
   if (other === undefined) parsed.set(text, (other = parseApiVersion(text)));
   return isBefore(version, other);
 }
 
-/** Whether `one` came before `other`. */
 export function isBefore(one: ApiVersion, other: ApiVersion): boolean {
   return one.major < other.major || (one.major === other.major && one.minor < other.minor);
 }
 
-/** The version that a request's path asks for; the newest where it asks for none. */
+/** Validates the version from a request path. Defaults to the newest. */
 export function requestedVersion(text: string | undefined): ApiVersion {
   const version = parseApiVersion(text ?? NEWEST);
   if (isBefore(parseApiVersion(NEWEST), version)) {

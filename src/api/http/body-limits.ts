@@ -1,11 +1,10 @@
 import type { JsonLimits } from "../../base/json-scan.ts";
 
-/** Limits of a request's JSON body. */
 export interface BodyLimits extends JsonLimits {
   readonly bytes: number;
 }
 
-/** Deeper, and more numerous, than in any object that a transaction can hold. */
+/** Above the depth and object count of anything that fits in a transaction. */
 export const JSON_LIMITS: JsonLimits = { depth: 100, objects: 100_000 };
 
 /**
@@ -15,10 +14,10 @@ export const JSON_LIMITS: JsonLimits = { depth: 100, objects: 100_000 };
 export const SETTINGS: BodyLimits = { ...JSON_LIMITS, bytes: 512 * 1024 };
 
 /**
- * For services, secrets and configs: larger than a config's data in base64, and than nearly any JSON whose transaction
- * may be committed.
+ * For services, secrets and configs. Fits the largest config in base64, and nearly any spec within
+ * the transaction limit.
  */
 export const SPECS: BodyLimits = { ...JSON_LIMITS, bytes: 2 * 1024 * 1024 };
 
-/** For containers, which are passed on to the engine. */
+/** For container specs, which are forwarded to the engine. */
 export const CONTAINERS: BodyLimits = { ...JSON_LIMITS, bytes: 8 * 1024 * 1024 };

@@ -1,20 +1,18 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { ApiError } from "../api-error.ts";
 
-/** What a server on a TCP port accepts. */
 export interface BrowserGuard {
-  /** Clients prove who they are by a certificate. */
+  /** True if clients authenticate with a certificate. */
   readonly secured: boolean;
-  /** Names that clients without TLS may use for this machine, besides the loopback ones. */
+  /** Host names, besides loopback, that are accepted without TLS. */
   readonly allowedHosts: readonly string[];
 }
 
 const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])$/;
 
 /**
- * Rejects what a web page of another site sends: any page that a person on this machine opens can reach a TCP port on
- * loopback. Without TLS the host must be named as this machine, or a page could use a DNS name of its own that leads
- * here.
+ * Rejects cross-site requests, because any web page opened on this machine can reach a loopback
+ * port. Without TLS, also checks the Host header to prevent DNS rebinding.
  */
 export function rejectCrossSite(
   headers: IncomingHttpHeaders,

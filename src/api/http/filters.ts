@@ -4,12 +4,12 @@ import { badRequest } from "../api-error.ts";
 import { JSON_LIMITS } from "./body-limits.ts";
 import type { ApiRequest } from "./request.ts";
 
-/** The filters of a list: for each key the values of which any may match. */
+/** Maps each filter key to its alternative values. */
 export type Filters = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Reads the query's filters, in the form of today (`{"name":{"x":true}}`) and of old clients
- * (`{"name":["x"]}`). A key that the list does not know is refused.
+ * Reads the `filters` parameter in the current (`{"name":{"x":true}}`) or legacy (`{"name":["x"]}`)
+ * format. Rejects unknown keys.
  */
 export function readFilters(request: ApiRequest, allowedKeys: readonly string[]): Filters {
   const text = request.query.get("filters") ?? "";
@@ -24,7 +24,7 @@ export function valuesOf(filters: Filters, key: string): readonly string[] {
   return filters.get(key) ?? [];
 }
 
-/** Labels as `key` or `key=value`; what has no value matches any. */
+/** Parses `key` and `key=value` label filters. An empty value matches any value. */
 export function labelsIn(filters: Filters, key: string): Readonly<Record<string, string>> {
   return Object.fromEntries(
     valuesOf(filters, key).map((label) => {
@@ -34,7 +34,7 @@ export function labelsIn(filters: Filters, key: string): Readonly<Record<string,
   );
 }
 
-/** Reads filters whose keys are anybody's. */
+/** Parses filters without validating their keys. */
 export function parseFilters(text: string): Filters {
   if (text === "") return new Map();
   let value: unknown;
@@ -54,7 +54,7 @@ function parseValues(values: unknown): readonly string[] {
     return values.map((each: unknown) => (typeof each === "string" ? each : refuse()));
   }
   if (typeof values !== "object" || values === null) return refuse();
-  // A value that is switched off is as good as not there.
+  // Values set to false are ignored.
   return Object.entries(values).flatMap(([word, on]) => (on === false ? [] : [word]));
 }
 

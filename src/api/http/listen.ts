@@ -6,22 +6,22 @@ import { dirname } from "node:path";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Log } from "../../system/log.ts";
 
-/** The owner and its group may talk to the daemon: whoever may, is root on this host. */
+/** Owner and group only: access to the API is equivalent to root on this host. */
 const SOCKET_MODE = 0o660;
 /** Used if it exists and no other group was chosen. */
 const DEFAULT_GROUP = "docker";
 
 interface ListenOptions {
   readonly log: Log;
-  /** Clients prove who they are. Those who need not, must be on this machine. */
+  /** True with mutual TLS. Otherwise only loopback addresses are allowed. */
   readonly secured: boolean;
   /** Group that may use a Unix socket, by name or number. */
   readonly group?: string | undefined;
 }
 
 /**
- * The addresses that `hosts` mean. `localhost` is 127.0.0.1 and ::1 and is never looked up: DNS or /etc/hosts could
- * name an address that others can reach. ::1 is left out where the machine has no IPv6.
+ * Expands `localhost` to 127.0.0.1 and, with IPv6, ::1. It is never resolved, because DNS or
+ * /etc/hosts could map it to a public address.
  */
 export function addressesOf(
   hosts: readonly string[],
@@ -41,7 +41,7 @@ function hasIpv6Loopback(): boolean {
   );
 }
 
-/** Lets `server` listen on `unix:///path` or `tcp://host:port`. Refusals say what to do. */
+/** Listens on `unix:///path` or `tcp://host:port`. */
 export async function listenOn(
   server: Server,
   host: string,
@@ -87,7 +87,7 @@ async function listenOnSocket(
   await bind(server, { path }, path);
   await chmod(path, SOCKET_MODE);
   if (groupId !== undefined) {
-    // Only root may give a file away; without it the owner alone can talk to the daemon.
+    // May fail without root privileges. The owner can still use the socket.
     await chown(path, -1, groupId).catch((error: unknown) =>
       log.warn("the API's socket stays with this user's group", { path, error: messageOf(error) }),
     );
@@ -95,9 +95,9 @@ async function listenOnSocket(
   log.info("the API listens", { address: `unix://${path}` });
 }
 
-/** A socket that nobody listens on any more is left from a daemon that was killed. */
+/** Removes a socket file left behind by a killed daemon. */
 async function removeStale(path: string): Promise<void> {
-  const found = await stat(path).catch(() => undefined); // Nothing there, which is as it should be.
+  const found = await stat(path).catch(() => undefined);
   if (!found) return;
   if (!found.isSocket()) {
     throw new OperationalError("failedPrecondition", `Cannot listen on ${path}: it is no socket`);
@@ -117,7 +117,7 @@ async function isListening(path: string): Promise<boolean> {
     await once(socket, "connect");
     return true;
   } catch {
-    return false; // Refused: nobody is behind it.
+    return false; // Connection refused.
   } finally {
     socket.destroy();
   }

@@ -5,10 +5,12 @@ import { parseJson } from "../../base/json.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import type { BodyLimits } from "./body-limits.ts";
 
-/** How much beyond the limit is read and dropped before the answer: many clients send all of a body first. */
+/**
+ * Excess bytes to drain before rejecting, because many clients read the response only after sending
+ * the whole body.
+ */
 const MAX_DISCARD_BYTES = 64 * 1024 * 1024;
 
-/** All of a body, up to a limit. */
 export function readBody(message: IncomingMessage, maxBytes: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -29,7 +31,8 @@ export function readBody(message: IncomingMessage, maxBytes: number): Promise<Bu
     });
     message.once("error", reject);
     const onClose = (): void => {
-      // Every request ends so; an error for each that came whole would be 3 % of a leader's work.
+      // "close" fires for every request. Creating an error each time would cost the leader 3% of
+      // its CPU time.
       if (!ended) reject(new OperationalError("cancelled", "The client went away"));
     };
     if (message.destroyed) onClose();
@@ -37,7 +40,7 @@ export function readBody(message: IncomingMessage, maxBytes: number): Promise<Bu
   });
 }
 
-/** Reads a request's body as JSON. One of another content type is rejected without being parsed. */
+/** Parses the body as JSON. Rejects other content types. */
 export async function readJson(request: IncomingMessage, limits: BodyLimits): Promise<unknown> {
   const body = await readBody(request, limits.bytes);
   if (body.length === 0) return {};

@@ -1,10 +1,9 @@
 import { badRequest } from "../api-error.ts";
 import type { ApiRoute } from "./request.ts";
 
-/** A route together with what its pattern found in a path. */
 export interface Match {
   readonly route: ApiRoute;
-  /** The version the path asked for, if it did. */
+  /** API version from the path prefix, if present. */
   readonly version: string | undefined;
   readonly params: Readonly<Record<string, string>>;
 }
@@ -17,7 +16,7 @@ interface CompiledRoute {
 
 const VERSIONED = /^\/v([0-9.]+)(?=\/)/;
 
-/** Finds the route for a request, with and without a version in front of the path. */
+/** Matches paths with or without an API version prefix. */
 export class Router {
   readonly #routes: readonly CompiledRoute[];
 
@@ -41,7 +40,7 @@ export class Router {
   }
 }
 
-/** The version in front of a path, where there is one. */
+/** Returns the API version from the path prefix, if present. */
 export function versionOf(path: string): string | undefined {
   return VERSIONED.exec(path)?.[1];
 }

@@ -3,9 +3,9 @@ import { readFile } from "node:fs/promises";
 import type { ServerOptions } from "node:https";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 
-/** Files by which the daemon and its clients know each other, all in PEM. */
+/** Paths of the PEM files for mutual TLS. */
 export interface TlsFiles {
-  /** Whose clients may talk to the daemon. */
+  /** CA bundle that verifies client certificates. */
   readonly ca: string;
   readonly certificate: string;
   readonly key: string;
@@ -13,10 +13,10 @@ export interface TlsFiles {
 
 const IS_CERTIFICATE = /^-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----/;
 
-/** How long a client may take to say who it is. */
+/** Clients that take longer are disconnected. */
 const HANDSHAKE_MS = 10_000;
 
-/** What a server needs that lets in only clients whose certificate the CA has signed. */
+/** Loads server options that require a client certificate signed by the CA. */
 export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<ServerOptions> {
   const [caPem, certificatePem, keyPem] = await Promise.all([
     read("--tlscacert", ca),
@@ -38,7 +38,7 @@ export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<Ser
     rejectUnauthorized: true,
     minVersion: "TLSv1.2",
     handshakeTimeout: HANDSHAKE_MS,
-    // Streams end one half after the other, as on plain sockets.
+    // Attach and exec streams rely on half-close.
     allowHalfOpen: true,
   };
 }
@@ -46,14 +46,14 @@ export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<Ser
 async function read(flag: string, path: string): Promise<string> {
   try {
     const text = await readFile(path, "utf8");
-    // `cat` puts two marks on one line where a file has no newline at its end.
+    // Concatenating files without a final newline puts END and BEGIN on one line.
     return text.replace(/\r\n?/g, "\n").replaceAll("----------BEGIN ", "-----\n-----BEGIN ");
   } catch (error) {
     return refuse(`${flag} ${path}: it cannot be read: ${messageOf(error)}`);
   }
 }
 
-/** OpenSSL trusts the certificates before the first damaged one, and passes over the rest without an error. */
+/** OpenSSL silently ignores a damaged certificate and all that follow it. */
 function checkBundle(path: string, pem: string): void {
   const certificates = pem.split(/(?=-----BEGIN )/).filter((part) => IS_CERTIFICATE.test(part));
   for (const [index, certificate] of certificates.entries()) {

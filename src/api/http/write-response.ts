@@ -7,7 +7,7 @@ import { NEWEST } from "./api-version.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
 import type { ApiResponse } from "./request.ts";
 
-/** On the answer to every request that a route was found for. Source: moby's version middleware. */
+/** Sent with every response of a matched route. Source: moby's version middleware. */
 const VERSION_HEADERS: Readonly<Record<string, string>> = {
   "Api-Version": NEWEST,
   Ostype: "linux",
@@ -15,14 +15,14 @@ const VERSION_HEADERS: Readonly<Record<string, string>> = {
 };
 
 const JSON_TYPE = "application/json";
-/** A long list goes out in pieces of so many characters, between which others have their turn. */
+/** Long lists yield to the event loop after each chunk of this size. */
 const CHUNK_CHARS = 2 ** 17;
 
 export function writeVersionHeaders(response: ServerResponse): void {
   for (const [name, value] of Object.entries(VERSION_HEADERS)) response.setHeader(name, value);
 }
 
-/** Writes an answer; a stream until it ends or `signal` aborts. */
+/** Resolves when the response is complete or `signal` aborts a stream. */
 export async function writeResponse(
   response: ServerResponse,
   result: ApiResponse,
@@ -61,7 +61,7 @@ export function writeError(
 }
 
 function writeText(response: ServerResponse, status: number, text: string, type: string): void {
-  // A text, which leaves with its headers in one piece.
+  // Node.js sends a string body and the headers in a single write.
   const body = response.req.method === "HEAD" ? "" : text;
   const length = Buffer.byteLength(body);
   response.writeHead(status, { "Content-Type": type, "Content-Length": length }).end(body);
@@ -80,7 +80,7 @@ async function writeList(
     if (chunk.length < CHUNK_CHARS) continue;
     if (!response.headersSent) response.writeHead(200, { "Content-Type": JSON_TYPE });
     if (!response.write(chunk)) await once(response, "drain", { signal });
-    // A client that reads as fast as this writes drains within the same turn.
+    // Yield explicitly: with a fast client, "drain" fires in the same event-loop turn.
     await setImmediate();
     if (signal.aborted) return;
     chunk = "";
@@ -102,7 +102,7 @@ async function writeStream<T>(
   encode: (part: T) => string | Uint8Array,
 ): Promise<void> {
   response.writeHead(200, { "Content-Type": contentType });
-  // The client learns that its stream is open before there is anything to say.
+  // Send the headers now: the first data may come much later.
   response.flushHeaders();
   for await (const part of parts) {
     if (signal.aborted) break;

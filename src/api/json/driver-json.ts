@@ -2,7 +2,6 @@ import { makeDriver, type Driver } from "../../model/generated/types.ts";
 import { named, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
 import { text, textMap } from "./codec/values.ts";
 
-/** A driver by name, with its options. */
 export const driver: JsonCodec<Driver> = named(
   "Driver",
   record<Driver>(makeDriver, {

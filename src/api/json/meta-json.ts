@@ -18,7 +18,6 @@ import {
 import { NO_TIME, time } from "./time-json.ts";
 import { text, textMap, count } from "./codec/values.ts";
 
-/** The version that an update must name. */
 export const version: JsonCodec<Version> = named(
   "ObjectVersion",
   record<Version>(makeVersion, {
@@ -26,7 +25,7 @@ export const version: JsonCodec<Version> = named(
   }),
 );
 
-/** What every object begins with after its id. */
+/** Metadata fields common to all objects. */
 export interface MetaShape {
   readonly version: Version;
   readonly createdAt: Timestamp;
@@ -51,7 +50,7 @@ export function metaOf({ version: at, createdAt, updatedAt }: MetaShape): Meta {
   return makeMeta({ version: at, createdAt, updatedAt });
 }
 
-/** Name and labels stand among a spec's own members. Labels are always there. */
+/** The API inlines name and labels into the spec. `Labels` is always present. */
 export interface AnnotationsShape {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;

@@ -127,7 +127,7 @@ interface NetworkShape extends MetaShape {
   readonly ipam?: IPAMOptions | undefined;
 }
 
-/** A network as tasks show what they are attached to; `docker network` has a form of its own. */
+/** Network as embedded in a task's attachments. `docker network` uses a different format. */
 export const network: JsonCodec<Network> = named(
   "AttachedNetwork",
   mapped(

@@ -21,8 +21,8 @@ import {
 import { annotationsOf, metaFields, metaShape } from "./meta-json.ts";
 import { flag, listOf, text, textMap } from "./codec/values.ts";
 
-// `docker network` has another form for networks than tasks have for what they are on.
-// Source: Docker Engine API, Network and NetworkCreateRequest.
+// The format of `docker network`, which differs from that of task attachments. Source: Docker
+// Engine API, Network and NetworkCreateRequest.
 
 interface IpamShape {
   readonly driver: string;
@@ -54,7 +54,6 @@ const configFrom = record<{ readonly network: string }>((fields) => ({ network: 
   network: always("Network", text),
 });
 
-/** What `docker network create` asks for. */
 export interface NetworkCreateRequest {
   readonly name: string;
   readonly driver: string;
@@ -95,7 +94,6 @@ export const networkCreateRequest: JsonCodec<NetworkCreateRequest> = named(
   ),
 );
 
-/** What the cluster is asked for. */
 export function specOf(request: NetworkCreateRequest): NetworkSpec {
   const { name, labels, driver, options, enableIpv6, internal, attachable, ingress } = request;
   const from = request.configFrom?.network ?? "";
@@ -132,7 +130,7 @@ interface ResourceShape {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Containers of this node by their ids, as the engine tells of them. */
+/** Local containers by id, in the engine's format. */
 const containerMap: typeof textMap = { ...textMap, schema: () => ({ type: "object" }) };
 
 const resource: JsonCodec<ResourceShape> = named(
@@ -184,8 +182,7 @@ function shapeOf(network: Network | undefined): ResourceShape {
   };
 }
 
-/** A network of the cluster as `docker network` shows it. */
+/** Formats a swarm network for `docker network`. */
 export function networkResource(network: Network): Readonly<Record<string, unknown>> {
-  // A record is written as an object.
   return resource.write(shapeOf(network)) as Readonly<Record<string, unknown>>;
 }

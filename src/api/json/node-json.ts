@@ -60,7 +60,6 @@ const role = choice(ROLES, {
   caseless: true,
 });
 
-/** Whether a node takes new tasks, keeps those it has, or gives up all. */
 export const AVAILABILITIES = {
   active: NodeSpec_Availability.ACTIVE,
   pause: NodeSpec_Availability.PAUSE,
@@ -76,7 +75,7 @@ interface NodeSpecShape extends AnnotationsShape {
   readonly availability?: NodeSpec_Availability | undefined;
 }
 
-/** What the user wants of a node. An update is whole: role and availability must be said. */
+/** An update replaces the whole spec, so role and availability are required. */
 export const nodeSpec: JsonCodec<NodeSpec> = named(
   "NodeSpec",
   mapped(
@@ -100,7 +99,6 @@ export const nodeSpec: JsonCodec<NodeSpec> = named(
   ),
 );
 
-/** A node's trust, which is compared with the cluster's. */
 export const tlsInfo: JsonCodec<NodeTLSInfo> = named(
   "TLSInfo",
   record<NodeTLSInfo>(makeNodeTLSInfo, {
@@ -222,7 +220,6 @@ interface NodeShape extends MetaShape {
   readonly managerStatus?: ManagerStatus | undefined;
 }
 
-/** One machine of the cluster. */
 export const node: JsonCodec<Node> = named(
   "Node",
   mapped(

@@ -45,7 +45,7 @@ interface EndpointShape {
   readonly virtualIps: readonly Endpoint_VirtualIP[];
 }
 
-/** Stands for a spec that nobody gave, which is written as `{}`. */
+/** Sentinel for a missing spec, written as `{}`. */
 const NO_SPEC = makeEndpointSpec();
 const optionalSpec: JsonCodec<EndpointSpec> = {
   ...endpointSpec,
@@ -54,7 +54,6 @@ const optionalSpec: JsonCodec<EndpointSpec> = {
   write: (spec) => (spec === NO_SPEC ? {} : endpointSpec.write(spec)),
 };
 
-/** Where the service can be reached now. */
 const endpoint: JsonCodec<Endpoint> = named(
   "Endpoint",
   mapped(
@@ -134,7 +133,7 @@ interface ServiceShape extends MetaShape {
   readonly jobStatus?: JobStatus | undefined;
 }
 
-/** A service, with how far it is where somebody asked. */
+/** A service and, if requested, its task counts. */
 export interface ServiceView {
   readonly service: Service;
   readonly status?: ServiceStatus | undefined;

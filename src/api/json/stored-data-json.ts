@@ -80,7 +80,7 @@ interface ObjectShape<Spec> extends MetaShape {
   readonly spec: Spec;
 }
 
-/** A secret; what it holds is not in it where it comes from. */
+/** The Control service has already removed the secret's data. */
 export const secret: JsonCodec<Secret> = named(
   "Secret",
   mapped(

@@ -41,7 +41,6 @@ import {
   uint64IfSet,
 } from "./codec/values.ts";
 
-/** A model type of which an update says only some members. */
 type Patch<T> = { readonly [K in Exclude<keyof T, "unknownFields">]?: T[K] | undefined };
 
 const identity = <T>(fields: T): T => fields;
@@ -67,7 +66,10 @@ const externalCa: JsonCodec<ExternalCA> = record<ExternalCA>(makeExternalCA, {
   caCert: always("CACert", textBytes),
 });
 
-/** The signing certificate and key only go in: what came back with one of them would be half. */
+/**
+ * The signing certificate and key are write-only. Otherwise clients would send back a certificate
+ * without its key.
+ */
 const caConfig: JsonCodec<Patch<CAConfig>> = record<Patch<CAConfig>>(identity, {
   nodeCertExpiry: omitEmpty("NodeCertExpiry", duration),
   externalCas: omitEmpty("ExternalCAs", listOf(externalCa)),
@@ -76,7 +78,7 @@ const caConfig: JsonCodec<Patch<CAConfig>> = record<Patch<CAConfig>>(identity, {
   forceRotate: omitEmpty("ForceRotate", uint64),
 });
 
-/** A swarm's spec as a request gives it: what it does not say stays as it is. */
+/** Swarm spec from a request. Omitted fields keep their current values. */
 export interface SwarmSpec {
   readonly name?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
@@ -120,7 +122,9 @@ export const swarmSpec: JsonCodec<SwarmSpec> = named(
   }),
 );
 
-/** `base` with what `spec` says; zero says nothing where zero makes no sense, as with Docker. */
+/**
+ * Applies `spec` to `base`. As in Docker, zero means "unchanged" where it is not a valid setting.
+ */
 export function mergedSpec(spec: SwarmSpec, base: ClusterSpec): ClusterSpec {
   const annotations = makeAnnotations(base.annotations);
   return makeClusterSpec({
@@ -154,7 +158,7 @@ function mergedCa(ca: Patch<CAConfig>, base: CAConfig | undefined): CAConfig {
     externalCas: ca.externalCas ?? [],
     ...(ca.signingCaCert && { signingCaCert: ca.signingCaCert }),
     ...(ca.signingCaKey && { signingCaKey: ca.signingCaKey }),
-    // The number of the last change that was asked for: a client that leaves it out asks for none.
+    // Changing this counter starts a root rotation, so keep it if the client omits it.
     forceRotate: ca.forceRotate === undefined || ca.forceRotate === 0 ? last : ca.forceRotate,
   });
 }
@@ -162,7 +166,6 @@ function mergedCa(ca: Patch<CAConfig>, base: CAConfig | undefined): CAConfig {
 type Present<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
 
 function definedFields<T extends object>(patch: T | undefined): Present<T> {
-  // What is left has the types it had.
   return Object.fromEntries(
     Object.entries(patch ?? {}).filter(([, value]) => value !== undefined),
   ) as Present<T>;
@@ -215,7 +218,7 @@ const clusterShape: JsonCodec<SwarmShape> = record<SwarmShape>(
 
 export const clusterDescription = clusterShape.schema;
 
-/** The cluster as `docker info` shows it. */
+/** Formats the cluster for `docker info`. */
 export function clusterInfo(cluster: Cluster): Readonly<Record<string, unknown>> {
   const { defaultAddressPool } = cluster;
   const json = clusterShape.write({
@@ -228,10 +231,10 @@ export function clusterInfo(cluster: Cluster): Readonly<Record<string, unknown>>
     subnetSize: cluster.subnetSize,
     dataPathPort: cluster.vxlanUdpPort,
   });
-  return json as Readonly<Record<string, unknown>>; // A record is written as an object.
+  return json as Readonly<Record<string, unknown>>;
 }
 
-/** The cluster as a manager shows it, with the tokens that let others join. */
+/** Formats the cluster for `GET /swarm`, including the join tokens. */
 export function swarm(cluster: Cluster): Readonly<Record<string, unknown>> {
   const { worker = "", manager = "" } = cluster.rootCa?.joinTokens ?? {};
   return { ...clusterInfo(cluster), JoinTokens: { Worker: worker, Manager: manager } };

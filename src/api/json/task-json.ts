@@ -180,7 +180,7 @@ const shape: JsonCodec<TaskShape> = record<TaskShape>(
     id: always("ID", text),
     ...metaFields,
     ...annotationsFields,
-    // The tasks of a service have one spec.
+    // Tasks of a service share one spec object.
     spec: always("Spec", memoized(taskSpec)),
     serviceId: omitEmpty("ServiceID", text),
     slot: omitEmpty("Slot", count),
@@ -194,7 +194,6 @@ const shape: JsonCodec<TaskShape> = record<TaskShape>(
   },
 );
 
-/** One task, as its manager knows it. */
 export const task: JsonCodec<Task> = named(
   "Task",
   mapped(

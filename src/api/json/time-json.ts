@@ -7,7 +7,7 @@ import { text } from "./codec/values.ts";
 const MS_PER_S = 1000;
 const RFC3339 = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:\.(\d{1,9}))?(Z|[+-]\d{2}:\d{2})$/;
 
-/** A moment as RFC 3339 in UTC, the fraction without trailing zeros. */
+/** RFC 3339 timestamp in UTC, without trailing zeros in the fraction. */
 export const time: JsonCodec<Timestamp> = {
   read: (value, path) => {
     const input = text.read(value, path);
@@ -25,7 +25,7 @@ export const time: JsonCodec<Timestamp> = {
   schema: () => ({ type: "string", format: "date-time" }),
 };
 
-/** Objects that changed together show one second many times over. */
+/** One-entry cache: many objects in a list share the same second. */
 let lastSecond = { seconds: NaN, written: "" };
 
 function wholeSeconds(seconds: number): string {
@@ -36,5 +36,5 @@ function wholeSeconds(seconds: number): string {
   return lastSecond.written;
 }
 
-/** What a moment that nobody recorded is written as. Source: gogo protobuf, of a nil timestamp. */
+/** Written for a missing timestamp. Source: gogo protobuf's nil timestamp. */
 export const NO_TIME: Timestamp = { seconds: 0, nanos: 0 };

@@ -11,18 +11,17 @@ import type { LocalNetwork, LocalNetworks } from "./local-networks.ts";
 
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
-/** A network, of the cluster or of this node's engine. */
 export interface NetworkMatch {
   readonly id: string;
   readonly name: string;
-  /** One of the two is there. */
+  /** Exactly one of `swarm` and `local` is set. */
   readonly swarm?: Network;
   readonly local?: LocalNetwork;
-  /** The engine's id of that by which it carries the cluster's. */
+  /** Id of the engine network that backs the swarm network. */
   readonly carrier?: string | undefined;
 }
 
-/** The one network, the cluster's or the engine's, that `input` means. */
+/** Resolves `input` to exactly one swarm or local network. */
 export async function findNetwork(
   control: ControlCall,
   local: LocalNetworks | undefined,
@@ -35,7 +34,7 @@ export async function findNetwork(
   const networks = onlyLocal ? [] : await clusterNetworks(control, local, signal);
   const found: readonly NetworkMatch[] = [
     ...networks
-      // Every engine has these by itself, and shows its own.
+      // Prefer the engine's own predefined networks.
       .filter((each) => localNetworks.length === 0 || !isPredefined(each))
       .map((swarm) => {
         const { id } = swarm;
@@ -56,7 +55,10 @@ export async function allNetworks(
   return (await control(ControlService.ListNetworks, request, signal)).networks;
 }
 
-/** The cluster's networks; none where this node cannot say and the engine has its own to show. */
+/**
+ * Lists swarm networks. If the cluster is unavailable and the node has an engine, returns none so
+ * that local networks still work.
+ */
 export async function clusterNetworks(
   control: ControlCall,
   local: LocalNetworks | undefined,
@@ -71,7 +73,6 @@ export async function clusterNetworks(
   }
 }
 
-/** The one of the cluster's networks that `input` means. */
 export function pickNetwork(networks: readonly Network[], input: string): Network {
   return pickOne(
     networks.map((network) => ({ id: network.id, name: nameOf(network), network })),
@@ -79,7 +80,7 @@ export function pickNetwork(networks: readonly Network[], input: string): Networ
   ).network;
 }
 
-/** By its id, else by its name, else by the beginning of its id. */
+/** Matches by id, then by name, then by id prefix. */
 function pickOne<T extends { readonly id: string; readonly name: string }>(
   all: readonly T[],
   input: string,
@@ -98,7 +99,7 @@ export function nameOf({ spec }: Network): string {
   return spec?.annotations?.name ?? "";
 }
 
-/** What every engine has by itself: names for services only. */
+/** True for placeholders that let services refer to an engine's built-in networks. */
 export function isPredefined({ spec }: Network): boolean {
   return spec?.annotations?.labels[PREDEFINED_LABEL] === "true";
 }

@@ -16,8 +16,8 @@ import { badRequest } from "../api-error.ts";
 const NO_CIDR = "invalid CIDR block notation";
 
 /**
- * Refuses the addresses of a network that cannot be, all that is wrong at once. The texts are
- * Docker's: what it finds before its managers are asked. Source: moby api/types/network ValidateIPAM.
+ * Validates IPAM configs and reports all problems in one error. The texts are Docker's. Source:
+ * moby api/types/network ValidateIPAM.
  */
 export function checkAddresses(configs: readonly IPAMConfig[]): void {
   const problems = configs.flatMap(problemsOf);
@@ -84,7 +84,7 @@ function familyOf({ address }: IpSubnet): string {
   return isIpv4(address) ? "IPv4" : "IPv6";
 }
 
-/** With what is after the prefix, which `formatSubnet` leaves out. */
+/** Keeps the host bits, unlike `formatSubnet`. */
 function formatUnmasked({ address, prefixBits }: IpSubnet): string {
   return `${formatIp(address)}/${prefixBits - (isIpv4(address) ? 96 : 0)}`;
 }

@@ -2,19 +2,18 @@ import { ApiError } from "../api-error.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
 import { callEngine, type EngineResponse } from "../engine/call-engine.ts";
 
-/** On networks by which the engine carries one of the cluster's; its value is that one's id. */
+/** Marks an engine network that backs a swarm network. The value is the swarm network's id. */
 const SWARM_NETWORK_LABEL = "io.skein.network";
 
-/** A network of the engine's, in its own words. */
 export interface LocalNetwork {
   readonly id: string;
   readonly name: string;
-  /** The cluster's id, where this is how the engine carries one of the cluster's networks. */
+  /** Id of the swarm network that this network backs, if any. */
   readonly carries: string | undefined;
   readonly json: Readonly<Record<string, unknown>>;
 }
 
-/** The networks that a node's engine has by itself. Those of another swarm it may be in are not shown. */
+/** Networks of this node's engine. Hides those of any Docker swarm that the engine belongs to. */
 export class LocalNetworks {
   readonly #engine: LocalEngine;
 
@@ -22,7 +21,7 @@ export class LocalNetworks {
     this.#engine = engine;
   }
 
-  /** What the engine lists, asked with this path and query; nothing while it does not answer. */
+  /** Returns an empty list if the engine is unreachable. */
   async list(url: string, signal: AbortSignal): Promise<readonly LocalNetwork[]> {
     try {
       const { value } = await this.request("GET", url, signal);
@@ -45,8 +44,8 @@ export class LocalNetworks {
 }
 
 export function networkOf(value: unknown): LocalNetwork {
-  const json = (typeof value === "object" ? value : {}) as Readonly<Record<string, unknown>>; // JSON.
-  const labels = (json["Labels"] ?? {}) as Readonly<Record<string, unknown>>; // Texts by names.
+  const json = (typeof value === "object" ? value : {}) as Readonly<Record<string, unknown>>;
+  const labels = (json["Labels"] ?? {}) as Readonly<Record<string, unknown>>;
   const carries = labels[SWARM_NETWORK_LABEL];
   return {
     id: textOf(json["Id"]),

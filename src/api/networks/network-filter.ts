@@ -3,12 +3,10 @@ import type { Network } from "../../model/generated/types.ts";
 import { labelsIn, valuesOf, type Filters } from "../http/filters.ts";
 import { isPredefined, nameOf } from "./find-network.ts";
 
-/** The filters that lists of networks know. */
 export const NETWORK_FILTERS: readonly string[] = [
   ...["driver", "id", "label", "name", "scope", "type", "dangling", "idOrName"],
 ];
 
-/** Whether a list with these filters shows one of the cluster's networks. */
 export function matchesListFilters(network: Network, filters: Filters): boolean {
   const name = nameOf(network);
   const labels = network.spec?.annotations?.labels ?? {};
@@ -30,7 +28,7 @@ export function matchesListFilters(network: Network, filters: Filters): boolean 
   );
 }
 
-/** Whether a prune with these filters takes the network, if nobody uses it. */
+/** Applies the prune filters. Does not check whether the network is in use. */
 export function isPrunable(network: Network, filters: Filters): boolean {
   const labels = network.spec?.annotations?.labels ?? {};
   if (network.spec?.ingress === true || isPredefined(network)) return false;

@@ -10,10 +10,10 @@ import { ApiError, badRequest } from "../api-error.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 
-/** Modes that are no network's name. Source: moby api/types/container HostConfig. */
+/** Built-in values of `NetworkMode`. Source: moby api/types/container HostConfig. */
 const MODES = new Set(["", "default", "bridge", "host", "none", "nat"]);
 
-/** The networks that a container to be created names, the engine's or the cluster's. */
+/** Lists the local and swarm networks named in a container create request. */
 export function referencedNetworks(body: Json): readonly string[] {
   const mode = textOf(membersOf(body["HostConfig"])["NetworkMode"]);
   const named = [mode, ...Object.keys(endpointsOf(body))];
@@ -21,8 +21,8 @@ export function referencedNetworks(body: Json): readonly string[] {
 }
 
 /**
- * What the engine is asked for instead: it knows nothing of the cluster's networks, which the node's
- * agent joins the container to when it runs. `networks` are the cluster's by how `body` calls them.
+ * Moves swarm networks from a create request into a label, because the engine does not know them.
+ * The agent attaches the container once it runs. `networks` is keyed by the references in `body`.
  */
 export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Network>): Json {
   const host = membersOf(body["HostConfig"]);
@@ -36,7 +36,7 @@ export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Ne
   });
   const others = Object.entries(endpoints).filter(([reference]) => !networks.has(reference));
   const mode = textOf(host["NetworkMode"]);
-  // A network of the engine's own, or else its bridge: the way to the outside, as in Docker's swarm.
+  // Use a local network or the default bridge for outbound traffic, as Docker Swarm does.
   const otherMode = networks.has(mode) ? (others[0]?.[0] ?? "bridge") : mode;
   const before = parseRequestedNetworks(textOf(labels[NETWORK_REQUEST_LABEL]));
   return {
@@ -55,7 +55,7 @@ export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Ne
 
 function refuseUnjoinable(reference: string, { spec }: Network, endpoint: Json): void {
   if (spec?.attachable !== true) {
-    // Docker's words, which name the remedy to those who know them.
+    // Docker's message, followed by the remedy.
     const why = `network ${reference} not manually attachable`;
     throw new ApiError(
       403,
@@ -81,7 +81,7 @@ function endpointsOf(body: Json): Json {
   return membersOf(membersOf(body["NetworkingConfig"])["EndpointsConfig"]);
 }
 
-/** The engine says what is wrong with anything else. */
+/** Treats non-objects as empty and leaves validation to the engine. */
 export function membersOf(value: unknown): Json {
   return isRecord(value) ? value : {};
 }

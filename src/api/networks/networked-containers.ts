@@ -36,13 +36,13 @@ export interface NetworkedContainersDeps {
 
 const CREATE = /^(?:\/v[0-9.]+)?\/containers\/create$/;
 const START = /^((?:\/v[0-9.]+)?\/containers\/[^/]+)\/start$/;
-/** How long a container that runs is waited for to be on its networks, and how often it is looked at. */
+/** After this, a start request returns even if the container is not attached yet. */
 const ATTACH_TIMEOUT_MS = 5_000;
 const POLL_MS = 100;
 
 /**
- * Containers that clients run by themselves, on networks of the cluster: what the engine is asked for
- * names none of these, and whoever starts one is told so once it is on them.
+ * Supports standalone containers on swarm networks. Rewrites create requests, and delays start
+ * responses until the container is attached.
  */
 export class NetworkedContainers {
   readonly #deps: NetworkedContainersDeps;
@@ -53,7 +53,9 @@ export class NetworkedContainers {
     this.#local = new LocalNetworks(deps.engine);
   }
 
-  /** Answers the request; false, with nothing read of it, where it is about something else. */
+  /**
+   * Handles container create and start. Returns false for other requests, without reading the body.
+   */
   async pass(
     path: string,
     incoming: IncomingMessage,
@@ -72,7 +74,7 @@ export class NetworkedContainers {
     return true;
   }
 
-  /** What the engine is asked to create: byte for byte what came, unless that names a network of the cluster's. */
+  /** Returns the body to forward: byte-identical unless it names a swarm network. */
   async #createBody(incoming: IncomingMessage, signal: AbortSignal): Promise<Buffer> {
     const bytes = await readBody(incoming, CONTAINERS.bytes);
     const body = jsonIn(bytes);
@@ -85,7 +87,7 @@ export class NetworkedContainers {
     return Buffer.from(stringifyJson(withClusterNetworks(body, networks)));
   }
 
-  /** Undefined for a network of the engine's own, or for none: the engine knows what to say of these. */
+  /** Returns undefined for local and unknown networks, which the engine handles. */
   async #findClusterNetwork(reference: string, signal: AbortSignal): Promise<Network | undefined> {
     try {
       return (await findNetwork(this.#deps.control, this.#local, reference, signal)).swarm;
@@ -95,7 +97,10 @@ export class NetworkedContainers {
     }
   }
 
-  /** Workers know of the networks that they carry, and leave it to managers who may join them. */
+  /**
+   * Workers only know the networks that exist locally. The managers check later that the network is
+   * attachable.
+   */
   async #findOnWorker(reference: string, signal: AbortSignal): Promise<Network | undefined> {
     const localNetworks = await this.#local.list("/networks", signal);
     const backingNetwork = localNetworks.find(
@@ -114,7 +119,7 @@ export class NetworkedContainers {
     }
   }
 
-  /** Also where there is nothing to wait for any more: it has ended, or is gone. */
+  /** Also true if the container has exited or was removed. */
   async #isAttached(container: string, signal: AbortSignal): Promise<boolean> {
     const { engine } = this.#deps;
     const json = await callEngine(engine, { method: "GET", url: `${container}/json`, signal }).then(
@@ -130,7 +135,7 @@ export class NetworkedContainers {
   }
 }
 
-/** Anything else is for the engine to refuse. */
+/** Invalid JSON is left for the engine to reject. */
 function jsonIn(bytes: Buffer): Json {
   try {
     return membersOf(parseJson(bytes.toString("utf8"), CONTAINERS));

@@ -38,7 +38,7 @@ interface Deps {
 }
 
 /**
- * The cluster's networks and those of this node's engine, as `docker network` sees them.
+ * Routes of `docker network`, covering swarm and local networks.
  * Source: moby api/server/router/network, daemon/cluster/networks.go.
  */
 export function networkRoutes({ control, engine }: Deps): readonly ApiRoute[] {
@@ -111,7 +111,7 @@ async function remove(
   return { kind: "empty", status: 204 };
 }
 
-/** Removes what nobody uses: of this engine, and of the cluster where nothing depends on age. */
+/** Removes unused networks. Skips swarm networks if the request has an `until` filter. */
 async function prune(
   control: ControlCall,
   local: LocalNetworks,
@@ -128,16 +128,16 @@ async function prune(
         await control(ControlService.RemoveNetwork, removal, request.signal);
         removed.push(nameOf(network));
       } catch (error) {
-        if (!(error instanceof ApiError)) throw error; // In use, which is why it stays.
+        if (!(error instanceof ApiError)) throw error; // Skip networks that are in use.
       }
     }
   }
-  const report = value as { readonly NetworksDeleted?: readonly string[] | null }; // The engine's.
+  const report = value as { readonly NetworksDeleted?: readonly string[] | null };
   const all = [...(report.NetworksDeleted ?? []), ...removed];
   return json({ ...report, NetworksDeleted: all.length === 0 ? null : all });
 }
 
-/** The cluster's first. What the engine carries of the cluster's is shown once, as the cluster's. */
+/** Lists swarm networks first, and hides the engine networks that back them. */
 async function listNetworks(
   control: ControlCall,
   local: LocalNetworks | undefined,
@@ -174,7 +174,7 @@ async function inspect(
     return json((await local.request("GET", urlOf(request, found.id), signal)).value);
   const resource = networkResource(found.swarm);
   if (!found.carrier) return json(resource);
-  // Which containers of this node are on it, the engine knows.
+  // Only the engine knows which local containers are attached.
   const { value } = await local.request("GET", urlOf(request, found.carrier), signal);
   return json({ ...resource, Containers: networkOf(value).json["Containers"] ?? null });
 }
@@ -193,7 +193,7 @@ async function create(
   }
 }
 
-/** Some of what the cluster refuses, an engine refuses before it asks its swarm, in other words. */
+/** Docker detects these errors in the engine, so they have different statuses and no RPC prefix. */
 function asEngineError(error: unknown): ApiError | undefined {
   const message = messageOf(error);
   const reason = reasonOf(error);
@@ -202,7 +202,7 @@ function asEngineError(error: unknown): ApiError | undefined {
   return new ApiError(409, withoutRpcPrefix(message), { reason, cause: error });
 }
 
-/** Has every node that carries the network look at it. Not part of Docker's API. */
+/** Runs diagnostics on every node that uses the network. Not part of Docker's API. */
 function checkRoute(control: ControlCall, local: LocalNetworks | undefined): ApiRoute {
   return {
     method: "POST",
@@ -227,7 +227,7 @@ function checkRoute(control: ControlCall, local: LocalNetworks | undefined): Api
   };
 }
 
-/** The spec with the ids of the networks that it names. */
+/** Resolves the network references in a spec to ids. */
 export async function withNetworkIds(
   control: ControlCall,
   spec: ServiceSpec,
@@ -245,7 +245,7 @@ export async function withNetworkIds(
   };
 }
 
-/** A missing network is the spec's mistake, so it is not a 404 of the service. */
+/** Reports a missing network as 400, because 404 would suggest a missing service. */
 function targetOf(networks: readonly Network[], { target }: NetworkAttachmentConfig): Network {
   try {
     return pickNetwork(networks, target);
@@ -255,7 +255,7 @@ function targetOf(networks: readonly Network[], { target }: NetworkAttachmentCon
   }
 }
 
-/** An engine searches 15 s for a plugin before it rejects the request. */
+/** Fails early: the engine would search for the plugin for 15 s. */
 function checkDriverName(name: string): void {
   if (name === "" || PLUGIN_NAME.test(name)) return;
   throw new ApiError(404, `plugin ${JSON.stringify(shortened(name, 100))} not found`);
@@ -275,7 +275,7 @@ function refuseLocal({ name }: NetworkCreateRequest): never {
   );
 }
 
-/** The request's own path and query, with another id: the engine would not know the cluster's. */
+/** Replaces the network in the request URL with the engine's id for it. */
 function urlOf({ url }: ApiRequest, id: string): string {
   const [path = "", query] = url.split("?");
   const [version = ""] = /^\/v[0-9.]+(?=\/)/.exec(path) ?? [];

@@ -17,7 +17,7 @@ import { storedRoutes, type StoredCalls } from "./stored-data.ts";
 
 export const CONFIG_FILTERS = ["name", "id", "label"];
 
-/** Configs, as `docker config` sees them. Source: moby daemon/cluster/configs.go. */
+/** Routes of `docker config`. Source: moby daemon/cluster/configs.go. */
 export function configRoutes(control: ControlCall): readonly ApiRoute[] {
   return storedRoutes<ConfigSpec, Config>({
     noun: "config",

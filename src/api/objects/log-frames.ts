@@ -1,16 +1,15 @@
 import { LogStream, type LogMessage, type Timestamp } from "../../model/generated/types.ts";
 import { time } from "../json/time-json.ts";
 
-/** How the lines of a stream of logs look. */
 export interface LogFormat {
   readonly timestamps: boolean;
-  /** Put in front of each line what is known of it: task, service, node, the program's own labels. */
+  /** Prefixes each line with its task, service, node and log attributes. */
   readonly details: boolean;
-  /** Bytes as the programs wrote them, without the frames that tell streams apart. */
+  /** Omits the stream multiplexing headers. */
   readonly raw: boolean;
 }
 
-/** Where a line came from, as the first byte of its frame. Source: docker's stdcopy. */
+/** Stream ids in the first byte of a frame. Source: docker's stdcopy. */
 const STDOUT = 1;
 const STDERR = 2;
 const SYSTEM_ERROR = 3;
@@ -18,7 +17,7 @@ const HEADER_BYTES = 8;
 const LENGTH_AT = 4;
 const CONTEXT = "com.docker.swarm";
 
-/** A line of a program in Docker's stream of logs. Source: moby httputils WriteLogStream. */
+/** Encodes a log line in Docker's stream format. Source: moby httputils WriteLogStream. */
 export function lineFrame(message: LogMessage, format: LogFormat): Uint8Array {
   const { timestamps, details, raw } = format;
   const prefix =
@@ -29,7 +28,7 @@ export function lineFrame(message: LogMessage, format: LogFormat): Uint8Array {
   return frame(message.stream === LogStream.LOG_STREAM_STDERR ? STDERR : STDOUT, text);
 }
 
-/** What the daemon itself has to say: docker's command line prints it and gives up. */
+/** Encodes a daemon error. The Docker CLI prints it and exits. */
 export function errorFrame(text: string, { raw }: LogFormat): Uint8Array {
   const bytes = Buffer.from(text, "utf8");
   return raw ? bytes : frame(SYSTEM_ERROR, bytes);
@@ -43,7 +42,7 @@ function frame(stream: number, text: Uint8Array): Uint8Array {
   return framed;
 }
 
-/** RFC 3339 with all nine digits, so that lines stand in columns. */
+/** RFC 3339 with nine fractional digits, so that lines align. */
 function nanosecondTime(at: Timestamp = { seconds: 0, nanos: 0 }): string {
   const whole = String(time.write({ seconds: at.seconds, nanos: 0 })).replace(/Z$/, "");
   return `${whole}.${String(at.nanos).padStart(9, "0")}Z`;
@@ -61,7 +60,7 @@ function detailsOf({ context, attrs }: LogMessage): string {
     .join(",");
 }
 
-/** As Go's url.QueryEscape. */
+/** Equivalent to Go's url.QueryEscape. */
 function queryEscape(text: string): string {
   return encodeURIComponent(text)
     .replaceAll("%20", "+")

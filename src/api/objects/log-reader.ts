@@ -15,10 +15,10 @@ import type { Channel } from "../../system/rpc.ts";
 import { ControlService, LogsService } from "../../wire/generated/services.ts";
 import type { NodeControl } from "../node-control.ts";
 
-/** How long the cluster may be without a leader that sends logs before reading is given up. */
+/** Reading fails after this long without a leader. */
 const NO_LEADER_TIMEOUT_MS = 30_000;
 const RETRY_MS = 250;
-/** How often a reader makes sure that the manager it reads from still leads. */
+/** Interval for detecting a leader change. */
 const CHECK_MS = 2_000;
 /** Clocks of managers and workers may differ by this much. */
 const SKEW_MS = 5_000;
@@ -29,9 +29,9 @@ interface Deps {
 }
 
 /**
- * Reads logs through whichever manager leads. When the leader changes it subscribes with the next
- * one, from where it was: lines that come twice are passed over. Ends when the logs do; throws when
- * some could not be had, or when there is no leader for long. Ends silently once `signal` aborts.
+ * Streams logs from the leader. After a leader change, resumes from the last position and skips
+ * duplicates. Throws if logs are incomplete or no leader appears in time. Returns without an error
+ * when `signal` aborts.
  */
 export async function* readLogs(
   deps: Deps,
@@ -80,8 +80,8 @@ interface ResumeState {
 }
 
 /**
- * What to ask the next leader for. From the oldest line that was last of its task; where a task was
- * never heard of, all that it may have printed since, and what came twice is passed over.
+ * Resumes at the earliest of the tasks' last timestamps. If a task has sent nothing yet, goes back
+ * to the start of the request; the caller drops duplicates.
  */
 async function resumeOptions(
   { node }: Deps,
@@ -109,11 +109,11 @@ async function tasksOf(
     const { tasks } = await node.control().unary(ControlService.ListTasks, request, { signal });
     return tasks.filter(({ nodeId }) => nodeId !== "").map(({ id }) => id);
   } catch {
-    return []; // Still no leader: the next subscription says so.
+    return []; // Still no leader. The next subscription reports the error.
   }
 }
 
-/** Failures that an election, or a manager that went away, explains. */
+/** True for errors that an election or a lost manager can cause. */
 function isTransient(error: unknown): boolean {
   const code = errorCodeOf(error);
   return code === "unavailable" || code === "aborted" || code === "cancelled";
@@ -127,9 +127,7 @@ function noLeaderError(cause: unknown): OperationalError {
   );
 }
 
-/**
- * Ends a subscription whose manager leads no more: one that is cut off cannot say so itself.
- */
+/** Aborts the subscription when the leader changes, because a partitioned leader cannot end it. */
 function watchLeader({ node, clock }: Deps, channel: Channel, controller: AbortController): void {
   let seenMs = clock.monotonicMs();
   const check = (): void => {
@@ -150,6 +148,6 @@ function leaderOf(node: Deps["node"]): Channel | undefined {
   try {
     return node.control();
   } catch {
-    return undefined; // An election; the subscription may outlive it.
+    return undefined; // An election is in progress; the subscription may survive it.
   }
 }

@@ -35,7 +35,7 @@ interface Deps {
   readonly control: ControlCall;
 }
 
-/** Logs of services and tasks, as `docker service logs` reads them. Source: moby swarmLogs. */
+/** Routes of `docker service logs`. Source: moby swarmLogs. */
 export function logRoutes(deps: Deps): readonly ApiRoute[] {
   const { control } = deps;
   return [
@@ -91,7 +91,7 @@ async function* frames(
   { selector, options }: LogRequest,
   format: LogFormat,
 ): AsyncGenerator<Uint8Array> {
-  // Clients that ask for them get notices apart from the lines; to others they are lines as well.
+  // Notices use their own frame type on request, and are ordinary log lines otherwise.
   const separateNotices = lenientFlag(request, "notices");
   try {
     for await (const message of readLogs(deps, selector, options, request.signal)) {
@@ -106,20 +106,20 @@ async function* frames(
   } catch (error) {
     if (request.signal.aborted) return;
     if (!(error instanceof OperationalError || error instanceof ApiError)) throw error;
-    // The head of the answer is long gone: the stream itself says what is missing.
+    // The headers are already sent, so report the error in the stream.
     const { message } = { message: messageOf(fromControl(error)) };
     yield errorFrame(`Error grabbing logs: ${message}\n`, format);
   }
 }
 
-/** Something about the logs, from the managers, and no line of a program. */
+/** True for messages from the managers, as opposed to task output. */
 function isNotice({ stream: from }: LogMessage): boolean {
   return from === LogStream.LOG_STREAM_UNKNOWN;
 }
 
 /**
- * A notice as docker's command line can show it: it wants to name the task that each line is of,
- * so it becomes one of a task on the node that the notice is about.
+ * Attributes a notice to a task on the affected node, because the Docker CLI requires a task for
+ * every line.
  */
 async function asLine(
   control: ControlCall,
@@ -155,7 +155,7 @@ function optionsOf(request: ApiRequest): LogSubscriptionOptions {
   });
 }
 
-/** The wire counts from the end with negative numbers, of which -1 means no line; 0 means all. */
+/** The protocol encodes the last n lines as -(n + 1), and all lines as 0. */
 function tailOf(text: string): number {
   if (text === "" || text === "all") return 0;
   const lines = Number(text);
@@ -166,7 +166,7 @@ function tailOf(text: string): number {
   return -(lines + 1);
 }
 
-/** Unix time in seconds, with up to nine digits after the point. */
+/** Parses Unix seconds with up to nine fractional digits. */
 function sinceOf(text: string): Timestamp | undefined {
   if (text === "" || text === "0") return undefined;
   const [, seconds, fraction = ""] = /^(\d{1,12})(?:\.(\d{1,9}))?$/.exec(text) ?? [];

@@ -16,7 +16,6 @@ import { ControlService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 
-/** Ways to find objects of one kind. */
 interface Finder<T> {
   readonly kind: string;
   readonly byId: (id: string) => Promise<T | undefined>;
@@ -25,8 +24,8 @@ interface Finder<T> {
 }
 
 /**
- * The one object that `input` means: by its id, else by its whole name, else by the beginning of
- * its id. Source: moby daemon/cluster/helpers.go.
+ * Resolves `input` to one object: by id, then by name, then by id prefix. Source: moby
+ * daemon/cluster/helpers.go.
  */
 export async function lookUp<T>(finder: Finder<T>, input: string): Promise<T> {
   const exact = await finder.byId(input);
@@ -41,7 +40,6 @@ export async function lookUp<T>(finder: Finder<T>, input: string): Promise<T> {
   return only;
 }
 
-/** What `ask` gives; undefined where the cluster has no such object. */
 export async function ignoreNotFound<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call;
@@ -72,7 +70,7 @@ export function findService(
       makeListServicesRequest({ filters: makeListServicesRequest_Filters(filters) }),
       signal,
     ).then(({ services }) => services);
-  // What a list finds is asked for again where it must be shown with its defaults.
+  // Only GetService inserts defaults, so fetch a listed service again.
   const withDefaults = async (services: readonly Service[]): Promise<readonly Service[]> => {
     const [only] = services;
     if (!options.insertDefaults || only === undefined || services.length > 1) return services;

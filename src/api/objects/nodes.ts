@@ -36,7 +36,7 @@ const MEMBERSHIPS: ReadonlyMap<string, NodeSpec_Membership> = new Map([
 
 export const NODE_FILTERS = ["id", "label", "name", "node.label", "role", "membership"];
 
-/** Nodes, as `docker node` sees them. Source: moby daemon/cluster/nodes.go. */
+/** Routes of `docker node`. Source: moby daemon/cluster/nodes.go. */
 export function nodeRoutes(control: ControlCall): readonly ApiRoute[] {
   return [
     { method: "GET", path: "/nodes", handle: (request) => listNodes(control, request) },
@@ -93,7 +93,7 @@ async function updateNode(control: ControlCall, request: ApiRequest): Promise<Ap
   const spec = nodeSpec.read(await request.json(), "");
   const nodeVersion = makeVersion({ index: objectVersion(request, "node") });
   const current = await findNode(control, param(request, "id"), request.signal);
-  // The API does not speak of membership.
+  // The API does not expose membership, so preserve it.
   const membership = current.spec?.membership ?? spec.membership;
   await control(
     ControlService.UpdateNode,

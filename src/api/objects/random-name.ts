@@ -27,7 +27,7 @@ const BIRDS = [
   "turnstone", "wagtail", "warbler", "waxwing", "wheatear", "whimbrel", "whinchat", "wigeon",
 ] as const;
 
-/** A name for a service whose author gave it none. */
+/** Generates a name for an unnamed service. */
 export function randomName(prng: Prng): string {
   return `${prng.pick(ADJECTIVES)}_${prng.pick(BIRDS)}`;
 }

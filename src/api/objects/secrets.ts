@@ -17,7 +17,7 @@ import { storedRoutes, type StoredCalls } from "./stored-data.ts";
 
 export const SECRET_FILTERS = ["names", "name", "id", "label"];
 
-/** Secrets, as `docker secret` sees them. Source: moby daemon/cluster/secrets.go. */
+/** Routes of `docker secret`. Source: moby daemon/cluster/secrets.go. */
 export function secretRoutes(control: ControlCall): readonly ApiRoute[] {
   return storedRoutes<SecretSpec, Secret>({
     noun: "secret",

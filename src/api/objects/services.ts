@@ -45,7 +45,7 @@ interface Deps {
 
 export const SERVICE_FILTERS = ["name", "id", "label", "mode", "runtime"];
 
-/** Services, as `docker service` sees them. Source: moby daemon/cluster/services.go. */
+/** Routes of `docker service`. Source: moby daemon/cluster/services.go. */
 export function serviceRoutes({ control, entropy }: Deps): readonly ApiRoute[] {
   return [
     { method: "GET", path: "/services", handle: (request) => listServices(control, request) },
@@ -134,7 +134,10 @@ async function withStatus(
   return services.map((service) => ({ service, status: byService.get(service.id) }));
 }
 
-/** Names are drawn until one is free: few services are without a name. */
+/**
+ * Limits retries after a random name collides. Collisions are rare, because most services are
+ * named.
+ */
 const MAX_NAME_ATTEMPTS = 10;
 
 async function createService(
@@ -190,7 +193,7 @@ function rollbackOf(request: ApiRequest): UpdateServiceRequest_Rollback {
   return badRequest(`unrecognized rollback option ${word}`);
 }
 
-/** What clients never see must survive an update: the password for the registry. */
+/** Clients cannot read registry credentials, so an update without them keeps the stored ones. */
 function preserveRegistryAuth(
   spec: ServiceSpec,
   current: Service,
@@ -230,7 +233,7 @@ function registryAuth(request: ApiRequest): string {
 async function readSpec(control: ControlCall, request: ApiRequest): Promise<ServiceSpec> {
   const version: ApiVersion = request.version;
   const spec = withoutNewerThan(version, serviceSpec.read(await request.json(), ""));
-  // Managers answer a wrong constraint with the code for unknown errors, whose status is 500.
+  // Validate here to return 400. The managers' error has the code Unknown, which maps to 500.
   const constraints = parseConstraints(spec.task?.placement?.constraints ?? []);
   if (!constraints.ok) badRequest(`rpc error: code = Unknown desc = ${constraints.error}`);
   return withNetworkIds(control, spec, request.signal);

@@ -10,8 +10,8 @@ import { badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../http/api-version.ts";
 
 /**
- * The spec without what the client's version of the API did not have yet: an old client that sends
- * such a field does not know that it means something. Source: moby adjustForAPIVersion.
+ * Drops fields that are newer than the client's API version, because the client does not expect
+ * them to take effect. Source: moby adjustForAPIVersion.
  */
 export function withoutNewerThan(version: ApiVersion, spec: ServiceSpec): ServiceSpec {
   const task = spec.task && olderTask(version, spec.task);
@@ -64,7 +64,7 @@ function olderPrivileges(version: ApiVersion, privileges: Privileges): Privilege
   return { credentialSpec, selinuxContext, noNewPrivileges: false };
 }
 
-/** Refuses templates in data from clients that do not know that there are any. */
+/** Rejects templating on API versions that predate it. */
 export function refuseEarlyTemplating(
   version: ApiVersion,
   kind: "secret" | "config",

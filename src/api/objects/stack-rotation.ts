@@ -11,7 +11,7 @@ import {
 } from "../../model/labels/stack-labels.ts";
 import { ApiError } from "../api-error.ts";
 
-/** What secrets and configs have in common. */
+/** Fields common to secret and config specs. */
 export interface StoredSpec {
   readonly annotations?: Annotations | undefined;
   readonly data: Uint8Array;
@@ -23,7 +23,7 @@ export interface Stored<Spec extends StoredSpec> {
   readonly spec?: Spec | undefined;
 }
 
-/** How to reach the secrets, or the configs, of the cluster. */
+/** Operations that rotation needs on secrets or configs. */
 export interface StoredAccess<Spec extends StoredSpec, T extends Stored<Spec>> {
   readonly withLabels: (labels: Readonly<Record<string, string>>) => Promise<readonly T[]>;
   readonly create: (spec: Spec) => Promise<void>;
@@ -34,8 +34,8 @@ export interface StoredAccess<Spec extends StoredSpec, T extends Stored<Spec>> {
 }
 
 /**
- * What is stored under a name is in a stack the newest of its versions: `docker stack deploy` asks for
- * the name, and its services are to have what it last sent.
+ * Resolves the base name of a stack's secret or config to its newest version. `docker stack deploy`
+ * looks it up by that name and expects the data it last sent.
  */
 export async function newestVersion<Spec extends StoredSpec, T extends Stored<Spec>>(
   access: StoredAccess<Spec, T>,
@@ -48,7 +48,7 @@ export async function newestVersion<Spec extends StoredSpec, T extends Stored<Sp
   return versions.reduce((newest, each) => (isNewer(each, newest) ? each : newest), stored);
 }
 
-/** A list in which what was asked for by its whole name is the newest version, under that name. */
+/** Replaces each object listed in `names` with its newest version, shown under the base name. */
 export async function resolveNewestVersions<Spec extends StoredSpec, T extends Stored<Spec>>(
   access: StoredAccess<Spec, T>,
   found: readonly T[],
@@ -70,8 +70,8 @@ export async function resolveNewestVersions<Spec extends StoredSpec, T extends S
 }
 
 /**
- * Updates what is stored. Its data cannot change: where `docker stack deploy` sends other data, it is
- * made anew as a version of the old one, and versions that no service uses are removed but for the last.
+ * Updates a secret or config. Data is immutable, so if a stack sends new data, this creates a new
+ * version. Unused versions are removed, except for the previous one.
  */
 export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<Spec>>(
   access: StoredAccess<Spec, T>,
@@ -81,7 +81,8 @@ export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<S
   const { name, labels } = annotationsOf(current);
   const base = labels[BASE_LABEL] ?? name;
   const newAnnotations = spec.annotations ?? makeAnnotations();
-  // Who asked by the base's name knows nothing of versions.
+  // Clients that use the base name are unaware of versions, so preserve the version's name and
+  // labels.
   const isBase = newAnnotations.name === base;
   const versionLabels = Object.entries(labels).filter(([key]) =>
     [BASE_LABEL, DIGEST_LABEL].includes(key),
@@ -113,7 +114,7 @@ async function rotate<Spec extends StoredSpec, T extends Stored<Spec>>(
 ): Promise<void> {
   const own = annotationsOf(current);
   const base = own.labels[BASE_LABEL] ?? own.name;
-  // With the version before, so that going back to earlier data is a name of its own.
+  // Salt with the previous id, so that reverting to earlier data yields a new name.
   const digest = await slowDigest(spec.data, `${base} ${current.id}`);
   const labels = {
     ...spec.annotations?.labels,
@@ -126,7 +127,7 @@ async function rotate<Spec extends StoredSpec, T extends Stored<Spec>>(
   const older = versions.filter((each) => each.id !== current.id && isNewer(current, each));
   for (const { id } of older) {
     await access.remove(id).catch((error: unknown) => {
-      if (!(error instanceof ApiError)) throw error; // Refused: a service uses it.
+      if (!(error instanceof ApiError)) throw error; // Skip versions that a service still uses.
     });
   }
 }
@@ -144,7 +145,7 @@ function createdAt({ meta }: Stored<StoredSpec>): number {
   return seconds + nanos / 1e9;
 }
 
-/** Slow on purpose: it stands where those can see it who may not read a secret. */
+/** Uses scrypt because the digest is visible to users who may not read the secret. */
 function slowDigest(data: Uint8Array, salt: string): Promise<string> {
   return new Promise((resolve, reject) => {
     scrypt(data, salt, STACK_DIGEST_BYTES, (error, key) => {

@@ -23,7 +23,6 @@ import {
   type StoredSpec,
 } from "./stack-rotation.ts";
 
-/** By what secrets and configs are listed. */
 export interface StoredFilters {
   readonly names?: readonly string[];
   readonly namePrefixes?: readonly string[];
@@ -31,20 +30,20 @@ export interface StoredFilters {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** How to reach the secrets, or the configs, of the cluster for one request. */
+/** Control calls for secrets or configs, bound to one request. */
 export interface StoredCalls<Spec extends StoredSpec, T extends Stored<Spec>> {
   readonly get: (id: string) => Promise<T | undefined>;
   readonly list: (filters: StoredFilters) => Promise<readonly T[]>;
-  /** Gives the id. */
+  /** Returns the new id. */
   readonly create: (spec: Spec) => Promise<string>;
   readonly update: (id: string, index: number, spec: Spec) => Promise<void>;
   readonly remove: (id: string) => Promise<void>;
 }
 
-/** What tells secrets from configs. */
+/** The parts that differ between secrets and configs. */
 export interface StoredKind<Spec extends StoredSpec, T extends Stored<Spec>> {
   readonly noun: "secret" | "config";
-  /** The names of filters that clients may use. */
+  /** Allowed filter keys. */
   readonly filters: readonly string[];
   readonly spec: JsonCodec<Spec>;
   readonly form: JsonCodec<T>;
@@ -53,7 +52,7 @@ export interface StoredKind<Spec extends StoredSpec, T extends Stored<Spec>> {
   readonly annotated: StoredAccess<Spec, T>["annotated"];
 }
 
-/** The routes that secrets and configs have alike. Source: moby daemon/cluster/{secrets,configs}.go. */
+/** Routes shared by secrets and configs. Source: moby daemon/cluster/{secrets,configs}.go. */
 export function storedRoutes<
   Spec extends StoredSpec & { readonly templating?: Driver | undefined },
   T extends Stored<Spec>,
@@ -140,7 +139,6 @@ function access<Spec extends StoredSpec, T extends Stored<Spec>>(
   };
 }
 
-/** What the request's path names. */
 function find<Spec extends StoredSpec, T extends Stored<Spec>>(
   { noun, calls }: StoredKind<Spec, T>,
   request: ApiRequest,

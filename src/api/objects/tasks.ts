@@ -18,7 +18,7 @@ export const TASK_FILTERS = [
   ...["name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime"],
 ];
 
-/** Tasks, as `docker service ps` sees them. Source: moby daemon/cluster/tasks.go. */
+/** Routes of `docker service ps`. Source: moby daemon/cluster/tasks.go. */
 export function taskRoutes(control: ControlCall): readonly ApiRoute[] {
   const texts = new TextCache(task);
   return [

@@ -3,12 +3,12 @@ import { TLSSocket } from "node:tls";
 
 const MAX_CHARS = 200;
 
-/** Who a client is, as far as its connection says: a certificate's name, an address, or this machine. */
+/** Identifies a client for the audit log by certificate name and address. */
 export function clientName(socket: Socket): string {
   const { remoteAddress } = socket;
   if (remoteAddress === undefined) return "local socket";
   if (!(socket instanceof TLSSocket)) return remoteAddress;
-  // Of a client that showed no certificate it is an empty object, whatever Node.js's types say.
+  // Despite its type, the result is `{}` if the client sent no certificate.
   const { subject } = socket.getPeerCertificate() as { readonly subject?: { CN?: string } };
   const name = subject?.CN ?? "";
   return `${name.slice(0, MAX_CHARS)} at ${remoteAddress}`.trim();

@@ -20,12 +20,12 @@ export interface ContainerServerDeps {
   readonly log: Log;
 }
 
-/** Larger than what any exec is made of. */
+/** Limits the buffered body of an exec request. */
 const MAX_EXEC_BYTES = 1024 * 1024;
 
 /**
- * Answers what managers ask of this node's engine about a task's container. Each connection is for
- * one container; whatever else is asked over it is refused, and everything is written down.
+ * Forwards managers' container requests to this node's engine. Each connection is restricted to one
+ * container, and every request is written to the audit log.
  */
 export class ContainerServer {
   readonly #engine: LocalEngine;
@@ -38,7 +38,7 @@ export class ContainerServer {
     this.#engine = engine;
     this.#log = log;
     this.#audit = log.child("audit");
-    // It listens nowhere: connections are handed to it.
+    // Never listens; `serve` injects the connections.
     this.#server = createServer((request, response) => void this.#serve(request, response));
     this.#server.requestTimeout = 0;
     this.#server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -46,7 +46,7 @@ export class ContainerServer {
     });
   }
 
-  /** Serves one connection, and resolves when it is over. */
+  /** Serves one connection and resolves when it closes. */
   async serve(
     passage: ByteStreams & { readonly call: PassageCall },
     signal: AbortSignal,
@@ -57,7 +57,7 @@ export class ContainerServer {
     signal.addEventListener("abort", end, { once: true });
     try {
       await new Promise<void>((resolve) => {
-        socket.on("error", () => undefined); // "close" follows, and says the same.
+        socket.on("error", () => undefined); // Handled by the "close" event that follows.
         socket.on("close", resolve);
         this.#server.emit("connection", socket);
         if (signal.aborted) end();
@@ -73,7 +73,7 @@ export class ContainerServer {
       if (response.writableFinished) return;
       controller.abort(new OperationalError("cancelled", "The manager that asked went away"));
     });
-    response.on("error", () => undefined); // "close" follows, and says the same.
+    response.on("error", () => undefined); // Handled by the "close" event that follows.
     try {
       const { route, call } = this.#check(request);
       const body = route.action === "exec" ? await readBody(request, MAX_EXEC_BYTES) : undefined;
@@ -109,7 +109,9 @@ export class ContainerServer {
     }
   }
 
-  /** What is asked, if it may be: of the one container that the connection is for. */
+  /**
+   * Parses the request. Throws 403 unless it is an allowed action on this connection's container.
+   */
   #check(request: IncomingMessage): { readonly route: ContainerRoute; readonly call: PassageCall } {
     const call = this.#calls.get(request.socket);
     const route = parseContainerRoute(request.method ?? "", request.url ?? "/");
@@ -121,7 +123,7 @@ export class ContainerServer {
     return { route, call };
   }
 
-  /** What an exec runs; refused where it runs in another container. */
+  /** Returns the exec's command. Throws 403 if the exec belongs to another container. */
   async #commandOf(
     { kind, version, reference }: ContainerRoute,
     { containerId }: PassageCall,
@@ -130,7 +132,7 @@ export class ContainerServer {
     if (kind !== "exec") return undefined;
     const url = `${version}/exec/${reference}/json`;
     const { value } = await callEngine(this.#engine, { method: "GET", url, signal });
-    const exec = value as ExecJson; // As the engine tells it.
+    const exec = value as ExecJson;
     if (exec.ContainerID !== containerId) {
       throw new ApiError(403, `Exec ${reference} is not in the container that was asked for`);
     }
@@ -163,7 +165,7 @@ export class ContainerServer {
   }
 }
 
-/** What is read of an exec's description. */
+/** Subset of the engine's exec inspect response. */
 interface ExecJson {
   readonly ContainerID?: string;
   readonly ProcessConfig?: {

@@ -1,4 +1,4 @@
-/** What may be asked of a container on another node: nothing that its cluster decides for it. */
+/** Actions allowed on remote containers. Lifecycle actions are reserved for the orchestrator. */
 const CONTAINER_ACTIONS: Readonly<Record<string, readonly string[]>> = {
   archive: ["GET", "HEAD", "PUT"],
   attach: ["POST"],
@@ -21,20 +21,20 @@ const EXEC_ACTIONS: Readonly<Record<string, readonly string[]>> = {
 
 const PATH = /^((?:\/v[0-9.]+)?)\/(containers|exec)\/([^/]+)\/([a-z]+)$/;
 
-/** A request about a container, or about an exec in one, that may be on another node. */
+/** Parsed container or exec request that may be forwarded to another node. */
 export interface ContainerRoute {
   readonly method: string;
-  /** The version in front of the path, such as `/v1.47`; empty where there is none. */
+  /** Version prefix such as `/v1.47`, or empty. */
   readonly version: string;
   readonly kind: "containers" | "exec";
-  /** As the client wrote it, decoded. */
+  /** URL-decoded name or id. */
   readonly reference: string;
   readonly action: string;
-  /** With its question mark; empty where there is none. */
+  /** Includes the leading `?` unless empty. */
   readonly query: string;
 }
 
-/** Reads a request's line; undefined where it is about something else. */
+/** Returns undefined if the request cannot be forwarded to another node. */
 export function parseContainerRoute(method: string, url: string): ContainerRoute | undefined {
   const [path = "", ...rest] = url.split("?");
   const [, version = "", kind, reference = "", action = ""] = PATH.exec(path) ?? [];
@@ -49,13 +49,13 @@ export function parseContainerRoute(method: string, url: string): ContainerRoute
   return { method, version, kind, reference: decoded, action, query };
 }
 
-/** The same request of something else. */
+/** Rebuilds the URL with a different reference. */
 export function urlFor(route: ContainerRoute, reference: string): string {
   const { version, kind, action, query } = route;
   return `${version}/${kind}/${encodeURIComponent(reference)}/${action}${query}`;
 }
 
-/** What is written down of a request: which file, for `cp`, and nothing else of the query. */
+/** Drops the query, except for the file path of `docker cp`. */
 export function pathForAudit({ kind, reference, action, query }: ContainerRoute): string {
   const file = action === "archive" ? new URLSearchParams(query).get("path") : null;
   const path = `/${kind}/${reference}/${action}`;
@@ -66,6 +66,6 @@ function tryDecode(text: string): string | undefined {
   try {
     return decodeURIComponent(text);
   } catch {
-    return undefined; // The engine says what it makes of that.
+    return undefined; // Let the engine reject the invalid escape.
   }
 }

@@ -11,27 +11,29 @@ import { childController } from "../../system/async/deadline.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";
 
-/** Both directions of a connection that the cluster's own connections carry. */
+/** Bidirectional byte stream tunneled through the cluster's RPC connections. */
 export interface ByteStreams {
-  /** What comes from the other side, until it has no more. */
   readonly received: AsyncIterable<Uint8Array>;
-  /** Resolves when there is room for more. */
+  /** Applies backpressure: resolves when more data may be sent. */
   readonly send: (part: Uint8Array) => Promise<void>;
-  /** Says that nothing more follows. */
+  /** Closes the sending direction. */
   readonly finish: () => Promise<unknown>;
 }
 
-/** A way to the engine that has a task's container. */
+/** Tunnel to the engine that runs a task's container. */
 export interface OpenedPassage extends ByteStreams {
   readonly opened: PassageOpened;
-  /** Ends both directions where they are. */
+  /** Aborts both directions. */
   readonly giveUp: () => void;
 }
 
-/** Longer than the leader waits for the node. */
+/** Must exceed the leader's timeout for the node. */
 const OPEN_TIMEOUT_MS = 15_000;
 
-/** Asks the leader for a way to a container; it stays open until both sides end it or `signal` aborts. */
+/**
+ * Opens a passage to a container through the leader. It stays open until both sides finish or
+ * `parent` aborts.
+ */
 export async function openPassage(
   channel: Channel,
   clock: Clock,

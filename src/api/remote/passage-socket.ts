@@ -1,13 +1,10 @@
 import { Duplex } from "node:stream";
 import type { ByteStreams } from "./open-passage.ts";
 
-/** One message's worth: what carries it interleaves it with others. */
+/** Limits the message size, so that other streams on the connection can interleave. */
 const MAX_CHUNK_BYTES = 64 * 1024;
 
-/**
- * A passage as a socket, which HTTP can be spoken over: it reads no faster than it is read from, a
- * write is done when there is room for the next, and each half ends by itself.
- */
+/** Adapts a passage to a socket for HTTP, with backpressure and half-close. */
 export class PassageSocket extends Duplex {
   readonly #streams: ByteStreams;
   readonly #received: AsyncIterator<Uint8Array>;
@@ -29,7 +26,7 @@ export class PassageSocket extends Duplex {
         this.#isReading = false;
         this.push(next.done === true ? null : next.value);
       },
-      (error: unknown) => this.destroy(error as Error), // What is thrown is an error throughout.
+      (error: unknown) => this.destroy(error as Error),
     );
   }
 

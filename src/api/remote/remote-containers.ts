@@ -23,20 +23,18 @@ export interface RemoteContainersDeps {
   readonly node: Pick<NodeControl, "status" | "control">;
   readonly clock: Clock;
   readonly log: Log;
-  /** This node's own engine, which is asked first. */
+  /** Local engine, which is tried first. */
   readonly engine: EngineTransport | undefined;
 }
 
-/** Larger than what any exec is made of. */
+/** Limits the buffered body of an exec request. */
 const MAX_EXEC_BYTES = 1024 * 1024;
 
-/** Another node's engine, and where in it the container is. */
 interface RemoteTarget {
   readonly engine: RemoteEngine;
   readonly opened: PassageOpened;
 }
 
-/** A request, and what is known of whoever sent it. */
 interface ClientRequestInfo {
   readonly route: ContainerRoute;
   readonly client: string;
@@ -44,8 +42,8 @@ interface ClientRequestInfo {
 }
 
 /**
- * Requests about containers, wherever in the cluster they are: this node's engine is asked, and where
- * it has no such container, the engine of the node whose task it is. Each of these is written down.
+ * Routes container requests across the cluster. Tries the local engine first, then the node that
+ * runs the task. Remote requests are written to the audit log.
  */
 export class RemoteContainers {
   readonly #deps: RemoteContainersDeps;
@@ -56,12 +54,12 @@ export class RemoteContainers {
     this.#audit = deps.log.child("audit");
   }
 
-  /** Whether a request that the engine does not serve may be another node's. */
+  /** Only managers can reach containers on other nodes. */
   get isManager(): boolean {
     return this.#deps.node.status().controlAvailable;
   }
 
-  /** Answers the request. False, with nothing read of it, where there is no engine to answer it. */
+  /** Proxies the request. Returns false if no engine can handle it. */
   async pass(
     route: ContainerRoute,
     incoming: IncomingMessage,
@@ -114,7 +112,7 @@ export class RemoteContainers {
     }
   }
 
-  /** The same for a request that wants its connection for itself. */
+  /** Like `pass`, for upgrade requests. */
   async upgrade(
     route: ContainerRoute,
     incoming: IncomingMessage,
@@ -140,14 +138,14 @@ export class RemoteContainers {
       const next = target === localTarget ? openRemote : undefined;
       await passUpgrade(target, incoming, client, head, signal, next);
     } catch (error) {
-      client.on("error", () => undefined); // "close" follows, and says the same.
+      client.on("error", () => undefined); // Handled by the "close" event that follows.
       refuseUpgrade(client, error);
     } finally {
       remote?.engine.close();
     }
   }
 
-  /** A body that is a stream is sent but once: only where the container is. */
+  /** A streamed body can be sent only once, so check first that the container is local. */
   async #mayBeLocal(
     route: ContainerRoute,
     incoming: IncomingMessage,
@@ -165,7 +163,10 @@ export class RemoteContainers {
     }
   }
 
-  /** A way to the container, in place of `near`'s; undefined where the cluster has none, or cannot be asked. */
+  /**
+   * Connects to the container's node. Returns undefined if the container is unknown or there is no
+   * leader.
+   */
   async #open(
     info: ClientRequestInfo,
     signal: AbortSignal,
@@ -180,10 +181,10 @@ export class RemoteContainers {
     const target = exec ? { taskId: exec.taskId } : { container: route.reference };
     try {
       const passage = await openPassage(channel, clock, { ...target, client }, signal);
-      localResponse?.resume(); // What this node's engine says is of no use any more.
+      localResponse?.resume(); // Discard the local 404.
       this.#auditRequest(info, passage.opened);
       const socket = new PassageSocket(passage, passage.giveUp);
-      socket.on("error", () => undefined); // Whoever waits for an answer is told.
+      socket.on("error", () => undefined); // The HTTP request reports the error.
       return {
         opened: passage.opened,
         engine: new RemoteEngine(socket, passage.opened.hostname, clock),
@@ -201,7 +202,7 @@ export class RemoteContainers {
     try {
       return this.#deps.node.control();
     } catch {
-      return undefined; // Nobody leads: what this node's engine has said is all that is known.
+      return undefined; // No leader: fall back to the local response.
     }
   }
 
@@ -221,7 +222,7 @@ export class RemoteContainers {
   }
 }
 
-/** A body that may have to be sent twice, as it is not known yet who has the container. */
+/** Buffers a body that may have to be sent to both the local and a remote engine. */
 async function bufferBody(
   route: ContainerRoute,
   incoming: IncomingMessage,
@@ -236,14 +237,14 @@ function isStreamed({ action, method }: ContainerRoute, { headers }: IncomingMes
   return method === "PUT" || (headers["transfer-encoding"] !== undefined && action !== "exec");
 }
 
-/** Gives the client the id by which every manager finds the exec. */
+/** Replaces the engine's exec id with one that any manager can resolve. */
 async function respondWithExecId(
   upstream: IncomingMessage,
   taskId: string,
   response: ServerResponse,
 ): Promise<void> {
   const text = (await readBody(upstream, MAX_EXEC_BYTES)).toString("utf8");
-  const engineBody = JSON.parse(text) as { readonly Id?: string }; // As the engine answers with 201.
+  const engineBody = JSON.parse(text) as { readonly Id?: string };
   const body = { ...engineBody, Id: remoteExecId({ taskId, execId: engineBody.Id ?? "" }) };
   response.writeHead(201, { "Content-Type": "application/json" }).end(`${JSON.stringify(body)}\n`);
 }

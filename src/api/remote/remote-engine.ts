@@ -3,7 +3,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { EngineVersions, EngineTransport } from "../engine/engine-transport.ts";
 import type { PassageSocket } from "./passage-socket.ts";
 
-/** The way to another node's engine, for one request. */
+/** Single-use HTTP client for another node's engine. */
 export class RemoteEngine implements EngineTransport {
   readonly owner: string;
   readonly clock: Clock;
@@ -23,7 +23,7 @@ export class RemoteEngine implements EngineTransport {
     return this.request(options);
   }
 
-  /** Its own node puts what it is asked into a version that it speaks. */
+  /** The remote node negotiates the API version with its engine. */
   facts(): Promise<EngineVersions | undefined> {
     return Promise.resolve(undefined);
   }

@@ -11,8 +11,8 @@ import { findService, findTask, ignoreNotFound } from "../objects/lookup.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
 
 /**
- * Our own addition to Docker's API: `GET /skein/explain/{object}` says in sentences why a service or
- * a task is as it is. The object is found as elsewhere; a task also by `SERVICE.SLOT`.
+ * Skein extension that explains the state of a service or task. Besides the usual references, it
+ * accepts `SERVICE.SLOT`.
  */
 export function explainRoutes(control: ControlCall): readonly ApiRoute[] {
   return [
@@ -50,7 +50,7 @@ async function sentencesOf(
   return (await control(Explain, makeExplainRequest(ids), signal)).sentences;
 }
 
-/** `web.3`, as `service ps` prints tasks: the newest task of that place. */
+/** Resolves a name such as `web.3` to the newest task in that slot. */
 async function taskInSlot(
   control: ControlCall,
   input: string,

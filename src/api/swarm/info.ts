@@ -12,13 +12,13 @@ import { timestampOf } from "../../model/time.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-/** A cluster that is slow to answer must not keep `info` from saying what this node knows. */
+/** Short, so that `info` still reports local state when the cluster is slow. */
 const CLUSTER_TIMEOUT_MS = 5_000;
 
 const TWO_MANAGERS =
   "WARNING: a swarm of two managers cannot bear the loss of either: add a third, or demote one";
 
-/** What `docker info` shows: the engine's own answer where there is one, and this node's swarm. */
+/** Combines the engine's `/info` response with this node's swarm state. */
 export async function info(
   node: NodeControl,
   clock: Clock,
@@ -37,7 +37,7 @@ function asArray(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-/** Source of the members: moby api/types/swarm Info. */
+/** Source: moby api/types/swarm Info. */
 async function swarmSection(
   node: NodeControl,
   clock: Clock,
@@ -84,7 +84,7 @@ async function clusterSection(
   }
 }
 
-/** For a node without a Docker Engine: the same members, as far as they mean something. */
+/** Replaces the engine's response on nodes without a Docker Engine. */
 function ownInfo(node: NodeControl, clock: Clock): JsonObject {
   const host = node.host();
   return {

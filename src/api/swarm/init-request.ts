@@ -11,7 +11,7 @@ import { AVAILABILITIES } from "../json/node-json.ts";
 const DEFAULT_DATA_PATH_PORT = 4789;
 const DEFAULT_SUBNET_SIZE = 24;
 const DEFAULT_ADDRESS_POOL: readonly string[] = ["10.0.0.0/8"];
-/** Two addresses are the network's own. Source: moby daemon/cluster/swarm.go. */
+/** Each subnet reserves two addresses. Source: moby daemon/cluster/swarm.go. */
 const MAX_SUBNET_SIZE = 29;
 
 interface InitShape {
@@ -27,7 +27,7 @@ interface InitShape {
   readonly subnetSize: number;
 }
 
-/** Docker answers a word that it does not know with 500 here. */
+/** On init and join, Docker returns 500 for an unknown value. */
 const availability = choice(AVAILABILITIES, {
   empty: AVAILABILITIES.active,
   unknown: (word) => {
@@ -75,14 +75,13 @@ const unlockShape: JsonCodec<UnlockShape> = record<UnlockShape>(
 
 export const unlockBody = unlockShape.schema;
 
-/** The key that is to open a locked manager, as it was typed. */
 export function readUnlock(body: unknown): string {
   return unlockShape.read(body, "").unlockKey;
 }
 
 export const initBody = initShape.schema;
 
-/** Reads what a new cluster is to be. What this daemon cannot do is refused, not left out. */
+/** Parses an init request. Unsupported options are rejected, not ignored. */
 export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSpec): InitRequest {
   const fields = initShape.read(body, "");
   const { spec } = fields;
@@ -135,7 +134,7 @@ function checkedDataPathPort(port: number): number {
   return port;
 }
 
-/** A size says nothing without a pool. Source: moby daemon/cluster validateDefaultAddrPool. */
+/** The size is ignored without a pool. Source: moby daemon/cluster validateDefaultAddrPool. */
 function checkedPool(
   pools: readonly string[],
   size: number,
@@ -192,7 +191,6 @@ const joinShape: JsonCodec<JoinShape> = record<JoinShape>(
 
 export const joinBody = joinShape.schema;
 
-/** Reads which cluster to join, and as what. */
 export function readJoin(body: unknown): JoinRequest {
   const fields = joinShape.read(body, "");
   if (fields.remoteAddrs.length === 0) badRequest("at least 1 RemoteAddr is required to join");

@@ -31,7 +31,7 @@ interface Deps {
   readonly control: ControlCall;
 }
 
-/** The swarm itself, as `docker swarm` sees it. Source: moby daemon/cluster/swarm.go. */
+/** Routes of `docker swarm`. Source: moby daemon/cluster/swarm.go. */
 export function swarmRoutes({ node, control }: Deps): readonly ApiRoute[] {
   return [
     {
@@ -77,7 +77,7 @@ export function swarmRoutes({ node, control }: Deps): readonly ApiRoute[] {
       handle: async (request) => {
         const unlockKey = readUnlock(await request.json());
         if (node.status().localState !== "locked") {
-          node.control(); // Says that there is no swarm, where there is none.
+          node.control(); // Throws if this node is not a manager.
           throw new ApiError(409, "swarm is not locked");
         }
         if (await node.unlock(unlockKey, request.signal)) return OK;
@@ -87,7 +87,6 @@ export function swarmRoutes({ node, control }: Deps): readonly ApiRoute[] {
   ];
 }
 
-/** The cluster that this manager is part of. */
 export async function getCluster(control: ControlCall, signal: AbortSignal): Promise<Cluster> {
   const { clusters } = await control(
     ControlService.ListClusters,
@@ -110,7 +109,7 @@ async function join(node: NodeControl, request: ApiRequest): Promise<ApiResponse
     const message = messageOf(error);
     if (errorCodeOf(error) === "deadlineExceeded")
       throw new ApiError(503, message, { cause: error });
-    // Docker's node fails over its token, and the API says only that.
+    // Docker returns 500 for a malformed token.
     if (reasonOf(error) === "badToken")
       throw new ApiError(500, message, { reason: "badToken", cause: error });
     throw error;

@@ -13,7 +13,6 @@ interface Deps {
   readonly engine: LocalEngine | undefined;
 }
 
-/** The daemon itself: is it there, what does it speak, what is it part of. */
 export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[] {
   const ping = async (): Promise<ApiResponse> => {
     const versions = await engine?.facts();
@@ -55,7 +54,7 @@ function swarmHeader(node: NodeControl): string {
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-/** What `docker version` shows: the engine's components after our own. */
+/** Builds the `docker version` response, with Skein listed before the engine's components. */
 async function version(
   node: NodeControl,
   versions: EngineVersions | undefined,

@@ -26,7 +26,6 @@ export async function callUnary<Request, Response>(
       (error, response) => {
         release();
         if (error) reject(peer.errorOf(error, options.signal));
-        // Without an error there is a response.
         else resolve(response as Response);
       },
     );
@@ -50,7 +49,6 @@ export async function* readStream<Request, Response>(
   );
   const release = peer.watch(call, options.signal);
   try {
-    // The stream's items are what `decode` gave.
     for await (const message of call) yield message as Response;
   } catch (error) {
     throw peer.errorOf(error, options.signal);
@@ -67,10 +65,9 @@ export function writeStream<Request, Response>(
 ): ClientStream<Request, Response> {
   if (peer.isClosed) return { send: refuseClosed, finish: refuseClosed };
   const result = deferred<Response>();
-  result.promise.catch(() => undefined); // Told by `send` and `finish`; one given up on is nobody's.
+  result.promise.catch(() => undefined); // Reported by `send` and `finish`.
   let failure: Error | undefined;
   let hasResponse = false;
-  /** Those who wait for room. */
   const blockedSenders: (() => void)[] = [];
   const wakeAll = (): void => {
     for (const wake of blockedSenders.splice(0)) wake();
@@ -84,7 +81,6 @@ export function writeStream<Request, Response>(
     (error: grpc.ServiceError | null, response?: Response) => {
       release();
       if (error) fail(error);
-      // Without an error there is a response.
       else result.resolve(response as Response);
       hasResponse = true;
       wakeAll();
@@ -101,13 +97,13 @@ export function writeStream<Request, Response>(
   return {
     send: async (request) => {
       if (failure ?? options.signal.aborted) throw failure ?? cancelledBy(options.signal);
-      // A peer that has answered reads no more; what is still sent goes nowhere.
+      // The server stops reading once it has responded, so drop further messages.
       if (hasResponse || call.write(request)) return;
       await new Promise<void>((wake) => blockedSenders.push(wake));
-      if (failure) throw failure as Error; // Set while it waited.
+      if (failure) throw failure as Error; // May have been set during the wait.
     },
     finish: () => {
-      // One that is cancelled must not look finished.
+      // A cancelled stream must not appear complete to the server.
       if (!hasResponse && !options.signal.aborted) call.end();
       return result.promise;
     },

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { Http2SubchannelCall } from "@grpc/grpc-js/build/src/subchannel-call.js";
 import { assert } from "../../base/assert.ts";
 
-/** The part of grpc-js's call on a connection that is concerned. */
+/** Private members of grpc-js's `Http2SubchannelCall`. */
 interface CallInternals {
   readonly http2Stream: { readonly writableEnded: boolean; end: () => unknown };
   readonly serverEndedCall: boolean;
@@ -11,13 +11,11 @@ interface CallInternals {
 }
 
 /**
- * Lets the server see that a client's stream was cancelled. To cancel, grpc-js closes the HTTP/2
- * stream, and Node.js ends its sending half before it resets it: the server, ours or one in Go, may
- * take the stream for a finished one, such as a part of a snapshot for the whole. Here a stream that
- * is cancelled before its end is reset and nothing else.
+ * Patches grpc-js to cancel a client stream with only RST_STREAM. By default Node.js sends
+ * END_STREAM first, so a server (ours or Go's) could mistake a partial snapshot for a complete one.
  */
 export function cancelByReset(): void {
-  // Inside of grpc-js, checked here: its types call these members private.
+  // Private API; the assertion detects changes in grpc-js.
   const internals = Http2SubchannelCall.prototype as unknown as CallInternals;
   const { destroyHttp2Stream } = internals;
   assert(typeof destroyHttp2Stream === "function", "grpc-js cancels its calls in another way");

@@ -3,15 +3,15 @@ import { Http2SubchannelConnector } from "@grpc/grpc-js/build/src/transport.js";
 import { assert } from "../../base/assert.ts";
 
 /**
- * Limit for the TCP connection. The kernel would retry for two minutes, at growing intervals: a
- * peer that returned would be found up to a minute late.
+ * The kernel would retry for two minutes with backoff, and notice a recovered peer up to a minute
+ * late.
  */
 const TCP_CONNECT_MS = 3000;
-/** How long a peer may be silent during the TLS and HTTP/2 handshakes. */
+/** Idle timeout for the TLS and HTTP/2 handshakes. */
 const HANDSHAKE_IDLE_MS = 10_000;
 /**
- * Finds a peer that vanished while a stream was silent: ten probes after 10 s. Unlike HTTP/2 pings,
- * these are not counted by Docker's managers.
+ * Detects dead peers on idle streams: ten probes after 10 s. Docker's managers limit HTTP/2 pings,
+ * but not TCP probes.
  */
 const TCP_KEEPALIVE_MS = 10_000;
 
@@ -30,12 +30,11 @@ interface Connector {
 }
 
 /**
- * Ends connection attempts of grpc-js that get no answer, and those of channels that are closed.
- * grpc-js itself has no timeout for them: a peer that accepts the connection and then stays silent
- * would block the channel permanently, and each closed channel would leave its socket open.
+ * Patches grpc-js to abort connection attempts on timeout or channel close. Otherwise a peer that
+ * accepts but never responds blocks the channel permanently, and closed channels leak sockets.
  */
 export function limitConnecting(): void {
-  // Inside of grpc-js, checked here: its types call these members private.
+  // Private API; the assertion detects changes in grpc-js.
   const internals = Http2SubchannelConnector.prototype as unknown as Connector;
   const { connect: connectSession, tcpConnect } = internals;
   assert(typeof tcpConnect === "function", "grpc-js opens its connections in another way");
@@ -85,7 +84,7 @@ function openSocket(address: TcpSocketConnectOpts): {
       socket.setTimeout(HANDSHAKE_IDLE_MS);
       resolve(socket);
     });
-    socket.on("error", reject); // Stays: an error without a listener would end the process.
+    socket.on("error", reject); // Never removed: an unhandled error would crash the process.
   });
   return { socket, opened };
 }

@@ -2,7 +2,7 @@ import type grpc from "@grpc/grpc-js";
 import { OperationalError, REASON_HEADER, parseReason } from "../../base/errors.ts";
 import { codeOfStatus } from "../status.ts";
 
-/** A call's failure as our error; what the connection itself says is put in words and names the peer. */
+/** Converts a gRPC error. Connection errors get a readable message that names the peer. */
 export function errorOfStatus(
   error: unknown,
   address: string,
@@ -27,15 +27,14 @@ export function errorOfStatus(
   return new OperationalError(code, text, { reason: "tooLarge" });
 }
 
-/** The error of a call that its own caller gave up. */
 export function cancelledBy(signal: AbortSignal): OperationalError {
   return new OperationalError("cancelled", "The call was cancelled", { cause: signal.reason });
 }
 
-/** How gRPC begins when there is no connection; the reason follows. */
+/** Prefixes of grpc-js's connection errors. */
 const CONNECTION_ERROR = /^(No connection|Connection dropped|Name resolution failed)/;
 
-/** Error of gRPC for Node.js and for Go. */
+/** Matches both grpc-js and grpc-go. */
 const TOO_LARGE = /received message larger than max \((\d+) vs\.? (\d+)\)/i;
 
 const DESCRIPTIONS: readonly (readonly [RegExp, string])[] = [

@@ -3,9 +3,8 @@ import type grpc from "@grpc/grpc-js";
 import { OperationalError } from "../../base/errors.ts";
 import { errorOfStatus } from "./failures.ts";
 
-/** What is shown to a peer, and how it is dialed with that. */
 export interface Connector {
-  /** The same object as long as nothing has changed. */
+  /** Must return the same object until the credentials change. */
   readonly credentials: () => grpc.ChannelCredentials;
   readonly connect: (credentials: grpc.ChannelCredentials) => grpc.Client;
 }
@@ -14,7 +13,6 @@ interface Call {
   cancel(): void;
 }
 
-/** A connection, made with the credentials of its time. */
 interface Connection {
   readonly credentials: grpc.ChannelCredentials;
   readonly client: grpc.Client;
@@ -22,15 +20,15 @@ interface Connection {
 }
 
 /**
- * A way to one peer, for as long as it is open. Once credentials have been renewed new calls go over
- * another connection: whatever reconnects shows what it was made with, which a peer refuses when it
- * has expired or the cluster's root has changed. Calls under way stay where they are.
+ * gRPC client for one peer. Opens a new connection when the credentials change, because gRPC would
+ * reconnect with the old certificate, which may be expired or untrusted. In-flight calls stay on
+ * the old connection.
  */
 export class PeerClient {
   readonly address: string;
   readonly #connector: Connector;
   #connection: Connection;
-  /** Connections with calls that began before credentials were renewed. */
+  /** Connections with old credentials that still have open calls. */
   readonly #draining = new Set<Connection>();
   #isClosed = false;
 
@@ -40,12 +38,12 @@ export class PeerClient {
     this.#connection = this.#connect(connector.credentials());
   }
 
-  /** Whether calls must be refused: gRPC would throw an error of its own. */
+  /** Check before each call: a closed gRPC client throws synchronously. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
 
-  /** What the next call is made with; it is to be watched at once. */
+  /** Client for the next call. Pass that call to `watch` before any await. */
   get client(): grpc.Client {
     const credentials = this.#connector.credentials();
     if (credentials !== this.#connection.credentials) {
@@ -57,11 +55,11 @@ export class PeerClient {
     return this.#connection.client;
   }
 
-  /** Cancels the call when `signal` aborts or the way is closed; gives what ends the watch. */
+  /** Cancels the call when `signal` aborts or this client closes. Returns a cleanup function. */
   watch(call: Call, signal: AbortSignal): () => void {
     const connection = this.#connection;
     const cancel = (): void => call.cancel();
-    setMaxListeners(0, signal); // Any number of calls may share one.
+    setMaxListeners(0, signal); // Many calls may share one signal.
     if (signal.aborted) cancel();
     else signal.addEventListener("abort", cancel, { once: true });
     connection.calls.add(call);
@@ -73,7 +71,6 @@ export class PeerClient {
     };
   }
 
-  /** A call's failure as our error. */
   errorOf(error: unknown, signal: AbortSignal): OperationalError {
     const failure = errorOfStatus(error, this.address, signal);
     return this.#isClosed && failure.code === "cancelled" && !signal.aborted
@@ -81,7 +78,7 @@ export class PeerClient {
       : failure;
   }
 
-  /** Ends every call under way, and the connection. */
+  /** Cancels all calls and closes all connections. */
   close(): void {
     this.#isClosed = true;
     const connections = [this.#connection, ...this.#draining];

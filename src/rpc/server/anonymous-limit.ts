@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 
 /**
- * Limits the connections of one address that have not shown a valid certificate, so that no host uses up the file
- * descriptors of a manager. Many new nodes may share an address.
+ * Limits unauthenticated connections per address, so that one host cannot exhaust the manager's
+ * file descriptors. Many joining nodes may share an address.
  */
 export class AnonymousLimit {
   readonly #max: number;
@@ -12,7 +12,10 @@ export class AnonymousLimit {
     this.#max = max;
   }
 
-  /** Counts a new connection until it closes or is certified; false when its address has too many. */
+  /**
+   * Counts the connection until it closes or authenticates. Returns false if its address is at the
+   * limit.
+   */
   admit(socket: Socket): boolean {
     const { remoteAddress = "", remotePort = 0 } = socket;
     const ports = this.#portsByAddress.get(remoteAddress) ?? new Set();
@@ -22,7 +25,7 @@ export class AnonymousLimit {
     return true;
   }
 
-  /** The connection is a member's: it no longer counts. */
+  /** Stops counting the connection against the limit. */
   markAuthenticated({ remoteAddress = "", remotePort = 0 }: Socket): void {
     this.#release(remoteAddress, remotePort);
   }

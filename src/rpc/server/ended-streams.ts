@@ -9,11 +9,11 @@ type StreamHandler = (
 ) => void;
 
 /**
- * Ignores calls that the caller cancelled before the server saw them. To answer an unknown method or content type,
- * grpc-js writes to the stream at once; if the stream has ended, that throws an exception which nothing catches.
+ * Ignores calls that were cancelled before the server saw them. For an unknown method or content
+ * type, grpc-js would write to the closed stream and throw an uncaught exception.
  */
 export function ignoreEndedStreams(server: grpc.Server): void {
-  // Inside of grpc-js, checked here: its types call the method private.
+  // Private API; the assertion detects changes in grpc-js.
   const internals = server as unknown as { _streamHandler: StreamHandler };
   const handle = internals._streamHandler;
   assert(typeof handle === "function", "grpc-js handles its streams in another way");

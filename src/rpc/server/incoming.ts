@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type grpc from "@grpc/grpc-js";
 
-/** So many messages may wait for their reader here, besides the sixteen that grpc-js lets wait. */
+/** Reading pauses at this many messages. grpc-js buffers another 16. */
 const MAX_BUFFERED = 4;
 
 interface Reader<T> {
@@ -10,10 +10,9 @@ interface Reader<T> {
 }
 
 /**
- * What a client's stream brings, for one reader, which has to come back before more than a few are
- * taken. Ends when the caller has ended it; throws `signal`'s reason when it was cut short, or why a
- * message could not be decoded. Node.js's own iterator of a stream would take twice as long to hand a
- * message over, and each frame between managers comes this way.
+ * Iterates over a client stream for a single reader, with backpressure. Throws the abort reason or
+ * a decoding error. Twice as fast as Node.js's stream iterator, which matters because all Raft
+ * traffic passes through it.
  */
 export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
   readonly #call: grpc.ServerReadableStream<Buffer, Buffer>;
@@ -41,7 +40,7 @@ export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
   next(): Promise<IteratorResult<T, undefined>> {
     if (!this.#started) this.#start();
     if (this.#buffer.length > 0) {
-      const value = this.#buffer.shift() as T; // There was one.
+      const value = this.#buffer.shift() as T;
       if (this.#buffer.length === 0 && this.#call.isPaused()) this.#call.resume();
       return Promise.resolve({ done: false, value });
     }
@@ -51,7 +50,6 @@ export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
     });
   }
 
-  /** The reader wants no more. */
   async return(): Promise<IteratorResult<T, undefined>> {
     this.#finish("finished");
     this.#call.destroy();
@@ -63,12 +61,12 @@ export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
     const call = this.#call;
     const onAbort = (): void => {
       this.#finish({ error: this.#signal.reason });
-      // A stream whose caller has gone away would never end by itself.
+      // The stream would otherwise stay open after the caller disconnects.
       call.destroy();
     };
     let ended = false;
-    // Node.js ends a stream that was broken off like one that was finished, and says a moment later
-    // that it was not.
+    // Node.js emits "end" even for a reset stream and reports the reset just afterwards, so wait
+    // one turn.
     const settle = async (): Promise<void> => {
       await setImmediate();
       this.#finish(ended ? "finished" : { error: new Error("The caller's stream was broken off") });
@@ -79,7 +77,7 @@ export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
       void settle();
     });
     call.once("close", () => void settle());
-    // For good: an error that nobody listens to would end the process.
+    // Never removed: an unhandled error would crash the process.
     call.on("error", (error) => this.#finish({ error }));
     this.#signal.addEventListener("abort", onAbort, { once: true });
     if (this.#signal.aborted) onAbort();
@@ -101,7 +99,7 @@ export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
     else if (this.#buffer.push(value) >= MAX_BUFFERED) this.#call.pause();
   }
 
-  /** The first to say how it ends is believed; what waits is still read where it ended in peace. */
+  /** The first outcome wins. Buffered messages stay readable only after a clean end. */
   #finish(end: { readonly error: unknown } | "finished"): void {
     if (this.#end) return;
     this.#end = end;

@@ -9,7 +9,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { Identity } from "../../system/rpc.ts";
 import type { Peer } from "../authorize.ts";
 
-/** Finds connections whose other end vanished without a word: 10 s of silence, then ten probes. */
+/** Detects dead peers: ten probes after 10 s of inactivity. */
 const TCP_KEEPALIVE_MS = 10_000;
 
 interface CertifiedPeer {
@@ -19,22 +19,22 @@ interface CertifiedPeer {
   readonly socket: TLSSocket;
 }
 
-/** Who is at the other end of each connection, found out once, when it is made. */
+/** Identifies the peer of each connection once, after the TLS handshake. */
 export class Peers {
   readonly #clock: Clock;
   readonly #sockets = new Set<TLSSocket>();
   readonly #certified = new WeakMap<object, CertifiedPeer>();
-  /** Why a peer's certificate counts for nothing, by its address: for the error's text only. */
+  /** Certificate problems by peer address. Used only in error messages. */
   readonly #refusals = new Map<string, string>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Takes note of a new connection. Says whom the peer is certified as, if it is. */
+  /** Registers a connection. Returns the peer's identity, or the problem with its certificate. */
   add(socket: TLSSocket): { readonly identity?: Identity; readonly refusal?: string } {
     socket.setKeepAlive(true, TCP_KEEPALIVE_MS);
-    socket.on("error", () => undefined); // Its calls fail and say so; there is nobody else to tell.
+    socket.on("error", () => undefined); // The connection's calls report the error.
     this.#sockets.add(socket);
     const address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
     socket.once("close", () => {
@@ -42,7 +42,7 @@ export class Peers {
       this.#refusals.delete(address);
     });
     const certificate = socket.getPeerCertificate();
-    // Node.js gives an empty object where the peer has shown nothing.
+    // Node.js returns `{}` if the peer sent no certificate.
     if (Object.keys(certificate).length === 0) return {};
     const identity = identityOfSubject(certificate.subject);
     const refusal = refusalOf(socket, identity);
@@ -50,7 +50,7 @@ export class Peers {
       const notAfterMs = Date.parse(certificate.valid_to);
       const issuedAtMs = Date.parse(certificate.valid_from) + BACKDATED_MS;
       this.#certified.set(certificate, { identity, issuedAtMs, notAfterMs, socket });
-      // gRPC asks at every call; decoding it each time would cost more than the call.
+      // Cache the certificate: gRPC reads it on every call, and decoding costs more than the call.
       Object.defineProperty(socket, "getPeerCertificate", { value: () => certificate });
       return { identity };
     }
@@ -58,26 +58,26 @@ export class Peers {
     return { ...(refusal === undefined ? {} : { refusal }) };
   }
 
-  /** Whom a call comes from. Cuts a connection that has outlived its peer's certificate. */
+  /** Identifies the caller. Closes the connection if its certificate has expired. */
   callerOf(
     call: Pick<grpc.ServerUnaryCall<never, never>, "getAuthContext">,
   ): Pick<Peer, "caller" | "issuedAtMs"> {
-    // Shown by gRPC only when the cluster's root vouched for it in the handshake.
+    // gRPC exposes the certificate only if the handshake verified it.
     const certificate = call.getAuthContext().sslPeerCertificate;
     const peer = certificate && this.#certified.get(certificate);
     if (!peer) return { caller: undefined, issuedAtMs: undefined };
     const { identity: caller, issuedAtMs } = peer;
     if (this.#clock.wallMs() <= peer.notAfterMs) return { caller, issuedAtMs };
-    peer.socket.destroy(); // A peer that has renewed its certificate comes back with the new one.
+    peer.socket.destroy(); // Forces the peer to reconnect with its renewed certificate.
     throw new OperationalError("unauthenticated", "The caller's certificate has expired");
   }
 
-  /** Why the caller's certificate was not accepted, where it showed one. */
+  /** Returns the problem with the caller's certificate, if it was rejected. */
   refusalOf(call: Pick<grpc.ServerUnaryCall<never, never>, "getPeer">): string | undefined {
     return this.#refusals.get(call.getPeer());
   }
 
-  /** Cuts connections of peers that the cluster's root does not vouch for any more. */
+  /** Closes connections whose certificates do not chain to `rootPem`. */
   closeUntrusted(rootPem: string): void {
     for (const socket of this.#sockets) {
       if (!socket.authorized) continue;
@@ -94,7 +94,7 @@ function refusalOf(socket: TLSSocket, identity: Identity | undefined): string | 
   if (socket.authorized) {
     return identity ? undefined : "the certificate names no node of a cluster";
   }
-  // An error's code, though Node.js types it as an Error.
+  // This is an error code string, although it is typed as Error.
   switch (String(socket.authorizationError)) {
     case "CERT_HAS_EXPIRED":
       return "the certificate has expired";
@@ -105,10 +105,10 @@ function refusalOf(socket: TLSSocket, identity: Identity | undefined): string | 
   }
 }
 
-/** The peer's certificate and those above it, as it sent them. */
+/** Returns the peer's certificate chain in PEM. */
 function chainOf(socket: TLSSocket): string {
-  // The class's own method, not the short answer that `add` has put before it. With `true` it gives
-  // the detailed form, which Node.js's types do not say of a call like this one.
+  // Bypass the cached override from `add`. The cast is needed because `call` loses the overload for
+  // detailed certificates.
   let certificate = TLSSocket.prototype.getPeerCertificate.call(socket, true) as
     DetailedPeerCertificate | undefined;
   const seen = new Set<string>();
@@ -117,17 +117,17 @@ function chainOf(socket: TLSSocket): string {
     seen.add(certificate.fingerprint256);
     const body = certificate.raw.toString("base64");
     chain.push(`-----BEGIN CERTIFICATE-----\n${body}\n-----END CERTIFICATE-----\n`);
-    // The last one is its own issuer, or has none.
+    // The chain ends with a self-signed certificate or a missing issuer.
     certificate = certificate.issuerCertificate;
   }
   return chain.join("");
 }
 
-/** A peer's `host:port` as gRPC writes it, as others can dial it. */
+/** Normalizes gRPC's peer address: unmaps IPv4 and puts IPv6 in brackets. */
 export function dialableAddress(peer: string): string {
   const at = peer.lastIndexOf(":");
   const [host, port] = [peer.slice(0, at), peer.slice(at + 1)];
-  if (!host.includes(":")) return peer; // Nearly always, and this is asked at every call.
+  if (!host.includes(":")) return peer; // Fast path for IPv4: this runs on every call.
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host);
   if (mapped) return `${mapped[1] ?? ""}:${port}`;
   return isIPv6(host) ? `[${host}]:${port}` : peer;

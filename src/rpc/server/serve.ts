@@ -25,18 +25,19 @@ export interface GrpcService {
   readonly implementation: grpc.UntypedServiceImplementation;
 }
 
-/** What the calls of one server share. */
 export interface ServerState {
   readonly rule: AuthorizationRule;
   readonly peers: Peers;
   readonly log: Log;
-  /** Aborts when the server stops, with the reason that callers are given. */
+  /** Aborts on shutdown, with the error to send to callers. */
   readonly stopping: AbortSignal;
-  /** For each open stream: ends it if its caller may not make the call any more. */
+  /** One callback per open stream, which ends the stream if it is no longer authorized. */
   readonly rechecks: Set<() => void>;
 }
 
-/** The routes as gRPC services of raw bytes, so that what cannot be decoded is answered by us. */
+/**
+ * Exposes routes as raw-byte gRPC services, so that decoding errors get our own status and message.
+ */
 export function serviceOf(routes: readonly Route[], state: ServerState): readonly GrpcService[] {
   return routes.map((route) => {
     const name = route.method.path;
@@ -56,7 +57,7 @@ export function serviceOf(routes: readonly Route[], state: ServerState): readonl
   });
 }
 
-/** A gRPC handler for a route; the casts follow the method's kind, which its handler is made for. */
+/** The casts are safe: a route's handler always matches its method's kind. */
 function handlerOf({ method, handler }: Route, state: ServerState): grpc.UntypedHandleCall {
   switch (method.kind) {
     case "unary":
@@ -94,11 +95,11 @@ function serveServerStream(
     inContext(call, method, state, async (context) => {
       const request = method.request.decode(call.request);
       for await (const message of handler(request, context)) {
-        // A slow reader holds the handler back.
+        // Apply backpressure to the handler.
         if (!call.write(toBuffer(method, message))) await once(call, "drain", context);
         context.signal.throwIfAborted();
       }
-      context.signal.throwIfAborted(); // A handler may end in silence when it is told to stop.
+      context.signal.throwIfAborted(); // An aborted handler may return without throwing.
     }).then(
       () => call.end(),
       (error: unknown) => call.emit("error", statusOf(error, method.path, state.log)),
@@ -113,8 +114,8 @@ function serveClientStream(
 ): grpc.handleClientStreamingCall<Buffer, Buffer> {
   return (call, respond) => {
     inContext(call, method, state, async (context) => {
-      // Until it hears from us, grpc-js keeps what it has sent, up to a megabyte a stream and a page
-      // for each message: a link between managers lives for months.
+      // A grpc-js client retains sent messages until it receives headers: up to 1 MB per stream,
+      // plus a page per message. Streams between managers stay open for months.
       call.sendMetadata(new grpc.Metadata());
       const decode = (bytes: Buffer): unknown => method.request.decode(bytes);
       return toBuffer(
@@ -128,7 +129,7 @@ function serveClientStream(
   };
 }
 
-/** Finds out who calls, checks that they may, and does `work` for them. */
+/** Authenticates and authorizes the caller, then runs `work`. */
 async function inContext<T>(
   call: AnyCall,
   method: AnyMethod,
@@ -150,13 +151,13 @@ async function inContext<T>(
     const reason = revocationError(method, peer, metadata, rule);
     if (reason) controller.abort(reason);
   };
-  const stop = (): void => controller.abort(stopping.reason as Error); // See `Serving`.
+  const stop = (): void => controller.abort(stopping.reason as Error);
   const onCancelled = (): void =>
     controller.abort(new OperationalError("cancelled", "The caller went away"));
-  // Each kind of call types its own events; this one they share.
+  // All call types emit this event, but their typings are incompatible.
   (call as EventEmitter).once("cancelled", onCancelled);
   if (call.cancelled) onCancelled();
-  // A unary call may end in peace for as long as the server waits.
+  // Unary calls may finish during the shutdown grace period.
   if (method.kind !== "unary") {
     if (stopping.aborted) stop();
     stopping.addEventListener("abort", stop, { once: true });
@@ -171,21 +172,21 @@ async function inContext<T>(
     };
     return await work(context);
   } catch (error) {
-    // What fails because it was cut short is nobody's bug.
+    // After an abort, report its reason instead of an internal error.
     throw controller.reason && !(error instanceof OperationalError) ? controller.reason : error;
   } finally {
     if (method.kind !== "unary") {
       stopping.removeEventListener("abort", stop);
       rechecks.delete(recheck);
     }
-    (call as EventEmitter).off("cancelled", onCancelled); // gRPC says so of calls that ended well, too.
+    (call as EventEmitter).off("cancelled", onCancelled); // gRPC also emits this after a successful call.
   }
 }
 
-/** How long a call has anybody to answer. Most calls are over before somebody asks for the signal. */
+/** Creates its signal on first use, because most calls never need one. */
 class LazyAbortController {
   #controller: AbortController | undefined;
-  /** Why it was cut short; absent while it was not. */
+  /** Undefined until aborted. */
   reason: Error | undefined;
 
   get signal(): AbortSignal {
@@ -215,7 +216,7 @@ function toBuffer(method: AnyMethod, message: unknown): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** What the caller is told; what is not ours to tell is logged instead. */
+/** Unexpected errors are logged, and their details are hidden from the caller. */
 function statusOf(error: unknown, path: string, log: Log): Partial<grpc.StatusObject> {
   if (error instanceof OperationalError) {
     const metadata = new grpc.Metadata();

@@ -5,10 +5,10 @@ import test from "ava";
 import { ApiScene } from "../support/api-scene.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 
-/** No two places of it look alike, and it ends nowhere near where buffers do. */
+/** Non-repeating data whose length is not aligned to buffer sizes. */
 const PART = Buffer.from(Uint32Array.from({ length: 250_007 }, (_, at) => at).buffer);
 
-/** Sends the head of a request and gives its answer while that is still coming. */
+/** Sends the request headers and leaves the body to the caller. */
 async function open(
   socketPath: string,
   method: string,
@@ -19,7 +19,7 @@ async function open(
   readonly response: Promise<IncomingMessage>;
 }> {
   const call = request({ socketPath, method, path, headers });
-  call.on("error", () => undefined); // It may break off, and some tests break it off.
+  call.on("error", () => undefined); // Some tests abort the request.
   const response = once(call, "response").then(([first]) => first as IncomingMessage);
   call.flushHeaders();
   return Promise.resolve({ call, response });
@@ -32,7 +32,7 @@ async function textOf(socket: Socket): Promise<string> {
   return text;
 }
 
-test("pass-through: what is not the cluster's reaches the engine as it was asked", async (t) => {
+test("pass-through: non-swarm requests reach the engine unchanged", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
   engine.answer = (_, response) =>
@@ -52,7 +52,7 @@ test("pass-through: what is not the cluster's reaches the engine as it was asked
   t.is(asked?.headers["content-length"], "0");
 });
 
-test("pass-through: an older engine is asked in its own version, and pings advertise that", async (t) => {
+test("pass-through: requests and pings use an older engine's API version", async (t) => {
   await using engine = await StandInEngine.open("1.41");
   await using scene = await ApiScene.open(engine.socket);
 
@@ -70,7 +70,7 @@ test("pass-through: an older engine is asked in its own version, and pings adver
   t.is(tooNew.status, 400);
 });
 
-test("pass-through: an answer is streamed as it comes, and given up when the client goes", async (t) => {
+test("pass-through: streams the response and aborts it when the client disconnects", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
   let go = (): void => undefined;
@@ -82,12 +82,12 @@ test("pass-through: an answer is streamed as it comes, and given up when the cli
 
   const { call, response } = await open(scene.socket, "GET", "/events-of-mine");
   const head = await response;
-  t.is(head.statusCode, 200); // Before there was any body.
+  t.is(head.statusCode, 200); // The headers arrive before any body.
   call.destroy();
   await gone;
 });
 
-test("pass-through: a body is read no faster than the engine takes it", async (t) => {
+test("pass-through: a slow engine applies backpressure to the request body", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
   let taken = 0;
@@ -106,7 +106,7 @@ test("pass-through: a body is read no faster than the engine takes it", async (t
   const part = Buffer.alloc(1024 * 1024);
   let sent = 0;
   while (sent < size && call.write(part)) sent += part.length;
-  // The engine reads nothing: what the client could write stays far below the whole.
+  // The engine is not reading, so the client must block early.
   const stuck = await Promise.race([
     once(call, "drain").then(() => false),
     new Promise((resolve) => setTimeout(() => resolve(true), 200)),
@@ -122,7 +122,7 @@ test("pass-through: a body is read no faster than the engine takes it", async (t
   t.is(taken, size);
 });
 
-test("pass-through: an answer that breaks off breaks off for the client", async (t) => {
+test("pass-through: a truncated response resets the client's connection", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
   engine.answer = (_, response) => {
@@ -132,14 +132,14 @@ test("pass-through: an answer that breaks off breaks off for the client", async 
   await t.throwsAsync(scene.get("/containers/x/export"), { code: "ECONNRESET" });
 });
 
-test("pass-through: an engine that is down is an error that says so", async (t) => {
+test("pass-through: an unreachable engine yields 503", async (t) => {
   await using scene = await ApiScene.open("/nonexistent/engine.sock");
   const answer = await scene.get("/containers/json");
   t.is(answer.status, 503);
   t.regex(answer.text, /Cannot reach the Docker Engine of this node/);
 });
 
-test("pass-through: a node without an engine has no containers, and says why it runs none", async (t) => {
+test("pass-through: a node without an engine lists no containers and rejects creation with 501", async (t) => {
   await using scene = await ApiScene.open();
   t.deepEqual((await scene.get("/v1.44/containers/json")).json(), []);
   const answer = await scene.post("/v1.44/containers/create", {});
@@ -147,7 +147,7 @@ test("pass-through: a node without an engine has no containers, and says why it 
   t.regex(answer.text, /has no Docker Engine/);
 });
 
-test("pass-through: the cluster's paths are never the engine's", async (t) => {
+test("pass-through: swarm paths are never forwarded to the engine", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
   for (const path of ["/services/a/b/c", "/v1.44/swarm/nothing", "/nodes/x/y"]) {
@@ -156,14 +156,14 @@ test("pass-through: the cluster's paths are never the engine's", async (t) => {
   t.is(engine.asked.length, 0);
 });
 
-test("upgrade: every byte goes both ways, and each way ends by itself", async (t) => {
+test("upgrade: relays both directions and supports half-close", async (t) => {
   let heard = "";
   await using engine = await StandInEngine.open("1.41", (asked, socket, head) => {
     heard = `${asked.method} ${asked.url} ${asked.headers.upgrade} ${asked.headers["content-length"]} `;
     socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\nearly ");
     const parts = [head];
     socket.on("data", (part: Buffer) => parts.push(part));
-    // Only once the client has said all does the engine say its last.
+    // The engine replies only after the client's half-close.
     socket.on("end", () => socket.end(`heard ${Buffer.concat(parts).toString()}`));
   });
   await using scene = await ApiScene.open(engine.socket);
@@ -183,7 +183,7 @@ test("upgrade: every byte goes both ways, and each way ends by itself", async (t
   t.true(text.endsWith('{"Tty":false}one two'));
 });
 
-test("upgrade: a stream is read no faster than the client takes it, and comes whole", async (t) => {
+test("upgrade: a slow client applies backpressure and receives all data", async (t) => {
   const size = 48 * PART.length;
   let socket: Socket | undefined;
   await using engine = await StandInEngine.open("1.51", (_, taken) => {
@@ -215,7 +215,7 @@ test("upgrade: a stream is read no faster than the client takes it, and comes wh
     t.is(Buffer.compare(came.subarray(at, at + PART.length), PART), 0, `from byte ${at}`);
 });
 
-test("upgrade: what the engine refuses is told, and the connection is closed", async (t) => {
+test("upgrade: forwards the engine's error and closes the connection", async (t) => {
   await using engine = await StandInEngine.open("1.51", (_, socket) => {
     socket.write("HTTP/1.1 404 Not Found\r\nContent-Length: 6\r\n\r\nno one");
     socket.resume().on("end", () => socket.end());
@@ -233,7 +233,7 @@ test("upgrade: what the engine refuses is told, and the connection is closed", a
   t.true(text.endsWith("\r\n\r\nno one"));
 });
 
-test("upgrade: the cluster's own answers stay in HTTP/1.1 for clients that offer more", async (t) => {
+test("upgrade: swarm routes ignore an h2c offer and respond over HTTP/1.1", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
   const client = connect({ path: scene.socket, allowHalfOpen: true });
@@ -245,7 +245,7 @@ test("upgrade: the cluster's own answers stay in HTTP/1.1 for clients that offer
   client.destroy();
 });
 
-test("server: its end ends the streams that are passed on", async (t) => {
+test("server: closing it ends proxied streams", async (t) => {
   let ended: Promise<unknown> = Promise.resolve();
   await using engine = await StandInEngine.open("1.51", (_, socket) => {
     socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
@@ -256,7 +256,7 @@ test("server: its end ends the streams that are passed on", async (t) => {
   const client = connect({ path: scene.socket });
   client.write("POST /session HTTP/1.1\r\nHost: d\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n");
   await once(client, "data");
-  client.on("error", () => undefined); // It breaks off.
+  client.on("error", () => undefined); // A reset is expected.
   await Promise.all([scene.close(), once(client, "close")]);
   await ended;
   t.pass();

@@ -12,12 +12,10 @@ interface Event {
   readonly timeNano: number;
 }
 
-/** Opens a stream of events; what it gives reads them one by one. */
 async function openEvents(scene: ApiScene, query = ""): Promise<AsyncGenerator<Event>> {
   const call = request({ socketPath: scene.socket, path: `/v1.45/events${query}` });
-  call.on("error", () => undefined); // It is broken off in the end.
+  call.on("error", () => undefined); // The test aborts the request.
   call.end();
-  // The one argument of "response".
   const [response] = (await once(call, "response")) as [IncomingMessage];
   return readEvents(response);
 }
@@ -28,7 +26,7 @@ async function* readEvents(response: IncomingMessage): AsyncGenerator<Event> {
     text += String(part);
     const lines = text.split("\n");
     text = lines.pop() ?? "";
-    for (const line of lines) yield JSON.parse(line) as Event; // What the server writes.
+    for (const line of lines) yield JSON.parse(line) as Event;
   }
 }
 
@@ -72,7 +70,7 @@ const LIVED = [
   'service remove {"name":"web"}',
 ];
 
-test("events: what happens to services and secrets is told as it happens", async (t) => {
+test("events: streams service and secret changes live", async (t) => {
   await using scene = await ApiScene.managing();
   const events = await openEvents(scene, `?${filters({ type: ["service", "secret"] })}`);
   await live(scene);
@@ -82,7 +80,7 @@ test("events: what happens to services and secrets is told as it happens", async
   t.true(heard.every(({ scope, Actor }) => scope === "swarm" && Actor.ID.length === 25));
 });
 
-test("events: the past is told to who asks for it, and a stream of the past ends", async (t) => {
+test("events: since replays filtered history, and until ends the stream", async (t) => {
   await using scene = await ApiScene.managing();
   await live(scene);
   const until = Math.floor(Date.now() / 1000) + 1;
@@ -101,7 +99,7 @@ test("events: the past is told to who asks for it, and a stream of the past ends
   t.deepEqual(await past({ container: ["web"] }), []);
 });
 
-test("events: the engine's come in the same stream, whole line by whole line", async (t) => {
+test("events: merges engine events without splitting lines", async (t) => {
   await using engine = await StandInEngine.open("1.41");
   await using scene = await ApiScene.open(engine.socket);
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
@@ -125,9 +123,9 @@ test("events: the engine's come in the same stream, whole line by whole line", a
   t.regex(engine.asked[0]?.url ?? "", /^\/v1\.41\/events\?filters=/);
 });
 
-test("events: moments that are none, and an end before the beginning, are refused", async (t) => {
+test("events: rejects invalid times, time ranges and filters", async (t) => {
   await using scene = await ApiScene.managing();
-  t.is((await scene.get("/events?since=yesterday")).status, 500); // As Docker answers.
+  t.is((await scene.get("/events?since=yesterday")).status, 500); // Same status as Docker.
   t.is((await scene.get("/events?since=20&until=10")).status, 400);
   t.is((await scene.get("/events?filters=x")).status, 400);
 });

@@ -59,11 +59,11 @@ for (const [title, headers, plain, secured] of CASES) {
   });
 }
 
-/** An API over TCP on a free port, with a node that is in no swarm. */
+/** Starts the API on a free TCP port, outside any swarm. */
 async function listening(): Promise<{ readonly api: ApiServer; readonly port: number }> {
   const free = createServer().listen(0, "127.0.0.1");
   await once(free, "listening");
-  const { port } = free.address() as { port: number }; // A TCP server that listens has one.
+  const { port } = free.address() as { port: number };
   free.close();
   await once(free, "close");
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
@@ -71,7 +71,7 @@ async function listening(): Promise<{ readonly api: ApiServer; readonly port: nu
   return { port, api: await ApiServer.open({ ...deps, node: new SoloNode(deps) }, hosts) };
 }
 
-test("API over TCP: a web page can neither end the swarm nor open a stream", async (t) => {
+test("API over TCP: rejects cross-site leave and upgrade requests", async (t) => {
   const { api, port } = await listening();
   t.teardown(() => api.close());
 

@@ -25,7 +25,7 @@ test("addressesOf: localhost means the loopback addresses, without IPv6 only 127
 test("listen: tcp://localhost is served on every loopback address of this machine", async (t) => {
   const free = createServer().listen(0, "127.0.0.1");
   await once(free, "listening");
-  const { port } = free.address() as AddressInfo; // It listens on TCP.
+  const { port } = free.address() as AddressInfo;
   free.close();
   await once(free, "close");
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };

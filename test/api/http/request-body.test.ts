@@ -1,7 +1,7 @@
 import test from "ava";
 import { ApiScene, type HttpAnswer } from "../support/api-scene.ts";
 
-test("request body: half a character becomes U+FFFD, and an escaped backslash stays one", async (t) => {
+test("request body: lone surrogates become U+FFFD, and escaped backslashes are preserved", async (t) => {
   await using scene = await ApiScene.managing();
   const body = String.raw`{"Name":"odd","Data":"YQ==","Labels":{
     "a":"\ud800x","b":"\udc00\uD83D\uDE00","c":"\\ud800","\ud800":"key","__proto__":"d","constructor":"e"
@@ -22,13 +22,13 @@ test("request body: half a character becomes U+FFFD, and an escaped backslash st
 const MIB = 2 ** 20;
 const TEXT = { "Content-Type": "application/json" };
 
-/** A service whose environment has so many bytes. */
+/** Builds a service spec with an environment variable of `bytes` bytes. */
 function serviceOf(bytes: number, name = "large"): object {
   const Env = [`A=${"x".repeat(bytes)}`];
   return { Name: name, TaskTemplate: { ContainerSpec: { Image: "busybox", Env } } };
 }
 
-test("request body: integers are exact up to 2^64-1, and beyond their type the error names the field", async (t) => {
+test("request body: 64-bit integers are exact, and range errors name the field", async (t) => {
   await using scene = await ApiScene.managing();
   const spec = (memory: string, attempts: string, delay: string): string =>
     `{"Name":"exact","Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":{"ContainerSpec":{"Image":"busybox",
@@ -63,7 +63,7 @@ test("request body: integers are exact up to 2^64-1, and beyond their type the e
   t.regex(refused.text, /must be at most 100000, and 18446744073709551615 were requested/);
 });
 
-test("request body: at the limits of its route it is read, and beyond them the answer names the limit", async (t) => {
+test("request body: is accepted at the route's limits and rejected above them", async (t) => {
   await using scene = await ApiScene.managing();
   const { ID } = ((await scene.get("/nodes")).json() as readonly [{ ID: string }])[0];
   const node = `/nodes/${ID}/update?version=0`;
@@ -95,7 +95,7 @@ test("request body: at the limits of its route it is read, and beyond them the a
   }
 });
 
-test("request body: what does not fit a transaction gets a 400 that names the limit and the field", async (t) => {
+test("request body: exceeding the transaction limit yields a 400 that names the limit and the field", async (t) => {
   await using scene = await ApiScene.managing();
   const Labels = { a: "✓".repeat(550_000) };
   const secret = await scene.post("/secrets/create", { Name: "large", Data: "YQ==", Labels });
@@ -113,7 +113,7 @@ test("request body: what does not fit a transaction gets a 400 that names the li
   t.deepEqual((await scene.get("/services")).json(), []);
 });
 
-test("request body: a service as large as a transaction is created, and updated if its previous spec fits too", async (t) => {
+test("request body: the service size limit covers the current and the previous spec", async (t) => {
   await using scene = await ApiScene.managing();
   const update = async (bytes: number): Promise<HttpAnswer> => {
     const { Version } = (await scene.get("/services/large")).json() as {

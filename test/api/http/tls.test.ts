@@ -20,13 +20,13 @@ import { TestCa, type Party } from "../support/tls-files.ts";
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
-  const { port } = server.address() as AddressInfo; // It listens on TCP.
+  const { port } = server.address() as AddressInfo;
   server.close();
   await once(server, "close");
   return port;
 }
 
-/** The API over TLS on a port of its own. */
+/** Starts the API with TLS on a free port. */
 async function serve(
   party: Party,
   engineSocket?: string,
@@ -42,7 +42,7 @@ async function serve(
   };
 }
 
-/** What the daemon answers to a ping, or why it does not. */
+/** Returns the response body or the error message. */
 async function ping(port: number, ca: string, party?: Party): Promise<string> {
   const call = request({
     ...{ host: "127.0.0.1", port, path: "/_ping", ca: readFileSync(ca), agent: false },
@@ -50,7 +50,7 @@ async function ping(port: number, ca: string, party?: Party): Promise<string> {
   });
   call.end();
   try {
-    const [response] = (await once(call, "response")) as [NodeJS.ReadableStream]; // Its argument.
+    const [response] = (await once(call, "response")) as [NodeJS.ReadableStream];
     let text = "";
     for await (const part of response) text += String(part);
     return text;
@@ -59,7 +59,7 @@ async function ping(port: number, ca: string, party?: Party): Promise<string> {
   }
 }
 
-test("tls: only clients whose certificate the CA has signed are let in", async (t) => {
+test("tls: accepts only client certificates signed by the CA", async (t) => {
   using ca = await TestCa.create();
   using foreign = await TestCa.create();
   const daemon = await ca.party("daemon");
@@ -72,12 +72,12 @@ test("tls: only clients whose certificate the CA has signed are let in", async (
   await server.close();
 });
 
-test("tls: a stream of the engine's goes both ways, and each way ends by itself", async (t) => {
+test("tls: upgraded streams are bidirectional and support half-close", async (t) => {
   const heard: string[] = [];
   await using engine = await StandInEngine.open("1.51", (_, socket: Socket) => {
     socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
     socket.on("data", (part: Buffer) => heard.push(part.toString()));
-    // It answers only when all has been said.
+    // The engine replies only after the client's half-close.
     socket.on("end", () => socket.end(`heard ${heard.join("")}`));
   });
   using ca = await TestCa.create();
@@ -100,7 +100,7 @@ test("tls: a stream of the engine's goes both ways, and each way ends by itself"
   await server.close();
 });
 
-test("tls: files that are missing, no PEM or of different keys are refused, each by its flag", async (t) => {
+test("tls: errors for missing, malformed or mismatched files name the flag", async (t) => {
   using ca = await TestCa.create();
   const [one, other] = [await ca.party("one"), await ca.party("other")];
   const nothing = `${one.directory}/nothing.pem`;
@@ -117,7 +117,7 @@ test("tls: files that are missing, no PEM or of different keys are refused, each
   t.regex(await refused({ key: other.key }), /^--tlskey .*: it is not the key of the certificate/);
 });
 
-test("tls: every certificate of a CA bundle counts, however the files were put together", async (t) => {
+test("tls: trusts every certificate in a CA bundle, regardless of line endings", async (t) => {
   using ca = await TestCa.create();
   using other = await TestCa.create("other-ca");
   const [daemon, client] = [await ca.party("daemon"), await other.party("client")];
@@ -136,7 +136,7 @@ test("tls: every certificate of a CA bundle counts, however the files were put t
   });
 });
 
-test("tls: without it the API listens only where this machine alone can reach it", async (t) => {
+test("tls: plain TCP is allowed only on loopback addresses", async (t) => {
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const open = async (host: string): Promise<string> => {
     try {
@@ -157,39 +157,29 @@ test("tls: without it the API listens only where this machine alone can reach it
   }
 });
 
-dockerTest(
-  "docker: --tlsverify reaches the daemon, and a foreign certificate does not",
-  async (t) => {
-    using ca = await TestCa.create();
-    using foreign = await TestCa.create();
-    const daemon = await ca.party("daemon");
-    const { server, port } = await serve(daemon);
-    const docker = (party: Party, trusted: string): Promise<string> =>
-      new Promise((resolve) => {
-        const files = [
-          "--tlscacert",
-          trusted,
-          "--tlscert",
-          party.certificate,
-          "--tlskey",
-          party.key,
-        ];
-        const ask = ["info", "--format", "{{.Swarm.LocalNodeState}}"];
-        execFile(
-          "docker",
-          ["-H", `tcp://127.0.0.1:${port}`, "--tlsverify", ...files, ...ask],
-          { timeout: 30_000, env: { PATH: process.env["PATH"], HOME: "/nonexistent" } },
-          (_, out, err) => resolve(`${out}${err}`),
-        );
-      });
+dockerTest("docker: --tlsverify works only with certificates from the daemon's CA", async (t) => {
+  using ca = await TestCa.create();
+  using foreign = await TestCa.create();
+  const daemon = await ca.party("daemon");
+  const { server, port } = await serve(daemon);
+  const docker = (party: Party, trusted: string): Promise<string> =>
+    new Promise((resolve) => {
+      const files = ["--tlscacert", trusted, "--tlscert", party.certificate, "--tlskey", party.key];
+      const ask = ["info", "--format", "{{.Swarm.LocalNodeState}}"];
+      execFile(
+        "docker",
+        ["-H", `tcp://127.0.0.1:${port}`, "--tlsverify", ...files, ...ask],
+        { timeout: 30_000, env: { PATH: process.env["PATH"], HOME: "/nonexistent" } },
+        (_, out, err) => resolve(`${out}${err}`),
+      );
+    });
 
-    t.regex(await docker(await ca.party("client"), daemon.ca), /^inactive/);
-    t.regex(
-      await docker(await foreign.party("client"), daemon.ca),
-      /EOF|tls: |bad certificate|reset/,
-    );
-    const other = await foreign.party("client");
-    t.regex(await docker(other, other.ca), /certificate signed by unknown authority|x509/);
-    await server.close();
-  },
-);
+  t.regex(await docker(await ca.party("client"), daemon.ca), /^inactive/);
+  t.regex(
+    await docker(await foreign.party("client"), daemon.ca),
+    /EOF|tls: |bad certificate|reset/,
+  );
+  const other = await foreign.party("client");
+  t.regex(await docker(other, other.ca), /certificate signed by unknown authority|x509/);
+  await server.close();
+});

@@ -6,18 +6,18 @@ import { writeResponse } from "../../../src/api/http/write-response.ts";
 
 const NEVER = new AbortController().signal;
 
-/** Asks a server that answers once, as `answer` does; gives the response, whose body is not read yet. */
+/** Sends a request to a one-shot server. The response body is left unread. */
 async function ask(
   answer: (response: ServerResponse) => Promise<void>,
 ): Promise<{ response: IncomingMessage; answered: Promise<void> }> {
   const server = createServer();
   const answered = once(server, "request").then(async ([, response]) => {
-    await answer(response as ServerResponse); // As "request" is emitted.
+    await answer(response as ServerResponse);
     server.close();
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const { port } = server.address() as AddressInfo; // Of a server that listens on TCP.
+  const { port } = server.address() as AddressInfo;
   const asked = get({ host: "127.0.0.1", port, agent: false });
   const [response] = (await once(asked, "response")) as [IncomingMessage];
   return { response, answered };
@@ -29,7 +29,7 @@ async function bodyOf(response: IncomingMessage): Promise<string> {
   return body;
 }
 
-test("writeAnswer: a short list goes out whole, with its length", async (t) => {
+test("writeResponse: sends a short list with a Content-Length", async (t) => {
   for (const texts of [[], ["1"], ['{"a":1}', '{"ü":2}']]) {
     const { response, answered } = await ask((to) =>
       writeResponse(to, { kind: "list", texts }, NEVER),
@@ -43,7 +43,7 @@ test("writeAnswer: a short list goes out whole, with its length", async (t) => {
   }
 });
 
-test("writeAnswer: a long list is written as it is read, and others have their turn meanwhile", async (t) => {
+test("writeResponse: streams a long list with backpressure and yields to the event loop", async (t) => {
   const element = JSON.stringify("x".repeat(1_000));
   let made = 0;
   const madeInTurn = [0];
@@ -62,7 +62,7 @@ test("writeAnswer: a long list is written as it is read, and others have their t
   const { response, answered } = await ask((to) =>
     writeResponse(to, { kind: "list", texts: texts() }, NEVER),
   );
-  // Nobody reads: no more is made than what the sockets take.
+  // The client is not reading, so serialization stops when the socket buffers are full.
   let before;
   do {
     before = made;
@@ -74,6 +74,6 @@ test("writeAnswer: a long list is written as it is read, and others have their t
   counting = false;
 
   t.is(list.length, 20_000);
-  // Also as long as the sockets take all at once: a piece is 131 of them, and two may touch.
+  // A chunk has 131 elements, and at most two chunks fall into one turn.
   t.true(Math.max(...madeInTurn) <= 2 * 132, String(Math.max(...madeInTurn)));
 });

@@ -10,7 +10,7 @@ import { task } from "../../../src/api/json/task-json.ts";
 import { ServiceSpecCodec } from "../../../src/wire/generated/codecs.ts";
 import { FULL_SPEC } from "../support/full-spec.ts";
 
-/** What a real engine answered: dockerd 20.10.24 in swarm mode. */
+/** Loads responses recorded from dockerd 20.10.24 in swarm mode. */
 function recorded(name: string): readonly Record<string, unknown>[] {
   const url = new URL(`../../../../test/fixtures/api/${name}.json`, import.meta.url);
   return JSON.parse(readFileSync(fileURLToPath(url), "utf8")) as Record<string, unknown>[];
@@ -20,27 +20,27 @@ function again<T>(form: JsonCodec<T>, value: unknown): string {
   return JSON.stringify(form.write(form.read(value, "")));
 }
 
-test("services: what a real engine answered comes out again, to the byte", (t) => {
+test("services: recorded Docker responses round-trip byte for byte", (t) => {
   for (const value of recorded("services")) t.is(again(serviceView, value), JSON.stringify(value));
 });
 
-test("nodes: what a real engine answered comes out again, to the byte", (t) => {
+test("nodes: recorded Docker responses round-trip byte for byte", (t) => {
   for (const value of recorded("nodes")) t.is(again(node, value), JSON.stringify(value));
 });
 
-test("tasks: what a real engine answered comes out again, with the volumes of newer versions", (t) => {
+test("tasks: recorded Docker responses round-trip, with the newer Volumes field added", (t) => {
   for (const value of recorded("tasks")) {
     t.is(again(task, value), JSON.stringify({ ...value, Volumes: null }));
   }
 });
 
-test("secretSpec: base64 may be broken into lines, as Python and openssl do", (t) => {
+test("secretSpec: accepts base64 with line breaks", (t) => {
   const { data } = secretSpec.read({ Name: "a", Data: "aGVs\r\nbG8=\n" }, "");
 
   t.is(Buffer.from(data).toString(), "hello");
 });
 
-test("serviceSpec: every field survives the way in and out, and the wire between", (t) => {
+test("serviceSpec: every field round-trips through JSON and protobuf", (t) => {
   const spec = serviceSpec.read(FULL_SPEC, "");
   const stored = ServiceSpecCodec.decode(ServiceSpecCodec.encode(spec));
 

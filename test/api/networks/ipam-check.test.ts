@@ -12,13 +12,13 @@ const refused = (given: Partial<IPAMConfig>): string | undefined => {
 };
 const subnet = "10.9.0.0/24";
 
-test("ipam: addresses that fit together are taken, and what is not said is left to the managers", (t) => {
+test("ipam: accepts consistent and empty configs", (t) => {
   t.is(refused({}), undefined);
   t.is(refused({ subnet, range: "10.9.0.128/25", gateway: "10.9.0.1" }), undefined);
   t.is(refused({ subnet: "fd00::/64", gateway: "fd00::1", reserved: { a: "fd00::2" } }), undefined);
 });
 
-test("ipam: what does not fit is said in Docker's words", (t) => {
+test("ipam: rejects invalid configs with Docker's messages", (t) => {
   const head = "invalid network config:\n";
   for (const [given, text] of [
     [{ subnet: "nonsense" }, "invalid subnet nonsense: invalid CIDR block notation"],
@@ -41,7 +41,7 @@ test("ipam: what does not fit is said in Docker's words", (t) => {
   }
 });
 
-test("ipam: all that is wrong is said at once", (t) => {
+test("ipam: reports all problems in one error", (t) => {
   t.is(
     refused({ subnet, gateway: "x", reserved: { a: "y" } }),
     "invalid network config:\n* invalid gateway x: invalid address\n" +

@@ -16,7 +16,7 @@ const network = (name: string, spec: { attachable?: boolean; internal?: boolean 
     spec: makeNetworkSpec({ annotations: makeAnnotations({ name }), attachable: true, ...spec }),
   });
 
-test("networksNamed: networks are named by mode and by endpoint; a mode that names none is none", (t) => {
+test("referencedNetworks: reads the network mode and endpoints, and skips built-in modes", (t) => {
   for (const mode of ["", "default", "bridge", "host", "none", "nat", "container:web"]) {
     t.deepEqual(referencedNetworks({ HostConfig: { NetworkMode: mode } }), []);
   }
@@ -31,7 +31,7 @@ test("networksNamed: networks are named by mode and by endpoint; a mode that nam
   );
 });
 
-test("onClusterNetworks: the engine gets its bridge, and the agent the network's name and aliases", (t) => {
+test("withClusterNetworks: moves the network and aliases into a label and uses the bridge", (t) => {
   const body = {
     Image: "busybox",
     Labels: { tier: "tool" },
@@ -47,7 +47,7 @@ test("onClusterNetworks: the engine gets its bridge, and the agent the network's
   });
 });
 
-test("onClusterNetworks: networks of the engine's own stay with it, and what the label asked for stays", (t) => {
+test("withClusterNetworks: preserves local networks and existing label entries", (t) => {
   const body = {
     Labels: { "skein.network": "other" },
     HostConfig: { NetworkMode: "back" },
@@ -65,7 +65,7 @@ test("onClusterNetworks: networks of the engine's own stay with it, and what the
   });
 });
 
-test("onClusterNetworks: what cannot be joined is refused, and why", (t) => {
+test("withClusterNetworks: rejects non-attachable networks, internal networks and static addresses", (t) => {
   const body = (endpoint: object = {}): Record<string, unknown> => ({
     HostConfig: { NetworkMode: "back" },
     NetworkingConfig: { EndpointsConfig: { back: endpoint } },

@@ -3,7 +3,7 @@ import test from "ava";
 import { ApiScene } from "../support/api-scene.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 
-/** A manager with an attachable network, `back`, and an engine with one of its own, `mine`. */
+/** Starts a manager with two overlay networks: `back` is attachable, `closed` is not. */
 async function sceneWith(engine: StandInEngine): Promise<ApiScene> {
   engine.answer = (_, response) => response.end("[]");
   const scene = await ApiScene.open(engine.socket);
@@ -20,7 +20,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   return text;
 }
 
-/** Takes creations, notes what they were, and lists its own networks. */
+/** Makes the engine record create requests and list one local network, `mine`. */
 function creating(engine: StandInEngine): string[] {
   const created: string[] = [];
   engine.answer = (request, response) => {
@@ -36,7 +36,7 @@ function creating(engine: StandInEngine): string[] {
   return created;
 }
 
-test("docker run: a network of the cluster's is asked for by a label, and the engine's stay its own", async (t) => {
+test("docker run: swarm networks become a label, and other requests are forwarded unchanged", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await sceneWith(engine);
   const created = creating(engine);
@@ -70,7 +70,7 @@ test("docker run: a network of the cluster's is asked for by a label, and the en
   t.is(created.length, 4, "the engine was not asked");
 });
 
-test("docker start: has begun when the container is on the networks that it asks for", async (t) => {
+test("docker start: responds once the container is attached to its networks", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await sceneWith(engine);
   let looks = 0;

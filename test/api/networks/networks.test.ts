@@ -64,7 +64,7 @@ test("networks: are created, listed, found and removed as docker expects", async
   t.is(reason(await scene.get("/networks/back")), "network back not found");
 });
 
-test("networks: a new cluster has that of the routing mesh, and hides those of the engines", async (t) => {
+test("networks: a new cluster lists ingress and hides predefined networks", async (t) => {
   await using scene = await ApiScene.managing();
   await scene.post("/networks/create", { Name: "ov", Driver: "overlay", Labels: { a: "1" } });
 
@@ -84,7 +84,7 @@ const own = (Name: string, Id: string, more: object = {}): object => ({
   ...{ Name, Id, Scope: "local", Driver: "bridge", Labels: {}, ...more },
 });
 
-test("networks: the engine's are shown with the cluster's, and each is found where it is", async (t) => {
+test("networks: lists and resolves both local and swarm networks", async (t) => {
   await using engine = await StandInEngine.open("1.45");
   await using scene = await ApiScene.open(engine.socket);
   const held = [own("bridge", "aa01"), own("mine", "ab01"), own("twice", "ac01")];
@@ -102,7 +102,7 @@ test("networks: the engine's are shown with the cluster's, and each is found whe
   for (const Name of ["ov", "twice"])
     await scene.post("/networks/create", { Name, Driver: "overlay" });
   const { Id } = (await scene.get("/networks/ov")).json() as NetworkJson;
-  // As the worker of this node carries it, with one container on it; and one of another swarm.
+  // Add the network that backs "ov", with one container, and a network of a different swarm.
   held.push(own("ov", "ae01", { Labels: { "io.skein.network": Id }, Containers: { c: {} } }));
   held.push(own("foreign", "af01", { Scope: "swarm", Driver: "overlay" }));
 
@@ -126,7 +126,7 @@ test("networks: the engine's are shown with the cluster's, and each is found whe
   t.is(engine.asked.at(-1)?.url, "/networks/ab01");
 });
 
-test("networks: while the engine does not answer, the cluster's are there", async (t) => {
+test("networks: swarm networks remain available while the engine is down", async (t) => {
   await using scene = await ApiScene.open("/nowhere/engine.sock");
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
 
@@ -135,7 +135,7 @@ test("networks: while the engine does not answer, the cluster's are there", asyn
   t.is((await scene.post("/networks/create", { Name: "new", Driver: "bridge" })).status, 503);
 });
 
-test("services: their networks are named or given by id, and stored by id", async (t) => {
+test("services: network names are resolved to ids", async (t) => {
   await using scene = await ApiScene.managing();
   const made = await scene.post("/networks/create", { Name: "ov", Driver: "overlay" });
   const { Id } = made.json() as NetworkJson;

@@ -33,7 +33,7 @@ function line(seconds: number, text: string, fields: Partial<LogMessage> = {}): 
   });
 }
 
-/** A manager with one service "web" of one task, which is on a node that is no more. */
+/** Starts a manager with the service "web", whose only task is on an unknown node. */
 async function sceneWithTask(options: { readonly tty?: boolean } = {}): Promise<ApiScene> {
   const scene = await ApiScene.managing();
   const task = makeTaskSpec({
@@ -64,7 +64,7 @@ function sends(scene: ApiScene, ...parts: readonly (readonly (LogMessage | Error
 const run = (scene: ApiScene, ...args: readonly string[]): Promise<Outcome> =>
   skein(args, { host: `unix://${scene.socket}`, clock: new InstantClock() });
 
-test("logs: lines come in frames, with times and details in front if they are asked for", async (t) => {
+test("logs: frames lines and adds timestamps and details on request", async (t) => {
   await using scene = await sceneWithTask();
   const attrs = [makeLogAttr({ key: "a b", value: "c,d" })];
   const error = line(2, "oh\n", { stream: LogStream.LOG_STREAM_STDERR });
@@ -81,7 +81,7 @@ test("logs: lines come in frames, with times and details in front if they are as
   t.true(full.text.includes(`1970-01-01T00:00:01.000000005Z a+b=c%2Cd,${details} hi\n`));
 });
 
-test("logs: those of a terminal come as they are", async (t) => {
+test("logs: TTY output is not framed", async (t) => {
   await using scene = await sceneWithTask({ tty: true });
   sends(scene, [line(1, "hi\r\n")]);
 
@@ -91,7 +91,7 @@ test("logs: those of a terminal come as they are", async (t) => {
   t.is(headers["content-type"], "application/vnd.docker.raw-stream");
 });
 
-test("logs: the query becomes what the cluster is asked for", async (t) => {
+test("logs: query parameters map to subscription options", async (t) => {
   await using scene = await sceneWithTask();
   sends(scene, []);
 
@@ -108,7 +108,7 @@ test("logs: the query becomes what the cluster is asked for", async (t) => {
   t.like(second?.options, { follow: false, tail: 0, since: undefined });
 });
 
-test("logs: what cannot be asked for is refused before the stream begins", async (t) => {
+test("logs: invalid requests are rejected before streaming starts", async (t) => {
   await using scene = await sceneWithTask();
   const refusals = new Map([
     ["/services/web/logs", "Bad parameters: you must choose at least one stream"],
@@ -122,7 +122,7 @@ test("logs: what cannot be asked for is refused before the stream begins", async
   for (const [path, text] of refusals) t.is(reason(await scene.get(path)), text);
 });
 
-test("logs: a change of leader loses no line and shows none twice", async (t) => {
+test("logs: a leader change neither loses nor duplicates lines", async (t) => {
   await using scene = await sceneWithTask();
   const gone = new OperationalError("unavailable", "This manager does not lead the cluster");
   const [one, two, three] = [line(1, "1\n"), line(2, "2\n"), line(3, "3\n")];
@@ -135,7 +135,7 @@ test("logs: a change of leader loses no line and shows none twice", async (t) =>
   t.like(scene.node.subscriptions[2]?.options, { since: { seconds: 2, nanos: 5 }, tail: 0 });
 });
 
-test("logs: what is missing is said in the stream", async (t) => {
+test("logs: incomplete logs are reported in the stream", async (t) => {
   await using scene = await sceneWithTask();
   const missing = new OperationalError(
     "unknown",
@@ -167,7 +167,7 @@ test("logs: what is missing is said in the stream", async (t) => {
   );
 });
 
-test("logs: following ends when the client goes, and when the daemon closes", async (t) => {
+test("logs: following ends on client disconnect and on shutdown", async (t) => {
   await using scene = await sceneWithTask();
   let ended = 0;
   scene.node.logs = [
@@ -189,7 +189,7 @@ test("logs: following ends when the client goes, and when the daemon closes", as
   t.is(ended, 2);
 });
 
-dockerTest("skein prints of logs what docker prints", async (t) => {
+dockerTest("logs: skein's output matches docker's", async (t) => {
   await using scene = await sceneWithTask();
   const attrs = [makeLogAttr({ key: "tag", value: "x=1" })];
   const error = line(2, "oh no\n", { stream: LogStream.LOG_STREAM_STDERR });

@@ -10,7 +10,7 @@ interface Stored {
 const OF_STACK = { "com.docker.stack.namespace": "shop" };
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-/** What `docker stack deploy` asks for one secret or config, in its order. */
+/** Replays the requests that `docker stack deploy` sends for one secret or config. */
 async function deploy(
   scene: ApiScene,
   kind: "secrets" | "configs",

@@ -54,7 +54,7 @@ test("secrets: are created, listed, found and removed, and never show their data
   t.is(reason(await scene.get("/secrets/key")), "secret key not found");
 });
 
-test("secrets and configs: their lists know docker's filters", async (t) => {
+test("secrets and configs: lists support Docker's filters", async (t) => {
   await using scene = await ApiScene.managing();
   for (const kind of ["secrets", "configs"]) {
     for (const Name of ["web-key", "web-cert", "db"]) {
@@ -91,7 +91,7 @@ test("configs: show their data, and only their labels can change", async (t) => 
   t.regex(reason(await update(Spec)), /update out of sequence/);
 });
 
-test("secrets and configs: templates in them are for clients that know of them", async (t) => {
+test("secrets and configs: templating requires API version 1.37", async (t) => {
   await using scene = await ApiScene.managing();
   const body = { Name: "a", Data: base64("x"), Templating: { Name: "golang" } };
 
@@ -106,7 +106,7 @@ test("secrets and configs: templates in them are for clients that know of them",
   }
 });
 
-test("secrets: an id's beginning that two share is refused", async (t) => {
+test("secrets: an ambiguous id prefix is rejected", async (t) => {
   await using scene = await ApiScene.managing();
   await scene.node.write((tx) => {
     for (const id of ["aaaa1", "aaaa2"]) {
@@ -118,7 +118,7 @@ test("secrets: an id's beginning that two share is refused", async (t) => {
   t.is(reason(await scene.get("/secrets/aaaa")), "secret aaaa is ambiguous (2 matches found)");
 });
 
-dockerTest("docker: keeps secrets and configs, and gives them to services", async (t) => {
+dockerTest("docker: manages secrets and configs and attaches them to services", async (t) => {
   await using scene = await ApiScene.managing();
   const run = (...args: readonly string[]): Promise<Ran> => docker(scene, ...args);
 
@@ -173,7 +173,7 @@ dockerTest("docker: keeps secrets and configs, and gives them to services", asyn
   t.is(alsoRemoved.out, "a", alsoRemoved.err);
 });
 
-dockerTest("skein prints of secrets and configs what docker prints", async (t) => {
+dockerTest("secrets and configs: skein's output matches docker's", async (t) => {
   await using scene = await ApiScene.managing();
   const data = base64("listen 80;\n");
   for (const kind of ["secret", "config"]) {
@@ -199,7 +199,7 @@ dockerTest("skein prints of secrets and configs what docker prints", async (t) =
   }
 });
 
-/** Both look at a moment of their own, and columns are as wide as what is in them. */
+/** Normalizes relative times and column widths, which vary between runs. */
 function withoutAges(text: string): string {
   return text
     .replace(/(Less than a|\d+|About a) (second|minute)s? ago/g, "just now")

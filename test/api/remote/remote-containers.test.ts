@@ -16,7 +16,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   return text;
 }
 
-test("containers: what this node's engine does not have is asked of the engine that has it", async (t) => {
+test("containers: requests for a remote container are forwarded to its node", async (t) => {
   await using scene = await RemoteScene.open();
   scene.far.answer = (_, response) =>
     response.writeHead(200, { "X-Of-The-Engine": "far" }).end('{"Id":"it"}');
@@ -27,19 +27,19 @@ test("containers: what this node's engine does not have is asked of the engine t
     t.is(answer.headers["x-of-the-engine"], "far");
     t.is(answer.text, '{"Id":"it"}');
   }
-  // In a version that the far engine speaks, and by the id that only this container has.
+  // The request uses the remote engine's API version and the full container id.
   t.is(scene.far.asked[0]?.url, `/v1.47/containers/${CONTAINER}/json?size=1`);
   t.is(scene.far.asked.length, 4);
 });
 
-test("containers: what this node's engine has is its own to answer", async (t) => {
+test("containers: requests for a local container stay local", async (t) => {
   await using scene = await RemoteScene.open();
   scene.near.answer = (_, response) => response.writeHead(200).end("near");
   t.is((await scene.api.get(`/containers/${NAME}/json`)).text, "near");
   t.is(scene.far.asked.length, 0);
 });
 
-test("containers: what nobody has is what this node's engine says it is", async (t) => {
+test("containers: an unknown container yields the local engine's 404", async (t) => {
   await using scene = await RemoteScene.open();
   const missing = await scene.api.get("/containers/nobody/json");
   t.is(missing.status, 404);
@@ -48,7 +48,7 @@ test("containers: what nobody has is what this node's engine says it is", async 
   t.is(far.status, 404);
 });
 
-test("containers: no life and death of a task is asked of another node", async (t) => {
+test("containers: lifecycle actions are never forwarded to another node", async (t) => {
   await using scene = await RemoteScene.open();
   for (const action of ["start", "stop", "kill", "restart", "pause", "rename", "update"]) {
     t.is((await scene.api.post(`/containers/${NAME}/${action}`)).status, 404, action);
@@ -57,7 +57,7 @@ test("containers: no life and death of a task is asked of another node", async (
   t.is(scene.far.asked.length, 0);
 });
 
-test("containers: a body is sent again to the engine that has the container", async (t) => {
+test("containers: the request body is resent to the remote engine", async (t) => {
   await using scene = await RemoteScene.open();
   scene.far.answer = (request, response) => {
     void bodyOf(request).then((body) => response.end(`${request.method} ${body}`));
@@ -69,7 +69,7 @@ test("containers: a body is sent again to the engine that has the container", as
   }
 });
 
-test("containers: logs are passed on as they come, and let go when the reader goes", async (t) => {
+test("containers: remote logs stream until the client disconnects", async (t) => {
   await using scene = await RemoteScene.open();
   let say = (_text: string): void => undefined;
   let go = (): void => undefined;
@@ -95,7 +95,7 @@ test("containers: logs are passed on as they come, and let go when the reader go
   t.pass();
 });
 
-test("containers: an archive is put where the container is, and no faster than it is taken", async (t) => {
+test("containers: a large archive is uploaded to the remote container", async (t) => {
   await using scene = await RemoteScene.open();
   const size = 8 * 1024 * 1024;
   let taken = 0;
@@ -112,7 +112,7 @@ test("containers: an archive is put where the container is, and no faster than i
   t.is(scene.managerLog.lines[0]?.fields.path, `/containers/${NAME}/archive?path=/tmp`);
 });
 
-test("containers: an exec is found again by any manager, and both sides write down what it runs", async (t) => {
+test("containers: exec ids include the task, and both nodes audit the command", async (t) => {
   await using scene = await RemoteScene.open();
   scene.far.answer = (request, response) => {
     if (request.url === `/containers/${CONTAINER}/exec`) {
@@ -143,7 +143,7 @@ test("containers: an exec is found again by any manager, and both sides write do
   t.false(all.includes("secret"));
 });
 
-test("containers: an exec of another container of that node is not reached", async (t) => {
+test("containers: access to another container's exec is denied", async (t) => {
   await using scene = await RemoteScene.open();
   scene.far.answer = (_, response) =>
     response.end(JSON.stringify({ ...EXEC_JSON, ContainerID: "f".repeat(64) }));
@@ -178,7 +178,7 @@ for (const path of [`/containers/${NAME}/attach?stream=1`, `/exec/${TASK}.${EXEC
   });
 }
 
-test("containers: a cluster that forbids it says so, and that is written down too", async (t) => {
+test("containers: disabled remote access yields 403 and an audit entry", async (t) => {
   await using scene = await RemoteScene.open();
   const swarm = await scene.api.get("/swarm");
   t.is(swarm.status, 200, swarm.text);

@@ -28,13 +28,13 @@ export const CONTAINER = "c".repeat(64);
 export const EXEC = "e".repeat(64);
 export const NAME = `web.1.${TASK}`;
 
-/** Keeps what is written down. */
+/** Records audit entries. */
 class AuditLog implements Log {
   readonly lines: { readonly message: string; readonly fields: LogFields }[] = [];
   debug(): void {}
   error(): void {}
   info(message: string, fields: LogFields = {}): void {
-    // The other lines are nobody's doing.
+    // Only audit entries have a client.
     if (fields.client !== undefined) this.lines.push({ message, fields });
   }
   warn(message: string, fields: LogFields = {}): void {
@@ -45,7 +45,7 @@ class AuditLog implements Log {
   }
 }
 
-/** A manager's API with an engine that has no containers, and a worker's with the one of a task. */
+/** A manager whose engine has no containers, and a worker that runs one task. */
 export class RemoteScene implements AsyncDisposable {
   readonly api: ApiScene;
   readonly near: StandInEngine;

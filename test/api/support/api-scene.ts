@@ -16,19 +16,21 @@ export interface HttpAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly text: string;
-  /** The body as JSON. */
   readonly json: () => unknown;
 }
 
 export interface HttpAsk {
   readonly method?: string;
   readonly path: string;
-  /** Sent as JSON, unless it is text already. */
+  /** Strings are sent verbatim, other values as JSON. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** The real HTTP server on a unix socket, over a cluster of one; checked against its description. */
+/**
+ * Real HTTP server on a Unix socket, backed by a single-node cluster. Traffic is validated against
+ * the OpenAPI document.
+ */
 export class ApiScene implements AsyncDisposable {
   readonly node: SoloNode;
   readonly #folder: string;
@@ -54,7 +56,7 @@ export class ApiScene implements AsyncDisposable {
     return new ApiScene(node, folder, server);
   }
 
-  /** A scene whose node is a manager already. */
+  /** Opens a scene and initializes a swarm. */
   static async managing(): Promise<ApiScene> {
     const scene = await ApiScene.open();
     await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
@@ -97,7 +99,8 @@ export class ApiScene implements AsyncDisposable {
               text,
               json: () => JSON.parse(text) as unknown,
             });
-          // The end of a long body may leave only now: a server that closes earlier breaks the socket.
+          // A long request body may still be in flight; closing the server now would reset the
+          // socket.
           response.on("end", () => call.once("close", answer));
           response.on("error", reject);
         },
@@ -117,16 +120,15 @@ export class ApiScene implements AsyncDisposable {
   }
 }
 
-/** Opens a stream and gives the head of its answer, and when it ended. */
+/** Opens a stream. Returns the response and a promise for its end. */
 export async function openStream(
   socketPath: string,
   path: string,
 ): Promise<{ readonly response: IncomingMessage; readonly ended: Promise<unknown> }> {
   const call = request({ socketPath, path });
-  call.on("error", () => undefined); // It may break off; "close" follows.
+  call.on("error", () => undefined); // A reset is expected; "close" follows.
   const answered = once(call, "response");
   call.end();
-  // The one argument of "response".
   const [response] = (await answered) as [IncomingMessage];
   response.resume();
   return { response, ended: once(response, "close") };

@@ -1,10 +1,10 @@
 import type { Ask } from "./same-asks.ts";
 
-/** A request that is refused. Those without `what` only prepare for the next ones. */
+/** A request that must fail, or a setup step if `what` is missing. */
 export interface BadAsk extends Ask {
-  /** What is wrong with it, as the table in docs/api-errors.md says. */
+  /** Description for the table in docs/api-errors.md. */
   readonly what?: string;
-  /** Why our answer is another one than Docker's. */
+  /** Justifies a response that differs from Docker's. */
   readonly better?: string;
 }
 
@@ -28,7 +28,7 @@ function remove(what: string, path: string): BadAsk {
   return { what, method: "DELETE", path };
 }
 
-/** Prepares: what it makes is known as `keep` from then on. */
+/** Setup step. Later requests refer to the created object by the name in `keep`. */
 function make(path: string, body: unknown, keep?: string): BadAsk {
   return { method: "POST", path, body, ...(keep !== undefined && { keep }) };
 }
@@ -59,7 +59,7 @@ const wrongContainer = (what: string, fields: object, better?: string): BadAsk =
   wrong(what, { TaskTemplate: template({}, fields) }, better);
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-// Why our text is another one.
+// Justifications for responses that differ from Docker's.
 const SAYS_WHERE = "Ours says what a token looks like, and how to get one.";
 const SAYS_WHAT = "Ours says which parameter is wrong, and what it should be.";
 const SAYS_WHICH = "Ours says what a template may name, and nothing of Go's types.";
@@ -70,7 +70,7 @@ const SAYS_RULE = "Ours says what a name must be.";
 
 const LISTEN = { ListenAddr: "0.0.0.0:2377" };
 
-/** Asked before there is a swarm. */
+/** Sent before the swarm is initialized. */
 export const BAD_OUTSIDE: BadAsks = {
   title: "On a node that is in no swarm",
   asks: [
@@ -442,7 +442,7 @@ const NETWORKS: BadAsks = {
   ],
 };
 
-/** Asked of the only manager, with `{node}` for its id. */
+/** Sent to the only manager. `{node}` is its id. */
 const NODES: BadAsks = {
   title: "Nodes",
   asks: [
@@ -470,7 +470,7 @@ const NODES: BadAsks = {
   ],
 };
 
-/** Asked of a manager, in this order. */
+/** Sent to a manager, in this order. */
 export const BAD_MANAGING: readonly BadAsks[] = [
   TRANSPORT,
   NOBODY,

@@ -15,14 +15,14 @@ const FORMATS = {
   "date-time": /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d{1,9})?(Z|[+-]\d{2}:\d{2})$/,
 };
 
-/** What the description of a request leaves unsaid: every member may be null. */
+/** Any request field may be null, although the schema does not declare it. */
 const REQUESTS = validators((properties) => ({
   properties: mapValues(properties, (each) => ({ anyOf: [each, { type: "null" }] })),
 }));
-/** Of answers: members that are not described are none. */
+/** Responses must not contain undocumented fields. */
 const ANSWERS = validators((properties) => ({ properties, additionalProperties: false }));
 
-/** The API's routes, each of which fails where its description is not what it does. */
+/** Wraps the API routes so that they fail if they deviate from the OpenAPI document. */
 export function checkedRoutes(...args: Parameters<typeof apiRoutes>): readonly ApiRoute[] {
   return apiRoutes(...args).map((route) => ({
     ...route,
@@ -35,7 +35,7 @@ export function checkedRoutes(...args: Parameters<typeof apiRoutes>): readonly A
   }));
 }
 
-/** How a route is called in the description. */
+/** Returns the route's key in `OPERATIONS`. */
 export function keyOf({ method, path }: Pick<ApiRoute, "method" | "path">): string {
   return `${method} ${path === "/networks/" ? "/networks" : path}`;
 }
@@ -51,7 +51,7 @@ function checked(
   checkParameters(key, operation, request);
   if (body !== undefined) {
     if (!operation.body) fail(`${key} takes a body that is not described`);
-    // As ajv knows numbers.
+    // ajv does not support bigint.
     const plain: unknown = JSON.parse(stringifyJson(body));
     check(REQUESTS(key, "requestBody"), plain, `${key}, the request`);
   }
@@ -83,12 +83,12 @@ function check(validate: ValidateFunction, value: unknown, what: string): void {
   fail(`${what} is not as described: ${problems.join("; ")}: ${JSON.stringify(value)}`);
 }
 
-/** Reaches the test through the API, whoever asks. */
+/** Reports through the HTTP response, so that it works with any client. */
 function fail(problem: string): never {
   throw new ApiError(599, problem);
 }
 
-/** Validators of what is under a path of the document, whose objects are as `change` makes them. */
+/** Compiles validators from the OpenAPI document, applying `change` to each object schema. */
 function validators(
   change: (properties: Readonly<Record<string, JsonSchema>>) => object,
 ): (key: string, ...path: readonly string[]) => ValidateFunction {

@@ -7,7 +7,7 @@ export interface Heard {
   readonly body: string;
 }
 
-/** Asks one server, and remembers the ids it gave. */
+/** Sends scripted requests to one server and remembers the ids it returns. */
 export class Asker {
   readonly #socket: string;
   readonly #known = new Map<string, string>();
@@ -23,7 +23,7 @@ export class Asker {
   async ask({ method, path, body, headers = {}, keep }: Ask): Promise<Heard> {
     const filled = path.replace(/\{([\w.]+)\}/g, (_, name: string) => this.#known.get(name) ?? "");
     const text = typeof body === "string" ? body : JSON.stringify(body);
-    // Ids of what the server made may stand in bodies as well.
+    // Bodies may contain placeholders too.
     const sent =
       body === undefined
         ? undefined
@@ -33,7 +33,7 @@ export class Asker {
     return heard;
   }
 
-  /** The answer with what differs between any two servers taken out. */
+  /** Masks values that differ between any two servers. */
   neutral(heard: Heard): Heard {
     const { "content-type": type, ostype, "docker-experimental": experimental } = heard.headers;
     const versioned = heard.headers["api-version"] === undefined ? "no" : "yes";
@@ -45,7 +45,6 @@ export class Asker {
   }
 
   #remember(name: string, body: string): void {
-    // What an object's answer looks like.
     const { ID, Version } = JSON.parse(body) as { ID?: string; Version?: { Index?: number } };
     if (ID !== undefined) this.#known.set(name, ID);
     if (Version) this.#known.set(`${name}.version`, String(Version.Index ?? 0));
@@ -56,7 +55,7 @@ export class Asker {
     for (const [name, value] of this.#known) {
       if (!name.includes(".")) neutral = neutral.replaceAll(value, `<${name}>`);
     }
-    // Lists are in the order of ids, which are drawn.
+    // Lists are ordered by random ids, so sort tasks by slot.
     if (neutral.startsWith('[{"ID":') && neutral.includes('"DesiredState"')) {
       const tasks = JSON.parse(neutral) as readonly { Slot?: number }[];
       neutral = `${JSON.stringify([...tasks].sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0)))}\n`;
@@ -68,15 +67,15 @@ export class Asker {
         .replace(/"Version":\{[^}]*\}/g, '"Version":{}')
         .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, "<time>")
         .replace(/SWMTKN-1-\w+-\w+/g, "<token>")
-        // Written by the orchestrator, which may or may not have been at it.
+        // Depends on whether the orchestrator has run yet.
         .replace(/,"UpdateStatus":\{[^}]*\}/g, "")
         .replace(/("TrustRoot|"CertIssuerPublicKey)":"[^"]*"/g, '$1":"<trust>"')
         .replace(/SWMKEY-1-[\w+/]+/g, "<key>")
-        // Versions and machines differ, and how soon a silent agent counts as down.
+        // API versions, hosts and default heartbeat periods differ.
         .replace(/(API version is )[\d.]+/, "$1<version>")
         .replace(/"Description":\{.*?\},"Status"/g, '"Description":{},"Status"')
         .replace(/"HeartbeatPeriod":\d+/g, '"HeartbeatPeriod":0')
-        // What exactly is wrong with JSON is each parser's to say.
+        // JSON error details depend on the parser.
         .replace(/"invalid (JSON|value for \w+): .*"/, '"invalid $1"')
     );
   }

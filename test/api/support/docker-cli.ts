@@ -9,8 +9,8 @@ export interface Ran {
 }
 
 /**
- * Declares a test of the docker command line itself. A machine without one lists it as still to be
- * done; with CI=true in the environment it fails there.
+ * Declares a test that needs the Docker CLI. Without it, the test is marked as todo, or fails if
+ * CI=true.
  */
 export function dockerTest(title: string, body: (t: ExecutionContext) => Promise<void>): void {
   if (spawnSync("docker", ["--version"]).status === 0) test(title, body);

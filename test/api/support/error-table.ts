@@ -1,10 +1,10 @@
-/** One bad request and what two servers said to it: the status and the message. */
+/** One invalid request, with the status and message from each server. */
 export interface Row {
   readonly what: string;
   readonly request: string;
   readonly ours: string;
   readonly theirs: string;
-  /** Why ours is another one. */
+  /** Justifies a response that differs from Docker's. */
   readonly better: string | undefined;
 }
 
@@ -20,7 +20,7 @@ Where the answers are the same there is one; \`<…>\` stands for what differs b
 and what exactly is wrong with JSON is each parser's to say.
 `;
 
-/** The table in docs/api-errors.md. */
+/** Renders docs/api-errors.md. */
 export function errorTable(sections: readonly Section[]): string {
   const all = sections.flatMap(({ rows }) => rows);
   const others = all.filter(({ ours, theirs }) => ours !== theirs);
@@ -53,7 +53,7 @@ function quoted(answer: string): string {
   return `${status} ${text.includes("`") ? `\`\` ${text} \`\`` : `\`${text}\``}`;
 }
 
-/** Paths as one would write them, without the encoding that carries them. */
+/** Decodes the URL and escapes it for a Markdown table. */
 function shortened(request: string): string {
   return decodeURIComponent(request).replaceAll("|", "\\|");
 }

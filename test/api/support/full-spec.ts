@@ -1,4 +1,4 @@
-/** A service's spec in which every field that the API has says something, in the API's order. */
+/** Service spec with every API field set, in the API's order. */
 export const FULL_SPEC = {
   Name: "full",
   Labels: { a: "1", b: "" },

@@ -12,13 +12,10 @@ interface Versioned {
   readonly Version: { readonly Index: number };
 }
 
-/** Longer than any answer may take. */
+/** Slower responses count as failures. */
 const MAX_MS = 2_000;
 
-/**
- * What is wrong with the answer, with all that it takes to send the request again; undefined for a 2xx or
- * 4xx in time.
- */
+/** Describes a failure and how to reproduce it. Returns undefined for a timely 2xx or 4xx. */
 export function faultOf(
   { seed, number, method, path, fault }: MalformedRequest,
   { status, body, tookMs }: MalformedAnswer,
@@ -31,10 +28,10 @@ export function faultOf(
 }
 
 const JSON_TYPE = { "Content-Type": "application/json" };
-/** Long after the answer is too late. */
+/** Well above `MAX_MS`, so that slow responses are still measured. */
 const TIMEOUT_MS = 30_000;
 
-/** Sends malformed requests to one daemon. Those that change an object get one of this client's own. */
+/** Sends malformed requests to one daemon. Updates target objects that this client created. */
 export class MalformedClient {
   readonly #socketPath: string;
   readonly #name: string;
@@ -61,7 +58,7 @@ export class MalformedClient {
       const { ID, Version } = await this.#find(path);
       const url = `${path.replace("{id}", ID)}?version=${Version.Index}`;
       const answer = await this.ask(method, url, sent);
-      // Another request changed it in between.
+      // Retry after a concurrent update.
       if (!answer.body.includes("update out of sequence")) return answer;
     }
   }
@@ -71,7 +68,7 @@ export class MalformedClient {
     if (status !== 201) throw new Error(`cannot create one of the ${kind}: ${status} ${body}`);
   }
 
-  /** The object that a route changes: the swarm, this node, or one that `prepare` made. */
+  /** Fetches the target of an update: the swarm, this node, or an object from `prepare`. */
   async #find(path: string): Promise<Versioned> {
     const [, kind = ""] = path.split("/");
     if (kind === "swarm") return this.#get("/swarm");
@@ -83,7 +80,7 @@ export class MalformedClient {
   async #get<T>(path: string): Promise<T> {
     const { status, body } = await this.ask("GET", path);
     if (status !== 200) throw new Error(`GET ${path}: ${status} ${body}`);
-    return JSON.parse(body) as T; // Docker's shape of every object.
+    return JSON.parse(body) as T;
   }
 
   ask(method: string, path: string, body?: string): Promise<MalformedAnswer> {

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** A malformed or oversized file, the command that reads it, and what the error must name. */
+/** A malformed or oversized file, the command that reads it, and the expected error. */
 export interface MalformedFile {
   readonly command: readonly string[];
   readonly content: string | Buffer;
@@ -44,7 +44,7 @@ export const MALFORMED_FILES: readonly MalformedFile[] = [
   { command: SERVICE, content: "=no name", names: /name/ },
 ];
 
-/** The arguments of the command that reads the file, which is written to `folder`. */
+/** Writes the file to `folder` and returns the command's arguments. */
 export function argumentsFor(file: MalformedFile, folder: string): readonly string[] {
   const path = join(folder, `malformed-${MALFORMED_FILES.indexOf(file)}`);
   writeFileSync(path, file.content);

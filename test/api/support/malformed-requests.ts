@@ -8,14 +8,14 @@ export interface MalformedRequest {
   readonly seed: number;
   readonly number: number;
   readonly method: string;
-  /** As in the API's description, with `{id}` for an object that exists. */
+  /** OpenAPI path. `{id}` is replaced with an existing object's id. */
   readonly path: string;
-  /** What is wrong with the body: a field, and what it was set to. */
+  /** Describes the modified field and its value. */
   readonly fault: string;
   readonly body: string;
 }
 
-/** They would change what the cluster consists of. */
+/** These routes would change the cluster's membership. */
 const EXCLUDED = /\/(init|join|leave)$/;
 
 type Json = Readonly<Record<string, unknown>>;
@@ -37,7 +37,7 @@ interface BodyOperation {
   };
 }
 
-const DOCUMENT = apiDocument() as unknown as ApiDocument; // The parts of OpenAPI that are read here.
+const DOCUMENT = apiDocument() as unknown as ApiDocument;
 
 /** Every route of the API's description that reads a body. */
 export const BODY_ROUTES: readonly BodyRoute[] = Object.entries(DOCUMENT.paths).flatMap(
@@ -69,7 +69,6 @@ function service(name: string): Json {
   };
 }
 
-/** A JSON text by a short description of it. */
 type Value = readonly [description: string, json: string];
 
 const asIs = (json: string): Value => [json, json];
@@ -112,16 +111,19 @@ const OTHERS: readonly Value[] = [
   ["an object of 10000 members", `{${MANY_KEYS.join()}}`],
   long("✓", 600_000),
 ];
-/** Instead of a whole body. */
+/** Replacements for the entire body. */
 const BODIES: readonly Value[] = [
   ...OTHERS,
   ...["", "{", "{}{}", "nonsense", '"text"', "5"].map(asIs),
   long("x", 9_000_000),
 ];
-/** One body in so many is replaced as a whole. */
+/** One in this many requests has its entire body replaced. */
 const WHOLE = 8;
 
-/** Through a follower, these ended the leader, blocked the connection to it, or kept it busy for seconds. */
+/**
+ * Regression cases. Sent through a follower, these crashed or stalled the leader, or blocked the
+ * connection to it.
+ */
 export const REPORTED: readonly MalformedRequest[] = [
   {
     fault: "two mounts with half a character in a template",
@@ -141,7 +143,7 @@ export const REPORTED: readonly MalformedRequest[] = [
   return { seed: 0, number, method: "POST", path: "/services/create", fault, body };
 });
 
-/** The requests of one seed, each on the next of the routes. */
+/** Generates requests for one seed, cycling through the routes. */
 export function malformedRequests(seed: number, count: number): readonly MalformedRequest[] {
   return Array.from({ length: count }, (_, number) => malformedRequest(seed, number));
 }
@@ -166,7 +168,7 @@ export function malformedRequest(seed: number, number: number): MalformedRequest
   };
 }
 
-/** Mostly of the field's own type, which reaches further than what is refused at once. */
+/** Prefers values of the field's type, because they get past the JSON decoder. */
 function valuesFor(type: JsonSchema["type"], prng: Prng): readonly Value[] {
   if (prng.chance(0.25)) return [...STRINGS, ...NUMBERS, ...OTHERS];
   if (type === "string") return STRINGS;
@@ -176,7 +178,7 @@ function valuesFor(type: JsonSchema["type"], prng: Prng): readonly Value[] {
 const MARK = "the value that is replaced";
 
 interface Field {
-  /** Names of members; "0" for the element of a list, "key" for that of a map. */
+  /** Field path. "0" is an array element, "key" a map entry. */
   readonly at: readonly string[];
   readonly type: JsonSchema["type"];
 }
@@ -186,7 +188,7 @@ function resolved(schema: JsonSchema): JsonSchema {
   return name === undefined ? schema : (DOCUMENT.components.schemas[name] ?? {});
 }
 
-/** What is directly in a value of that schema. */
+/** Lists the schema's direct children. */
 function membersOf(schema: JsonSchema): readonly (readonly [string, JsonSchema])[] {
   const { properties, items, additionalProperties, anyOf } = resolved(schema);
   return [
@@ -204,7 +206,10 @@ function fieldsOf(schema: JsonSchema, at: readonly string[] = []): readonly Fiel
   });
 }
 
-/** `value` with a mark at `at`. What is missing on the way is made: elements of lists with all members. */
+/**
+ * Sets the field at the path to `MARK`, creating missing parents. New array elements get sample
+ * values.
+ */
 function replaced(value: unknown, schema: JsonSchema, [name, ...rest]: readonly string[]): unknown {
   if (name === undefined) return MARK;
   const member = membersOf(schema).find(([known]) => known === name)?.[1] ?? {};
@@ -216,7 +221,7 @@ function replaced(value: unknown, schema: JsonSchema, [name, ...rest]: readonly 
   return { ...members, [name]: replaced(members[name], member, rest) };
 }
 
-/** A plain value of that schema. */
+/** Builds a minimal value that matches the schema. */
 function sampleOf(schema: JsonSchema): unknown {
   const { type, enum: words, properties, minimum = 0 } = resolved(schema);
   if (words) return words[0];

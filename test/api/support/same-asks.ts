@@ -1,14 +1,17 @@
 import { FULL_SPEC } from "./full-spec.ts";
 
-/** What is asked of two servers in the same words. `{web}` and the like stand for ids they gave. */
+/**
+ * Request sent to both Skein and Docker. Placeholders such as `{web}` are replaced with each
+ * server's ids.
+ */
 export interface Ask {
   readonly method: "GET" | "POST" | "DELETE" | "HEAD" | "PUT";
   readonly path: string;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Keeps the answer's `ID` under this name, for later paths; and its version as `{name.version}`. */
+  /** Saves the response's `ID` as `{name}` and its version as `{name.version}`. */
   readonly keep?: string;
-  /** The client's mistake, which Docker answers with a 5xx: ours is a 400 with the same text. */
+  /** Client error for which Docker returns 5xx and Skein returns 400 with the same text. */
   readonly isMistake?: true;
 }
 
@@ -38,7 +41,7 @@ const wrongContainer = (fields: object): Ask => wrong({ TaskTemplate: template({
 const filters = (value: unknown): string => `filters=${encodeURIComponent(JSON.stringify(value))}`;
 const { ContainerSpec: full } = FULL_SPEC.TaskTemplate;
 
-/** Asked before there is a swarm. */
+/** Sent before the swarm is initialized. */
 export const OUTSIDE: readonly Ask[] = [
   ...["/swarm", "/services", "/nodes", "/tasks", "/services/x", "/swarm/unlockkey"].map((path) =>
     get(path),
@@ -57,7 +60,7 @@ export const OUTSIDE: readonly Ask[] = [
   }),
 ];
 
-/** Asked of a manager, in this order. */
+/** Sent to a manager, in this order. */
 export const MANAGING: readonly Ask[] = [
   // Transport.
   get("/_ping"),
@@ -91,7 +94,7 @@ export const MANAGING: readonly Ask[] = [
     CAConfig: { ExternalCAs: [{ Protocol: "x", URL: "https://x" }] },
   }),
   post("/swarm/update?version=999999", {}),
-  // Services that are created.
+  // Creating services.
   post("/services/create", service("web", { Labels: { tier: "front" } }), "web"),
   get("/services/{web}", "web"),
   get("/services/web"),
@@ -167,7 +170,7 @@ export const MANAGING: readonly Ask[] = [
     "everywhere",
   ),
   get("/services/{everywhere}"),
-  // Services that are refused.
+  // Invalid services.
   post("/services/create", {}),
   wrong({ Name: "not valid!" }),
   wrong({ Name: "a".repeat(64) }),
@@ -208,7 +211,7 @@ export const MANAGING: readonly Ask[] = [
       })),
     },
   }),
-  // Services that are changed.
+  // Updating services.
   post("/services/{web}/update", service("web")),
   post("/services/{web}/update?version=x", service("web")),
   post("/services/{web}/update?version=999999", service("web")),
@@ -264,7 +267,7 @@ export const MANAGING: readonly Ask[] = [
   remove("/services/cased"),
 ];
 
-/** The first makes a service of two tasks, which run when the others are asked. */
+/** The first request creates two tasks, which must be running before the rest are sent. */
 export const OF_TASKS: readonly Ask[] = [
   post("/services/create", {
     ...service("runs", { Mode: { Replicated: { Replicas: 2 } }, Labels: { tier: "back" } }),
@@ -279,7 +282,7 @@ export const OF_TASKS: readonly Ask[] = [
   remove("/services/runs"),
 ];
 
-/** Asked of a manager that has only itself, with `{node}` for its id. */
+/** Sent to the only manager. `{node}` is its id. */
 export const OF_NODES: readonly Ask[] = [
   get("/nodes/{node}", "node"),
   post("/nodes/{node}/update", { Role: "manager", Availability: "active" }),

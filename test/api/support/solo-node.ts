@@ -55,29 +55,29 @@ interface Deps {
 }
 
 /**
- * A node that becomes a cluster of one by itself: the real store and the real Control service, with
- * a log that has nobody to agree with, no workers and no engine.
+ * Single-node cluster with the real store and Control service, but without Raft, workers or an
+ * engine.
  */
 export class SoloNode implements NodeControl {
   readonly defaultClusterSpec = DEFAULT_CLUSTER_SPEC;
   readonly joins: JoinRequest[] = [];
-  /** What joining ends with. */
+  /** If set, `join` throws it. */
   joinError: Error | undefined;
-  /** What every call of the cluster ends with. */
+  /** If set, every Control call throws it. */
   controlError: Error | undefined;
-  /** Waited for before a call reaches the cluster. */
+  /** Awaited before each Control call. */
   beforeControl: (() => Promise<void>) | undefined;
-  /** Resolves when the cluster is called, with that call's signal. */
+  /** Resolves with the signal of the first Control call. */
   readonly controlAsked: Promise<AbortSignal>;
   #noteAsked: (signal: AbortSignal) => void = () => undefined;
-  /** Plays the log broker, one function for each subscription: the last one for all later ones. */
+  /** Fake log broker: one source per subscription. The last source is reused. */
   logs: ((request: SubscribeLogsRequest, signal: AbortSignal) => AsyncIterable<LogMessage>)[] = [];
   readonly subscriptions: SubscribeLogsRequest[] = [];
-  /** What the engine answers, by path. */
+  /** Engine responses by path. */
   engine: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {};
-  /** Where an engine listens, for what is passed on to it. */
+  /** Engine socket for forwarded requests. */
   socket: string | undefined;
-  /** What the leader serves beside Control and Logs. */
+  /** Routes served in addition to Control and Logs. */
   more: readonly Route[] = [];
   readonly #deps: Deps;
   readonly #changes = new ChangeFeed();
@@ -249,7 +249,7 @@ export class SoloNode implements NodeControl {
     return this.#store;
   }
 
-  /** Plays the rest of the manager: what orchestrators, agents and raft would write. */
+  /** Writes to the store in place of orchestrators and agents. */
   async write(change: (tx: WriteTx) => void): Promise<void> {
     if (!this.#store) throw new Error("there is no cluster yet");
     await this.#store.update(change);

@@ -8,7 +8,7 @@ import { join } from "node:path";
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 type Upgrade = (request: IncomingMessage, socket: Socket, head: Buffer) => void;
 
-/** Something that listens where an engine would, and answers each request as the test says. */
+/** Fake Docker Engine whose responses are set by the test. */
 export class StandInEngine implements AsyncDisposable {
   readonly socket: string;
   readonly asked: IncomingMessage[] = [];

@@ -7,16 +7,16 @@ import { x509 } from "../../../src/security/x509.ts";
 
 const DAY_MS = 86_400_000;
 
-/** Files of one who can prove that a CA knows him, as docker's command line names them. */
+/** TLS files of a client or server, named as the Docker CLI expects. */
 export interface Party {
-  /** `ca.pem`, `cert.pem` and `key.pem` are in it. */
+  /** Contains `ca.pem`, `cert.pem` and `key.pem`. */
   readonly directory: string;
   readonly ca: string;
   readonly certificate: string;
   readonly key: string;
 }
 
-/** A CA of a test's own, which signs for 127.0.0.1. */
+/** Temporary CA that issues certificates for 127.0.0.1. */
 export class TestCa implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "skein-tls-"));
   readonly #keys: webcrypto.CryptoKeyPair;

@@ -31,7 +31,7 @@ async function pendingScene(): Promise<ApiScene> {
   return scene;
 }
 
-test("explain: a service by its name, and a task by its id or its place", async (t) => {
+test("explain: resolves a service by name, and a task by id or slot", async (t) => {
   await using scene = await pendingScene();
 
   const service = await scene.get("/v1.51/skein/explain/web");
@@ -48,7 +48,7 @@ test("explain: a service by its name, and a task by its id or its place", async 
   t.like(nobody.json(), { message: "no such task or service: nobody" });
 });
 
-test("explain: the command prints sentences, or JSON, and says what is not there", async (t) => {
+test("explain: the command prints text or JSON and reports unknown objects", async (t) => {
   await using scene = await pendingScene();
   const given = { host: `unix://${scene.socket}`, clock: new InstantClock() };
 
@@ -61,7 +61,7 @@ test("explain: the command prints sentences, or JSON, and says what is not there
   t.like((JSON.parse(json.stdout) as readonly object[])[0], { Kind: "task", ID: "old1" });
 });
 
-test("explain: a daemon that cannot explain is named", async (t) => {
+test("explain: reports a daemon that does not support it", async (t) => {
   const { code, stderr } = await skein(["explain", "web"]);
 
   t.is(code, 1);

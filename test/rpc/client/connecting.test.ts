@@ -27,11 +27,11 @@ async function silentServer(
     for (const socket of open) socket.destroy();
     server.close();
   });
-  const { port } = server.address() as { port: number }; // A TCP server that listens has one.
+  const { port } = server.address() as { port: number };
   return { server, address: `127.0.0.1:${port}`, open };
 }
 
-test("connecting: a peer that never answers the TLS handshake is given up, then retried", async (t) => {
+test("connecting: a stalled TLS handshake times out and is retried", async (t) => {
   const { server, address, open } = await silentServer(t);
   const channel = dial(t, worker, address);
 
@@ -53,7 +53,7 @@ test("connecting: a peer that never answers the TLS handshake is given up, then 
   t.pass();
 });
 
-test("connecting: a peer that ignores connection requests is given up within seconds", async (t) => {
+test("connecting: an unanswered TCP connect times out within seconds", async (t) => {
   const script = `
     const server = require("node:net").createServer();
     server.listen({ port: 0, host: "127.0.0.1", backlog: 1 }, () => console.log(server.address().port));
@@ -64,7 +64,7 @@ test("connecting: a peer that ignores connection requests is given up within sec
   t.teardown(() => frozen.kill("SIGKILL"));
   const [port] = (await once(frozen.stdout, "data")) as [Buffer];
   frozen.kill("SIGSTOP");
-  // These fill its queue. From then on the kernel drops further requests, like a broken network.
+  // Fill the accept backlog, so that the kernel drops further SYNs like a broken network.
   for (let count = 0; count < 4; count++) {
     const socket = connect(Number(port), "127.0.0.1").on("error", () => undefined);
     t.teardown(() => socket.destroy());

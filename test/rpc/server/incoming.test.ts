@@ -4,7 +4,7 @@ import type grpc from "@grpc/grpc-js";
 import test from "ava";
 import { IncomingStream } from "../../../src/rpc/server/incoming.ts";
 
-// What grpc-js hands over is a Readable of messages; here it is one without a connection.
+// A plain Readable replaces the grpc-js call.
 
 interface Lab {
   readonly source: Readable;
@@ -19,7 +19,7 @@ function lab(): Lab {
     if (bytes.length === 0) throw new RangeError("nothing in it");
     return bytes.toString();
   };
-  const call = source as grpc.ServerReadableStream<Buffer, Buffer>; // The part that is used.
+  const call = source as grpc.ServerReadableStream<Buffer, Buffer>;
   return { source, life, incoming: new IncomingStream(call, decode, life.signal) };
 }
 
@@ -27,7 +27,7 @@ const pushAll = (source: Readable, count: number): void => {
   for (let at = 0; at < count; at++) source.push(Buffer.from(`${at}`));
 };
 
-test("incoming: a few are taken before their reader comes for them, and no more", async (t) => {
+test("IncomingStream: pauses the source after four buffered messages", async (t) => {
   const { source, incoming } = lab();
   const first = incoming.next();
   pushAll(source, 30);
@@ -44,7 +44,7 @@ test("incoming: a few are taken before their reader comes for them, and no more"
   );
 });
 
-test("incoming: what waits is read before a peaceful end, and dropped when it is cut short", async (t) => {
+test("IncomingStream: buffered messages survive a clean end but not an abort", async (t) => {
   const peaceful = lab();
   const first = peaceful.incoming.next();
   pushAll(peaceful.source, 3);
@@ -62,14 +62,14 @@ test("incoming: what waits is read before a peaceful end, and dropped when it is
   t.true(cut.source.destroyed);
 });
 
-test("incoming: one that is closed before its end was broken off", async (t) => {
+test("IncomingStream: throws if the source closes before its end", async (t) => {
   const { source, incoming } = lab();
   const waiting = incoming.next();
   source.destroy();
   await t.throwsAsync(waiting, { message: "The caller's stream was broken off" });
 });
 
-test("incoming: a message that cannot be decoded ends it, and later errors harm nobody", async (t) => {
+test("IncomingStream: fails on a decoding error and ignores later errors", async (t) => {
   const { source, incoming } = lab();
   const waiting = incoming.next();
   source.push(Buffer.alloc(0));
@@ -80,7 +80,7 @@ test("incoming: a message that cannot be decoded ends it, and later errors harm 
   await t.throwsAsync(incoming.next(), { instanceOf: RangeError });
 });
 
-test("incoming: a reader that leaves ends the stream, and whoever waits", async (t) => {
+test("IncomingStream: return() destroys the source and resolves a pending read", async (t) => {
   const { source, incoming } = lab();
   const waiting = incoming.next();
   await incoming.return();

@@ -3,58 +3,56 @@ import { badRequest } from "../../api-error.ts";
 import { orNull, type SchemaBuilder, type JsonSchema } from "./schema.ts";
 
 /**
- * How a value of the model is written in the API's JSON, and read back. Forms are put together
- * from forms, and one form serves both ways, so that nothing a client reads is lost when it sends
- * the object back.
+ * Converts a model value to and from the API's JSON. One codec handles both directions, so that
+ * objects survive a client's read-modify-write cycle.
  */
 export interface JsonCodec<T> {
-  /** `value` is neither undefined nor null. `path` names the field in refusals. */
+  /** `value` is never undefined or null. `path` names the field in error messages. */
   read(value: unknown, path: string): T;
   write(value: T): unknown;
-  /** Whether the value counts as not said where a field leaves such values out. */
+  /** True if `omitEmpty` drops this value. */
   isEmpty(value: T): boolean;
-  /** Both what is written and what is read, but for what is left out or null. */
+  /** Describes both input and output, except that input fields may also be null. */
   readonly schema: SchemaBuilder;
 }
 
-/** One member of a JSON object. */
 export interface Field<T> {
   readonly name: string;
   readonly form: JsonCodec<T>;
-  /** What is written for an empty or absent value: nothing, the value as it is, or null. */
+  /** Output for an empty or missing value. */
   readonly whenEmpty: "nothing" | "value" | "null";
 }
 
-/** A member that is left out when empty: Go's `omitempty`. */
+/** Declares a field that is omitted when empty, like Go's `omitempty`. */
 export function omitEmpty<T>(name: string, codec: JsonCodec<T>): Field<T> {
   return { name, form: codec, whenEmpty: "nothing" };
 }
 
-/** A member that is there whenever the model has a value. */
+/** Declares a field that is written even when empty, unless it is undefined. */
 export function always<T>(name: string, codec: JsonCodec<T>): Field<T> {
   return { name, form: codec, whenEmpty: "value" };
 }
 
-/** A member that is null where the model has no value. */
+/** Declares a field that is written as null when undefined. */
 export function nullable<T>(name: string, codec: JsonCodec<T>): Field<T> {
   return { name, form: codec, whenEmpty: "null" };
 }
 
-/** Marks a member of the model that the API's JSON neither shows nor takes. */
+/** Marks a model field that the API does not expose. */
 export const HIDDEN = null;
 
-/** A field for every member of `T`: a new one does not compile until someone has decided on it. */
+/** Requires an entry for every field of `T`, so that forgetting a new field is a compile error. */
 export type FieldsOf<T> = {
   readonly [K in Exclude<keyof T, "unknownFields">]-?:
     Field<Exclude<T[K], undefined>> | typeof HIDDEN;
 };
 
-/** A JSON object. Members are written in the order of `fields`, and read whatever their case. */
+/** Builds an object codec. Fields are written in declaration order and read case-insensitively. */
 export function record<T extends object>(
   make: (fields: Partial<T>) => T,
   fields: FieldsOf<T>,
 ): JsonCodec<T> {
-  // Loses which field is of which type; each is only ever used with its own member.
+  // Erasing the types is safe: each codec is used only with its own field.
   const list = Object.entries(fields as Readonly<Record<string, Field<unknown> | null>>).flatMap(
     ([key, field]) => (field === HIDDEN ? [] : [{ key, field }]),
   );
@@ -67,11 +65,11 @@ export function record<T extends object>(
         if (member === undefined || member === null) continue;
         found[key] = field.form.read(member, path === "" ? field.name : `${path}.${field.name}`);
       }
-      return make(found as Partial<T>); // Each member was read by the form of its own type.
+      return make(found as Partial<T>); // Each field was read by the codec for its type.
     },
     write: (value) => {
       const output: Record<string, unknown> = {};
-      const members = value as Readonly<Record<string, unknown>>; // Read by key only.
+      const members = value as Readonly<Record<string, unknown>>;
       for (const { key, field } of list) {
         const member = members[key];
         if (member === undefined) {
@@ -94,12 +92,12 @@ export function record<T extends object>(
   };
 }
 
-/** A form whose shape is described once, under a name of its own. */
+/** Registers the codec's schema as a named OpenAPI component. */
 export function named<T>(name: string, codec: JsonCodec<T>): JsonCodec<T> {
   return { ...codec, schema: (registry) => registry.refer(name, () => codec.schema(registry)) };
 }
 
-/** The form of a model type in terms of a shape that is closer to the JSON. */
+/** Builds a codec for a model type from the codec of an intermediate shape. */
 export function mapped<T, Shape>(
   codec: JsonCodec<Shape>,
   toModel: (shape: Shape, path: string) => T,
@@ -114,8 +112,8 @@ export function mapped<T, Shape>(
 }
 
 /**
- * A form that writes an object once, for lists in which many share it. What it wrote is never changed:
- * answers are made of it, and nothing else.
+ * Caches the output per object, for values that many list items share. Callers must not mutate the
+ * output.
  */
 export function memoized<T extends object>(codec: JsonCodec<T>): JsonCodec<T> {
   const output = new WeakMap<T, unknown>();
@@ -131,7 +129,7 @@ export function memoized<T extends object>(codec: JsonCodec<T>): JsonCodec<T> {
   };
 }
 
-/** The members of a JSON object by their names in lower case; of two alike, the later counts. */
+/** Indexes an object's fields by lowercase name. The last duplicate wins. */
 export function membersOf(value: unknown, path: string): ReadonlyMap<string, unknown> {
   if (!isRecord(value)) {
     return refuseKind(value, path, "an object");
@@ -141,7 +139,7 @@ export function membersOf(value: unknown, path: string): ReadonlyMap<string, unk
 
 const GO_KINDS: Readonly<Record<string, string>> = { boolean: "bool", bigint: "number" };
 
-/** Refuses a JSON value of the wrong kind, in the words that clients know. */
+/** Rejects a value of the wrong JSON type with Go's error message. */
 export function refuseKind(value: unknown, path: string, expected: string): never {
   const kind = Array.isArray(value) ? "array" : typeof value;
   const number = typeof value === "number" || typeof value === "bigint" ? ` ${value}` : "";

@@ -21,7 +21,7 @@ export function largestField(value: unknown): string {
   return path.join(".");
 }
 
-/** Names of labels may be long. */
+/** Longer keys, such as label names, are truncated. */
 const MAX_NAME = 100;
 
 function sizeOf(value: unknown): number {

@@ -1,4 +1,4 @@
-/** The part of JSON Schema that the API's JSON is described with. Source: draft 2020-12, OpenAPI 3.1. */
+/** Subset of JSON Schema used by the API description. Source: draft 2020-12, OpenAPI 3.1. */
 export interface JsonSchema {
   readonly $ref?: string;
   readonly description?: string;
@@ -15,9 +15,9 @@ export interface JsonSchema {
   readonly anyOf?: readonly JsonSchema[];
 }
 
-/** Where those shapes are gathered that have a name of their own. */
+/** Collects named schemas. */
 export interface SchemaRegistry {
-  /** Gives a reference to the schema of that name, which `describe` is asked for once. */
+  /** Returns a `$ref` to the schema. Calls `describe` only on first use. */
   refer(name: string, describe: () => JsonSchema): JsonSchema;
 }
 

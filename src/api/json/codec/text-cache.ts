@@ -1,13 +1,13 @@
 import { stringifyJson } from "../../../base/json.ts";
 import type { JsonCodec } from "./json-codec.ts";
 
-/** Characters of each of two generations: some 25,000 tasks, and as many again. */
+/** Each of the two generations holds about 25,000 tasks. */
 const GENERATION_CHARS = 16 * 2 ** 20;
 
 /**
- * The JSON text of objects that never change, such as the store's, so that a list that is asked for
- * again and again is written once. What was not asked for lately is forgotten: it holds twice
- * `generationChars` characters at most, and an object beyond; nothing of objects that are gone.
+ * Caches the JSON text of immutable objects, so that polled lists are serialized once. Two
+ * generations approximate LRU eviction and limit the size to about twice `generationChars`. Keys
+ * are held weakly.
  */
 export class TextCache<T extends object> {
   readonly #codec: JsonCodec<T>;

@@ -6,7 +6,7 @@ import { refuseKind, type JsonCodec } from "./json-codec.ts";
 
 const NANOS_PER_SECOND = 1_000_000_000;
 
-/** Least and most of Go's types. */
+/** Value ranges of Go's integer types. */
 const RANGES = {
   int64: [-(2n ** 63n), 2n ** 63n - 1n],
   uint64: [0n, 2n ** 64n - 1n],
@@ -27,7 +27,7 @@ export const flag: JsonCodec<boolean> = {
   schema: () => ({ type: "boolean" }),
 };
 
-/** A flag of which "no" differs from "not said". */
+/** Boolean that distinguishes false from unset. */
 export const tristate: JsonCodec<boolean> = { ...flag, isEmpty: () => false };
 
 export const int64: JsonCodec<Integer> = {
@@ -43,11 +43,11 @@ export const uint64: JsonCodec<Integer> = {
   schema: () => ({ type: "integer", format: "uint64", minimum: 0 }),
 };
 
-/** A number of which zero differs from "not said". */
+/** Integers that distinguish zero from unset. */
 export const uint64IfSet: JsonCodec<Integer> = { ...uint64, isEmpty: () => false };
 export const int64IfSet: JsonCodec<Integer> = { ...int64, isEmpty: () => false };
 
-/** A number that the cluster sets, not its users: it stays below 2^53. */
+/** Counter set by the cluster, always below 2^53. */
 export const count: JsonCodec<number> = {
   read: (value, path) => safeInteger(value, path, "uint64", 0),
   write: (value) => value,
@@ -67,7 +67,7 @@ export const uint32: JsonCodec<number> = {
   schema: () => ({ type: "integer", format: "uint32", minimum: 0, maximum: 2 ** 32 - 1 }),
 };
 
-/** A fraction that the wire carries in 32 bits: written as the shortest number that means it. */
+/** Writes the shortest decimal that rounds to the same 32-bit float. */
 export const float32: JsonCodec<number> = {
   read: (value, path) =>
     typeof value === "number" || typeof value === "bigint"
@@ -84,7 +84,7 @@ export const float32: JsonCodec<number> = {
   schema: () => ({ type: "number", format: "float" }),
 };
 
-/** Nanoseconds; zero counts as not said. */
+/** Duration in nanoseconds. Zero counts as unset. */
 export const duration: JsonCodec<Duration> = {
   read: (value, path) => {
     const nanos = integer(value, path, "time.Duration");
@@ -104,13 +104,12 @@ export const duration: JsonCodec<Duration> = {
   schema: () => ({ type: "integer", format: "int64", description: "Nanoseconds." }),
 };
 
-/** Nanoseconds, of which zero differs from "not said". */
+/** Duration that distinguishes zero from unset. */
 export const durationIfSet: JsonCodec<Duration> = { ...duration, isEmpty: () => false };
 
-/** Bytes as standard base64. */
 export const base64: JsonCodec<Uint8Array> = {
   read: (value, path) => {
-    // Some encoders break lines. Source: Go, encoding/base64.
+    // Some encoders insert line breaks, which Go ignores. Source: Go, encoding/base64.
     const encoded = text.read(value, path).replace(/[\r\n]+/g, "");
     if (!/^[A-Za-z0-9+/]*={0,2}$/.test(encoded) || encoded.length % 4 !== 0) {
       return badRequest(`invalid JSON: illegal base64 data in field ${path}`);
@@ -122,7 +121,7 @@ export const base64: JsonCodec<Uint8Array> = {
   schema: () => ({ type: "string", contentEncoding: "base64" }),
 };
 
-/** Bytes that are text: certificates. */
+/** Bytes exposed as UTF-8 text, such as PEM certificates. */
 export const textBytes: JsonCodec<Uint8Array> = {
   read: (value, path) => new Uint8Array(Buffer.from(text.read(value, path), "utf8")),
   write: (value) => Buffer.from(value).toString("utf8"),
@@ -142,7 +141,7 @@ export function listOf<T>(item: JsonCodec<T>): JsonCodec<readonly T[]> {
   };
 }
 
-/** Names and texts; written in the order of the names. */
+/** String map, written with sorted keys. */
 export const textMap: JsonCodec<Readonly<Record<string, string>>> = {
   read: (value, path) => {
     if (!isRecord(value)) {
@@ -151,7 +150,7 @@ export const textMap: JsonCodec<Readonly<Record<string, string>>> = {
     return Object.fromEntries(
       Object.entries(value).map(([key, each]) => [
         key,
-        // The path is only for refusals: making it for each of many labels takes longer than reading them.
+        // Build the path only for errors: it costs more than reading the label.
         typeof each === "string" ? each : each === null ? "" : text.read(each, `${path}.${key}`),
       ]),
     );
@@ -163,15 +162,15 @@ export const textMap: JsonCodec<Readonly<Record<string, string>>> = {
 };
 
 interface ChoiceOptions<T> {
-  /** What an empty text means; without it, "" is refused like any unknown word. */
+  /** Value for the empty string, which is otherwise treated as unknown. */
   readonly empty?: T;
-  /** The refusal of an unknown word, or the value to take it for. */
+  /** Fallback value for unknown names, or a function that builds the error message. */
   readonly unknown: ((word: string) => string) | T;
-  /** Whether the case of the word matters. */
+  /** Matches names case-insensitively. */
   readonly caseless?: boolean;
 }
 
-/** One of a few words. A value that has none, from a newer peer, is written as "". */
+/** Builds an enum codec. Unknown values from a newer peer are written as "". */
 export function choice<T extends number>(
   words: Readonly<Record<string, T>>,
   options: ChoiceOptions<T>,
@@ -193,7 +192,7 @@ export function choice<T extends number>(
   };
 }
 
-/** Large ones are bigint, as `parseJson` reads them. */
+/** `parseJson` returns large integers as bigint. */
 function integer(value: unknown, path: string, type: keyof typeof RANGES): Integer {
   const isWhole = typeof value === "bigint" || Number.isSafeInteger(value);
   const [min, max] = RANGES[type];

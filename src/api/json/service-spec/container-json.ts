@@ -30,7 +30,7 @@ import {
 const texts = listOf(text);
 const ZERO_DURATION: Duration = { seconds: 0, nanos: 0 };
 
-/** Spans that nobody gave are zero on the wire, as Docker's managers write them. */
+/** Unset durations are stored as zero, as Docker's managers do. */
 const healthcheck: JsonCodec<HealthConfig> = named(
   "HealthConfig",
   record<HealthConfig>(
@@ -80,7 +80,7 @@ const isolation = choice(
   { unknown: ContainerSpec_Isolation.ISOLATION_DEFAULT, caseless: true },
 );
 
-/** What runs in a task. Members in Docker's order. */
+/** Fields are in Docker's order. */
 export const containerSpec: JsonCodec<ContainerSpec> = named(
   "ContainerSpec",
   record<ContainerSpec>(makeContainerSpec, {
@@ -112,9 +112,9 @@ export const containerSpec: JsonCodec<ContainerSpec> = named(
     capabilityDrop: omitEmpty("CapabilityDrop", texts),
     ulimits: omitEmpty("Ulimits", listOf(ulimit)),
     oomScoreAdj: omitEmpty("OomScoreAdj", int64),
-    // In the API among the resources.
+    // Exposed as `Resources.Limits.Pids`.
     pidsLimit: HIDDEN,
-    // The registry's password: taken from a header, never shown.
+    // Registry credentials come from a header and are never returned.
     pullOptions: HIDDEN,
   }),
 );

@@ -29,7 +29,6 @@ const fileTarget: JsonCodec<FileTarget> = record<FileTarget>(makeFileTarget, {
 
 const runtimeTarget: JsonCodec<RuntimeTarget> = record<RuntimeTarget>(makeRuntimeTarget, {});
 
-/** A secret as a file in a container. */
 export const secretReference: JsonCodec<SecretReference> = named(
   "SecretReference",
   record<SecretReference>(makeSecretReference, {
@@ -39,7 +38,6 @@ export const secretReference: JsonCodec<SecretReference> = named(
   }),
 );
 
-/** A config as a file in a container, or for its runtime only. */
 export const configReference: JsonCodec<ConfigReference> = named(
   "ConfigReference",
   mapped(

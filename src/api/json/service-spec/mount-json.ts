@@ -89,7 +89,6 @@ const tmpfsOptions: JsonCodec<Mount_TmpfsOptions> = record<Mount_TmpfsOptions>(
   },
 );
 
-/** Something that a container sees at a path of its own. */
 export const mount: JsonCodec<Mount> = named(
   "Mount",
   record<Mount>(withoutEmptyOptions, {
@@ -104,7 +103,7 @@ export const mount: JsonCodec<Mount> = named(
   }),
 );
 
-/** As Docker's managers do, so that a spec that comes back is the same spec: `{}` asks for nothing. */
+/** Drops empty bind options as Docker does, so that resubmitting a spec does not change it. */
 function withoutEmptyOptions({ bindOptions: bind, ...fields }: Partial<Mount>): Mount {
   const hasOptions = bind !== undefined && Object.values(bind).some((value) => Boolean(value));
   return makeMount(hasOptions ? { ...fields, bindOptions: bind } : fields);

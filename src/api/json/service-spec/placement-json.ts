@@ -29,7 +29,7 @@ const preference: JsonCodec<PlacementPreference> = record<PlacementPreference>(
   },
 );
 
-/** Which nodes may, and which should, run the tasks. A preference that says nothing is dropped. */
+/** Empty preferences are dropped. */
 export const placement: JsonCodec<Placement> = named(
   "Placement",
   record<Placement>(

@@ -22,7 +22,7 @@ const restartCondition = choice(
   },
 );
 
-/** When a task that ended is replaced. A policy without a condition means "any", not the wire's 0. */
+/** The condition defaults to "any", unlike the protobuf default. */
 export const restartPolicy: JsonCodec<RestartPolicy> = named(
   "RestartPolicy",
   record<RestartPolicy>(
@@ -59,7 +59,7 @@ const updateOrder = choice(
   },
 );
 
-/** How an update, or a rollback, goes about it. A monitoring time of zero is one nobody gave. */
+/** Used for updates and rollbacks. A zero `Monitor` counts as unset. */
 export const updateConfig: JsonCodec<UpdateConfig> = named(
   "UpdateConfig",
   record<UpdateConfig>(

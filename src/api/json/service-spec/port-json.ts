@@ -10,7 +10,7 @@ import {
 import { named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
 import { choice, listOf, text, uint32 } from "../codec/values.ts";
 
-// Unknown words mean TCP and ingress, silently, as with Docker.
+// As in Docker, unknown values silently fall back to TCP and ingress.
 const protocol = choice(
   {
     tcp: PortConfig_Protocol.TCP,
@@ -33,7 +33,6 @@ const resolutionMode = choice(
   },
 );
 
-/** One port of a service, and where it is published. */
 export const portConfig: JsonCodec<PortConfig> = named(
   "PortConfig",
   record<PortConfig>(makePortConfig, {
@@ -45,7 +44,6 @@ export const portConfig: JsonCodec<PortConfig> = named(
   }),
 );
 
-/** How clients reach a service. */
 export const endpointSpec: JsonCodec<EndpointSpec> = named(
   "EndpointSpec",
   record<EndpointSpec>(makeEndpointSpec, {

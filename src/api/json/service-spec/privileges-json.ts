@@ -23,7 +23,7 @@ import {
 } from "../codec/json-codec.ts";
 import { base64, choice, flag, text } from "../codec/values.ts";
 
-/** Where a Windows credential spec is; exactly one of the three says it. */
+/** Source of a Windows credential spec. Exactly one field must be set. */
 interface CredentialSpecShape {
   readonly config: string;
   readonly file: string;
@@ -111,7 +111,6 @@ const apparmor: JsonCodec<Privileges_AppArmorOpts> = record<Privileges_AppArmorO
   },
 );
 
-/** What a container may do beyond, or less than, any other. */
 export const privileges: JsonCodec<Privileges> = named(
   "Privileges",
   record<Privileges>(makePrivileges, {

@@ -36,14 +36,14 @@ const genericResource: JsonCodec<GenericResource> = named(
 
 export const genericResources: JsonCodec<readonly GenericResource[]> = listOf(genericResource);
 
-/** What a machine has, or a task reserves. */
+/** Used for node capacity and task reservations. */
 export const resources: JsonCodec<Resources> = record<Resources>(makeResources, {
   nanoCpus: omitEmpty("NanoCPUs", int64),
   memoryBytes: omitEmpty("MemoryBytes", int64),
   generic: omitEmpty("GenericResources", genericResources),
 });
 
-/** What a task may use at most. On the wire its processes are limited in the container's spec. */
+/** The model stores `pids` in the container spec. */
 interface LimitShape {
   readonly nanoCpus: Integer;
   readonly memoryBytes: Integer;
@@ -57,7 +57,7 @@ interface RequirementsShape {
   readonly memorySwappiness?: Integer | undefined;
 }
 
-/** A task's resources, with the limit of processes that the wire has elsewhere. */
+/** Combines the two model fields that make up the API's `Resources`. */
 export interface Requirements {
   readonly resources: ResourceRequirements | undefined;
   readonly pidsLimit: Integer;

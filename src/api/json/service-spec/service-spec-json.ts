@@ -40,7 +40,7 @@ interface ModeShape {
 
 const ONE_REPLICA = makeReplicatedService({ replicas: 1 });
 
-/** At most one of four; one replica where nothing is said. */
+/** At most one mode may be set. Defaults to one replica. */
 const mode: JsonCodec<Mode> = named(
   "ServiceMode",
   mapped(
@@ -88,7 +88,6 @@ interface ServiceSpecShape extends AnnotationsShape {
   readonly endpoint?: EndpointSpec | undefined;
 }
 
-/** What the user wants of a service. */
 export const serviceSpec: JsonCodec<ServiceSpec> = named(
   "ServiceSpec",
   mapped(

@@ -30,7 +30,7 @@ import { listOf, text, textMap, uint64 } from "../codec/values.ts";
 
 const MISMATCHED = "mismatched Runtime and *Spec fields";
 
-/** A network that tasks join, by name or id. Addresses are for the cluster to give. */
+/** `Target` is a network name or id. Clients cannot choose addresses. */
 export const networkAttachmentConfig: JsonCodec<NetworkAttachmentConfig> = named(
   "NetworkAttachmentConfig",
   record<NetworkAttachmentConfig>(makeNetworkAttachmentConfig, {
@@ -43,7 +43,7 @@ export const networkAttachmentConfig: JsonCodec<NetworkAttachmentConfig> = named
 
 interface TaskSpecShape {
   readonly container?: ContainerSpec | undefined;
-  /** Only whether there is one matters: plugins are not run as services. */
+  /** Read only to reject it: plugin services are not supported. */
   readonly plugin?: unknown;
   readonly attachment?: NetworkAttachmentSpec | undefined;
   readonly requirements?: Requirements | undefined;
@@ -83,13 +83,13 @@ const shape: JsonCodec<TaskSpecShape> = record<TaskSpecShape>(
   },
 );
 
-/** The spec of a task by itself: only an attachment says its runtime. */
+/** Spec of a task. `Runtime` is written only for network attachments. */
 export const taskSpec: JsonCodec<TaskSpec> = named(
   "TaskSpec",
   mapped(shape, toModel, (spec) => toShape(spec, spec.attachment ? "attachment" : "")),
 );
 
-/** The spec in a service: always says its runtime, and must be of one that services can have. */
+/** Task template of a service. Always writes `Runtime`, and accepts only containers. */
 export const taskTemplate: JsonCodec<TaskSpec> = named(
   "TaskSpec",
   mapped(

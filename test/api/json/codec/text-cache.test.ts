@@ -6,11 +6,11 @@ interface Thing {
   readonly name: string;
 }
 
-/** A form that counts what it writes. */
+/** Creates a codec that records its writes. */
 function counted(): { readonly form: JsonCodec<Thing>; readonly written: string[] } {
   const written: string[] = [];
   const form: JsonCodec<Thing> = {
-    read: (value) => value as Thing, // Nothing is read here.
+    read: (value) => value as Thing,
     write: ({ name }) => {
       written.push(name);
       return { Name: name };
@@ -21,7 +21,7 @@ function counted(): { readonly form: JsonCodec<Thing>; readonly written: string[
   return { form, written };
 }
 
-test("TextCache: an object is written once, and another of the same content by itself", (t) => {
+test("TextCache: caches by object identity", (t) => {
   const { form, written } = counted();
   const cache = new TextCache(form);
   const a = { name: "a" };
@@ -33,9 +33,9 @@ test("TextCache: an object is written once, and another of the same content by i
   t.deepEqual(written, ["a", "a"]);
 });
 
-test("TextCache: what was not asked for lately is written anew, and nothing else", (t) => {
+test("TextCache: evicts only entries that were not used recently", (t) => {
   const { form, written } = counted();
-  // Two of these fill a generation.
+  // Two entries fill a generation.
   const cache = new TextCache(form, 24);
   const [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map((name) => ({ name }));
   const ask = (...things: readonly (Thing | undefined)[]): void => {
