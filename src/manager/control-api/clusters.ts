@@ -22,7 +22,7 @@ import type { ControlDeps } from "./control-deps.ts";
 import { rootFor } from "./root-change.ts";
 import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
-import { SpecAges } from "./spec-ages.ts";
+import { SpecAges } from "./spec-versions.ts";
 
 const HOUR_MS = 3_600_000;
 const NO_KEY = new Uint8Array(0);

@@ -2,13 +2,13 @@ import type { Route } from "../../system/rpc.ts";
 import { clusterRoutes } from "./clusters.ts";
 import { configRoutes } from "./configs.ts";
 import type { ControlDeps } from "./control-deps.ts";
-import { explanationRoutes } from "./explanations.ts";
-import { laterRoutes } from "./later.ts";
+import { explanationRoutes } from "./services/explanations.ts";
+import { laterRoutes } from "./read-only-objects.ts";
 import { networkRoutes } from "./networks.ts";
 import { nodeRoutes } from "./nodes.ts";
 import { secretRoutes } from "./secrets.ts";
-import { serviceRoutes } from "./services.ts";
-import { taskRoutes } from "./tasks.ts";
+import { serviceRoutes } from "./services/services.ts";
+import { taskRoutes } from "./services/tasks.ts";
 
 /**
  * The Control service: every object read, created, changed and removed. Writes work only on the

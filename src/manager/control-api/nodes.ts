@@ -22,7 +22,7 @@ import type { ReadTx, WriteTx } from "../store/store.ts";
 import type { ControlDeps, ManagerMember } from "./control-deps.ts";
 import { anyOf, hasLabels, labelsOf, matchesCommon } from "../store/filters.ts";
 import { invalid, notFound, precondition } from "../validation/refuse.ts";
-import { SpecAges } from "./spec-ages.ts";
+import { SpecAges } from "./spec-versions.ts";
 
 /** Tasks written in one transaction when a node goes: an entry of the log has a limit. */
 const TASKS_PER_WRITE = 200;

@@ -4,15 +4,15 @@ import {
   makeRemoveTaskResponse,
   type ListTasksRequest_Filters,
   type Task,
-} from "../../model/generated/types.ts";
-import { taskName } from "../../model/task/task-name.ts";
-import { serve, type Route } from "../../system/rpc.ts";
-import { ControlService } from "../../wire/generated/services.ts";
-import type { ReadTx } from "../store/store.ts";
-import type { ControlDeps } from "./control-deps.ts";
-import { anyOf, labelsOf, matchesCommon } from "../store/filters.ts";
-import { notFound } from "../validation/refuse.ts";
-import { isUpToDate } from "./up-to-date.ts";
+} from "../../../model/generated/types.ts";
+import { taskName } from "../../../model/task/task-name.ts";
+import { serve, type Route } from "../../../system/rpc.ts";
+import { ControlService } from "../../../wire/generated/services.ts";
+import type { ReadTx } from "../../store/store.ts";
+import type { ControlDeps } from "../control-deps.ts";
+import { anyOf, labelsOf, matchesCommon } from "../../store/filters.ts";
+import { notFound } from "../../validation/refuse.ts";
+import { isUpToDate } from "../up-to-date.ts";
 
 /** Tasks: looked at, and taken out of the history. */
 export function taskRoutes({ store }: ControlDeps): readonly Route[] {

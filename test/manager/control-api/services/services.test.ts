@@ -27,9 +27,9 @@ import {
   type PortConfig,
   type ServiceSpec,
   type Task,
-} from "../../../src/model/generated/types.ts";
-import { ControlService } from "../../../src/wire/generated/services.ts";
-import { ControlScene, refusal, serviceSpec } from "./control-scene.ts";
+} from "../../../../src/model/generated/types.ts";
+import { ControlService } from "../../../../src/wire/generated/services.ts";
+import { ControlScene, refusal, serviceSpec } from "../control-scene.ts";
 
 const port = (publishedPort: number, mode: "INGRESS" | "HOST" = "HOST"): PortConfig =>
   makePortConfig({

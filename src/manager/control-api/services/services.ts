@@ -1,5 +1,5 @@
-import { OperationalError } from "../../base/errors.ts";
-import { deepEqual } from "../../base/object/deep-equal.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import {
   UpdateServiceRequest_Rollback,
   UpdateStatus_UpdateState,
@@ -15,21 +15,21 @@ import {
   makeVersion,
   type Service,
   type ServiceSpec,
-} from "../../model/generated/types.ts";
-import { timestampOf } from "../../model/time.ts";
-import { newId } from "../../system/entropy.ts";
-import { serve, type Route } from "../../system/rpc.ts";
-import { ControlService } from "../../wire/generated/services.ts";
-import type { WriteTx } from "../store/store.ts";
-import type { ControlDeps } from "./control-deps.ts";
-import { withDefaults } from "../validation/defaults.ts";
-import { candidatesByName, labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
-import { changesNetworks, checkNetworks } from "./networks.ts";
-import { checkVersion, notFound, precondition, unimplemented } from "../validation/refuse.ts";
+} from "../../../model/generated/types.ts";
+import { timestampOf } from "../../../model/time.ts";
+import { newId } from "../../../system/entropy.ts";
+import { serve, type Route } from "../../../system/rpc.ts";
+import { ControlService } from "../../../wire/generated/services.ts";
+import type { WriteTx } from "../../store/store.ts";
+import type { ControlDeps } from "../control-deps.ts";
+import { withDefaults } from "../../validation/defaults.ts";
+import { candidatesByName, labelsOf, matchesCommon, nameOf } from "../../store/filters.ts";
+import { changesNetworks, checkNetworks } from "../networks.ts";
+import { checkVersion, notFound, precondition, unimplemented } from "../../validation/refuse.ts";
 import { serviceStatus } from "./service-status.ts";
-import { checkReferences } from "../validation/validate-references.ts";
-import { checkTaskCount } from "../validation/validate-task-count.ts";
-import { checkPorts, validateServiceSpec } from "../validation/validate-service.ts";
+import { checkReferences } from "../../validation/validate-references.ts";
+import { checkTaskCount } from "../../validation/validate-task-count.ts";
+import { checkPorts, validateServiceSpec } from "../../validation/validate-service.ts";
 import { checkSize } from "./validate-size.ts";
 
 /** Services: declared, changed, rolled back and removed. Checks run inside the transaction. */

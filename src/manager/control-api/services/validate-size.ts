@@ -1,6 +1,6 @@
-import type { Service, ServiceSpec } from "../../model/generated/types.ts";
-import { EndpointSpecCodec, ServiceSpecCodec } from "../../wire/generated/codecs.ts";
-import { invalid } from "../validation/refuse.ts";
+import type { Service, ServiceSpec } from "../../../model/generated/types.ts";
+import { EndpointSpecCodec, ServiceSpecCodec } from "../../../wire/generated/codecs.ts";
+import { invalid } from "../../validation/refuse.ts";
 
 /** Less than a transaction holds: managers add addresses and the state of an update, and copy specs into tasks. */
 const MAX_SPEC_BYTES = 1.25 * 1024 * 1024;

@@ -4,8 +4,8 @@ import {
   makeListServiceStatusesResponse_ServiceStatus,
   type ListServiceStatusesResponse_ServiceStatus,
   type Task,
-} from "../../model/generated/types.ts";
-import type { ReadTx } from "../store/store.ts";
+} from "../../../model/generated/types.ts";
+import type { ReadTx } from "../../store/store.ts";
 
 /** How far a service is: zeros for one that does not exist. Source: swarmkit manager/controlapi. */
 export function serviceStatus(

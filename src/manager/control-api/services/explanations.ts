@@ -1,9 +1,9 @@
-import { makeExplainResponse } from "../../model/generated/types.ts";
-import { serve, type Route } from "../../system/rpc.ts";
-import { ExplanationsService } from "../../wire/generated/services.ts";
-import { explainService, explainTask } from "../orchestrator/explain/explain.ts";
-import type { ControlDeps } from "./control-deps.ts";
-import { invalid, notFound } from "../validation/refuse.ts";
+import { makeExplainResponse } from "../../../model/generated/types.ts";
+import { serve, type Route } from "../../../system/rpc.ts";
+import { ExplanationsService } from "../../../wire/generated/services.ts";
+import { explainService, explainTask } from "../../orchestrator/explain/explain.ts";
+import type { ControlDeps } from "../control-deps.ts";
+import { invalid, notFound } from "../../validation/refuse.ts";
 
 /** Why tasks and services are as they are: read from the store, so that every manager says the same. */
 export function explanationRoutes({ store, clock }: ControlDeps): readonly Route[] {

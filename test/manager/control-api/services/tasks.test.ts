@@ -21,9 +21,9 @@ import {
   type NodeSpec,
   type Task,
   type TaskSpec,
-} from "../../../src/model/generated/types.ts";
-import { ControlService } from "../../../src/wire/generated/services.ts";
-import { ControlScene, refusal, serviceSpec } from "./control-scene.ts";
+} from "../../../../src/model/generated/types.ts";
+import { ControlService } from "../../../../src/wire/generated/services.ts";
+import { ControlScene, refusal, serviceSpec } from "../control-scene.ts";
 
 const ENDPOINT = makeEndpointSpec({ ports: [makePortConfig({ publishedPort: 1 })] });
 
