@@ -1,13 +1,19 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { err, type Result } from "../../base/result.ts";
 import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
-import { heldByNode, heldByService, heldByTask, isIngress, type Holding } from "./attachments.ts";
+import {
+  heldByNode,
+  heldByService,
+  heldByTask,
+  isIngress,
+  type HeldAddresses,
+} from "./attachments.ts";
 import { NetworkPool } from "./network-pool.ts";
 import { NodeUse } from "./node-use.ts";
 import { PortCursor } from "./ports.ts";
 
 /** Everything there is, as a new leader finds it; a read transaction of the store is one. */
-export interface WholeCluster {
+export interface ClusterObjects {
   readonly networks: { all(): readonly Network[] };
   readonly nodes: { all(): readonly Node[] };
   readonly services: { all(): readonly Service[] };
@@ -15,40 +21,40 @@ export interface WholeCluster {
 }
 
 /** Where one finds who was given an address. */
-export interface Holders {
+export interface OwnerLookup {
   readonly nodes: { get(id: string): Node | undefined };
   readonly services: { get(id: string): Service | undefined };
   readonly tasks: { get(id: string): Task | undefined };
 }
 
 /** Something of the cluster as it was before a commit and as it is after. */
-export interface Turn<T> {
+export interface ObjectChange<T> {
   readonly before: T | undefined;
   readonly after: T | undefined;
 }
 
 /** So many addresses may be given in transactions before it is asked what became of them. */
-const MAX_GIVEN = 1024;
+const MAX_UNCOMMITTED = 1024;
 
 /**
  * Who has which address, as the commits say: every change costs what changed, however much there
  * is. A new leader reads it from the store, and changes nothing of what it finds. What a transaction
  * is given counts as taken at once, and is free again when nobody has it in the end.
  */
-export class AddressBook {
+export class AddressAllocator {
   /** Where to look next for a port that nobody publishes. */
   readonly ports = new PortCursor();
   readonly #pools = new Map<string, NetworkPool>();
-  readonly #use = new NodeUse();
+  readonly #nodeNetworks = new NodeUse();
   readonly #attachedNodes = new Map<string, number>();
   #nodeCount = 0;
   #ingressId: string | undefined;
 
-  constructor(cluster: WholeCluster) {
-    for (const after of cluster.networks.all()) this.networkTurned({ before: undefined, after });
-    for (const after of cluster.nodes.all()) this.nodeTurned({ before: undefined, after });
-    for (const after of cluster.services.all()) this.serviceTurned({ before: undefined, after });
-    for (const after of cluster.tasks.all()) this.taskTurned({ before: undefined, after });
+  constructor(cluster: ClusterObjects) {
+    for (const after of cluster.networks.all()) this.onNetworkChange({ before: undefined, after });
+    for (const after of cluster.nodes.all()) this.onNodeChange({ before: undefined, after });
+    for (const after of cluster.services.all()) this.onServiceChange({ before: undefined, after });
+    for (const after of cluster.tasks.all()) this.onTaskChange({ before: undefined, after });
   }
 
   /** The network of the routing mesh. */
@@ -70,39 +76,41 @@ export class AddressBook {
   }
 
   /** The networks that tasks on the node have addresses of. */
-  usedOn(nodeId: string): ReadonlySet<string> {
-    return this.#use.networksOf(nodeId);
+  networksUsedOn(nodeId: string): ReadonlySet<string> {
+    return this.#nodeNetworks.networksOf(nodeId);
   }
 
   /** Addresses for a task: some are left for nodes that may have to carry the network yet. */
-  giveToTask(
+  allocateForTask(
     { id, wanted = [] }: { readonly id: string; readonly wanted?: readonly string[] },
     networkId: string,
-    holders: Holders,
+    owners: OwnerLookup,
   ): Result<readonly string[], string> {
-    const keep = this.#nodeCount - (this.#attachedNodes.get(networkId) ?? 0);
-    const holder = `task/${id}`;
-    return this.#give(networkId, holders, (pool) =>
-      wanted.length > 0 ? pool.giveThese(holder, wanted) : pool.give(holder, Math.max(0, keep)),
+    const reserveCount = this.#nodeCount - (this.#attachedNodes.get(networkId) ?? 0);
+    const owner = `task/${id}`;
+    return this.#allocate(networkId, owners, (pool) =>
+      wanted.length > 0
+        ? pool.allocateExact(owner, wanted)
+        : pool.allocate(owner, Math.max(0, reserveCount)),
     );
   }
 
   /** Addresses for a service or a node. */
-  giveTo(
+  allocateFor(
     kind: "service" | "node",
     id: string,
     networkId: string,
-    holders: Holders,
+    owners: OwnerLookup,
   ): Result<readonly string[], string> {
-    return this.#give(networkId, holders, (pool) => pool.give(`${kind}/${id}`, 0));
+    return this.#allocate(networkId, owners, (pool) => pool.allocate(`${kind}/${id}`, 0));
   }
 
   /** Takes back what was given and is not wanted after all. */
-  takeBack(networkId: string, addresses: readonly string[]): void {
+  release(networkId: string, addresses: readonly string[]): void {
     this.#pools.get(networkId)?.release(addresses);
   }
 
-  networkTurned({ before, after }: Turn<Network>): void {
+  onNetworkChange({ before, after }: ObjectChange<Network>): void {
     const changed = !deepEqual(before?.ipam, after?.ipam);
     if (before && (!after || changed)) this.#pools.delete(before.id);
     if (before && !after && before.id === this.#ingressId) this.#ingressId = undefined;
@@ -114,75 +122,78 @@ export class AddressBook {
   }
 
   /** Gives the networks on which addresses became free. */
-  taskTurned({ before, after }: Turn<Task>): readonly string[] {
+  onTaskChange({ before, after }: ObjectChange<Task>): readonly string[] {
     if ((before?.networks.length ?? 0) + (after?.networks.length ?? 0) === 0) return [];
-    const [held, holds] = [heldByTask(before), heldByTask(after)];
-    for (const { networkId } of held) this.#use.leave(before?.nodeId ?? "", networkId);
-    for (const { networkId } of holds) {
-      if (this.#pools.has(networkId)) this.#use.enter(after?.nodeId ?? "", networkId);
+    const [previous, current] = [heldByTask(before), heldByTask(after)];
+    for (const { networkId } of previous) this.#nodeNetworks.leave(before?.nodeId ?? "", networkId);
+    for (const { networkId } of current) {
+      if (this.#pools.has(networkId)) this.#nodeNetworks.enter(after?.nodeId ?? "", networkId);
     }
-    return this.#exchange(held, holds);
+    return this.#replaceAddresses(previous, current);
   }
 
-  serviceTurned({ before, after }: Turn<Service>): readonly string[] {
+  onServiceChange({ before, after }: ObjectChange<Service>): readonly string[] {
     if (before && before.endpoint === after?.endpoint) return [];
-    return this.#exchange(heldByService(before), heldByService(after));
+    return this.#replaceAddresses(heldByService(before), heldByService(after));
   }
 
-  nodeTurned({ before, after }: Turn<Node>): readonly string[] {
+  onNodeChange({ before, after }: ObjectChange<Node>): readonly string[] {
     this.#nodeCount += Number(after !== undefined) - Number(before !== undefined);
     if (before && before.attachments === after?.attachments) return [];
-    const [held, holds] = [heldByNode(before), heldByNode(after)];
-    for (const { networkId } of held) this.#countAttached(networkId, -1);
-    for (const { networkId } of holds) this.#countAttached(networkId, 1);
-    return this.#exchange(held, holds);
+    const [previous, current] = [heldByNode(before), heldByNode(after)];
+    for (const { networkId } of previous) this.#countAttached(networkId, -1);
+    for (const { networkId } of current) this.#countAttached(networkId, 1);
+    return this.#replaceAddresses(previous, current);
   }
 
-  #countAttached(networkId: string, by: number): void {
-    this.#attachedNodes.set(networkId, (this.#attachedNodes.get(networkId) ?? 0) + by);
+  #countAttached(networkId: string, delta: number): void {
+    this.#attachedNodes.set(networkId, (this.#attachedNodes.get(networkId) ?? 0) + delta);
   }
 
-  #exchange(held: readonly Holding[], holds: readonly Holding[]): readonly string[] {
+  #replaceAddresses(
+    previous: readonly HeldAddresses[],
+    current: readonly HeldAddresses[],
+  ): readonly string[] {
     const freed: string[] = [];
-    for (const { networkId, addresses } of held) {
-      const kept = holds.find((each) => each.networkId === networkId)?.addresses ?? [];
-      const given = addresses.filter((address) => !kept.includes(address));
-      if (given.length === 0) continue;
-      this.#pools.get(networkId)?.release(given);
+    for (const { networkId, addresses } of previous) {
+      const retained = current.find((each) => each.networkId === networkId)?.addresses ?? [];
+      const released = addresses.filter((address) => !retained.includes(address));
+      if (released.length === 0) continue;
+      this.#pools.get(networkId)?.release(released);
       freed.push(networkId);
     }
-    for (const { networkId, addresses } of holds) this.#pools.get(networkId)?.take(addresses);
+    for (const { networkId, addresses } of current) this.#pools.get(networkId)?.take(addresses);
     return freed;
   }
 
-  #give(
+  #allocate(
     networkId: string,
-    holders: Holders,
-    ask: (pool: NetworkPool) => Result<readonly string[], string>,
+    owners: OwnerLookup,
+    allocate: (pool: NetworkPool) => Result<readonly string[], string>,
   ): Result<readonly string[], string> {
     const pool = this.#pools.get(networkId);
     if (!pool) return err(`network ${networkId} has no subnet`);
-    if (pool.given.size > MAX_GIVEN) collect(pool, networkId, holders);
-    const outcome = ask(pool);
-    if (outcome.ok || pool.given.size === 0) return outcome;
-    collect(pool, networkId, holders);
-    return ask(pool);
+    if (pool.uncommitted.size > MAX_UNCOMMITTED) releaseUnowned(pool, networkId, owners);
+    const outcome = allocate(pool);
+    if (outcome.ok || pool.uncommitted.size === 0) return outcome;
+    releaseUnowned(pool, networkId, owners);
+    return allocate(pool);
   }
 }
 
 /** Addresses that were given in transactions which came to nothing are free again. */
-function collect(pool: NetworkPool, networkId: string, holders: Holders): void {
-  for (const [address, holder] of [...pool.given]) {
-    const [kind, id = ""] = holder.split("/");
-    const holds =
+function releaseUnowned(pool: NetworkPool, networkId: string, owners: OwnerLookup): void {
+  for (const [address, owner] of [...pool.uncommitted]) {
+    const [kind, id = ""] = owner.split("/");
+    const current =
       kind === "task"
-        ? heldByTask(holders.tasks.get(id))
+        ? heldByTask(owners.tasks.get(id))
         : kind === "service"
-          ? heldByService(holders.services.get(id))
-          : heldByNode(holders.nodes.get(id));
-    const held = holds.some(
+          ? heldByService(owners.services.get(id))
+          : heldByNode(owners.nodes.get(id));
+    const isOwned = current.some(
       (each) => each.networkId === networkId && each.addresses.includes(address),
     );
-    if (!held) pool.release([address]);
+    if (!isOwned) pool.release([address]);
   }
 }

@@ -35,7 +35,7 @@ const LAST_VXLAN_ID = 2 ** 24 - 1;
 /** A subnet needs room for its gateway, a node and a task. */
 const MIN_HOST_BITS = 3;
 
-type SomeCluster = Pick<Cluster, "id" | "defaultAddressPool" | "subnetSize">;
+type PoolSettings = Pick<Cluster, "id" | "defaultAddressPool" | "subnetSize">;
 
 /**
  * The network with subnets, gateways and VXLAN ids: those that its spec asks for, or free ones. Looks
@@ -45,18 +45,18 @@ type SomeCluster = Pick<Cluster, "id" | "defaultAddressPool" | "subnetSize">;
 export function allocateNetwork(
   network: Network,
   others: readonly Network[],
-  cluster: SomeCluster | undefined,
+  cluster: PoolSettings | undefined,
   nodes: readonly Node[] = [],
 ): Result<Network, string> {
   if (isNodeLocal(network)) {
     const driverState = makeDriver({ name: network.spec?.driverConfig?.name ?? "" });
     return ok({ ...network, driverState });
   }
-  const taken = [
+  const usedSubnets = [
     ...others.flatMap((other) => (other.id === network.id ? [] : subnetsOf(other))),
     ...nodes.flatMap(addressOfNode),
   ];
-  const configs = chooseConfigs(network, taken, cluster);
+  const configs = chooseConfigs(network, usedSubnets, cluster);
   if (!configs.ok) return configs;
   const ids = chooseVxlanIds(network, others, configs.value.filter(isVersion4).length);
   if (!ids.ok) return ids;
@@ -78,21 +78,21 @@ export function allocateNetwork(
 }
 
 /** A subnet in use, and whose it is. */
-interface Taken {
+interface UsedSubnet {
   readonly subnet: IpSubnet;
   readonly owner: string;
   /** The owner is a node, and the subnet its one address. */
   readonly isNode?: true;
 }
 
-function addressOfNode({ id, description, status }: Node): readonly Taken[] {
+function addressOfNode({ id, description, status }: Node): readonly UsedSubnet[] {
   const address = parseIpAddress(status?.addr ?? "");
   if (!address) return [];
   const owner = nonEmpty(description?.hostname) ?? id;
   return [{ subnet: { address, prefixBits: 128 }, owner, isNode: true }];
 }
 
-function subnetsOf({ id, spec, ipam }: Network): readonly Taken[] {
+function subnetsOf({ id, spec, ipam }: Network): readonly UsedSubnet[] {
   const owner = spec?.annotations?.name ?? id;
   return (ipam?.configs ?? []).flatMap((config) => {
     const subnet = parseIpSubnet(config.subnet);
@@ -102,13 +102,16 @@ function subnetsOf({ id, spec, ipam }: Network): readonly Taken[] {
 
 function chooseConfigs(
   { spec }: Network,
-  taken: readonly Taken[],
-  cluster: SomeCluster | undefined,
+  usedSubnets: readonly UsedSubnet[],
+  cluster: PoolSettings | undefined,
 ): Result<readonly IPAMConfig[], string> {
   const chosen: IPAMConfig[] = [];
-  const inUse = [...taken];
-  for (const wanted of spec?.ipam?.configs ?? []) {
-    const config = wanted.subnet === "" ? fromPools(wanted, inUse, cluster) : given(wanted, inUse);
+  const inUse = [...usedSubnets];
+  for (const requested of spec?.ipam?.configs ?? []) {
+    const config =
+      requested.subnet === ""
+        ? fromPools(requested, inUse, cluster)
+        : checkRequestedSubnet(requested, inUse);
     if (!config.ok) return config;
     chosen.push(config.value);
     const subnet = parseIpSubnet(config.value.subnet);
@@ -120,61 +123,64 @@ function chooseConfigs(
     chosen.unshift(config.value);
   }
   if (spec?.ipv6Enabled === true && chosen.every(isVersion4)) {
-    const config = uniqueLocal(inUse, cluster);
+    const config = uniqueLocalConfig(inUse, cluster);
     if (!config.ok) return config;
     chosen.push(config.value);
   }
   return ok(chosen);
 }
 
-function given(wanted: IPAMConfig, inUse: readonly Taken[]): Result<IPAMConfig, string> {
-  const subnet = parseIpSubnet(wanted.subnet);
-  if (!subnet) return err(`ipam configuration: invalid subnet ${wanted.subnet}`);
+function checkRequestedSubnet(
+  requested: IPAMConfig,
+  inUse: readonly UsedSubnet[],
+): Result<IPAMConfig, string> {
+  const subnet = parseIpSubnet(requested.subnet);
+  if (!subnet) return err(`ipam configuration: invalid subnet ${requested.subnet}`);
   if (subnet.prefixBits > 128 - MIN_HOST_BITS) {
-    return err(`ipam configuration: subnet ${wanted.subnet} is too small for a network`);
+    return err(`ipam configuration: subnet ${requested.subnet} is too small for a network`);
   }
-  const rival = inUse.find((other) => overlap(other.subnet, subnet));
-  if (rival?.isNode) {
+  const conflict = inUse.find((other) => overlap(other.subnet, subnet));
+  if (conflict?.isNode) {
     return err(
-      `ipam configuration: subnet ${wanted.subnet} contains the address ${formatIp(rival.subnet.address)} of node ` +
-        `${rival.owner}, which would be cut off: choose another subnet`,
+      `ipam configuration: subnet ${requested.subnet} contains the address ${formatIp(conflict.subnet.address)} of node ` +
+        `${conflict.owner}, which would be cut off: choose another subnet`,
     );
   }
-  if (rival) {
-    const text = formatSubnet(rival.subnet);
+  if (conflict) {
+    const text = formatSubnet(conflict.subnet);
     return err(
-      `ipam configuration: subnet ${wanted.subnet} overlaps with ${text} of ${rival.owner}`,
+      `ipam configuration: subnet ${requested.subnet} overlaps with ${text} of ${conflict.owner}`,
     );
   }
-  const range = wanted.range === "" ? undefined : parseIpSubnet(wanted.range);
-  if (wanted.range !== "" && (!range || !containsIp(subnet, range.address))) {
-    return err(`ipam configuration: range ${wanted.range} is not in subnet ${wanted.subnet}`);
+  const range = requested.range === "" ? undefined : parseIpSubnet(requested.range);
+  if (requested.range !== "" && (!range || !containsIp(subnet, range.address))) {
+    return err(`ipam configuration: range ${requested.range} is not in subnet ${requested.subnet}`);
   }
-  for (const text of [wanted.gateway, ...Object.values(wanted.reserved)]) {
+  for (const text of [requested.gateway, ...Object.values(requested.reserved)]) {
     const address = parseIpAddress(text);
     if (text === "" || (address && containsIp(subnet, address))) continue;
-    return err(`ipam configuration: address ${text} is not in subnet ${wanted.subnet}`);
+    return err(`ipam configuration: address ${text} is not in subnet ${requested.subnet}`);
   }
-  return completed(wanted, subnet);
+  return withGateway(requested, subnet);
 }
 
 /** Its first free address is the gateway where none is asked for. */
-function completed(wanted: IPAMConfig, subnet: IpSubnet): Result<IPAMConfig, string> {
+function withGateway(requested: IPAMConfig, subnet: IpSubnet): Result<IPAMConfig, string> {
   const gateway = plusIp(baseOf(subnet), 1);
-  if (!gateway) return err(`ipam configuration: invalid subnet ${wanted.subnet}`);
+  if (!gateway) return err(`ipam configuration: invalid subnet ${requested.subnet}`);
   return ok({
-    ...wanted,
+    ...requested,
     family: familyOf(subnet),
     subnet: formatSubnet(subnet),
-    gateway: wanted.gateway === "" ? formatIp(gateway) : wanted.gateway,
+    gateway: requested.gateway === "" ? formatIp(gateway) : requested.gateway,
   });
 }
 
 /** The first subnet of the cluster's pools that no network has. */
 function fromPools(
-  wanted: IPAMConfig,
-  inUse: readonly Taken[],
-  cluster: SomeCluster | undefined,
+  requested: IPAMConfig,
+  inUse: readonly UsedSubnet[],
+  cluster: PoolSettings | undefined,
 ): Result<IPAMConfig, string> {
   const declared = cluster?.defaultAddressPool ?? [];
   const pools = declared.length > 0 ? declared : DEFAULT_POOLS;
@@ -182,7 +188,7 @@ function fromPools(
   for (const text of pools) {
     const pool = parseIpSubnet(text);
     const subnet = pool && firstFree(pool, Math.max(prefixBits, pool.prefixBits), inUse);
-    if (subnet) return completed(wanted, subnet);
+    if (subnet) return withGateway(requested, subnet);
   }
   return err(
     `no subnet is free in the cluster's address pools (${pools.join(", ")}): ` +
@@ -190,7 +196,7 @@ function fromPools(
   );
 }
 
-function sizeOf(cluster: SomeCluster | undefined): number {
+function sizeOf(cluster: PoolSettings | undefined): number {
   const size = cluster?.subnetSize ?? 0;
   return size > 0 ? size : DEFAULT_SUBNET_SIZE;
 }
@@ -203,16 +209,16 @@ function nonEmpty(text: string | undefined): string | undefined {
 function firstFree(
   pool: IpSubnet,
   prefixBits: number,
-  inUse: readonly Taken[],
+  inUse: readonly UsedSubnet[],
 ): IpSubnet | undefined {
   let address = baseOf(pool);
   for (;;) {
     const candidate: IpSubnet = { address, prefixBits };
     if (!containsIp(pool, address)) return undefined;
-    const rival = inUse.find(({ subnet }) => overlap(subnet, candidate));
-    if (!rival) return candidate;
+    const conflict = inUse.find(({ subnet }) => overlap(subnet, candidate));
+    if (!conflict) return candidate;
     // The larger of the two ends at a multiple of its own size.
-    const bits = Math.min(prefixBits, rival.subnet.prefixBits);
+    const bits = Math.min(prefixBits, conflict.subnet.prefixBits);
     const next = plusIp(baseOf({ address, prefixBits: bits }), 2 ** (128 - bits));
     if (!next) return undefined;
     address = next;
@@ -220,22 +226,22 @@ function firstFree(
 }
 
 /** A subnet of the cluster's own part of the unique local addresses. Source: RFC 4193. */
-function uniqueLocal(
-  inUse: readonly Taken[],
-  cluster: SomeCluster | undefined,
+function uniqueLocalConfig(
+  inUse: readonly UsedSubnet[],
+  cluster: PoolSettings | undefined,
 ): Result<IPAMConfig, string> {
-  const global = fold(cluster?.id ?? "");
+  const global = globalIdOf(cluster?.id ?? "");
   const pool: IpSubnet = {
     address: [0xfd, ...global, ...new Array<number>(10).fill(0)],
     prefixBits: 48,
   };
   const subnet = firstFree(pool, 64, inUse);
   if (!subnet) return err("no IPv6 subnet is free in the cluster: say which subnet to use");
-  return completed(makeIPAMConfig(), subnet);
+  return withGateway(makeIPAMConfig(), subnet);
 }
 
 /** Five bytes of the cluster's id, which was drawn by chance. */
-function fold(clusterId: string): readonly number[] {
+function globalIdOf(clusterId: string): readonly number[] {
   const bytes = [0, 0, 0, 0, 0];
   for (let at = 0; at < clusterId.length; at++) {
     const slot = at % bytes.length;

@@ -19,14 +19,14 @@ import {
   type Task,
   type Timestamp,
 } from "../../model/generated/types.ts";
-import type { AddressBook, Holders } from "./address-allocator.ts";
+import type { AddressAllocator, OwnerLookup } from "./address-allocator.ts";
 import { isNodeLocal, needsIngress, networksOf } from "./attachments.ts";
-import { givePorts, portFor } from "./ports.ts";
+import { allocatePorts, portFor } from "./ports.ts";
 
 /** What allocation looks at of the cluster as it is in a transaction. */
-export interface AllocationView extends Holders {
+export interface AllocationView extends OwnerLookup {
   readonly networks: { get(id: string): Network | undefined };
-  readonly services: Holders["services"] & {
+  readonly services: OwnerLookup["services"] & {
     /** Services that publish the port. */
     publishing(protocol: PortConfig_Protocol, publishedPort: number): readonly Service[];
   };
@@ -41,16 +41,21 @@ const WAITING_MESSAGE = "waiting for what its networks and ports need";
  */
 export function allocateService(
   service: Service,
-  book: AddressBook,
+  allocator: AddressAllocator,
   view: AllocationView,
 ): Result<Service, string> {
-  if (isServiceAllocated(service, book)) return ok(service);
+  if (isServiceAllocated(service, allocator)) return ok(service);
   const { spec, endpoint: before } = service;
   const isFree = (protocol: PortConfig_Protocol, port: number): boolean =>
     view.services.publishing(protocol, port).every(({ id }) => id === service.id);
-  const ports = givePorts(spec?.endpoint?.ports ?? [], before?.ports ?? [], book.ports, isFree);
+  const ports = allocatePorts(
+    spec?.endpoint?.ports ?? [],
+    before?.ports ?? [],
+    allocator.ports,
+    isFree,
+  );
   if (!ports.ok) return ports;
-  const virtualIps = giveVirtualIps(service, book, view);
+  const virtualIps = allocateVirtualIps(service, allocator, view);
   if (!virtualIps.ok) return virtualIps;
   const endpoint = makeEndpoint({
     spec: spec?.endpoint,
@@ -61,20 +66,21 @@ export function allocateService(
 }
 
 /** Whether the service has the ports and virtual addresses that its spec asks for, and no others. */
-export function isServiceAllocated(service: Service, book: AddressBook): boolean {
-  const { spec, endpoint: given } = service;
-  const wanted = virtualNetworks(service, book);
-  const has = new Set(given?.virtualIps.map(({ networkId }) => networkId));
-  if (has.size !== wanted.length || !wanted.every((id) => has.has(id))) return false;
+export function isServiceAllocated(service: Service, allocator: AddressAllocator): boolean {
+  const { spec, endpoint: allocated } = service;
+  const wanted = virtualNetworks(service, allocator);
+  const networkIds = new Set(allocated?.virtualIps.map(({ networkId }) => networkId));
+  if (networkIds.size !== wanted.length || !wanted.every((id) => networkIds.has(id))) return false;
   const ports = spec?.endpoint?.ports ?? [];
-  if (given === undefined) return ports.length === 0;
-  if (!deepEqual(given.spec, spec?.endpoint)) return false;
-  const asAsked = ports.every((port) => {
-    const known = portFor(port, given.ports);
-    const chosen = known.publishedPort !== 0 || known.publishMode === PortConfig_PublishMode.HOST;
-    return chosen && given.ports.some((one) => deepEqual(one, known));
+  if (allocated === undefined) return ports.length === 0;
+  if (!deepEqual(allocated.spec, spec?.endpoint)) return false;
+  const matchesSpec = ports.every((port) => {
+    const resolved = portFor(port, allocated.ports);
+    const hasNumber =
+      resolved.publishedPort !== 0 || resolved.publishMode === PortConfig_PublishMode.HOST;
+    return hasNumber && allocated.ports.some((one) => deepEqual(one, resolved));
   });
-  return asAsked && given.ports.length === ports.length;
+  return matchesSpec && allocated.ports.length === ports.length;
 }
 
 /**
@@ -85,36 +91,36 @@ export function isServiceAllocated(service: Service, book: AddressBook): boolean
 export function allocateTask(
   task: Task,
   service: Service | undefined,
-  book: AddressBook,
+  allocator: AddressAllocator,
   view: AllocationView,
   at: Timestamp,
 ): Result<Task, string> {
-  const networks = giveAttachments(task, service, book, view);
+  const networks = allocateAttachments(task, service, allocator, view);
   if (!networks.ok) return networks;
   const spec = task.endpoint?.spec;
-  const given = service?.endpoint;
+  const allocated = service?.endpoint;
   return ok({
     ...task,
     networks: networks.value,
     endpoint: makeEndpoint({
       spec,
-      ports: spec?.ports.map((port) => portFor(port, given?.ports ?? [])) ?? [],
-      virtualIps: given?.virtualIps ?? [],
+      ports: spec?.ports.map((port) => portFor(port, allocated?.ports ?? [])) ?? [],
+      virtualIps: allocated?.virtualIps ?? [],
     }),
     status: makeTaskStatus({ state: TaskState.PENDING, timestamp: at, message: PENDING_MESSAGE }),
   });
 }
 
 /** The new task that stays so, and says why; the same object where it says so already. */
-export function waitingTask(task: Task, why: string, at: Timestamp): Task {
-  if (task.status?.err === why) return task;
+export function waitingTask(task: Task, reason: string, at: Timestamp): Task {
+  if (task.status?.err === reason) return task;
   return {
     ...task,
     status: makeTaskStatus({
       state: TaskState.NEW,
       timestamp: at,
       message: WAITING_MESSAGE,
-      err: why,
+      err: reason,
     }),
   };
 }
@@ -125,24 +131,24 @@ export function waitingTask(task: Task, why: string, at: Timestamp): Task {
  */
 export function allocateNode(
   node: Node,
-  book: AddressBook,
+  allocator: AddressAllocator,
   view: AllocationView,
-  keeps: (networkId: string) => boolean,
+  shouldKeep: (networkId: string) => boolean,
 ): { readonly node: Node; readonly faults: readonly string[] } {
-  const wanted = new Set(book.usedOn(node.id));
-  if (book.ingressId !== undefined) wanted.add(book.ingressId);
+  const wanted = new Set(allocator.networksUsedOn(node.id));
+  if (allocator.ingressId !== undefined) wanted.add(allocator.ingressId);
   const attachments: NetworkAttachment[] = [];
   for (const attachment of node.attachments) {
     const id = attachment.network?.id ?? "";
-    const stays = book.has(id) && (wanted.has(id) || keeps(id));
-    if (stays) attachments.push(attachment);
+    const isRetained = allocator.has(id) && (wanted.has(id) || shouldKeep(id));
+    if (isRetained) attachments.push(attachment);
     wanted.delete(id);
   }
   const faults: string[] = [];
   for (const id of wanted) {
     const network = view.networks.get(id);
     if (!network) continue;
-    const addresses = book.giveTo("node", node.id, id, view);
+    const addresses = allocator.allocateFor("node", node.id, id, view);
     if (addresses.ok)
       attachments.push(makeNetworkAttachment({ network, addresses: addresses.value }));
     else faults.push(addresses.error);
@@ -154,87 +160,94 @@ export function allocateNode(
 }
 
 /** The networks on which the service has virtual addresses, that of the routing mesh first. */
-function virtualNetworks({ spec }: Service, book: AddressBook): readonly string[] {
+function virtualNetworks({ spec }: Service, allocator: AddressAllocator): readonly string[] {
   if (spec?.endpoint?.mode === EndpointSpec_ResolutionMode.DNSRR) return [];
-  const own = networksOf(spec).map(({ target }) => target);
-  const mesh = needsIngress(spec?.endpoint) && book.ingressId !== undefined;
-  const all = mesh && book.ingressId !== undefined ? [book.ingressId, ...own] : own;
-  return [...new Set(all.filter((id) => book.has(id)))];
+  const specNetworks = networksOf(spec).map(({ target }) => target);
+  const mesh = needsIngress(spec?.endpoint) && allocator.ingressId !== undefined;
+  const all =
+    mesh && allocator.ingressId !== undefined
+      ? [allocator.ingressId, ...specNetworks]
+      : specNetworks;
+  return [...new Set(all.filter((id) => allocator.has(id)))];
 }
 
-function giveVirtualIps(
+function allocateVirtualIps(
   service: Service,
-  book: AddressBook,
+  allocator: AddressAllocator,
   view: AllocationView,
 ): Result<readonly Endpoint_VirtualIP[], string> {
   const before = service.endpoint?.virtualIps ?? [];
-  const given: Endpoint_VirtualIP[] = [];
-  for (const networkId of virtualNetworks(service, book)) {
-    const kept = before.filter((each) => each.networkId === networkId);
-    if (kept.length > 0) {
-      given.push(...kept);
+  const allocated: Endpoint_VirtualIP[] = [];
+  for (const networkId of virtualNetworks(service, allocator)) {
+    const existing = before.filter((each) => each.networkId === networkId);
+    if (existing.length > 0) {
+      allocated.push(...existing);
       continue;
     }
-    const addresses = book.giveTo("service", service.id, networkId, view);
+    const addresses = allocator.allocateFor("service", service.id, networkId, view);
     if (!addresses.ok) {
-      const fresh = given.filter((each) => !before.includes(each));
-      for (const each of fresh) book.takeBack(each.networkId, [each.addr]);
+      const fresh = allocated.filter((each) => !before.includes(each));
+      for (const each of fresh) allocator.release(each.networkId, [each.addr]);
       return addresses;
     }
     // Docker's engines take the last one of a network, and only of IPv4.
     for (const addr of [...addresses.value].reverse()) {
-      given.push(makeEndpoint_VirtualIP({ networkId, addr }));
+      allocated.push(makeEndpoint_VirtualIP({ networkId, addr }));
     }
   }
-  return ok(given);
+  return ok(allocated);
 }
 
-function giveAttachments(
+function allocateAttachments(
   task: Task,
   service: Service | undefined,
-  book: AddressBook,
+  allocator: AddressAllocator,
   view: AllocationView,
 ): Result<readonly NetworkAttachment[], string> {
-  const configs = attachmentsWanted(task, service, book);
+  const configs = requestedAttachments(task, service, allocator);
   if (!configs.ok) return configs;
-  const given: NetworkAttachment[] = [];
+  const allocated: NetworkAttachment[] = [];
   for (const config of configs.value) {
-    const attachment = giveAttachment(task, config, book, view);
+    const attachment = allocateAttachment(task, config, allocator, view);
     if (!attachment.ok) {
-      for (const { network, addresses } of given) book.takeBack(network?.id ?? "", addresses);
+      for (const { network, addresses } of allocated)
+        allocator.release(network?.id ?? "", addresses);
       return attachment;
     }
-    given.push(attachment.value);
+    allocated.push(attachment.value);
   }
-  return ok(given);
+  return ok(allocated);
 }
 
 /** That of the routing mesh first. Source: swarmkit taskCreateNetworkAttachments. */
-function attachmentsWanted(
+function requestedAttachments(
   task: Task,
   service: Service | undefined,
-  book: AddressBook,
+  allocator: AddressAllocator,
 ): Result<readonly NetworkAttachmentConfig[], string> {
-  const own =
+  const specNetworks =
     (task.spec?.networks.length ?? 0) > 0 ? task.spec?.networks : networksOf(service?.spec);
-  if (!needsIngress(task.endpoint?.spec)) return ok(own ?? []);
-  if (book.ingressId === undefined) {
+  if (!needsIngress(task.endpoint?.spec)) return ok(specNetworks ?? []);
+  if (allocator.ingressId === undefined) {
     return err("there is no ingress network: create one with --ingress, or publish with mode=host");
   }
-  return ok([makeNetworkAttachmentConfig({ target: book.ingressId }), ...(own ?? [])]);
+  return ok([
+    makeNetworkAttachmentConfig({ target: allocator.ingressId }),
+    ...(specNetworks ?? []),
+  ]);
 }
 
-function giveAttachment(
+function allocateAttachment(
   task: Task,
   { target, aliases, addresses: wanted, driverAttachmentOpts }: NetworkAttachmentConfig,
-  book: AddressBook,
+  allocator: AddressAllocator,
   view: AllocationView,
 ): Result<NetworkAttachment, string> {
   const network = view.networks.get(target);
   if (!network) return err(`network ${target} is not there any more: update the service`);
-  const made = (addresses: readonly string[]): NetworkAttachment =>
+  const attachmentWith = (addresses: readonly string[]): NetworkAttachment =>
     makeNetworkAttachment({ network, addresses, aliases, driverAttachmentOpts });
-  if (isNodeLocal(network)) return ok(made([]));
-  const addresses = book.giveToTask({ id: task.id, wanted }, target, view);
-  return addresses.ok ? ok(made(addresses.value)) : addresses;
+  if (isNodeLocal(network)) return ok(attachmentWith([]));
+  const addresses = allocator.allocateForTask({ id: task.id, wanted }, target, view);
+  return addresses.ok ? ok(attachmentWith(addresses.value)) : addresses;
 }

@@ -12,12 +12,12 @@ import {
 } from "../../model/generated/types.ts";
 
 /** Addresses that one object has on one network. */
-export interface Holding {
+export interface HeldAddresses {
   readonly networkId: string;
   readonly addresses: readonly string[];
 }
 
-const NOTHING: readonly Holding[] = [];
+const NO_ADDRESSES: readonly HeldAddresses[] = [];
 
 /** Each engine has a network of its own by that name, such as `host`: nothing is to be given on it. */
 export function isNodeLocal({ spec }: Network): boolean {
@@ -37,14 +37,14 @@ export function needsIngress(endpoint: EndpointSpec | undefined): boolean {
 
 /** The networks that a service's tasks join. Those of the service itself are an older way to say it. */
 export function networksOf(spec: ServiceSpec | undefined): readonly NetworkAttachmentConfig[] {
-  const ofTask = spec?.task?.networks ?? [];
-  return ofTask.length > 0 ? ofTask : (spec?.networks ?? []);
+  const taskNetworks = spec?.task?.networks ?? [];
+  return taskNetworks.length > 0 ? taskNetworks : (spec?.networks ?? []);
 }
 
 /** What a task holds: nothing once it is over, for then its container is gone. */
-export function heldByTask(task: Task | undefined): readonly Holding[] {
-  if (!task || task.networks.length === 0) return NOTHING;
-  if ((task.status?.state ?? TaskState.NEW) > TaskState.RUNNING) return NOTHING;
+export function heldByTask(task: Task | undefined): readonly HeldAddresses[] {
+  if (!task || task.networks.length === 0) return NO_ADDRESSES;
+  if ((task.status?.state ?? TaskState.NEW) > TaskState.RUNNING) return NO_ADDRESSES;
   return task.networks.map(({ network, addresses }) => ({
     networkId: network?.id ?? "",
     addresses,
@@ -52,15 +52,15 @@ export function heldByTask(task: Task | undefined): readonly Holding[] {
 }
 
 /** A service's virtual addresses. */
-export function heldByService(service: Service | undefined): readonly Holding[] {
+export function heldByService(service: Service | undefined): readonly HeldAddresses[] {
   const virtualIps = service?.endpoint?.virtualIps ?? [];
-  if (virtualIps.length === 0) return NOTHING;
+  if (virtualIps.length === 0) return NO_ADDRESSES;
   return virtualIps.map(({ networkId, addr }) => ({ networkId, addresses: [addr] }));
 }
 
 /** A node's own address on each network that it carries. */
-export function heldByNode(node: Node | undefined): readonly Holding[] {
-  if (!node || node.attachments.length === 0) return NOTHING;
+export function heldByNode(node: Node | undefined): readonly HeldAddresses[] {
+  if (!node || node.attachments.length === 0) return NO_ADDRESSES;
   return node.attachments.map(({ network, addresses }) => ({
     networkId: network?.id ?? "",
     addresses,

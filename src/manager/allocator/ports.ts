@@ -43,23 +43,26 @@ export class PortCursor {
  * The ports with a number each: the one that is asked for, the one that was given before, or a free
  * one. A port on the task's own node is the engine's to choose.
  */
-export function givePorts(
-  wanted: readonly PortConfig[],
+export function allocatePorts(
+  requested: readonly PortConfig[],
   before: readonly PortConfig[],
   cursor: PortCursor,
   isFree: IsPortFree,
 ): Result<readonly PortConfig[], string> {
   const ports: PortConfig[] = [];
-  for (const port of wanted) {
-    const known = portFor(port, before);
-    if (known.publishedPort !== 0 || known.publishMode === PortConfig_PublishMode.HOST) {
-      ports.push(known);
+  for (const port of requested) {
+    const resolved = portFor(port, before);
+    if (resolved.publishedPort !== 0 || resolved.publishMode === PortConfig_PublishMode.HOST) {
+      ports.push(resolved);
       continue;
     }
     const { protocol } = port;
-    const isMine = (number: number): boolean =>
+    const isAlreadyChosen = (number: number): boolean =>
       ports.some((one) => one.protocol === protocol && one.publishedPort === number);
-    const chosen = cursor.take(protocol, (number) => !isMine(number) && isFree(protocol, number));
+    const chosen = cursor.take(
+      protocol,
+      (number) => !isAlreadyChosen(number) && isFree(protocol, number),
+    );
     if (!chosen.ok) return chosen;
     ports.push({ ...port, publishedPort: chosen.value });
   }
@@ -67,13 +70,13 @@ export function givePorts(
 }
 
 /** A port that asks for no number in particular keeps the one that it was given before. */
-export function portFor(wanted: PortConfig, given: readonly PortConfig[]): PortConfig {
-  if (wanted.publishedPort !== 0) return wanted;
-  const before = given.find(
+export function portFor(requested: PortConfig, allocated: readonly PortConfig[]): PortConfig {
+  if (requested.publishedPort !== 0) return requested;
+  const before = allocated.find(
     (port) =>
-      port.targetPort === wanted.targetPort &&
-      port.protocol === wanted.protocol &&
-      port.publishMode === wanted.publishMode,
+      port.targetPort === requested.targetPort &&
+      port.protocol === requested.protocol &&
+      port.publishMode === requested.publishMode,
   );
-  return before ?? wanted;
+  return before ?? requested;
 }

@@ -18,13 +18,13 @@ const MAX_ADDRESSES = 2 ** 20;
  * The addresses of one subnet, one bit each. The next free one is looked for after the last that was
  * given, so that an address rests for as long as it can before somebody else has it.
  */
-export class SubnetSpace {
+export class SubnetBitmap {
   /** `10.0.1.0/24`, as the network has it. */
   readonly subnet: string;
   readonly isIpv4: boolean;
   readonly #base: IpAddress;
   readonly #prefixText: string;
-  readonly #taken: Uint32Array;
+  readonly #bits: Uint32Array;
   readonly #length: number;
   /** Addresses that may be given unasked: `[from, to)`. */
   readonly #from: number;
@@ -33,9 +33,9 @@ export class SubnetSpace {
   #freeCount: number;
 
   /** Undefined where the configuration names no subnet. */
-  static of(config: IPAMConfig): SubnetSpace | undefined {
+  static of(config: IPAMConfig): SubnetBitmap | undefined {
     const subnet = parseIpSubnet(config.subnet);
-    return subnet && new SubnetSpace(config, subnet);
+    return subnet && new SubnetBitmap(config, subnet);
   }
 
   private constructor({ subnet: text, range, gateway, reserved }: IPAMConfig, subnet: IpSubnet) {
@@ -45,13 +45,13 @@ export class SubnetSpace {
     this.#prefixText = text.slice(text.indexOf("/"));
     const size = Math.min(2 ** Math.min(31, 128 - subnet.prefixBits), MAX_ADDRESSES);
     this.#length = size;
-    this.#taken = new Uint32Array(Math.ceil(size / 32));
+    this.#bits = new Uint32Array(Math.ceil(size / 32));
     // The first address names the subnet; the last of IPv4 is for all at once.
     const last = this.isIpv4 && size < MAX_ADDRESSES ? size - 1 : size;
-    const within = parseIpSubnet(range);
-    const start = within && distanceIp(this.#base, baseOf(within));
+    const ipRange = parseIpSubnet(range);
+    const start = ipRange && distanceIp(this.#base, baseOf(ipRange));
     this.#from = Math.max(1, start ?? 0);
-    const rangeSize = within ? 2 ** Math.min(31, 128 - within.prefixBits) : size;
+    const rangeSize = ipRange ? 2 ** Math.min(31, 128 - ipRange.prefixBits) : size;
     this.#to = Math.max(this.#from, Math.min(last, (start ?? 0) + rangeSize));
     this.#cursor = this.#from;
     this.#freeCount = this.#to - this.#from;
@@ -122,20 +122,20 @@ export class SubnetSpace {
   #findFree(from: number, to: number): number | undefined {
     for (let offset = from; offset < to; offset++) {
       // Full words are stepped over whole.
-      if (offset % 32 === 0 && this.#taken[offset / 32] === 0xffff_ffff) offset += 31;
+      if (offset % 32 === 0 && this.#bits[offset / 32] === 0xffff_ffff) offset += 31;
       else if (!this.#isMarked(offset)) return offset;
     }
     return undefined;
   }
 
   #isMarked(offset: number): boolean {
-    return (((this.#taken[offset >>> 5] ?? 0) >>> (offset & 31)) & 1) === 1;
+    return (((this.#bits[offset >>> 5] ?? 0) >>> (offset & 31)) & 1) === 1;
   }
 
   #mark(offset: number, taken: boolean): void {
     if (this.#isMarked(offset) === taken) return;
     const word = offset >>> 5;
-    this.#taken[word] = (this.#taken[word] ?? 0) ^ (1 << (offset & 31));
+    this.#bits[word] = (this.#bits[word] ?? 0) ^ (1 << (offset & 31));
     if (offset >= this.#from && offset < this.#to) this.#freeCount += taken ? -1 : 1;
   }
 }

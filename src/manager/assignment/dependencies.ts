@@ -13,17 +13,17 @@ const NONE: Dependencies = { secretIds: [], configIds: [] };
 export function dependenciesOf(task: Task): Dependencies {
   if ((task.status?.state ?? TaskState.NEW) > TaskState.RUNNING) return NONE;
   const container = task.spec?.container;
-  const referred = task.spec?.resourceReferences ?? [];
+  const references = task.spec?.resourceReferences ?? [];
   return {
     secretIds: distinct([
       ...(container?.secrets ?? []).map(({ secretId }) => secretId),
-      ...referred
+      ...references
         .filter(({ resourceType }) => resourceType === ResourceType.SECRET)
         .map(({ resourceId }) => resourceId),
     ]),
     configIds: distinct([
       ...(container?.configs ?? []).map(({ configId }) => configId),
-      ...referred
+      ...references
         .filter(({ resourceType }) => resourceType === ResourceType.CONFIG)
         .map(({ resourceId }) => resourceId),
     ]),

@@ -57,19 +57,20 @@ export function describeNetwork(
   nodeId: string,
 ): OverlayNetwork | undefined {
   const network = tx.networks.get(networkId);
-  const own = addressesOf(tx.nodes.get(nodeId), networkId);
-  if (!network || own.length === 0) return undefined;
+  const nodeAddresses = addressesOf(tx.nodes.get(nodeId), networkId);
+  if (!network || nodeAddresses.length === 0) return undefined;
   const { spec, ipam, driverState } = network;
   const subnets = ipam?.configs.map(({ subnet }) => subnet) ?? [];
-  const addressIn = (subnet: string): string | undefined => own.find((each) => has(subnet, each));
-  const withOwn = subnets.filter((subnet) => addressIn(subnet) !== undefined);
+  const addressIn = (subnet: string): string | undefined =>
+    nodeAddresses.find((each) => subnetContains(subnet, each));
+  const attachedSubnets = subnets.filter((subnet) => addressIn(subnet) !== undefined);
   return makeOverlayNetwork({
     id: networkId,
     name: spec?.annotations?.name ?? "",
     vxlanId: vxlanIdsOf(driverState)[0] ?? 0,
     // Those that the node has an address in come first.
-    subnets: [...withOwn, ...subnets.filter((subnet) => !withOwn.includes(subnet))],
-    gateways: withOwn.flatMap((subnet) => addressIn(subnet) ?? []),
+    subnets: [...attachedSubnets, ...subnets.filter((subnet) => !attachedSubnets.includes(subnet))],
+    gateways: attachedSubnets.flatMap((subnet) => addressIn(subnet) ?? []),
     mtu: mtuOf(driverState),
     internal: spec?.internal ?? false,
     attachable: spec?.attachable ?? false,
@@ -165,7 +166,7 @@ function addressesOf(node: Node | undefined, networkId: string): readonly string
   return node?.attachments.find(({ network }) => network?.id === networkId)?.addresses ?? [];
 }
 
-function has(subnet: string, address: string): boolean {
+function subnetContains(subnet: string, address: string): boolean {
   const [parsed, bare] = [parseIpSubnet(subnet), parseIpAddress(address.split("/", 1)[0] ?? "")];
   return parsed !== undefined && bare !== undefined && containsIp(parsed, bare);
 }

@@ -46,33 +46,33 @@ export class NodeAssignments {
   put(task: Task, lookup: Lookup): void {
     const state = task.status?.state ?? TaskState.NEW;
     if (state < TaskState.ASSIGNED) return;
-    const known = this.#tasks.get(task.id);
+    const previous = this.#tasks.get(task.id);
     this.#tasks.set(task.id, task);
-    this.#release(known, task);
+    this.#release(previous, task);
     this.#acquire(task, lookup);
-    if (known === undefined || concernsAgent(known, task)) {
-      this.#tell(taskKey(task.id), { task }, Action.UPDATE);
+    if (previous === undefined || needsResend(previous, task)) {
+      this.#enqueue(taskKey(task.id), { task }, Action.UPDATE);
     }
   }
 
   /** Takes in that a task is gone, or no longer this node's. */
   remove(taskId: string): void {
-    const known = this.#tasks.get(taskId);
-    if (known === undefined) return;
+    const previous = this.#tasks.get(taskId);
+    if (previous === undefined) return;
     this.#tasks.delete(taskId);
-    this.#release(known, undefined);
-    this.#tell(taskKey(taskId), { task: makeTask({ id: taskId }) }, Action.REMOVE);
+    this.#release(previous, undefined);
+    this.#enqueue(taskKey(taskId), { task: makeTask({ id: taskId }) }, Action.REMOVE);
   }
 
   /** What the agent has not been told yet, at most `limit` changes; they count as told from now on. */
   take(limit: number): readonly AssignmentChange[] {
-    const taken: AssignmentChange[] = [];
+    const batch: AssignmentChange[] = [];
     for (const [key, change] of this.#changes) {
-      if (taken.length === limit) break;
-      taken.push(change);
+      if (batch.length === limit) break;
+      batch.push(change);
       this.#changes.delete(key);
     }
-    return taken;
+    return batch;
   }
 
   #acquire(task: Task, lookup: Lookup): void {
@@ -82,12 +82,12 @@ export class NodeAssignments {
       const secret = lookup.secret(id);
       // One that a driver has to fetch is nothing this manager could send.
       if (secret === undefined || secret.spec?.driver !== undefined) continue;
-      this.#tell(secretKey(id), { secret }, Action.UPDATE);
+      this.#enqueue(secretKey(id), { secret }, Action.UPDATE);
     }
     for (const id of configIds) {
       if (!this.#isFirstUse(configKey(id), task.id)) continue;
       const config = lookup.config(id);
-      if (config !== undefined) this.#tell(configKey(id), { config }, Action.UPDATE);
+      if (config !== undefined) this.#enqueue(configKey(id), { config }, Action.UPDATE);
     }
   }
 
@@ -102,19 +102,19 @@ export class NodeAssignments {
   }
 
   /** Gives up what `before` needed and `now` does not. */
-  #release(before: Task | undefined, now: Task | undefined): void {
+  #release(before: Task | undefined, latest: Task | undefined): void {
     if (before === undefined) return;
-    const kept = now === undefined ? undefined : dependenciesOf(now);
+    const stillNeeded = latest === undefined ? undefined : dependenciesOf(latest);
     const { secretIds, configIds } = dependenciesOf(before);
     for (const id of secretIds) {
-      if (kept?.secretIds.includes(id) === true) continue;
+      if (stillNeeded?.secretIds.includes(id) === true) continue;
       if (!this.#isLastUse(secretKey(id), before.id)) continue;
-      this.#tell(secretKey(id), { secret: makeSecret({ id }) }, Action.REMOVE);
+      this.#enqueue(secretKey(id), { secret: makeSecret({ id }) }, Action.REMOVE);
     }
     for (const id of configIds) {
-      if (kept?.configIds.includes(id) === true) continue;
+      if (stillNeeded?.configIds.includes(id) === true) continue;
       if (!this.#isLastUse(configKey(id), before.id)) continue;
-      this.#tell(configKey(id), { config: makeConfig({ id }) }, Action.REMOVE);
+      this.#enqueue(configKey(id), { config: makeConfig({ id }) }, Action.REMOVE);
     }
   }
 
@@ -125,20 +125,20 @@ export class NodeAssignments {
     return this.#users.delete(key);
   }
 
-  #tell(key: string, assignment: Assignment, action: Action): void {
+  #enqueue(key: string, assignment: Assignment, action: Action): void {
     this.#changes.delete(key); // Its place in the order is that of its newest word.
     this.#changes.set(key, { assignment, action });
   }
 }
 
 /** Whether an agent that was told `known` must be told `now`. */
-function concernsAgent(known: Task, now: Task): boolean {
-  if (known === now) return false;
-  const state = now.status?.state ?? TaskState.NEW;
-  const told = { ...known, meta: undefined };
-  const current = { ...now, meta: undefined };
-  if (state <= TaskState.ASSIGNED) return !deepEqual(told, current);
-  return !deepEqual({ ...told, status: undefined }, { ...current, status: undefined });
+function needsResend(previous: Task, latest: Task): boolean {
+  if (previous === latest) return false;
+  const state = latest.status?.state ?? TaskState.NEW;
+  const lastSent = { ...previous, meta: undefined };
+  const current = { ...latest, meta: undefined };
+  if (state <= TaskState.ASSIGNED) return !deepEqual(lastSent, current);
+  return !deepEqual({ ...lastSent, status: undefined }, { ...current, status: undefined });
 }
 
 const taskKey = (id: string): string => `task/${id}`;

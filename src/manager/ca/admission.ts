@@ -37,7 +37,7 @@ function sameSecret(secret: string, guess: string): boolean {
 }
 
 /** Who wants to join, and with what. */
-export interface Joiner {
+export interface JoinRequest {
   /** Made for it; nothing else has it yet. */
   readonly nodeId: string;
   readonly csr: Uint8Array;
@@ -46,10 +46,10 @@ export interface Joiner {
 }
 
 /** Creates the node of a joiner whose token is valid; its certificate waits to be signed. */
-export function admit(tx: WriteTx, joiner: Joiner): void {
-  const cluster = theCluster(tx);
-  const role = roleOfToken(cluster.rootCa?.joinTokens, joiner.token);
-  const { nodeId, csr, availability } = joiner;
+export function admit(tx: WriteTx, request: JoinRequest): void {
+  const cluster = requireCluster(tx);
+  const role = roleOfToken(cluster.rootCa?.joinTokens, request.token);
+  const { nodeId, csr, availability } = request;
   tx.create(
     "node",
     makeNode({
@@ -95,7 +95,7 @@ export function renew(tx: WriteTx, nodeId: string, csr: Uint8Array): NodeSpec_Me
 }
 
 /** The one cluster object, which the first leader creates. */
-export function theCluster(tx: ReadTx): Cluster {
+export function requireCluster(tx: ReadTx): Cluster {
   const cluster = tx.clusters.all()[0];
   if (cluster !== undefined) return cluster;
   throw new OperationalError("unavailable", "The cluster is not set up yet: try again");

@@ -17,7 +17,7 @@ import { newId } from "../../system/entropy.ts";
 import { serve } from "../../system/rpc.ts";
 import type { Route } from "../../system/rpc.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
-import { admit, renew, roleOfToken, theCluster } from "./admission.ts";
+import { admit, renew, roleOfToken, requireCluster } from "./admission.ts";
 import { Issuances } from "./issuance.ts";
 import { runSigner } from "./signer.ts";
 import type { SignerDeps } from "./signer.ts";
@@ -41,7 +41,7 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
   const { store } = deps;
   const issuances = new Issuances(store);
   let leadership: AbortSignal | undefined;
-  const leading = (): AbortSignal => {
+  const requireLeadership = (): AbortSignal => {
     if (leadership !== undefined) return leadership;
     throw new OperationalError("unavailable", "This manager does not lead the cluster", {
       reason: "notLeader",
@@ -50,20 +50,20 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
   return {
     routes: [
       serve(CAService.GetRootCACertificate, async () => {
-        leading();
-        const { rootCa } = store.view(theCluster);
+        requireLeadership();
+        const { rootCa } = store.view(requireCluster);
         return makeGetRootCACertificateResponse({ certificate: rootCa?.caCert ?? NO_BYTES });
       }),
       serve(CAService.GetUnlockKey, async () => {
-        leading();
-        const cluster = store.view(theCluster);
+        requireLeadership();
+        const cluster = store.view(requireCluster);
         return makeGetUnlockKeyResponse({
           unlockKey: managerUnlockKey(cluster) ?? NO_BYTES,
           version: cluster.meta?.version,
         });
       }),
       serve(NodeCAService.IssueNodeCertificate, async (request, { caller }) => {
-        leading();
+        requireLeadership();
         if (caller === undefined) return issueFirst(deps, request);
         const { nodeId } = caller;
         const nodeMembership = await store.update((tx) => renew(tx, nodeId, request.csr));
@@ -71,7 +71,7 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
       }),
       serve(NodeCAService.NodeCertificateStatus, async ({ nodeId }, { signal }) => {
         if (nodeId === "") throw new OperationalError("invalidArgument", "node_id is required");
-        const certificate = await issuances.settled(nodeId, signal, leading());
+        const certificate = await issuances.settled(nodeId, signal, requireLeadership());
         return makeNodeCertificateStatusResponse({ status: certificate?.status, certificate });
       }),
     ],
@@ -91,15 +91,15 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
 }
 
 /** Ids are drawn anew this often before something else must be wrong. */
-const MAX_DRAWS = 3;
+const MAX_ID_ATTEMPTS = 3;
 
 async function issueFirst(
   { store, entropy, log }: CertificateAuthorityDeps,
   { csr, token, availability }: IssueNodeCertificateRequest,
 ): Promise<IssueNodeCertificateResponse> {
   // Before anything is proposed: strangers cost the cluster nothing.
-  const role = roleOfToken(store.view(theCluster).rootCa?.joinTokens, token);
-  for (let draw = 1; ; draw++) {
+  const role = roleOfToken(store.view(requireCluster).rootCa?.joinTokens, token);
+  for (let attempt = 1; ; attempt++) {
     const nodeId = newId(entropy);
     try {
       await store.update((tx) => admit(tx, { nodeId, csr, token, availability }));
@@ -109,7 +109,7 @@ async function issueFirst(
         nodeMembership: NodeSpec_Membership.ACCEPTED,
       });
     } catch (error) {
-      if (errorCodeOf(error) !== "alreadyExists" || draw === MAX_DRAWS) throw error;
+      if (errorCodeOf(error) !== "alreadyExists" || attempt === MAX_ID_ATTEMPTS) throw error;
     }
   }
 }

@@ -2,7 +2,7 @@ import { NodeRole } from "../../model/generated/types.ts";
 import type { Node, RootCA } from "../../model/generated/types.ts";
 import type { Certificates } from "../../system/certificates.ts";
 
-const END = "-----END CERTIFICATE-----\n";
+const PEM_END = "-----END CERTIFICATE-----\n";
 
 /** Certificates that are searched at most, managers' first. */
 const MAX_SEARCHED = 100;
@@ -28,20 +28,20 @@ export async function crossSignedRoot(
   ];
   const candidates = managersFirst
     .map(({ certificate }) => textOf(certificate?.certificate))
-    .filter((pem) => appendixOf(pem) !== "");
+    .filter((pem) => intermediatesOf(pem) !== "");
   for (const pem of candidates.slice(0, MAX_SEARCHED)) {
     for (const previous of older) {
       const isByRoot = await verifies(certificates, pem, root);
-      if (isByRoot && (await verifies(certificates, pem, previous))) return appendixOf(pem);
+      if (isByRoot && (await verifies(certificates, pem, previous))) return intermediatesOf(pem);
     }
   }
   return "";
 }
 
 /** What follows the node's own certificate. */
-function appendixOf(pem: string): string {
-  const end = pem.indexOf(END);
-  return end < 0 ? "" : pem.slice(end + END.length);
+function intermediatesOf(pem: string): string {
+  const end = pem.indexOf(PEM_END);
+  return end < 0 ? "" : pem.slice(end + PEM_END.length);
 }
 
 async function verifies(

@@ -40,7 +40,7 @@ export class Demotions {
       let isRemoval = false;
       for (const change of changes) {
         if (change.kind !== "node") continue;
-        this.#follow(change, onRevoked);
+        this.#onNodeChange(change, onRevoked);
         isRemoval ||= change.action === "remove";
       }
       if (isRemoval) onRevoked();
@@ -52,7 +52,7 @@ export class Demotions {
     };
   }
 
-  #follow(change: Extract<Change, { kind: "node" }>, onRevoked: () => void): void {
+  #onNodeChange(change: Extract<Change, { kind: "node" }>, onRevoked: () => void): void {
     const { id, role } = change.object;
     if (change.action !== "update" || role === NodeRole.MANAGER) {
       this.#inGrace.get(id)?.();

@@ -27,7 +27,7 @@ export interface RoleReconciliationDeps {
 }
 
 /** What could not be done, or was not told of, is looked at again this often. Source: swarmkit. */
-const LOOK_AGAIN_MS = 5_000;
+const RESYNC_INTERVAL_MS = 5_000;
 /** While something is known to be undone. */
 const RETRY_MS = 1_000;
 
@@ -47,12 +47,12 @@ export async function runRoleReconciliation(
   const { store, clock } = deps;
   const wake = new Wake();
   const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(mayMatter)) wake.set();
+    if (changes.some(affectsRoles)) wake.set();
   });
   try {
     while (!signal.aborted) {
       const done = await reconcileRoles(deps, signal);
-      const cancel = clock.after(done ? LOOK_AGAIN_MS : RETRY_MS, () => wake.set());
+      const cancel = clock.after(done ? RESYNC_INTERVAL_MS : RETRY_MS, () => wake.set());
       await wake.wait(signal);
       cancel();
     }
@@ -61,17 +61,17 @@ export async function runRoleReconciliation(
   }
 }
 
-function mayMatter(change: Change): boolean {
+function affectsRoles(change: Change): boolean {
   if (change.kind !== "node") return false;
-  return change.action === "remove" || wantsAnotherRole(change.object);
+  return change.action === "remove" || hasPendingRoleChange(change.object);
 }
 
 /** Nodes on their way to another role are looked after by what changes it. */
 function mayBeMember(node: Node): boolean {
-  return node.role === NodeRole.MANAGER || wantsAnotherRole(node);
+  return node.role === NodeRole.MANAGER || hasPendingRoleChange(node);
 }
 
-function wantsAnotherRole({ spec, role }: Node): boolean {
+function hasPendingRoleChange({ spec, role }: Node): boolean {
   return spec !== undefined && spec.desiredRole !== role;
 }
 
@@ -79,7 +79,7 @@ function wantsAnotherRole({ spec, role }: Node): boolean {
 async function reconcileRoles(deps: RoleReconciliationDeps, signal: AbortSignal): Promise<boolean> {
   const { store, log, nodeId: ownId, membership } = deps;
   const nodes = store.view((tx) => tx.nodes.all());
-  const entitled = new Set(nodes.flatMap((node) => (mayBeMember(node) ? node.id : [])));
+  const allowedMemberIds = new Set(nodes.flatMap((node) => (mayBeMember(node) ? node.id : [])));
   let done = true;
   const attempt = async (nodeId: string, work: () => Promise<boolean>): Promise<void> => {
     if (signal.aborted) return;
@@ -92,7 +92,7 @@ async function reconcileRoles(deps: RoleReconciliationDeps, signal: AbortSignal)
   };
 
   // Itself last: with that its leadership ends.
-  const changing = nodes.filter(wantsAnotherRole);
+  const changing = nodes.filter(hasPendingRoleChange);
   const ordered = [
     ...changing.filter(({ id }) => id !== ownId),
     ...changing.filter(({ id }) => id === ownId),
@@ -105,7 +105,7 @@ async function reconcileRoles(deps: RoleReconciliationDeps, signal: AbortSignal)
     );
   }
   for (const { nodeId } of membership.members()) {
-    if (entitled.has(nodeId) || nodeId === ownId) continue;
+    if (allowedMemberIds.has(nodeId) || nodeId === ownId) continue;
     await attempt(nodeId, () => leaveGroup(deps, nodeId, signal));
   }
   return done;

@@ -12,7 +12,7 @@ import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
-import { theCluster } from "./admission.ts";
+import { requireCluster } from "./admission.ts";
 
 export interface RootRotationDeps {
   readonly store: Store;
@@ -23,12 +23,12 @@ export interface RootRotationDeps {
 }
 
 /** So many nodes are asked at once for a request to be certified anew, this often. Source: swarmkit. */
-const BATCH = 30;
+const BATCH_SIZE = 30;
 const PERIOD_MS = 3_000;
 /** A busy node needs a while to use and report its certificate. After this long it is asked again. */
-const REPORT_MS = 30_000;
+const REPORT_TIMEOUT_MS = 30_000;
 /** Nodes report one after the other: they are looked at together. */
-const GATHER_MS = 200;
+const BATCH_DELAY_MS = 200;
 
 /**
  * While this manager leads: sees a change of the cluster's root through. Nodes are asked, some at a
@@ -41,9 +41,9 @@ export async function runRootRotation(deps: RootRotationDeps, signal: AbortSigna
   const { store, clock, log } = deps;
   const wake = new Wake();
   const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(mayMatter)) wake.set();
+    if (changes.some(affectsRotation)) wake.set();
   });
-  let askAgainMs = -Infinity;
+  let nextBatchAtMs = -Infinity;
   const unreported: UnreportedNodes = new Map();
   try {
     while (!signal.aborted) {
@@ -52,14 +52,14 @@ export async function runRootRotation(deps: RootRotationDeps, signal: AbortSigna
         const rotation = store.view((tx) => tx.clusters.all()[0]?.rootCa?.rootRotation);
         if (rotation !== undefined) {
           isRotating = true;
-          const mayAsk = clock.monotonicMs() >= askAgainMs;
-          if (await step(deps, rotation, mayAsk, unreported)) continue;
-          if (mayAsk) askAgainMs = clock.monotonicMs() + PERIOD_MS;
+          const isBatchDue = clock.monotonicMs() >= nextBatchAtMs;
+          if (await step(deps, rotation, isBatchDue, unreported)) continue;
+          if (isBatchDue) nextBatchAtMs = clock.monotonicMs() + PERIOD_MS;
         }
       } catch (error) {
         if (!signal.aborted) log.warn("the change of the root is held up", { error });
       }
-      if (isRotating) await clock.sleep(GATHER_MS, signal);
+      if (isRotating) await clock.sleep(BATCH_DELAY_MS, signal);
       const cancel = isRotating ? clock.after(PERIOD_MS, () => wake.set()) : undefined;
       await wake.wait(signal);
       cancel?.();
@@ -69,7 +69,7 @@ export async function runRootRotation(deps: RootRotationDeps, signal: AbortSigna
   }
 }
 
-function mayMatter(change: Change): boolean {
+function affectsRotation(change: Change): boolean {
   if (change.kind === "cluster") return true;
   if (change.kind !== "node") return false;
   return change.action !== "update" || change.previous.description !== change.object.description;
@@ -82,22 +82,24 @@ type UnreportedNodes = Map<string, number>;
 async function step(
   deps: RootRotationDeps,
   rotation: RootRotation,
-  mayAsk: boolean,
+  isBatchDue: boolean,
   unreported: UnreportedNodes,
 ): Promise<boolean> {
   const { store, certificates, log, clock } = deps;
   const next = await certificates.inspectRoot(textOf(rotation.caCert));
-  const behind = store.view((tx) => tx.nodes.all()).filter((node) => !isCertifiedBy(node, next));
-  if (behind.length === 0) return finish(deps, rotation, next);
+  const outdatedNodes = store
+    .view((tx) => tx.nodes.all())
+    .filter((node) => !isCertifiedBy(node, next));
+  if (outdatedNodes.length === 0) return finish(deps, rotation, next);
   const nowMs = clock.monotonicMs();
-  const idle = behind
-    .filter((node) => canBeAsked(node) && !mayReport(node, rotation, unreported, nowMs))
-    .slice(0, BATCH);
-  if (!mayAsk || idle.length === 0) return false;
+  const idle = outdatedNodes
+    .filter((node) => canRenew(node) && !isReportPending(node, rotation, unreported, nowMs))
+    .slice(0, BATCH_SIZE);
+  if (!isBatchDue || idle.length === 0) return false;
   await store.update((tx) => {
     for (const { id } of idle) {
       const node = tx.nodes.get(id);
-      if (node?.certificate === undefined || !canBeAsked(node)) continue;
+      if (node?.certificate === undefined || !canRenew(node)) continue;
       const status = makeIssuanceStatus({ state: IssuanceStatus_State.ROTATE });
       tx.update("node", { ...node, certificate: { ...node.certificate, status } });
     }
@@ -115,13 +117,13 @@ function isCertifiedBy({ description }: Node, root: RootInfo): boolean {
 }
 
 /** Neither asked already nor on its way to a certificate. */
-function canBeAsked({ certificate }: Node): boolean {
+function canRenew({ certificate }: Node): boolean {
   const state = certificate?.status?.state;
   return state === IssuanceStatus_State.ISSUED || state === IssuanceStatus_State.FAILED;
 }
 
 /** Whether the node was issued a certificate by the next root a short while ago, or is away with it. */
-function mayReport(
+function isReportPending(
   { id, status, certificate }: Node,
   { crossSignedCaCert }: RootRotation,
   unreported: UnreportedNodes,
@@ -135,7 +137,7 @@ function mayReport(
   }
   const sinceMs = unreported.get(id) ?? nowMs;
   unreported.set(id, sinceMs);
-  if (nowMs - sinceMs < REPORT_MS) return true;
+  if (nowMs - sinceMs < REPORT_TIMEOUT_MS) return true;
   unreported.delete(id);
   return false;
 }
@@ -148,12 +150,12 @@ async function finish(
 ): Promise<boolean> {
   const { caCert, caKey } = rotation;
   const root = { certificate: textOf(caCert), key: textOf(caKey) };
-  const kept = newRootRecord(root, certificates, entropy);
+  const rootRecord = newRootRecord(root, certificates, entropy);
   const done = await store.update((tx) => {
-    const cluster: Cluster = theCluster(tx);
+    const cluster: Cluster = requireCluster(tx);
     if (!deepEqual(cluster.rootCa?.rootRotation, rotation)) return false;
     if (!tx.nodes.all().every((node) => isCertifiedBy(node, next))) return false;
-    const rootCa = makeRootCA({ ...cluster.rootCa, ...kept, rootRotation: undefined });
+    const rootCa = makeRootCA({ ...cluster.rootCa, ...rootRecord, rootRotation: undefined });
     tx.update("cluster", { ...cluster, rootCa });
     return true;
   });

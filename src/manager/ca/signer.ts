@@ -27,7 +27,7 @@ const DEFAULT_VALIDITY_MS = 2160 * 3_600_000;
 const MIN_VALIDITY_MS = 3_600_000;
 
 /** Requests signed and written together. */
-const BATCH = 32;
+const BATCH_SIZE = 32;
 
 /** How long a request whose signing failed waits. Source: swarmkit ca/server.go. */
 const RETRY_MS = 10_000;
@@ -45,7 +45,7 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
   const addAll = (): void => store.view((tx) => tx.nodes.all()).forEach(add);
   const onChange = (change: Change): void => {
     if (change.kind === "node" && change.action !== "remove") add(change.object);
-    if (change.kind === "cluster" && signsAnew(change)) addAll();
+    if (change.kind === "cluster" && rootChanged(change)) addAll();
   };
   const unsubscribe = store.onCommit(({ changes }) => changes.forEach(onChange));
   let cancelRetry = (): void => undefined;
@@ -55,7 +55,7 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
       await wake.wait(signal);
       if (signal.aborted) return;
       while (waiting.size > 0 && !signal.aborted) {
-        const nodeIds = [...waiting].slice(0, BATCH);
+        const nodeIds = [...waiting].slice(0, BATCH_SIZE);
         for (const nodeId of nodeIds) waiting.delete(nodeId);
         try {
           await signBatch(deps, nodeIds);
@@ -74,14 +74,15 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
 }
 
 /** The key or the validity of what is signed changed. */
-function signsAnew(change: Extract<Change, { kind: "cluster" }>): boolean {
+function rootChanged(change: Extract<Change, { kind: "cluster" }>): boolean {
   return change.action !== "update" || !deepEqual(change.previous.rootCa, change.object.rootCa);
 }
 
 function isWaiting({ certificate, spec }: Node): boolean {
   const state = certificate?.status?.state;
-  const asked = state === IssuanceStatus_State.PENDING || state === IssuanceStatus_State.RENEW;
-  return asked && spec?.membership === NodeSpec_Membership.ACCEPTED;
+  const isRequested =
+    state === IssuanceStatus_State.PENDING || state === IssuanceStatus_State.RENEW;
+  return isRequested && spec?.membership === NodeSpec_Membership.ACCEPTED;
 }
 
 async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<void> {
@@ -96,11 +97,11 @@ async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<
   const signed = await Promise.all(nodes.map((node) => sign(deps, cluster, authority, node)));
   await store.update((tx) => {
     for (const [index, certificate] of signed.entries()) {
-      const asked = nodes[index]?.certificate;
+      const request = nodes[index]?.certificate;
       const node = tx.nodes.get(certificate.cn);
       // It may have sent another request, or changed its role, since then: the change is signed next.
       if (node?.certificate === undefined || node.role !== certificate.role) continue;
-      if (!deepEqual(node.certificate.csr, asked?.csr)) continue;
+      if (!deepEqual(node.certificate.csr, request?.csr)) continue;
       tx.update("node", { ...node, certificate });
     }
   });
@@ -115,32 +116,32 @@ async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<
 async function sign(
   { certificates }: SignerDeps,
   cluster: Cluster,
-  { root, appendix }: Authority,
+  { root, intermediates }: Authority,
   node: Node,
 ): Promise<Certificate> {
-  const asked = node.certificate ?? makeCertificate();
+  const request = node.certificate ?? makeCertificate();
   // The node may have been demoted since its request: nothing makes it a manager again.
   const { id: nodeId, role } = node;
   const subject = { nodeId, role, organization: cluster.id };
-  const known = { ...asked, cn: nodeId, role };
+  const base = { ...request, cn: nodeId, role };
   try {
-    const pem = await certificates.sign(root, asked.csr, subject, validityMs(cluster));
+    const pem = await certificates.sign(root, request.csr, subject, validityMs(cluster));
     const status = makeIssuanceStatus({ state: IssuanceStatus_State.ISSUED });
-    return { ...known, status, certificate: new TextEncoder().encode(pem + appendix) };
+    return { ...base, status, certificate: new TextEncoder().encode(pem + intermediates) };
   } catch (error) {
     if (errorCodeOf(error) !== "invalidArgument") throw error;
     const status = makeIssuanceStatus({
       state: IssuanceStatus_State.FAILED,
       err: messageOf(error),
     });
-    return { ...known, status };
+    return { ...base, status };
   }
 }
 
 /** The key to sign with, and what peers need beside the certificate to verify it. */
 interface Authority {
   readonly root: SigningRoot;
-  readonly appendix: string;
+  readonly intermediates: string;
 }
 
 /**
@@ -158,7 +159,7 @@ async function signingRoot(
   if (rotation !== undefined && rotation.caKey.length > 0) {
     return {
       root: { certificate: text(rotation.caCert), key: text(rotation.caKey) },
-      appendix: text(rotation.crossSignedCaCert),
+      intermediates: text(rotation.crossSignedCaCert),
     };
   }
   if (rootCa === undefined || rootCa.caKey.length === 0) {
@@ -166,7 +167,7 @@ async function signingRoot(
   }
   return {
     root: { certificate: text(rootCa.caCert), key: text(rootCa.caKey) },
-    appendix: await crossSignedRoot(certificates, rootCa, nodes),
+    intermediates: await crossSignedRoot(certificates, rootCa, nodes),
   };
 }
 

@@ -38,12 +38,12 @@ export function attachmentRoutes({
       if (!config || config.target === "") invalid("config: a network must be named");
       if (containerId === "") invalid("container id: a container must be named");
       const attachmentId = await store.update((tx) => {
-        const target = attachable(tx, config.target);
+        const target = attachableNetworkId(tx, config.target);
         if (!tx.nodes.get(nodeId)) notFound("node", nodeId);
-        const known = tx.tasks
+        const existing = tx.tasks
           .onNode(nodeId)
-          .find((task) => isWanted(task) && attaches(task, containerId, target));
-        if (known) return known.id;
+          .find((task) => isWanted(task) && isAttachmentOf(task, containerId, target));
+        if (existing) return existing.id;
         const id = newId(entropy);
         const wanted = { ...config, target };
         tx.create("task", newAttachment(id, nodeId, containerId, wanted, clock.wallMs()));
@@ -68,7 +68,7 @@ export function attachmentRoutes({
 }
 
 /** The id of the network, by id or name. */
-function attachable(tx: ReadTx, target: string): string {
+function attachableNetworkId(tx: ReadTx, target: string): string {
   const network = tx.networks.get(target) ?? tx.networks.byName(target);
   if (!network) notFound("network", target);
   if (network.spec?.attachable !== true || isNodeLocal(network)) {
@@ -104,7 +104,7 @@ function newAttachment(
   });
 }
 
-function attaches({ spec }: Task, containerId: string, networkId: string): boolean {
+function isAttachmentOf({ spec }: Task, containerId: string, networkId: string): boolean {
   return (
     spec?.attachment?.containerId === containerId &&
     spec.networks.some(({ target }) => target === networkId)

@@ -22,7 +22,7 @@ import type { ControlDeps } from "./control-deps.ts";
 import { rootFor } from "./root-change.ts";
 import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
-import { SpecAges } from "./spec-versions.ts";
+import { SpecVersions } from "./spec-versions.ts";
 
 const HOUR_MS = 3_600_000;
 const NO_KEY = new Uint8Array(0);
@@ -30,12 +30,12 @@ const NO_KEY = new Uint8Array(0);
 /** The cluster's own settings. No key leaves through here. */
 export function clusterRoutes(deps: ControlDeps): readonly Route[] {
   const { store, entropy } = deps;
-  const ages = new SpecAges(store, "cluster");
-  const stored = (id: string): Cluster =>
+  const specVersions = new SpecVersions(store, "cluster");
+  const getCluster = (id: string): Cluster =>
     store.view((tx) => tx.clusters.get(id)) ?? notFound("cluster", id);
   return [
     serve(ControlService.GetCluster, async ({ clusterId }) =>
-      makeGetClusterResponse({ cluster: redacted(stored(clusterId)) }),
+      makeGetClusterResponse({ cluster: redacted(getCluster(clusterId)) }),
     ),
     serve(ControlService.ListClusters, async ({ filters }) => {
       const clusters = store
@@ -51,8 +51,8 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
       validateClusterSpec(spec);
       let isWritten = false;
       while (!isWritten) {
-        const before = stored(clusterId);
-        ages.check(clusterVersion, before);
+        const before = getCluster(clusterId);
+        specVersions.check(clusterVersion, before);
         if (nameOf(spec.annotations) !== nameOf(before.spec?.annotations)) {
           invalid("modification of cluster name is not allowed");
         }
@@ -60,16 +60,16 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
         const rootCa = await rootFor(deps, { rootCa: before.rootCa, nodes }, spec.caConfig);
         isWritten = await store.update((tx) => {
           const cluster = tx.clusters.get(clusterId) ?? notFound("cluster", clusterId);
-          ages.check(clusterVersion, cluster);
+          specVersions.check(clusterVersion, cluster);
           // Keys take a while to make. Those made for an earlier root are of no use for this one.
           if (!deepEqual(cluster.rootCa, before.rootCa)) return false;
           const unlockKeys = unlockKeysOf(cluster, spec, rotation, entropy);
-          const next = rotated({ ...cluster, rootCa }, rotation, entropy);
+          const next = withRotatedTokens({ ...cluster, rootCa }, rotation, entropy);
           tx.update("cluster", { ...next, spec: withoutRoot(spec), unlockKeys });
           return true;
         });
       }
-      return makeUpdateClusterResponse({ cluster: redacted(stored(clusterId)) });
+      return makeUpdateClusterResponse({ cluster: redacted(getCluster(clusterId)) });
     }),
   ];
 }
@@ -108,14 +108,18 @@ function withoutRoot(spec: ClusterSpec): ClusterSpec {
   };
 }
 
-function rotated(cluster: Cluster, rotation: KeyRotation | undefined, entropy: Entropy): Cluster {
+function withRotatedTokens(
+  cluster: Cluster,
+  rotation: KeyRotation | undefined,
+  entropy: Entropy,
+): Cluster {
   const { rootCa } = cluster;
   if (!rootCa?.joinTokens || !rotation) return cluster;
   const { worker, manager } = rootCa.joinTokens;
-  const fresh = (old: string): string => newJoinToken(parseJoinToken(old).digest, entropy);
+  const newToken = (old: string): string => newJoinToken(parseJoinToken(old).digest, entropy);
   const joinTokens: JoinTokens = {
-    worker: rotation.workerJoinToken ? fresh(worker) : worker,
-    manager: rotation.managerJoinToken ? fresh(manager) : manager,
+    worker: rotation.workerJoinToken ? newToken(worker) : worker,
+    manager: rotation.managerJoinToken ? newToken(manager) : manager,
   };
   return { ...cluster, rootCa: { ...rootCa, joinTokens } };
 }

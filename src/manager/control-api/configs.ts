@@ -18,7 +18,7 @@ import {
   checkOnlyLabels,
   checkUnused,
   nameTaken,
-  relabelled,
+  withLabels,
   selectData,
   validateData,
   validateDataName,
@@ -30,11 +30,11 @@ const MAX_CONFIG_BYTES = 1000 * 1024;
 
 /** Configs: files for tasks that anybody who may ask may read. */
 export function configRoutes({ store, entropy }: ControlDeps): readonly Route[] {
-  const stored = (id: string): Config =>
+  const getConfig = (id: string): Config =>
     store.view((tx) => tx.configs.get(id)) ?? notFound("config", id);
   return [
     serve(ControlService.GetConfig, async ({ configId }) =>
-      makeGetConfigResponse({ config: stored(configId) }),
+      makeGetConfigResponse({ config: getConfig(configId) }),
     ),
     serve(ControlService.ListConfigs, async ({ filters }) =>
       makeListConfigsResponse({
@@ -49,7 +49,7 @@ export function configRoutes({ store, entropy }: ControlDeps): readonly Route[] 
         if (tx.configs.byName(name)) nameTaken("config", name);
         tx.create("config", makeConfig({ id, spec }));
       });
-      return makeCreateConfigResponse({ config: stored(id) });
+      return makeCreateConfigResponse({ config: getConfig(id) });
     }),
     serve(ControlService.UpdateConfig, async ({ configId, configVersion, spec }) => {
       if (!spec) invalid("spec: a config spec must be provided");
@@ -59,10 +59,10 @@ export function configRoutes({ store, entropy }: ControlDeps): readonly Route[] 
         checkVersion(configVersion, config.meta);
         tx.update("config", {
           ...config,
-          spec: relabelled(config.spec, labelsOf(spec.annotations)),
+          spec: withLabels(config.spec, labelsOf(spec.annotations)),
         });
       });
-      return makeUpdateConfigResponse({ config: stored(configId) });
+      return makeUpdateConfigResponse({ config: getConfig(configId) });
     }),
     serve(ControlService.RemoveConfig, async ({ configId }) => {
       await store.update((tx) => {

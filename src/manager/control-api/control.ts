@@ -3,7 +3,7 @@ import { clusterRoutes } from "./clusters.ts";
 import { configRoutes } from "./configs.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { explanationRoutes } from "./services/explanations.ts";
-import { laterRoutes } from "./read-only-objects.ts";
+import { readOnlyObjectRoutes } from "./read-only-objects.ts";
 import { networkRoutes } from "./networks.ts";
 import { nodeRoutes } from "./nodes.ts";
 import { secretRoutes } from "./secrets.ts";
@@ -24,6 +24,6 @@ export function controlRoutes(deps: ControlDeps): readonly Route[] {
     ...secretRoutes(deps),
     ...configRoutes(deps),
     ...explanationRoutes(deps),
-    ...laterRoutes(deps),
+    ...readOnlyObjectRoutes(deps),
   ];
 }

@@ -38,14 +38,14 @@ export function networkRoutes({ store, entropy }: ControlDeps): readonly Route[]
       const id = newId(entropy);
       const network = await store.update((tx) => {
         checkCreation(tx, spec);
-        const given = allocateNetwork(
+        const allocation = allocateNetwork(
           makeNetwork({ id, spec }),
           tx.networks.all(),
           tx.clusters.all()[0],
           tx.nodes.all(),
         );
-        if (!given.ok) invalid(given.error);
-        tx.create("network", given.value);
+        if (!allocation.ok) invalid(allocation.error);
+        tx.create("network", allocation.value);
         return tx.networks.get(id);
       });
       return makeCreateNetworkResponse({ network });
@@ -132,11 +132,11 @@ function checkCreation(tx: ReadTx, spec: NetworkSpec): void {
       reason: "networkExists",
     });
   }
-  const present = spec.ingress ? tx.networks.all().find(isIngress) : undefined;
-  if (present) {
+  const existingIngress = spec.ingress ? tx.networks.all().find(isIngress) : undefined;
+  if (existingIngress) {
     throw new OperationalError(
       "alreadyExists",
-      `ingress network (${present.id}) is already present`,
+      `ingress network (${existingIngress.id}) is already present`,
     );
   }
 }

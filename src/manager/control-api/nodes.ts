@@ -22,7 +22,7 @@ import type { ReadTx, WriteTx } from "../store/store.ts";
 import type { ControlDeps, ManagerMember } from "./control-deps.ts";
 import { anyOf, hasLabels, labelsOf, matchesCommon } from "../store/filters.ts";
 import { invalid, notFound, precondition } from "../validation/refuse.ts";
-import { SpecAges } from "./spec-versions.ts";
+import { SpecVersions } from "./spec-versions.ts";
 
 /** Tasks written in one transaction when a node goes: an entry of the log has a limit. */
 const TASKS_PER_WRITE = 200;
@@ -31,10 +31,10 @@ const DEFAULT_VALIDITY_MS = 90 * 24 * 3_600_000;
 /** Nodes: looked at, changed and removed. */
 export function nodeRoutes(deps: ControlDeps): readonly Route[] {
   const { store } = deps;
-  const ages = new SpecAges(store, "node");
+  const specVersions = new SpecVersions(store, "node");
   return [
     serve(ControlService.GetNode, async ({ nodeId }) =>
-      makeGetNodeResponse({ node: shownNode(deps, nodeId) }),
+      makeGetNodeResponse({ node: getNode(deps, nodeId) }),
     ),
     serve(ControlService.ListNodes, async ({ filters }) => {
       const members = membersById(deps.members());
@@ -48,11 +48,11 @@ export function nodeRoutes(deps: ControlDeps): readonly Route[] {
       if (!spec) invalid("spec: a node spec must be provided");
       await store.update((tx) => {
         const node = tx.nodes.get(nodeId) ?? notFound("node", nodeId);
-        ages.check(nodeVersion, node);
+        specVersions.check(nodeVersion, node);
         if (isDemotion(node, spec)) checkDemotion(tx, node, deps.members());
         tx.update("node", { ...node, spec });
       });
-      return makeUpdateNodeResponse({ node: shownNode(deps, nodeId) });
+      return makeUpdateNodeResponse({ node: getNode(deps, nodeId) });
     }),
     serve(ControlService.RemoveNode, async ({ nodeId, force }) => {
       await removeNode(deps, nodeId, { force });
@@ -61,7 +61,7 @@ export function nodeRoutes(deps: ControlDeps): readonly Route[] {
   ];
 }
 
-function shownNode({ store, members }: ControlDeps, id: string): Node {
+function getNode({ store, members }: ControlDeps, id: string): Node {
   const node = store.view((tx) => tx.nodes.get(id)) ?? notFound("node", id);
   return withManagerStatus(node, membersById(members()));
 }
@@ -139,7 +139,7 @@ async function removeNode(
       (tx) => {
         const node = tx.nodes.get(nodeId) ?? notFound("node", nodeId);
         checkRemovable(node, members(), { force });
-        if (orphanSome(tx, nodeId, clock.wallMs()) === "more") {
+        if (orphanTaskBatch(tx, nodeId, clock.wallMs()) === "more") {
           const { DRAIN: availability } = NodeSpec_Availability;
           if (node.spec) tx.update("node", { ...node, spec: { ...node.spec, availability } });
           return true;
@@ -170,7 +170,7 @@ function checkRemovable(
 }
 
 /** Gives up tasks of the node that nobody is left to report on: all, or as many as one entry takes. */
-function orphanSome(tx: WriteTx, nodeId: string, nowMs: number): "more" | "all" {
+function orphanTaskBatch(tx: WriteTx, nodeId: string, nowMs: number): "more" | "all" {
   const tasks = tx.tasks
     .onNode(nodeId)
     .filter(({ status }) => (status?.state ?? 0) < TaskState.COMPLETE);

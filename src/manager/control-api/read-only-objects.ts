@@ -12,18 +12,18 @@ import type { ControlDeps } from "./control-deps.ts";
 import { notFound, unimplemented } from "../validation/refuse.ts";
 
 /** Objects that this cluster keeps but does not act upon yet: they can be read, and not made. */
-export function laterRoutes({ store }: ControlDeps): readonly Route[] {
-  const found: Find = (kind, id, read) => store.view(read) ?? notFound(kind, id);
-  return [...extensionRoutes(found, store), ...refusedRoutes()];
+export function readOnlyObjectRoutes({ store }: ControlDeps): readonly Route[] {
+  const find: Find = (kind, id, read) => store.view(read) ?? notFound(kind, id);
+  return [...extensionRoutes(find, store), ...unimplementedRoutes()];
 }
 
 type Find = <T>(kind: string, id: string, read: (tx: ReadTx) => T | undefined) => T;
 
-function extensionRoutes(found: Find, store: Store): readonly Route[] {
+function extensionRoutes(find: Find, store: Store): readonly Route[] {
   return [
     serve(ControlService.GetVolume, async ({ volumeId }) =>
       makeGetVolumeResponse({
-        volume: found("volume", volumeId, (tx) => tx.volumes.get(volumeId)),
+        volume: find("volume", volumeId, (tx) => tx.volumes.get(volumeId)),
       }),
     ),
     serve(ControlService.ListVolumes, async () =>
@@ -31,7 +31,7 @@ function extensionRoutes(found: Find, store: Store): readonly Route[] {
     ),
     serve(ControlService.GetResource, async ({ resourceId }) =>
       makeGetResourceResponse({
-        resource: found("resource", resourceId, (tx) => tx.resources.get(resourceId)),
+        resource: find("resource", resourceId, (tx) => tx.resources.get(resourceId)),
       }),
     ),
     serve(ControlService.ListResources, async () =>
@@ -39,15 +39,15 @@ function extensionRoutes(found: Find, store: Store): readonly Route[] {
     ),
     serve(ControlService.GetExtension, async ({ extensionId }) =>
       makeGetExtensionResponse({
-        extension: found("extension", extensionId, (tx) => tx.extensions.get(extensionId)),
+        extension: find("extension", extensionId, (tx) => tx.extensions.get(extensionId)),
       }),
     ),
   ];
 }
 
-function refusedRoutes(): readonly Route[] {
-  const refuse = (what: string) => async (): Promise<never> =>
-    unimplemented(`${what} are not supported yet`);
+function unimplementedRoutes(): readonly Route[] {
+  const refuse = (feature: string) => async (): Promise<never> =>
+    unimplemented(`${feature} are not supported yet`);
   return [
     serve(ControlService.CreateVolume, refuse("cluster volumes")),
     serve(ControlService.UpdateVolume, refuse("cluster volumes")),

@@ -35,9 +35,9 @@ export async function rootFor(
   }
   if (signingCaCert.length === 0) {
     if (!rootCa || rootCa.lastForcedRotation === lastForcedRotation) return rootCa;
-    refuseUnlessBelieved(rootCa, nodes);
+    checkAllTrustRoot(rootCa, nodes);
     const next = await certificates.createRoot();
-    return { ...(await onItsWay(certificates, rootCa, next)), lastForcedRotation };
+    return { ...(await startRotation(certificates, rootCa, next)), lastForcedRotation };
   }
   if (!rootCa) return rootCa;
   const next = { certificate: textOf(signingCaCert), key: textOf(signingCaKey) };
@@ -58,27 +58,27 @@ export async function rootFor(
   if (rootCa.rootRotation && deepEqual(caCert, rootCa.rootRotation.caCert)) {
     return { ...rootCa, rootRotation: { ...rootCa.rootRotation, caKey }, lastForcedRotation };
   }
-  const now = await certificates.inspectRoot(textOf(rootCa.caCert));
-  if (deepEqual(publicKey, now.publicKey)) {
+  const currentRoot = await certificates.inspectRoot(textOf(rootCa.caCert));
+  if (deepEqual(publicKey, currentRoot.publicKey)) {
     invalid("CAConfig.SigningCACert: its key is the one of the root that is to be replaced");
   }
-  refuseUnlessBelieved(rootCa, nodes);
+  checkAllTrustRoot(rootCa, nodes);
   const wanted = { certificate, key: next.key };
-  return { ...(await onItsWay(certificates, rootCa, wanted)), lastForcedRotation };
+  return { ...(await startRotation(certificates, rootCa, wanted)), lastForcedRotation };
 }
 
 /**
  * The present root vouches for the next one: a node that was away when the present one came, and still
  * believes in the one before, would find nobody again whom it believes.
  */
-function refuseUnlessBelieved({ caCert }: RootCA, nodes: readonly Node[]): void {
-  const present = withoutSpaces(textOf(caCert));
-  const behind = nodes.filter(({ description }) => {
+function checkAllTrustRoot({ caCert }: RootCA, nodes: readonly Node[]): void {
+  const currentRoot = withoutSpaces(textOf(caCert));
+  const outdatedNodes = nodes.filter(({ description }) => {
     const trusted = withoutSpaces(textOf(description?.tlsInfo?.trustRoot ?? caCert));
-    return trusted !== "" && trusted !== present;
+    return trusted !== "" && trusted !== currentRoot;
   });
-  if (behind.length === 0) return;
-  const names = behind
+  if (outdatedNodes.length === 0) return;
+  const names = outdatedNodes
     .map(({ id, description: { hostname = "" } = {} }) => hostname || id)
     .join(", ");
   throw new OperationalError(
@@ -106,7 +106,7 @@ async function readRoot(
 }
 
 /** The next root beside the one that all nodes know, which vouches for it. */
-async function onItsWay(
+async function startRotation(
   certificates: ControlDeps["certificates"],
   rootCa: RootCA,
   { certificate, key }: SigningRoot,

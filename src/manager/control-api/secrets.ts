@@ -18,7 +18,7 @@ import {
   checkOnlyLabels,
   checkUnused,
   nameTaken,
-  relabelled,
+  withLabels,
   selectData,
   validateData,
   validateDataName,
@@ -31,11 +31,11 @@ const NO_DATA = new Uint8Array(0);
 
 /** Secrets: what they hold goes in here and comes out on the nodes that need it, nowhere else. */
 export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] {
-  const stored = (id: string): Secret =>
+  const getSecret = (id: string): Secret =>
     withoutData(store.view((tx) => tx.secrets.get(id)) ?? notFound("secret", id));
   return [
     serve(ControlService.GetSecret, async ({ secretId }) =>
-      makeGetSecretResponse({ secret: stored(secretId) }),
+      makeGetSecretResponse({ secret: getSecret(secretId) }),
     ),
     serve(ControlService.ListSecrets, async ({ filters }) => {
       const found = store.view((tx) => selectData(tx.secrets, filters));
@@ -49,7 +49,7 @@ export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] 
         if (tx.secrets.byName(name)) nameTaken("secret", name);
         tx.create("secret", makeSecret({ id, spec }));
       });
-      return makeCreateSecretResponse({ secret: stored(id) });
+      return makeCreateSecretResponse({ secret: getSecret(id) });
     }),
     serve(ControlService.UpdateSecret, async ({ secretId, secretVersion, spec }) => {
       if (!spec) invalid("spec: a secret spec must be provided");
@@ -59,10 +59,10 @@ export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] 
         checkVersion(secretVersion, secret.meta);
         tx.update("secret", {
           ...secret,
-          spec: relabelled(secret.spec, labelsOf(spec.annotations)),
+          spec: withLabels(secret.spec, labelsOf(spec.annotations)),
         });
       });
-      return makeUpdateSecretResponse({ secret: stored(secretId) });
+      return makeUpdateSecretResponse({ secret: getSecret(secretId) });
     }),
     serve(ControlService.RemoveSecret, async ({ secretId }) => {
       await store.update((tx) => {

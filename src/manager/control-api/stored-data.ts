@@ -61,10 +61,10 @@ export function nameTaken(kind: ReferenceKind, name: string): never {
 }
 
 /** Refuses to change anything but labels: tasks would not notice. */
-export function checkOnlyLabels(old: DataSpec | undefined, asked: DataSpec): void {
-  const renamed = nameOf(old?.annotations) !== nameOf(asked.annotations);
-  const given = asked.data.length > 0;
-  if (renamed || (given && !sameBytes(asked.data, old?.data ?? new Uint8Array(0)))) {
+export function checkOnlyLabels(old: DataSpec | undefined, requested: DataSpec): void {
+  const renamed = nameOf(old?.annotations) !== nameOf(requested.annotations);
+  const hasData = requested.data.length > 0;
+  if (renamed || (hasData && !sameBytes(requested.data, old?.data ?? new Uint8Array(0)))) {
     invalid("only updates to Labels are allowed", "labelsOnly");
   }
 }
@@ -90,17 +90,17 @@ export function selectData<T extends DataObject>(
   const onlyNames = namePrefixes.length + idPrefixes.length === 0;
   return candidatesByName(table, onlyNames ? names : []).filter(({ id, spec }) => {
     const name = nameOf(spec?.annotations);
-    const wishes = [
+    const matches = [
       ...names.map((wanted) => wanted === name),
       ...namePrefixes.map((prefix) => name.startsWith(prefix)),
       ...idPrefixes.map((prefix) => id.startsWith(prefix)),
     ];
-    return anyOf(wishes, (met) => met) && hasLabels(labelsOf(spec?.annotations), labels);
+    return anyOf(matches, (isMatch) => isMatch) && hasLabels(labelsOf(spec?.annotations), labels);
   });
 }
 
 /** The spec with other labels. */
-export function relabelled<T extends DataSpec>(
+export function withLabels<T extends DataSpec>(
   spec: T | undefined,
   labels: Readonly<Record<string, string>>,
 ): T {

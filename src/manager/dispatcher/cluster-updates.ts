@@ -6,7 +6,7 @@ import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 
 /** What every agent of the cluster is told alike. */
-export interface News {
+export interface ClusterInfo {
   readonly managers: readonly WeightedPeer[];
   readonly networkKeys: readonly EncryptionKey[];
   readonly rootCa: Uint8Array;
@@ -15,17 +15,17 @@ export interface News {
 const NO_BYTES = new Uint8Array(0);
 
 /** Looks at who the managers are this often even if no commit spoke of it. */
-const LOOK_AGAIN_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /** Keeps what all agents must know up to date, and says when it changed. */
-export class ClusterNews {
+export class ClusterUpdates {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #managers: () => readonly WeightedPeer[];
   readonly #onChange: () => void;
   readonly #wake = new Wake();
   #cluster: Cluster | undefined;
-  #news: News;
+  #info: ClusterInfo;
 
   constructor(
     store: Store,
@@ -37,11 +37,11 @@ export class ClusterNews {
     this.#clock = clock;
     this.#managers = managers;
     this.#onChange = onChange;
-    this.#news = this.#read();
+    this.#info = this.#read();
   }
 
-  get current(): News {
-    return this.#news;
+  get current(): ClusterInfo {
+    return this.#info;
   }
 
   /** How often agents beat, by the cluster's spec. */
@@ -51,23 +51,23 @@ export class ClusterNews {
   }
 
   /** Something was committed that may matter. */
-  mayHaveChanged(): void {
+  refresh(): void {
     this.#wake.set();
   }
 
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const cancel = this.#clock.after(LOOK_AGAIN_MS, () => this.#wake.set());
+      const cancel = this.#clock.after(POLL_INTERVAL_MS, () => this.#wake.set());
       await this.#wake.wait(signal);
       cancel();
-      const news = this.#read();
-      if (deepEqual(news, this.#news)) continue;
-      this.#news = news;
+      const info = this.#read();
+      if (deepEqual(info, this.#info)) continue;
+      this.#info = info;
       this.#onChange();
     }
   }
 
-  #read(): News {
+  #read(): ClusterInfo {
     this.#cluster = this.#store.view((tx) => tx.clusters.all()[0]);
     return {
       managers: this.#managers(),

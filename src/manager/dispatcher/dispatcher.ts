@@ -65,10 +65,10 @@ function sessionRoutes(
     serve(DispatcherService.Heartbeat, async ({ sessionId }, context) => {
       const dispatcher = leading();
       const session = dispatcher.sessionOf(callerIdOf(context), sessionId);
-      return makeHeartbeatResponse({ period: dispatcher.beat(session, context.forwardedBy) });
+      return makeHeartbeatResponse({ period: dispatcher.heartbeat(session, context.forwardedBy) });
     }),
     serve(AgentsService.AnnounceStop, async (_request, context) => {
-      leading().stopping(callerIdOf(context));
+      leading().onStopping(callerIdOf(context));
       return makeAnnounceStopResponse();
     }),
     serve(DispatcherService.UpdateTaskStatus, async ({ sessionId, updates }, context) => {

@@ -12,7 +12,7 @@ import { Liveness } from "./liveness.ts";
 import { orphanTasks, writeState } from "./node-writes.ts";
 import type { DispatcherOptions } from "./options.ts";
 
-export interface NodeWatchDeps {
+export interface FailureDetectorDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Log;
@@ -33,7 +33,7 @@ export interface NodeWatchDeps {
 interface MissingNode {
   readonly node: Node;
   /** How long it has to register, counted from the change of leader. */
-  returnMs: number;
+  timeoutMs: number;
 }
 
 /** How often nodes that are down are looked at for tasks to give up. */
@@ -61,12 +61,12 @@ const DOWN = { state: NodeStatus_State.DOWN, message: "heartbeat failure" };
  * manager that raft does not reach is dead, and so is its node. A node that returns in time keeps its
  * state, so a change of leader alone replaces no task.
  */
-export class NodeWatch {
-  readonly #deps: NodeWatchDeps;
+export class FailureDetector {
+  readonly #deps: FailureDetectorDeps;
   readonly #liveness: Liveness;
   /** Nodes that were not down under the last leader and have not registered with this one. */
   readonly #missing = new Map<string, MissingNode>();
-  #ledFromMs = 0;
+  #leaderSinceMs = 0;
   /** The manager that forwards a node's calls, by node. */
   readonly #forwarders = new Map<string, string>();
   /** When nodes went down, in monotonic time. */
@@ -75,43 +75,43 @@ export class NodeWatch {
   readonly #stopping = new Set<string>();
   /** Nodes whose manager is dead, and which look for another one. */
   readonly #switching = new Set<string>();
-  readonly #unwritten = new Set<string>();
+  readonly #pendingDown = new Set<string>();
   readonly #wake = new Wake();
 
-  constructor(deps: NodeWatchDeps) {
+  constructor(deps: FailureDetectorDeps) {
     this.#deps = deps;
-    this.#liveness = new Liveness(deps.clock, deps.stallMs, (nodeId) => this.#onSilent(nodeId));
+    this.#liveness = new Liveness(deps.clock, deps.stallMs, (nodeId) => this.#onTimeout(nodeId));
   }
 
   /** The agent of the node called, through the manager `forwardedBy` if that is another one. */
-  heard(nodeId: string, forwardedBy: string | undefined): void {
+  onHeartbeat(nodeId: string, forwardedBy: string | undefined): void {
     if (forwardedBy === undefined) this.#forwarders.delete(nodeId);
     else this.#forwarders.set(nodeId, forwardedBy);
     // A last heartbeat may arrive after the announcement.
-    if (!this.#stopping.has(nodeId)) this.#liveness.expect(nodeId, this.#silenceMs());
+    if (!this.#stopping.has(nodeId)) this.#liveness.expect(nodeId, this.#heartbeatTimeoutMs());
     this.#missing.delete(nodeId);
     this.#switching.delete(nodeId);
     this.#downSinceMs.delete(nodeId);
   }
 
   /** The node's daemon is being stopped. Its containers keep running, so the node has time to return. */
-  stopping(nodeId: string): void {
+  onStopping(nodeId: string): void {
     this.#stopping.add(nodeId);
     this.#liveness.expect(nodeId, this.#deps.options.restartGraceMs);
   }
 
   /** The node's agent opened a session. */
-  returned(nodeId: string): void {
+  onSessionOpened(nodeId: string): void {
     this.#stopping.delete(nodeId);
   }
 
   /** The connection to the node's agent broke. */
-  disconnected(nodeId: string): void {
+  onDisconnected(nodeId: string): void {
     const { store, options } = this.#deps;
     if (this.#stopping.has(nodeId)) return;
     const node = store.view((tx) => tx.nodes.get(nodeId));
     if (!node || !isDockerEngine(node)) {
-      this.#liveness.hasten(nodeId, options.reconnectGraceMs);
+      this.#liveness.shortenDeadline(nodeId, options.reconnectGraceMs);
       return;
     }
     // An engine is restarting, or looks for another manager: a machine that is lost is silent instead.
@@ -134,43 +134,43 @@ export class NodeWatch {
       await runConcurrently(signal, [
         (inner) => this.#awaitMissing(inner),
         (inner) => this.#markDown(inner),
-        (inner) => this.#giveUpTasks(inner),
+        (inner) => this.#runOrphanChecks(inner),
       ]);
     } finally {
       this.#liveness.clear();
     }
   }
 
-  #silenceMs(): number {
+  #heartbeatTimeoutMs(): number {
     return this.#deps.periodMs() * this.#deps.options.missedBeats;
   }
 
   /** How long a node has to register with a new leader. */
-  #returnMs(node: Node): number {
+  #registrationTimeoutMs(node: Node): number {
     const { options, managers, isLost, leaderlessMs } = this.#deps;
-    const leastMs = this.#silenceMs() * options.unknownGraceFactor;
+    const minMs = this.#heartbeatTimeoutMs() * options.unknownGraceFactor;
     if (isDockerEngine(node)) {
       const dead = managers().filter(({ peer }) => isLost(peer?.nodeId ?? ""));
-      return Math.max(leastMs, engineReconnectLimitMs(dead.length));
+      return Math.max(minMs, engineReconnectLimitMs(dead.length));
     }
     // The last leader was still waiting for a node in state UNKNOWN: that outage was not over for it.
     const isUnknown = node.status?.state === UNKNOWN.state;
-    const lostMs = isUnknown ? Infinity : leaderlessMs() + this.#silenceMs();
-    return Math.max(leastMs, reconnectLimitMs(lostMs));
+    const outageMs = isUnknown ? Infinity : leaderlessMs() + this.#heartbeatTimeoutMs();
+    return Math.max(minMs, reconnectLimitMs(outageMs));
   }
 
   /** How long a node may need to replace its session after its manager died. */
-  #switchMs(nodeId: string): number {
+  #failoverTimeoutMs(nodeId: string): number {
     const node = this.#deps.store.view((tx) => tx.nodes.get(nodeId));
     // An engine avoids the manager that it has just lost.
     return node && isDockerEngine(node)
       ? engineReconnectLimitMs(0)
-      : reconnectLimitMs(this.#silenceMs());
+      : reconnectLimitMs(this.#heartbeatTimeoutMs());
   }
 
   #takeOver(): void {
     const { store, clock } = this.#deps;
-    this.#ledFromMs = clock.monotonicMs();
+    this.#leaderSinceMs = clock.monotonicMs();
     for (const node of store.view((tx) => tx.nodes.all())) {
       const { id, status, meta } = node;
       if (status?.state === NodeStatus_State.DOWN) {
@@ -179,27 +179,27 @@ export class NodeWatch {
         const agoMs = Math.max(0, clock.wallMs() - sinceWallMs);
         this.#downSinceMs.set(id, clock.monotonicMs() - agoMs);
       } else {
-        const returnMs = this.#returnMs(node);
-        this.#missing.set(id, { node, returnMs });
-        this.#liveness.expect(id, returnMs);
+        const timeoutMs = this.#registrationTimeoutMs(node);
+        this.#missing.set(id, { node, timeoutMs });
+        this.#liveness.expect(id, timeoutMs);
       }
     }
   }
 
-  #onSilent(nodeId: string): void {
+  #onTimeout(nodeId: string): void {
     const forwarder = this.#forwarders.get(nodeId);
     this.#forwarders.delete(nodeId);
     if (forwarder !== undefined && this.#deps.isLost(forwarder)) {
       // The node is silent because its manager is dead. It needs time to find another one.
       this.#switching.add(nodeId);
-      this.#liveness.expect(nodeId, this.#switchMs(nodeId));
+      this.#liveness.expect(nodeId, this.#failoverTimeoutMs(nodeId));
       return;
     }
     this.#missing.delete(nodeId);
     this.#stopping.delete(nodeId);
     this.#switching.delete(nodeId);
     this.#downSinceMs.set(nodeId, this.#deps.clock.monotonicMs());
-    this.#unwritten.add(nodeId);
+    this.#pendingDown.add(nodeId);
     this.#wake.set();
     this.#deps.onDown(nodeId);
   }
@@ -221,15 +221,15 @@ export class NodeWatch {
     const { node } = missing;
     if (this.#stopping.has(node.id)) return;
     // After a longer outage the managers themselves may still be reconnecting.
-    if (isLost(node.id) && leaderlessMs() <= this.#silenceMs()) {
-      this.#liveness.hasten(node.id, tookOver() ? RESTART_GRACE_MS : LOST_GRACE_MS);
+    if (isLost(node.id) && leaderlessMs() <= this.#heartbeatTimeoutMs()) {
+      this.#liveness.shortenDeadline(node.id, tookOver() ? RESTART_GRACE_MS : LOST_GRACE_MS);
       return;
     }
-    const returnMs = this.#returnMs(node);
-    if (returnMs >= missing.returnMs) return;
-    missing.returnMs = returnMs;
-    const waitedMs = clock.monotonicMs() - this.#ledFromMs;
-    this.#liveness.hasten(node.id, Math.max(0, returnMs - waitedMs));
+    const timeoutMs = this.#registrationTimeoutMs(node);
+    if (timeoutMs >= missing.timeoutMs) return;
+    missing.timeoutMs = timeoutMs;
+    const waitedMs = clock.monotonicMs() - this.#leaderSinceMs;
+    this.#liveness.shortenDeadline(node.id, Math.max(0, timeoutMs - waitedMs));
   }
 
   async #writeUnknown(signal: AbortSignal): Promise<void> {
@@ -252,22 +252,22 @@ export class NodeWatch {
     for (;;) {
       await this.#wake.wait(signal);
       if (signal.aborted) return;
-      const nodeIds = [...this.#unwritten];
-      this.#unwritten.clear();
+      const nodeIds = [...this.#pendingDown];
+      this.#pendingDown.clear();
       try {
         await writeState(store, nodeIds, DOWN, (nodeId) => this.#downSinceMs.has(nodeId));
         for (const nodeId of nodeIds) log.warn("node down", { nodeId });
       } catch (error) {
         if (signal.aborted) return;
         log.warn("nodes not marked down", { count: nodeIds.length, retryInMs: RETRY_MS, error });
-        for (const nodeId of nodeIds) this.#unwritten.add(nodeId);
+        for (const nodeId of nodeIds) this.#pendingDown.add(nodeId);
         await clock.sleep(RETRY_MS, signal);
         this.#wake.set();
       }
     }
   }
 
-  async #giveUpTasks(signal: AbortSignal): Promise<void> {
+  async #runOrphanChecks(signal: AbortSignal): Promise<void> {
     const { store, clock, log, nodeId: managerId, options } = this.#deps;
     for (;;) {
       await clock.sleep(ORPHAN_CHECK_MS, signal);

@@ -7,10 +7,10 @@ import { newId } from "../../system/entropy.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { TaskStatusCodec } from "../../wire/generated/codecs.ts";
 import type { Change, Commit } from "../store/store.ts";
-import { ClusterNews } from "./cluster-updates.ts";
+import { ClusterUpdates } from "./cluster-updates.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
-import { NodeWatch } from "./failure-detector.ts";
-import { mustKnow, refreshReady, writeReady } from "./node-writes.ts";
+import { FailureDetector } from "./failure-detector.ts";
+import { requireNode, refreshReady, writeReady } from "./node-writes.ts";
 import type { Registration } from "./node-writes.ts";
 import type { DispatcherOptions } from "./options.ts";
 import { RegistrationLimit } from "./registration-limit.ts";
@@ -29,10 +29,10 @@ export class LeadingDispatcher {
   readonly #options: DispatcherOptions;
   readonly #prng: Prng;
   readonly #sessions = new Map<string, Session>();
-  readonly #watch: NodeWatch;
+  readonly #failureDetector: FailureDetector;
   readonly #registrations: RegistrationLimit;
   readonly #statuses: StatusWriter;
-  readonly #news: ClusterNews;
+  readonly #clusterUpdates: ClusterUpdates;
 
   constructor(deps: DispatcherDeps, options: DispatcherOptions) {
     const { store, clock, log, nodeId, managers, stallMs } = deps;
@@ -43,10 +43,12 @@ export class LeadingDispatcher {
       maxCount: options.maxRegistrations,
       windowMs: options.registrationWindowMs,
     });
-    this.#news = new ClusterNews(store, clock, managers, () => this.#onNews());
+    this.#clusterUpdates = new ClusterUpdates(store, clock, managers, () =>
+      this.#onClusterUpdate(),
+    );
     const periodMs = (): number => this.#periodMs();
     const onDown = (downId: string): void => this.#onDown(downId);
-    this.#watch = new NodeWatch({
+    this.#failureDetector = new FailureDetector({
       ...{ store, clock, log, nodeId, managers, stallMs },
       ...{ isLost: deps.isLost, leaderlessMs: deps.leaderlessMs, tookOver: deps.tookOver },
       ...{ options, periodMs, onDown },
@@ -62,8 +64,8 @@ export class LeadingDispatcher {
     });
   }
 
-  get news(): ClusterNews {
-    return this.#news;
+  get clusterUpdates(): ClusterUpdates {
+    return this.#clusterUpdates;
   }
 
   /** Works until `signal` aborts; every session ends then. */
@@ -76,9 +78,9 @@ export class LeadingDispatcher {
     });
     try {
       await runConcurrently(signal, [
-        (inner) => this.#watch.run(inner),
+        (inner) => this.#failureDetector.run(inner),
         (inner) => this.#statuses.run(inner),
-        (inner) => this.#news.run(inner),
+        (inner) => this.#clusterUpdates.run(inner),
       ]);
     } finally {
       unsubscribe();
@@ -95,14 +97,14 @@ export class LeadingDispatcher {
   async open(registration: Registration, sessionId: string): Promise<Session> {
     const { store } = this.#deps;
     const { nodeId, forwardedBy } = registration;
-    store.view((tx) => mustKnow(tx, nodeId));
-    const known = this.#sessions.get(nodeId);
-    const returns = known?.id === sessionId;
-    const session = returns ? known : this.#register(nodeId);
-    this.#watch.returned(nodeId);
-    this.#watch.heard(nodeId, forwardedBy);
+    store.view((tx) => requireNode(tx, nodeId));
+    const existing = this.#sessions.get(nodeId);
+    const isResumed = existing?.id === sessionId;
+    const session = isResumed ? existing : this.#register(nodeId);
+    this.#failureDetector.onSessionOpened(nodeId);
+    this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     try {
-      await (returns ? refreshReady(store, registration) : writeReady(store, registration));
+      await (isResumed ? refreshReady(store, registration) : writeReady(store, registration));
     } catch (error) {
       // It stays watched: silent, it is down before long.
       session.end(invalidSession());
@@ -110,19 +112,19 @@ export class LeadingDispatcher {
       throw error;
     }
     session.check();
-    this.#watch.heard(nodeId, forwardedBy);
+    this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     return session;
   }
 
   /** A Session stream of the agent's ended. Without another one soon its node is down. */
-  detached(session: Session): void {
+  onStreamClosed(session: Session): void {
     if (session.ended.aborted || session.attachedCount > 0) return;
-    this.#watch.disconnected(session.nodeId);
+    this.#failureDetector.onDisconnected(session.nodeId);
   }
 
   /** The node's daemon is being stopped, perhaps to be restarted. */
-  stopping(nodeId: string): void {
-    this.#watch.stopping(nodeId);
+  onStopping(nodeId: string): void {
+    this.#failureDetector.onStopping(nodeId);
   }
 
   /** The session a call names. Throws what makes the agent open a new one. */
@@ -136,8 +138,8 @@ export class LeadingDispatcher {
   }
 
   /** Takes a beat and gives the time to the next. */
-  beat({ nodeId }: Session, forwardedBy: string | undefined): Duration {
-    this.#watch.heard(nodeId, forwardedBy);
+  heartbeat({ nodeId }: Session, forwardedBy: string | undefined): Duration {
+    this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     const factor = 1 + this.#options.heartbeatJitter * (2 * this.#prng.unit() - 1);
     return durationOf(Math.round(this.#periodMs() * factor));
   }
@@ -149,19 +151,19 @@ export class LeadingDispatcher {
     if (task.nodeId !== session.nodeId) {
       throw new OperationalError("permissionDenied", "cannot update a task not assigned this node");
     }
-    const short = withShortTexts(status);
-    const { length } = TaskStatusCodec.encode(short);
+    const truncated = withShortTexts(status);
+    const { length } = TaskStatusCodec.encode(truncated);
     if (length > MAX_STATUS_BYTES) {
       throw new OperationalError(
         "invalidArgument",
         `The status of task ${taskId} is too large: ${length} bytes of at most ${MAX_STATUS_BYTES}`,
       );
     }
-    this.#statuses.add(taskId, short);
+    this.#statuses.add(taskId, truncated);
   }
 
   #periodMs(): number {
-    return this.#news.heartbeatPeriodMs(this.#options.heartbeatPeriodMs);
+    return this.#clusterUpdates.heartbeatPeriodMs(this.#options.heartbeatPeriodMs);
   }
 
   #register(nodeId: string): Session {
@@ -186,8 +188,8 @@ export class LeadingDispatcher {
     this.#endSession(nodeId, new OperationalError("notFound", reason));
   }
 
-  #onNews(): void {
-    for (const session of this.#sessions.values()) session.newsMayHaveChanged();
+  #onClusterUpdate(): void {
+    for (const session of this.#sessions.values()) session.wakeSessionFeeds();
   }
 
   #onCommit({ changes }: Commit): void {
@@ -206,11 +208,11 @@ export class LeadingDispatcher {
       }
       case "node":
         if (change.action === "remove") this.#onNodeRemoved(change.object.id);
-        else this.#sessions.get(change.object.id)?.newsMayHaveChanged();
-        this.#news.mayHaveChanged();
+        else this.#sessions.get(change.object.id)?.wakeSessionFeeds();
+        this.#clusterUpdates.refresh();
         return;
       case "cluster":
-        this.#news.mayHaveChanged();
+        this.#clusterUpdates.refresh();
         return;
       default:
         return; // What a task refers to was sent with it, and does not change.
@@ -220,7 +222,7 @@ export class LeadingDispatcher {
   #onNodeRemoved(nodeId: string): void {
     const message = `Node ${nodeId} is not part of this cluster`;
     this.#endSession(nodeId, new OperationalError("notFound", message, { reason: "unknownNode" }));
-    this.#watch.forget(nodeId);
+    this.#failureDetector.forget(nodeId);
     this.#registrations.forget(nodeId);
   }
 }

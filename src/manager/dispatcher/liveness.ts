@@ -1,6 +1,6 @@
 import type { Clock } from "../../system/clock.ts";
 
-interface Watched {
+interface NodeTimer {
   /** When the node is given up, unless it is heard of before. */
   deadlineMs: number;
   /** When the timer fires: at the deadline or before it. */
@@ -8,7 +8,7 @@ interface Watched {
   /** How long it had until the deadline, when that was set. */
   allowedMs: number;
   /** The deadline was put off once because this manager itself was held up. */
-  reprieved: boolean;
+  extended: boolean;
   cancel: () => void;
 }
 
@@ -26,80 +26,80 @@ const LATE_MS = 20;
 export class Liveness {
   readonly #clock: Clock;
   readonly #stallMs: () => number;
-  readonly #onSilent: (nodeId: string) => void;
-  readonly #watched = new Map<string, Watched>();
+  readonly #onTimeout: (nodeId: string) => void;
+  readonly #timers = new Map<string, NodeTimer>();
 
-  constructor(clock: Clock, stallMs: () => number, onSilent: (nodeId: string) => void) {
+  constructor(clock: Clock, stallMs: () => number, onTimeout: (nodeId: string) => void) {
     this.#clock = clock;
     this.#stallMs = stallMs;
-    this.#onSilent = onSilent;
+    this.#onTimeout = onTimeout;
   }
 
   /** The node was heard of, and must be again within `allowedMs`. */
   expect(nodeId: string, allowedMs: number): void {
     const deadlineMs = this.#clock.monotonicMs() + allowedMs;
-    const known = this.#watched.get(nodeId);
-    if (known !== undefined && known.firesAtMs <= deadlineMs) {
-      known.deadlineMs = deadlineMs;
-      known.allowedMs = allowedMs;
-      known.reprieved = false;
+    const existing = this.#timers.get(nodeId);
+    if (existing !== undefined && existing.firesAtMs <= deadlineMs) {
+      existing.deadlineMs = deadlineMs;
+      existing.allowedMs = allowedMs;
+      existing.extended = false;
       return;
     }
-    known?.cancel();
-    const watched: Watched = {
+    existing?.cancel();
+    const timer: NodeTimer = {
       deadlineMs,
       firesAtMs: deadlineMs,
       allowedMs,
-      reprieved: false,
+      extended: false,
       cancel: () => undefined,
     };
-    this.#watched.set(nodeId, watched);
-    this.#arm(nodeId, watched, deadlineMs);
+    this.#timers.set(nodeId, timer);
+    this.#arm(nodeId, timer, deadlineMs);
   }
 
   /** Something happened to the node that leaves it at most `allowedMs` to be heard of. */
-  hasten(nodeId: string, allowedMs: number): void {
-    const known = this.#watched.get(nodeId);
+  shortenDeadline(nodeId: string, allowedMs: number): void {
+    const existing = this.#timers.get(nodeId);
     const deadlineMs = this.#clock.monotonicMs() + allowedMs;
-    if (known === undefined || known.deadlineMs <= deadlineMs) return;
-    known.cancel();
-    known.deadlineMs = deadlineMs;
-    known.allowedMs = allowedMs;
-    known.reprieved = false;
-    this.#arm(nodeId, known, deadlineMs);
+    if (existing === undefined || existing.deadlineMs <= deadlineMs) return;
+    existing.cancel();
+    existing.deadlineMs = deadlineMs;
+    existing.allowedMs = allowedMs;
+    existing.extended = false;
+    this.#arm(nodeId, existing, deadlineMs);
   }
 
   forget(nodeId: string): void {
-    this.#watched.get(nodeId)?.cancel();
-    this.#watched.delete(nodeId);
+    this.#timers.get(nodeId)?.cancel();
+    this.#timers.delete(nodeId);
   }
 
   clear(): void {
-    for (const { cancel } of this.#watched.values()) cancel();
-    this.#watched.clear();
+    for (const { cancel } of this.#timers.values()) cancel();
+    this.#timers.clear();
   }
 
-  #arm(nodeId: string, watched: Watched, atMs: number): void {
-    watched.firesAtMs = atMs;
+  #arm(nodeId: string, timer: NodeTimer, atMs: number): void {
+    timer.firesAtMs = atMs;
     const inMs = Math.max(0, atMs - this.#clock.monotonicMs());
-    watched.cancel = this.#clock.after(inMs, () => this.#fire(nodeId, watched));
+    timer.cancel = this.#clock.after(inMs, () => this.#fire(nodeId, timer));
   }
 
-  #fire(nodeId: string, watched: Watched): void {
-    if (this.#watched.get(nodeId) !== watched) return;
+  #fire(nodeId: string, timer: NodeTimer): void {
+    if (this.#timers.get(nodeId) !== timer) return;
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs < watched.deadlineMs) {
-      this.#arm(nodeId, watched, watched.deadlineMs);
+    if (nowMs < timer.deadlineMs) {
+      this.#arm(nodeId, timer, timer.deadlineMs);
       return;
     }
-    const heldUpMs = Math.max(this.#stallMs(), nowMs - watched.firesAtMs);
-    if (heldUpMs > LATE_MS && !watched.reprieved) {
-      watched.reprieved = true;
-      watched.deadlineMs = nowMs + Math.min(2 * heldUpMs, watched.allowedMs);
-      this.#arm(nodeId, watched, watched.deadlineMs);
+    const stalledMs = Math.max(this.#stallMs(), nowMs - timer.firesAtMs);
+    if (stalledMs > LATE_MS && !timer.extended) {
+      timer.extended = true;
+      timer.deadlineMs = nowMs + Math.min(2 * stalledMs, timer.allowedMs);
+      this.#arm(nodeId, timer, timer.deadlineMs);
       return;
     }
-    this.#watched.delete(nodeId);
-    this.#onSilent(nodeId);
+    this.#timers.delete(nodeId);
+    this.#onTimeout(nodeId);
   }
 }

@@ -25,9 +25,9 @@ export interface Registration {
  */
 export async function writeReady(store: Store, registration: Registration): Promise<void> {
   await store.update((tx) => {
-    const node = mustKnow(tx, registration.nodeId);
+    const node = requireNode(tx, registration.nodeId);
     checkKey(tx, registration);
-    tx.update("node", registered(node, registration));
+    tx.update("node", withRegistration(node, registration));
   });
 }
 
@@ -49,11 +49,12 @@ function checkKey(tx: ReadTx, { nodeId, description }: Registration): void {
 
 /** The agent of a session came back: nothing is written that the cluster knows already. */
 export async function refreshReady(store: Store, registration: Registration): Promise<void> {
-  const stored = store.view((tx) => mustKnow(tx, registration.nodeId));
-  if (!deepEqual(registered(stored, registration), stored)) await writeReady(store, registration);
+  const stored = store.view((tx) => requireNode(tx, registration.nodeId));
+  if (!deepEqual(withRegistration(stored, registration), stored))
+    await writeReady(store, registration);
 }
 
-function registered(node: Node, registration: Registration): Node {
+function withRegistration(node: Node, registration: Registration): Node {
   const description = currentDescription(node, registration);
   const missing = description?.engine?.labels[ENGINE_MISSING_LABEL];
   // The node can run nothing, though its agent is there.
@@ -64,20 +65,20 @@ function registered(node: Node, registration: Registration): Node {
 
 /** A node whose engine does not answer cannot describe itself, so the last description is kept. */
 function currentDescription(
-  { description: known }: Node,
-  { description: told }: Registration,
+  { description: previous }: Node,
+  { description: reported }: Registration,
 ): NodeDescription | undefined {
-  const missing = told?.engine?.labels[ENGINE_MISSING_LABEL];
-  if (missing === undefined || !known?.engine) return told ?? known;
-  const labels = { ...known.engine.labels, [ENGINE_MISSING_LABEL]: missing };
-  return { ...known, engine: { ...known.engine, labels } };
+  const missing = reported?.engine?.labels[ENGINE_MISSING_LABEL];
+  if (missing === undefined || !previous?.engine) return reported ?? previous;
+  const labels = { ...previous.engine.labels, [ENGINE_MISSING_LABEL]: missing };
+  return { ...previous, engine: { ...previous.engine, labels } };
 }
 
 /** End of the error for a node that the cluster does not have; the node itself looks for it. */
 export const UNKNOWN_NODE = "is not part of this cluster";
 
 /** The node, which a call is about. Throws `notFound`. */
-export function mustKnow(tx: ReadTx, nodeId: string): Node {
+export function requireNode(tx: ReadTx, nodeId: string): Node {
   const node = tx.nodes.get(nodeId);
   if (node !== undefined) return node;
   throw new OperationalError("notFound", `Node ${nodeId} ${UNKNOWN_NODE}`, {
@@ -96,15 +97,16 @@ export async function writeState(
   store: Store,
   nodeIds: readonly string[],
   status: Pick<NodeStatus, "state" | "message">,
-  still: (nodeId: string) => boolean,
+  stillApplies: (nodeId: string) => boolean,
 ): Promise<void> {
   for (let from = 0; from < nodeIds.length; from += NODES_PER_WRITE) {
-    const part = nodeIds.slice(from, from + NODES_PER_WRITE);
+    const chunk = nodeIds.slice(from, from + NODES_PER_WRITE);
     await store.update(
       (tx) => {
-        for (const nodeId of part) {
+        for (const nodeId of chunk) {
           const node = tx.nodes.get(nodeId);
-          if (node === undefined || !still(nodeId) || node.status?.state === status.state) continue;
+          if (node === undefined || !stillApplies(nodeId) || node.status?.state === status.state)
+            continue;
           tx.update("node", {
             ...node,
             status: { ...(node.status ?? makeNodeStatus()), ...status },
@@ -123,19 +125,19 @@ const TASKS_PER_WRITE = 200;
 export async function orphanTasks(
   store: Store,
   nodeId: string,
-  by: { readonly managerId: string; readonly wallMs: number },
+  author: { readonly managerId: string; readonly wallMs: number },
 ): Promise<number> {
   const isLost = (state: TaskState | undefined): boolean =>
     state !== undefined && state >= TaskState.ASSIGNED && state <= TaskState.RUNNING;
   const lost = store.view((tx) =>
     tx.tasks.onNode(nodeId).filter(({ status }) => isLost(status?.state)),
   );
-  const timestamp = timestampOf(by.wallMs);
+  const timestamp = timestampOf(author.wallMs);
   for (let from = 0; from < lost.length; from += TASKS_PER_WRITE) {
-    const part = lost.slice(from, from + TASKS_PER_WRITE);
+    const chunk = lost.slice(from, from + TASKS_PER_WRITE);
     await store.update(
       (tx) => {
-        for (const { id } of part) {
+        for (const { id } of chunk) {
           const task = tx.tasks.get(id);
           if (task?.status === undefined || !isLost(task.status.state)) continue;
           const status = {
@@ -143,7 +145,7 @@ export async function orphanTasks(
             state: TaskState.ORPHANED,
             message: "task's node has been down for too long",
             timestamp,
-            appliedBy: by.managerId,
+            appliedBy: author.managerId,
             appliedAt: timestamp,
           };
           tx.update("task", { ...task, status });

@@ -13,9 +13,9 @@ export class Feed {
   }
 
   takeDirty(): readonly string[] {
-    const taken = [...this.#dirty];
+    const taskIds = [...this.#dirty];
     this.#dirty.clear();
-    return taken;
+    return taskIds;
   }
 }
 
@@ -24,7 +24,7 @@ export class Session {
   readonly id: string;
   readonly nodeId: string;
   readonly #ended = new AbortController();
-  readonly #newsFeeds = new Set<Feed>();
+  readonly #sessionFeeds = new Set<Feed>();
   readonly #taskFeeds = new Set<Feed>();
 
   constructor(id: string, nodeId: string) {
@@ -39,7 +39,7 @@ export class Session {
 
   /** How many Session streams the agent holds open. */
   get attachedCount(): number {
-    return this.#newsFeeds.size;
+    return this.#sessionFeeds.size;
   }
 
   end(reason: OperationalError): void {
@@ -54,22 +54,22 @@ export class Session {
   }
 
   /** Woken when something of the session's message may have changed. */
-  openNewsFeed(): Feed {
-    return opened(this.#newsFeeds);
+  openSessionFeed(): Feed {
+    return addFeed(this.#sessionFeeds);
   }
 
   /** Told of every changed task of the node. */
   openTaskFeed(): Feed {
-    return opened(this.#taskFeeds);
+    return addFeed(this.#taskFeeds);
   }
 
   close(feed: Feed): void {
-    this.#newsFeeds.delete(feed);
+    this.#sessionFeeds.delete(feed);
     this.#taskFeeds.delete(feed);
   }
 
-  newsMayHaveChanged(): void {
-    for (const feed of this.#newsFeeds) feed.wake.set();
+  wakeSessionFeeds(): void {
+    for (const feed of this.#sessionFeeds) feed.wake.set();
   }
 
   taskChanged(taskId: string): void {
@@ -77,7 +77,7 @@ export class Session {
   }
 }
 
-function opened(feeds: Set<Feed>): Feed {
+function addFeed(feeds: Set<Feed>): Feed {
   const feed = new Feed();
   feeds.add(feed);
   return feed;

@@ -60,7 +60,7 @@ export class StatusWriter {
       } catch (error) {
         if (signal.aborted) return;
         log.warn("task states not written", { count: batch.length, retryInMs: RETRY_MS, error });
-        this.#putBack(batch);
+        this.#requeue(batch);
         await clock.sleep(RETRY_MS, signal);
       }
     }
@@ -75,21 +75,21 @@ export class StatusWriter {
     let from = 0;
     const writeNext = async (): Promise<void> => {
       while (from < batch.length) {
-        const part = batch.slice(from, from + maxPerWrite);
+        const chunk = batch.slice(from, from + maxPerWrite);
         from += maxPerWrite;
-        await this.#write(part);
+        await this.#write(chunk);
       }
     };
     const outcomes = await Promise.allSettled([writeNext(), writeNext()]);
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }
 
-  async #write(part: readonly (readonly [string, TaskStatus])[]): Promise<void> {
+  async #write(chunk: readonly (readonly [string, TaskStatus])[]): Promise<void> {
     const { store, clock, managerId } = this.#deps;
     await store.update(
       (tx) => {
         const appliedAt = timestampOf(clock.wallMs());
-        for (const [taskId, status] of part) {
+        for (const [taskId, status] of chunk) {
           applyStatus(tx, taskId, { ...status, appliedBy: managerId, appliedAt });
         }
       },
@@ -97,7 +97,7 @@ export class StatusWriter {
     );
   }
 
-  #putBack(batch: readonly (readonly [string, TaskStatus])[]): void {
+  #requeue(batch: readonly (readonly [string, TaskStatus])[]): void {
     const newer = this.#pending;
     this.#pending = new Map(batch);
     for (const [taskId, status] of newer) {
@@ -116,9 +116,9 @@ function applyStatus(tx: WriteTx, taskId: string, status: TaskStatus): void {
 }
 
 function advances(task: Task, status: TaskStatus): boolean {
-  const known = task.status;
-  if (known === undefined) return true;
-  if (status.state < known.state) return false;
-  const { appliedAt, appliedBy } = known;
-  return !deepEqual(known, { ...status, appliedAt, appliedBy });
+  const current = task.status;
+  if (current === undefined) return true;
+  if (status.state < current.state) return false;
+  const { appliedAt, appliedBy } = current;
+  return !deepEqual(current, { ...status, appliedAt, appliedBy });
 }

@@ -31,8 +31,8 @@ export async function* sessionMessages(
   session: Session,
   signal: AbortSignal,
 ): AsyncGenerator<SessionMessage> {
-  const stream = openStream(session, session.openNewsFeed(), signal);
-  let told: SessionMessage | undefined;
+  const stream = openStream(session, session.openSessionFeed(), signal);
+  let lastSent: SessionMessage | undefined;
   try {
     while (!stream.signal.aborted) {
       const message = describeSession(
@@ -40,8 +40,8 @@ export async function* sessionMessages(
         store.view((tx) => tx.nodes.get(session.nodeId)),
         session,
       );
-      if (told === undefined || !saysTheSame(told, message)) {
-        told = message;
+      if (lastSent === undefined || !isEquivalent(lastSent, message)) {
+        lastSent = message;
         yield message;
       }
       await stream.feed.wake.wait(stream.signal);
@@ -49,16 +49,16 @@ export async function* sessionMessages(
     session.check();
   } finally {
     stream.close();
-    dispatcher.detached(session);
+    dispatcher.onStreamClosed(session);
   }
 }
 
 function describeSession(
-  { news }: LeadingDispatcher,
+  { clusterUpdates }: LeadingDispatcher,
   node: SessionMessage["node"],
   session: Session,
 ): SessionMessage {
-  const { managers, networkKeys, rootCa } = news.current;
+  const { managers, networkKeys, rootCa } = clusterUpdates.current;
   return makeSessionMessage({
     sessionId: session.id,
     node,
@@ -69,12 +69,12 @@ function describeSession(
 }
 
 /** An agent knows its own description and state best. */
-function saysTheSame(told: SessionMessage, message: SessionMessage): boolean {
-  const known = (from: SessionMessage): unknown =>
+function isEquivalent(lastSent: SessionMessage, message: SessionMessage): boolean {
+  const relevantFields = (from: SessionMessage): unknown =>
     from.node && { ...from.node, meta: undefined, status: undefined, description: undefined };
   return (
-    deepEqual({ ...told, node: undefined }, { ...message, node: undefined }) &&
-    deepEqual(known(told), known(message))
+    deepEqual({ ...lastSent, node: undefined }, { ...message, node: undefined }) &&
+    deepEqual(relevantFields(lastSent), relevantFields(message))
   );
 }
 
@@ -91,7 +91,8 @@ export async function* assignmentMessages(
   let sequence = 0;
   try {
     store.view((tx) => {
-      for (const task of tx.tasks.onNode(nodeId)) assignments.put(told(task, stops), lookupIn(tx));
+      for (const task of tx.tasks.onNode(nodeId))
+        assignments.put(withDeferredStop(task, stops), lookupIn(tx));
     });
     yield makeAssignmentsMessage({
       type: AssignmentsMessage_Type.COMPLETE,
@@ -101,7 +102,7 @@ export async function* assignmentMessages(
     while (!stream.signal.aborted) {
       await stream.feed.wake.wait(stream.signal);
       await clock.sleep(options.assignmentBatchMs, stream.signal);
-      store.view((tx) => takeIn(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
+      store.view((tx) => applyTaskChanges(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
       while (assignments.changed && !stream.signal.aborted) {
         yield makeAssignmentsMessage({
           type: AssignmentsMessage_Type.INCREMENTAL,
@@ -117,7 +118,7 @@ export async function* assignmentMessages(
   }
 }
 
-function takeIn(
+function applyTaskChanges(
   tx: ReadTx,
   taskIds: readonly string[],
   nodeId: string,
@@ -127,13 +128,13 @@ function takeIn(
   const lookup = lookupIn(tx);
   for (const taskId of taskIds) {
     const task = tx.tasks.get(taskId);
-    if (task?.nodeId === nodeId) assignments.put(told(task, stops), lookup);
+    if (task?.nodeId === nodeId) assignments.put(withDeferredStop(task, stops), lookup);
     else assignments.remove(taskId);
   }
 }
 
 /** The task as its agent may know it: still to run while others have yet to let go of it. */
-function told(task: Task, stops: StopGate | undefined): Task {
+function withDeferredStop(task: Task, stops: StopGate | undefined): Task {
   if (stops?.isHeld(task.id) !== true) return task;
   const { RUNNING, COMPLETE } = TaskState;
   return { ...task, desiredState: task.jobIteration ? COMPLETE : RUNNING };

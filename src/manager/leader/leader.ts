@@ -1,16 +1,16 @@
 import { allocation } from "./loops/allocation.ts";
 import { drains } from "./loops/drains.ts";
 import { enforcement } from "./loops/enforcement.ts";
-import { keepBook } from "./watch-addresses.ts";
+import { watchAddresses } from "./watch-addresses.ts";
 import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
 import { networkKeys } from "./loops/network-keys.ts";
 import { orphans } from "./loops/orphans.ts";
 import { reaping } from "./loops/reaping.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
-import { replication } from "./loops/replicas.ts";
-import { restarts } from "./loops/replacements.ts";
+import { replicaCounts } from "./loops/replicas.ts";
+import { replacements } from "./loops/replacements.ts";
 import { runScheduling } from "./loops/scheduling.ts";
-import { starts } from "./loops/delayed-starts.ts";
+import { delayedStarts } from "./loops/delayed-starts.ts";
 import { updates } from "./loops/updates.ts";
 
 const FIRST_BACKOFF_MS = 200;
@@ -22,9 +22,9 @@ const MAX_BACKOFF_MS = 5000;
  */
 export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise<void> {
   const reconcilers: readonly ((deps: LoopDeps) => Reconciler)[] = [
-    replication,
-    restarts,
-    starts,
+    replicaCounts,
+    replacements,
+    delayedStarts,
     updates,
     drains,
     enforcement,
@@ -34,8 +34,8 @@ export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise
     networkKeys,
   ];
   // Before any loop listens, so that whoever looks after a commit finds the book up to date.
-  const { book, letGo } = keepBook(given.store);
-  const deps: LoopDeps = { ...given, book };
+  const { allocator, stop } = watchAddresses(given.store);
+  const deps: LoopDeps = { ...given, allocator };
   const keep = (name: string, run: (own: LoopDeps) => Promise<void>): Promise<void> =>
     keepRunning(name, run, deps, signal);
   try {
@@ -50,7 +50,7 @@ export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise
     running.push(keep("scheduling", (own) => runScheduling(own, signal)));
     await Promise.all(running);
   } finally {
-    letGo();
+    stop();
   }
 }
 

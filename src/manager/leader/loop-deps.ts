@@ -1,7 +1,7 @@
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
-import type { AddressBook } from "../allocator/address-allocator.ts";
+import type { AddressAllocator } from "../allocator/address-allocator.ts";
 import type { Store } from "../store/store.ts";
 
 /** What a leader works with. */
@@ -15,5 +15,5 @@ export interface LeaderDeps {
 /** What every loop of a leader works with. */
 export interface LoopDeps extends LeaderDeps {
   /** Who has which address; all loops of one leadership share it. */
-  readonly book: AddressBook;
+  readonly allocator: AddressAllocator;
 }

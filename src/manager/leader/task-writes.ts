@@ -7,11 +7,11 @@ import {
 } from "../../model/labels/task-cause.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
-import { tasksInPlaceOf } from "../orchestrator/explain/cluster-view.ts";
-import { newTask, type TaskPlace } from "../orchestrator/new-task.ts";
+import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
+import { newTask, type TaskSlot } from "../orchestrator/new-task.ts";
 import { isUnassigned, newestOf } from "../orchestrator/task-order.ts";
 import type { WriteTx } from "../store/store.ts";
-import { allocatedTask } from "./allocate-objects.ts";
+import { tryAllocateTask } from "./allocate-objects.ts";
 import type { LoopDeps } from "./loop-deps.ts";
 
 /**
@@ -20,41 +20,41 @@ import type { LoopDeps } from "./loop-deps.ts";
  */
 export function createTask(
   tx: WriteTx,
-  { clock, entropy, book }: LoopDeps,
+  { clock, entropy, allocator }: LoopDeps,
   service: Service,
-  place: TaskPlace,
+  target: TaskSlot,
   desiredState: TaskState,
-  because?: string,
+  reason?: string,
 ): Task {
   const at = timestampOf(clock.wallMs());
   const [cluster] = tx.clusters.all();
-  const made = newTask(service, {
-    ...place,
+  const task = newTask(service, {
+    ...target,
     id: newId(entropy),
     at,
     desiredState,
     defaultLogDriver: cluster?.spec?.taskDefaults?.logDriver,
   });
   // Which task of a place follows which is told by when they were made.
-  const predecessor = newestOf(tasksInPlaceOf(tx, made));
+  const predecessor = newestOf(tasksInSlotOf(tx, task));
   tx.create(
     "task",
-    withCause(allocatedTask(tx, book, made, service, at), CREATED_BECAUSE, because),
+    withCause(tryAllocateTask(tx, allocator, task, service, at), CREATED_BECAUSE, reason),
     predecessor?.meta?.createdAt,
   );
-  return tx.tasks.get(made.id) ?? made;
+  return tx.tasks.get(task.id) ?? task;
 }
 
 /**
  * Wants the task stopped (`SHUTDOWN`), or stopped and forgotten (`REMOVE`). One that no agent has
  * heard of stops here and now: nobody else would ever say so.
  */
-export function askToStop(
+export function requestStop(
   tx: WriteTx,
   { clock }: LoopDeps,
   task: Task,
   desiredState: TaskState,
-  because?: string,
+  reason?: string,
 ): void {
   if (task.desiredState >= desiredState) return;
   const status = isUnassigned(task)
@@ -66,6 +66,6 @@ export function askToStop(
     : task.status;
   const changed = { ...task, desiredState, status };
   // The first reason is the one that a person looks for; removal often follows.
-  const news = stoppedBecause(task) === undefined ? because : undefined;
-  tx.update("task", withCause(changed, STOPPED_BECAUSE, news));
+  const firstReason = stoppedBecause(task) === undefined ? reason : undefined;
+  tx.update("task", withCause(changed, STOPPED_BECAUSE, firstReason));
 }

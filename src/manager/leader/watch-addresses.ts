@@ -1,31 +1,31 @@
-import { AddressBook, type Turn } from "../allocator/address-allocator.ts";
+import { AddressAllocator, type ObjectChange } from "../allocator/address-allocator.ts";
 import type { Change, Store } from "../store/store.ts";
 
 /** An address book that follows the store's commits until it is let go. */
-export function keepBook(store: Store): {
-  readonly book: AddressBook;
-  readonly letGo: () => void;
+export function watchAddresses(store: Store): {
+  readonly allocator: AddressAllocator;
+  readonly stop: () => void;
 } {
-  const book = store.view((tx) => new AddressBook(tx));
-  const letGo = store.onCommit(({ changes }) => {
-    for (const change of changes) note(book, change);
+  const allocator = store.view((tx) => new AddressAllocator(tx));
+  const stop = store.onCommit(({ changes }) => {
+    for (const change of changes) applyChange(allocator, change);
   });
-  return { book, letGo };
+  return { allocator, stop };
 }
 
-function note(book: AddressBook, change: Change): void {
+function applyChange(allocator: AddressAllocator, change: Change): void {
   switch (change.kind) {
     case "task":
-      book.taskTurned(turnOf(change));
+      allocator.onTaskChange(toObjectChange(change));
       return;
     case "service":
-      book.serviceTurned(turnOf(change));
+      allocator.onServiceChange(toObjectChange(change));
       return;
     case "node":
-      book.nodeTurned(turnOf(change));
+      allocator.onNodeChange(toObjectChange(change));
       return;
     case "network":
-      book.networkTurned(turnOf(change));
+      allocator.onNetworkChange(toObjectChange(change));
       return;
     default:
       return;
@@ -33,11 +33,11 @@ function note(book: AddressBook, change: Change): void {
 }
 
 /** What was before the change and what is after it. */
-function turnOf<T>(
+function toObjectChange<T>(
   change: { readonly object: T } & (
     { readonly action: "create" | "remove" } | { readonly action: "update"; readonly previous: T }
   ),
-): Turn<T> {
+): ObjectChange<T> {
   switch (change.action) {
     case "create":
       return { before: undefined, after: change.object };

@@ -5,12 +5,12 @@ import { Wake } from "../../system/async/wake.ts";
  * The keys that a loop must look at, each once however often it was marked; bounded by the number
  * of keys there are. Keys may also be marked for later.
  */
-export class DirtySet<K> {
+export class WorkQueue<K> {
   readonly #clock: Clock;
   readonly #keys = new Set<K>();
-  readonly #later = new Map<K, () => void>();
+  readonly #timers = new Map<K, () => void>();
   /** Keys that must not be taken for a while, and whether they were marked meanwhile. */
-  readonly #resting = new Map<K, { marked: boolean; readonly cancel: () => void }>();
+  readonly #throttled = new Map<K, { marked: boolean; readonly cancel: () => void }>();
   readonly #wake = new Wake();
 
   constructor(clock: Clock) {
@@ -18,9 +18,9 @@ export class DirtySet<K> {
   }
 
   add(key: K): void {
-    const rest = this.#resting.get(key);
-    if (rest) {
-      rest.marked = true;
+    const throttle = this.#throttled.get(key);
+    if (throttle) {
+      throttle.marked = true;
       return;
     }
     this.#keys.add(key);
@@ -28,31 +28,31 @@ export class DirtySet<K> {
   }
 
   /** Leaves the key alone for so long, however often it is marked: looking at it is dear. */
-  rest(key: K, ms: number): void {
-    const before = this.#resting.get(key);
+  throttle(key: K, ms: number): void {
+    const before = this.#throttled.get(key);
     before?.cancel();
     const cancel = this.#clock.after(ms, () => {
-      const marked = this.#resting.get(key)?.marked === true;
-      this.#resting.delete(key);
+      const marked = this.#throttled.get(key)?.marked === true;
+      this.#throttled.delete(key);
       if (marked) this.add(key);
     });
     const marked = this.#keys.delete(key) || before?.marked === true;
-    this.#resting.set(key, { marked, cancel });
+    this.#throttled.set(key, { marked, cancel });
   }
 
   /** Marks the key in `ms` from now, and no more at the time that was said before. */
   addAfter(key: K, ms: number): void {
-    this.#later.get(key)?.();
-    this.#later.delete(key);
+    this.#timers.get(key)?.();
+    this.#timers.delete(key);
     if (ms <= 0) {
       this.add(key);
       return;
     }
     const cancel = this.#clock.after(ms, () => {
-      this.#later.delete(key);
+      this.#timers.delete(key);
       this.add(key);
     });
-    this.#later.set(key, cancel);
+    this.#timers.set(key, cancel);
   }
 
   /** Resolves once there is something to take, or when `signal` is aborted. */
@@ -61,22 +61,22 @@ export class DirtySet<K> {
   }
 
   /** Takes at most `most` keys, those marked first. */
-  take(most: number): readonly K[] {
-    const taken: K[] = [];
+  take(limit: number): readonly K[] {
+    const batch: K[] = [];
     for (const key of this.#keys) {
-      if (taken.length >= most) break;
-      taken.push(key);
+      if (batch.length >= limit) break;
+      batch.push(key);
     }
-    for (const key of taken) this.#keys.delete(key);
-    return taken;
+    for (const key of batch) this.#keys.delete(key);
+    return batch;
   }
 
   /** Forgets everything; nothing is marked later any more. */
   close(): void {
-    for (const cancel of this.#later.values()) cancel();
-    for (const { cancel } of this.#resting.values()) cancel();
-    this.#resting.clear();
-    this.#later.clear();
+    for (const cancel of this.#timers.values()) cancel();
+    for (const { cancel } of this.#throttled.values()) cancel();
+    this.#throttled.clear();
+    this.#timers.clear();
     this.#keys.clear();
   }
 }

@@ -25,7 +25,7 @@ export interface LogBrokerDeps {
 /** Readers at once; each has a queue of its own. */
 const MAX_SUBSCRIPTIONS = 1_000;
 
-interface Ask {
+interface NodeRequest {
   readonly subscription: Subscription;
   readonly nodeId: string;
 }
@@ -36,25 +36,25 @@ interface Ask {
  */
 export class LeadingBroker {
   readonly #deps: LogBrokerDeps;
-  readonly #life: AbortSignal;
+  readonly #leadership: AbortSignal;
   readonly #subscriptions = new Set<Subscription>();
-  readonly #asks = new Map<string, Ask>();
+  readonly #requests = new Map<string, NodeRequest>();
   readonly #listeners = new Map<
     string,
     { readonly listener: Listener; readonly end: () => void }
   >();
 
-  constructor(deps: LogBrokerDeps, life: AbortSignal) {
+  constructor(deps: LogBrokerDeps, leadership: AbortSignal) {
     this.#deps = deps;
-    this.#life = life;
+    this.#leadership = leadership;
   }
 
   /** Follows where tasks go and nodes fall until the leadership ends. */
   async run(): Promise<void> {
     const stop = this.#deps.store.onCommit(({ changes }) => {
-      if (this.#subscriptions.size > 0) for (const change of changes) this.#notice(change);
+      if (this.#subscriptions.size > 0) for (const change of changes) this.#onChange(change);
     });
-    await untilAborted(this.#life);
+    await untilAborted(this.#leadership);
     stop();
   }
 
@@ -71,7 +71,7 @@ export class LeadingBroker {
       );
     }
     const subscription: Subscription = new Subscription(
-      this.#partsOf(() => subscription),
+      this.#subscriptionDeps(() => subscription),
       selector,
       request.options,
     );
@@ -100,16 +100,16 @@ export class LeadingBroker {
     const listener = new Listener();
     // An agent that lost its connection may be back before that was seen here.
     this.#listeners.get(nodeId)?.end();
-    this.#listeners.set(nodeId, { listener, end: () => end(replaced()) });
+    this.#listeners.set(nodeId, { listener, end: () => end(streamReplacedError()) });
     try {
-      for (const subscription of this.#subscriptions) subscription.connected(nodeId);
+      for (const subscription of this.#subscriptions) subscription.onConnected(nodeId);
       yield* listener.messages(signal);
       signal.throwIfAborted();
     } finally {
       release();
       if (this.#listeners.get(nodeId)?.listener === listener) {
         this.#listeners.delete(nodeId);
-        for (const subscription of this.#subscriptions) subscription.disconnected(nodeId);
+        for (const subscription of this.#subscriptions) subscription.onDisconnected(nodeId);
       }
     }
   }
@@ -121,20 +121,22 @@ export class LeadingBroker {
     caller: AbortSignal,
   ): Promise<void> {
     const { signal, release } = this.#whileLeading(caller);
-    let askId: string | undefined;
+    let requestId: string | undefined;
     try {
       for await (const message of messages) {
-        askId ??= message.subscriptionId;
-        const ask = this.#answered(nodeId, askId, message);
+        requestId ??= message.subscriptionId;
+        const request = this.#checkPublish(nodeId, requestId, message);
         if (message.close) break;
         // Meanwhile the reader may have gone, or the node have been asked anew.
-        const hasRoom = await ask.subscription.queue.hasRoom(signal);
-        if (!hasRoom || this.#asks.get(askId) !== ask) return;
-        ask.subscription.take(message.messages);
+        const hasRoom = await request.subscription.queue.hasRoom(signal);
+        if (!hasRoom || this.#requests.get(requestId) !== request) return;
+        request.subscription.push(message.messages);
       }
-      if (askId !== undefined) this.#asks.get(askId)?.subscription.done(nodeId, askId);
+      if (requestId !== undefined)
+        this.#requests.get(requestId)?.subscription.onPublishDone(nodeId, requestId);
     } catch (error) {
-      if (askId !== undefined) this.#asks.get(askId)?.subscription.brokenOff(nodeId, askId);
+      if (requestId !== undefined)
+        this.#requests.get(requestId)?.subscription.onPublishFailed(nodeId, requestId);
       throw error;
     } finally {
       release();
@@ -142,18 +144,18 @@ export class LeadingBroker {
   }
 
   /** What the node was asked, if it may answer that with `message`. Source: swarmkit broker.go. */
-  #answered(nodeId: string, askId: string, message: PublishLogsMessage): Ask {
+  #checkPublish(nodeId: string, requestId: string, message: PublishLogsMessage): NodeRequest {
     if (message.subscriptionId === "") {
       throw new OperationalError("invalidArgument", "missing subscription ID");
     }
-    if (message.subscriptionId !== askId) {
+    if (message.subscriptionId !== requestId) {
       throw new OperationalError(
         "invalidArgument",
         "different subscription IDs in the same session",
       );
     }
-    const ask = this.#asks.get(askId);
-    if (ask?.nodeId !== nodeId) {
+    const request = this.#requests.get(requestId);
+    if (request?.nodeId !== nodeId) {
       throw new OperationalError("invalidArgument", "unknown subscription ID");
     }
     const foreign = message.messages.find(({ context }) => context?.nodeId !== nodeId);
@@ -164,7 +166,7 @@ export class LeadingBroker {
       );
     }
     this.#checkTasks(nodeId, message.messages);
-    return ask;
+    return request;
   }
 
   /** Readers tell lines apart by task and service: a node may only name its own. */
@@ -184,16 +186,16 @@ export class LeadingBroker {
     });
   }
 
-  #partsOf(subscription: () => Subscription): SubscriptionDeps {
+  #subscriptionDeps(subscription: () => Subscription): SubscriptionDeps {
     return {
       store: this.#deps.store,
       clock: this.#deps.clock,
       newAskId: (nodeId) => {
-        const askId = newId(this.#deps.entropy);
-        this.#asks.set(askId, { subscription: subscription(), nodeId });
-        return askId;
+        const requestId = newId(this.#deps.entropy);
+        this.#requests.set(requestId, { subscription: subscription(), nodeId });
+        return requestId;
       },
-      forgetAsk: (askId) => this.#asks.delete(askId),
+      forgetAsk: (requestId) => this.#requests.delete(requestId),
       tell: (nodeId, message) => {
         const found = this.#listeners.get(nodeId);
         found?.listener.put(message);
@@ -202,17 +204,18 @@ export class LeadingBroker {
     };
   }
 
-  #notice(change: Change): void {
+  #onChange(change: Change): void {
     if (change.kind === "task" && change.action !== "remove") {
       const { object } = change;
       const before = change.action === "update" ? change.previous : undefined;
-      const isMoved =
+      const hasChanged =
         before?.nodeId !== object.nodeId || before.status?.state !== object.status?.state;
-      if (isMoved) for (const subscription of this.#subscriptions) subscription.noticeTask(object);
+      if (hasChanged)
+        for (const subscription of this.#subscriptions) subscription.onTaskChange(object);
     } else if (change.kind === "node" && change.action !== "create") {
       const { id, status } = change.object;
       const isGone = change.action === "remove" || status?.state === NodeStatus_State.DOWN;
-      if (isGone) for (const subscription of this.#subscriptions) subscription.gone(id);
+      if (isGone) for (const subscription of this.#subscriptions) subscription.onNodeLost(id);
     }
   }
 
@@ -224,13 +227,13 @@ export class LeadingBroker {
   } {
     const { controller, release } = childController(caller);
     const onEnd = (): void => controller.abort(notLeading());
-    if (this.#life.aborted) onEnd();
-    this.#life.addEventListener("abort", onEnd, { once: true });
+    if (this.#leadership.aborted) onEnd();
+    this.#leadership.addEventListener("abort", onEnd, { once: true });
     return {
       signal: controller.signal,
       end: (reason) => controller.abort(reason),
       release: () => {
-        this.#life.removeEventListener("abort", onEnd);
+        this.#leadership.removeEventListener("abort", onEnd);
         release();
       },
     };
@@ -243,6 +246,6 @@ export function notLeading(): OperationalError {
   });
 }
 
-function replaced(): OperationalError {
+function streamReplacedError(): OperationalError {
   return new OperationalError("aborted", "The node listens on a newer stream");
 }

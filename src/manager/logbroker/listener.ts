@@ -5,13 +5,13 @@ import { Wake } from "../../system/async/wake.ts";
 /** What one node's agent is to be told, over the stream that it listens on. */
 export class Listener {
   readonly #outbox = new Map<string, SubscriptionMessage>();
-  readonly #told = new Set<string>();
+  readonly #openIds = new Set<string>();
   readonly #wake = new Wake();
 
   /** To be told next. What was closed before it was told is never told; an unknown close neither. */
   put(message: SubscriptionMessage): void {
     if (message.close && this.#outbox.delete(message.id)) return;
-    if (message.close && !this.#told.delete(message.id)) return;
+    if (message.close && !this.#openIds.delete(message.id)) return;
     this.#outbox.set(message.id, message);
     this.#wake.set();
   }
@@ -21,7 +21,7 @@ export class Listener {
     while (!signal.aborted) {
       for (const [id, message] of this.#outbox) {
         this.#outbox.delete(id);
-        if (!message.close) this.#told.add(id);
+        if (!message.close) this.#openIds.add(id);
         // Agents know a close by its id alone.
         yield message.close ? makeSubscriptionMessage({ id, close: true }) : message;
         if (signal.aborted) return;

@@ -27,18 +27,18 @@ export interface SubscriptionDeps {
   readonly clock: Clock;
   /** A new name for what one node is asked, by which its answer is known. */
   readonly newAskId: (nodeId: string) => string;
-  readonly forgetAsk: (askId: string) => void;
+  readonly forgetAsk: (requestId: string) => void;
   /** Passes a message to the node's agent; false when it does not listen. */
   readonly tell: (nodeId: string, message: SubscriptionMessage) => boolean;
 }
 
 /** How one node does its part. */
-interface Part {
+interface NodeStream {
   readonly nodeId: string;
   /** What it was asked last, while an answer is due. */
-  askId: string | undefined;
-  asked: boolean;
-  state: "asked" | "absent" | "done" | "lost";
+  requestId: string | undefined;
+  wasRequested: boolean;
+  state: "requested" | "absent" | "done" | "lost";
   /** Ends the wait for a node that is absent. */
   cancel: () => void;
 }
@@ -61,7 +61,7 @@ export class Subscription {
   readonly #options: LogSubscriptionOptions;
   readonly #startedMs: number;
   readonly #position = new LogPosition();
-  readonly #parts = new Map<string, Part>();
+  readonly #streams = new Map<string, NodeStream>();
   readonly #missing: string[] = [];
   #follow: boolean;
 
@@ -91,7 +91,7 @@ export class Subscription {
       }
     }
     for (const nodeId of this.#selector.nodeIds) this.#include(nodeId);
-    this.#settle();
+    this.#endIfComplete();
   }
 
   /** Why not all could be had; undefined when it could. Source of the words: swarmkit. */
@@ -101,97 +101,99 @@ export class Subscription {
   }
 
   /** A task is new, or somewhere else, or over. */
-  noticeTask(task: Task): void {
+  onTaskChange(task: Task): void {
     if (!this.#follow || !selects(this.#selector, task)) return;
     if (task.nodeId !== "") this.#include(task.nodeId);
     if (this.#deps.store.view((tx) => isFinished(this.#selector, tx))) this.#stopFollowing();
   }
 
   /** The node's agent listens, now or again. */
-  connected(nodeId: string): void {
-    const part = this.#parts.get(nodeId);
-    if (part === undefined) return;
-    if (this.#follow || part.state === "asked" || part.state === "absent") this.#ask(part);
+  onConnected(nodeId: string): void {
+    const stream = this.#streams.get(nodeId);
+    if (stream === undefined) return;
+    if (this.#follow || stream.state === "requested" || stream.state === "absent")
+      this.#request(stream);
   }
 
   /** The node's agent listens no more. */
-  disconnected(nodeId: string): void {
-    const part = this.#parts.get(nodeId);
-    if (part?.state === "asked") this.#awaitReturn(part, "disconnected unexpectedly");
+  onDisconnected(nodeId: string): void {
+    const stream = this.#streams.get(nodeId);
+    if (stream?.state === "requested") this.#awaitReconnect(stream, "disconnected unexpectedly");
   }
 
   /** The node is down, or no part of the cluster any more: nothing comes from it. */
-  gone(nodeId: string): void {
-    const part = this.#parts.get(nodeId);
-    if (part?.state === "asked" || part?.state === "absent") this.#lose(part, "is not available");
+  onNodeLost(nodeId: string): void {
+    const stream = this.#streams.get(nodeId);
+    if (stream?.state === "requested" || stream?.state === "absent")
+      this.#markLost(stream, "is not available");
   }
 
   /** The node has sent all it has. */
-  done(nodeId: string, askId: string): void {
-    const part = this.#parts.get(nodeId);
-    if (part?.askId !== askId) return;
-    this.#close(part);
-    part.state = "done";
-    this.#settle();
+  onPublishDone(nodeId: string, requestId: string): void {
+    const stream = this.#streams.get(nodeId);
+    if (stream?.requestId !== requestId) return;
+    this.#close(stream);
+    stream.state = "done";
+    this.#endIfComplete();
   }
 
   /** What the node sends broke off. Its agent may be about to come back. */
-  brokenOff(nodeId: string, askId: string): void {
-    const part = this.#parts.get(nodeId);
-    if (part?.askId === askId) this.#awaitReturn(part, "stopped sending its logs");
+  onPublishFailed(nodeId: string, requestId: string): void {
+    const stream = this.#streams.get(nodeId);
+    if (stream?.requestId === requestId) this.#awaitReconnect(stream, "stopped sending its logs");
   }
 
   /** Takes in what a node sent, after there was room in the queue. */
-  take(messages: readonly LogMessage[]): void {
+  push(messages: readonly LogMessage[]): void {
     this.queue.push(messages.filter((message) => this.#position.accept(message)));
   }
 
   /** The reader is gone: nobody need send anything more. */
   end(): void {
     this.queue.end();
-    for (const part of this.#parts.values()) {
-      part.cancel();
-      this.#close(part);
+    for (const stream of this.#streams.values()) {
+      stream.cancel();
+      this.#close(stream);
     }
   }
 
   #include(nodeId: string): void {
-    if (this.#parts.has(nodeId)) return;
-    const part: Part = {
+    if (this.#streams.has(nodeId)) return;
+    const stream: NodeStream = {
       nodeId,
-      askId: undefined,
-      asked: false,
+      requestId: undefined,
+      wasRequested: false,
       state: "absent",
       cancel: () => undefined,
     };
-    this.#parts.set(nodeId, part);
-    this.#ask(part);
+    this.#streams.set(nodeId, stream);
+    this.#request(stream);
   }
 
-  #ask(part: Part): void {
+  #request(stream: NodeStream): void {
     const { newAskId, tell } = this.#deps;
-    part.cancel();
-    this.#close(part);
-    const askId = newAskId(part.nodeId);
-    part.askId = askId;
+    stream.cancel();
+    this.#close(stream);
+    const requestId = newAskId(stream.nodeId);
+    stream.requestId = requestId;
     const message = makeSubscriptionMessage({
-      id: askId,
+      id: requestId,
       selector: this.#selector,
-      options: this.#optionsFor(part),
+      options: this.#optionsFor(stream),
     });
-    if (tell(part.nodeId, message)) {
-      part.state = "asked";
-      part.asked = true;
+    if (tell(stream.nodeId, message)) {
+      stream.state = "requested";
+      stream.wasRequested = true;
     } else {
-      this.#awaitReturn(part, "is not available");
+      this.#awaitReconnect(stream, "is not available");
     }
   }
 
   /** From where the node was interrupted, if it ever was asked. */
-  #optionsFor(part: Part): LogSubscriptionOptions {
+  #optionsFor(stream: NodeStream): LogSubscriptionOptions {
     const options = { ...this.#options, follow: this.#follow };
-    if (!part.asked) return options;
-    const tasks = this.#deps.store.view((tx) => tx.tasks.onNode(part.nodeId));
+    if (!stream.wasRequested) return options;
+    const tasks = this.#deps.store.view((tx) => tx.tasks.onNode(stream.nodeId));
     const taskIds = tasks.filter((task) => selects(this.#selector, task)).map(({ id }) => id);
     this.#position.resume(new Set(taskIds));
     const since = this.#position.since(taskIds);
@@ -203,26 +205,26 @@ export class Subscription {
     return { ...options, since: isLater ? options.since : started, tail: 0 };
   }
 
-  #awaitReturn(part: Part, why: string): void {
-    part.cancel();
-    this.#close(part);
-    part.state = "absent";
+  #awaitReconnect(stream: NodeStream, problem: string): void {
+    stream.cancel();
+    this.#close(stream);
+    stream.state = "absent";
     const isGone = this.#deps.store.view((tx) => {
-      const node = tx.nodes.get(part.nodeId);
+      const node = tx.nodes.get(stream.nodeId);
       return node === undefined || node.status?.state === NodeStatus_State.DOWN;
     });
-    if (isGone) this.#lose(part, why);
-    else part.cancel = this.#deps.clock.after(GRACE_MS, () => this.#lose(part, why));
+    if (isGone) this.#markLost(stream, problem);
+    else stream.cancel = this.#deps.clock.after(GRACE_MS, () => this.#markLost(stream, problem));
   }
 
-  #lose(part: Part, why: string): void {
-    part.cancel();
-    this.#close(part);
-    part.state = "lost";
-    const reason = `node ${this.#nameOf(part.nodeId)} ${why}`;
-    if (this.#follow) this.#notify(part.nodeId, reason);
+  #markLost(stream: NodeStream, problem: string): void {
+    stream.cancel();
+    this.#close(stream);
+    stream.state = "lost";
+    const reason = `node ${this.#nameOf(stream.nodeId)} ${problem}`;
+    if (this.#follow) this.#notify(stream.nodeId, reason);
     else this.#missing.push(reason);
-    this.#settle();
+    this.#endIfComplete();
   }
 
   /** Tells a reader who follows what he misses. It is no line of a program: it has no stream. */
@@ -245,22 +247,22 @@ export class Subscription {
   /** No line will come that is not there already: asks for the rest of them, which has an end. */
   #stopFollowing(): void {
     this.#follow = false;
-    for (const part of this.#parts.values()) {
-      if (part.state === "asked" || part.state === "absent") this.#ask(part);
+    for (const stream of this.#streams.values()) {
+      if (stream.state === "requested" || stream.state === "absent") this.#request(stream);
     }
-    this.#settle();
+    this.#endIfComplete();
   }
 
-  #settle(): void {
+  #endIfComplete(): void {
     if (this.#follow) return;
-    const parts = [...this.#parts.values()];
-    if (parts.every(({ state }) => state === "done" || state === "lost")) this.queue.end();
+    const streams = [...this.#streams.values()];
+    if (streams.every(({ state }) => state === "done" || state === "lost")) this.queue.end();
   }
 
-  #close(part: Part): void {
-    if (part.askId === undefined) return;
-    this.#deps.forgetAsk(part.askId);
-    this.#deps.tell(part.nodeId, makeSubscriptionMessage({ id: part.askId, close: true }));
-    part.askId = undefined;
+  #close(stream: NodeStream): void {
+    if (stream.requestId === undefined) return;
+    this.#deps.forgetAsk(stream.requestId);
+    this.#deps.tell(stream.nodeId, makeSubscriptionMessage({ id: stream.requestId, close: true }));
+    stream.requestId = undefined;
   }
 }

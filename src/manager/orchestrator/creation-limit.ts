@@ -15,8 +15,8 @@ export function creatableTasks(tasks: readonly Task[], missing: number): number 
   if (missing + tasks.length <= MAX_UNASSIGNED_TASKS) return missing;
   const wanted = tasks.filter(isWanted);
   const unassigned = wanted.filter(isUnassigned).length;
-  const room = Math.min(MAX_UNASSIGNED_TASKS - unassigned, MAX_SERVICE_TASKS - wanted.length);
-  return Math.max(0, Math.min(missing, room));
+  const capacity = Math.min(MAX_UNASSIGNED_TASKS - unassigned, MAX_SERVICE_TASKS - wanted.length);
+  return Math.max(0, Math.min(missing, capacity));
 }
 
 /** True while a service has fewer tasks than it asks for because too many of them wait for a node. */

@@ -19,12 +19,18 @@ export function isDirty(service: Service, task: Task, node: Node | undefined): b
   if (hasSpecVersion(task, service.specVersion)) return false;
   const wanted = service.spec?.task;
   const actual = task.spec;
-  if (wanted !== actual && wanted && actual && !isAsGood(wanted, actual, task, node)) return true;
+  if (wanted !== actual && wanted && actual && !isEquivalent(wanted, actual, task, node))
+    return true;
   if ((wanted === undefined) !== (actual === undefined)) return true;
   return task.endpoint !== undefined && !deepEqual(service.spec?.endpoint, task.endpoint.spec);
 }
 
-function isAsGood(wanted: TaskSpec, actual: TaskSpec, task: Task, node: Node | undefined): boolean {
+function isEquivalent(
+  wanted: TaskSpec,
+  actual: TaskSpec,
+  task: Task,
+  node: Node | undefined,
+): boolean {
   const relevant = isPulled(task) ? withPullOptionsOf(actual, wanted) : wanted;
   if (deepEqual(relevant, actual)) return true;
   if (node === undefined || deepEqual(relevant.placement, actual.placement)) return false;

@@ -15,7 +15,7 @@ export type DrainStep =
   /** It is nobody's business here. */
   | { readonly kind: "none" }
   /** Another one is made beside it. */
-  | { readonly kind: "relieve" }
+  | { readonly kind: "createReplacement" }
   | { readonly kind: "wait"; readonly inMs: number }
   | { readonly kind: "stop"; readonly taskId: string; readonly because: string };
 
@@ -49,31 +49,33 @@ export function leavesGracefully(service: Service, task: Task, node: Node | unde
  * service's limit for that has passed: a cluster without room must not keep a node from being
  * emptied. When the node takes tasks again before that, the replacement goes instead.
  */
-export function decideDrain(view: DrainView): DrainStep {
+export function nextDrainStep(view: DrainView): DrainStep {
   const { service, task, slotTasks, node, nowMs } = view;
   if (!isWanted(task)) return { kind: "none" };
   const newer = slotTasks.filter((other) => byAge(other, task) > 0);
-  if (!leavesGracefully(service, task, node)) return afterwards(task, newer);
+  if (!leavesGracefully(service, task, node)) return resolveCancelledDrain(task, newer);
 
-  const relief = newer.filter(isWanted);
-  const running = relief.find((other) => stateOf(other) === TaskState.RUNNING);
+  const replacements = newer.filter(isWanted);
+  const running = replacements.find((other) => stateOf(other) === TaskState.RUNNING);
   if (running) {
     const because = `its node is drained and task ${running.id} runs in its place`;
     return { kind: "stop", taskId: task.id, because };
   }
   const [first] = newer.toSorted(byAge);
-  if (first === undefined) return { kind: "relieve" };
+  if (first === undefined) return { kind: "createReplacement" };
   const limitMs = drainLimitMs(service);
-  const leftMs = createdAtMs(first) + limitMs - nowMs;
-  if (leftMs > 0) return { kind: "wait", inMs: leftMs };
+  const remainingMs = createdAtMs(first) + limitMs - nowMs;
+  if (remainingMs > 0) return { kind: "wait", inMs: remainingMs };
   const because = `its node is drained and no replacement ran within ${durationText(limitMs)}`;
   return { kind: "stop", taskId: task.id, because };
 }
 
 /** The node takes tasks again: of the two that are there for it, one is too many. */
-function afterwards(task: Task, newer: readonly Task[]): DrainStep {
-  const twin = newer.find((other) => isWanted(other) && hasSpecVersion(other, task.specVersion));
-  if (twin === undefined || stateOf(task) > TaskState.RUNNING) return { kind: "none" };
-  const taskId = stateOf(twin) === TaskState.RUNNING ? task.id : twin.id;
+function resolveCancelledDrain(task: Task, newer: readonly Task[]): DrainStep {
+  const replacement = newer.find(
+    (other) => isWanted(other) && hasSpecVersion(other, task.specVersion),
+  );
+  if (replacement === undefined || stateOf(task) > TaskState.RUNNING) return { kind: "none" };
+  const taskId = stateOf(replacement) === TaskState.RUNNING ? task.id : replacement.id;
   return { kind: "stop", taskId, because: "the drain of its node ended before it was replaced" };
 }

@@ -16,14 +16,14 @@ import { byAge, isLive, isWanted } from "./task-order.ts";
  * their service's constraints, or it has less than they reserve. Where there is too little for all,
  * the oldest stay. Source: swarmkit manager/orchestrator/constraintenforcer.
  */
-export function findMisfits(
+export function findNoncompliantTasks(
   node: Node,
   tasks: readonly Task[],
   findService: (id: string) => Service | undefined,
 ): readonly Task[] {
   if (availabilityOf(node) !== NodeSpec_Availability.ACTIVE) return [];
   const resources = node.description?.resources;
-  const left = resources && new Left(resources); // A node that has not told has what it has.
+  const remaining = resources && new RemainingResources(resources); // A node that has not told has what it has.
   const candidates = tasks.filter((task) => isWanted(task) && isLive(task));
   return [...candidates].sort(byAge).filter((task) => {
     const service = findService(task.serviceId);
@@ -31,51 +31,54 @@ export function findMisfits(
     const updating = service !== undefined && isUpdating(service);
     const spec = updating ? task.spec : (service?.spec?.task ?? task.spec);
     if (!satisfiesAll(node, spec?.placement?.constraints ?? [])) return true;
-    return left !== undefined && !left.take(task);
+    return remaining !== undefined && !remaining.take(task);
   });
 }
 
 /** What of a node's resources no task has taken. */
-class Left {
+class RemainingResources {
   #nanoCpus: number;
   #memoryBytes: number;
   readonly #named = new Set<string>();
-  readonly #counted = new Map<string, number>();
+  readonly #discrete = new Map<string, number>();
 
   constructor({ nanoCpus, memoryBytes, generic }: Resources) {
     this.#nanoCpus = Number(nanoCpus);
     this.#memoryBytes = Number(memoryBytes);
-    for (const { namedResourceSpec: named, discreteResourceSpec: counted } of generic) {
+    for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of generic) {
       if (named) this.#named.add(`${named.kind}/${named.value}`);
-      if (counted) this.#counted.set(counted.kind, Number(counted.value));
+      if (discrete) this.#discrete.set(discrete.kind, Number(discrete.value));
     }
   }
 
   /** Takes what the task reserved, if all of it is there. */
   take({ spec, assignedGenericResources }: Task): boolean {
-    const wanted = spec?.resources?.reservations;
-    const nanoCpus = Number(wanted?.nanoCpus ?? 0);
-    const memoryBytes = Number(wanted?.memoryBytes ?? 0);
+    const reservations = spec?.resources?.reservations;
+    const nanoCpus = Number(reservations?.nanoCpus ?? 0);
+    const memoryBytes = Number(reservations?.memoryBytes ?? 0);
     // A task that reserved none may stay even where there is less than none.
     if (nanoCpus > 0 && nanoCpus > this.#nanoCpus) return false;
     if (memoryBytes > 0 && memoryBytes > this.#memoryBytes) return false;
-    if (!assignedGenericResources.every((one) => this.#has(one))) return false;
+    if (!assignedGenericResources.every((resource) => this.#has(resource))) return false;
     this.#nanoCpus -= nanoCpus;
     this.#memoryBytes -= memoryBytes;
-    for (const one of assignedGenericResources) this.#takeGeneric(one);
+    for (const resource of assignedGenericResources) this.#takeGeneric(resource);
     return true;
   }
 
-  #has({ namedResourceSpec: named, discreteResourceSpec: counted }: GenericResource): boolean {
+  #has({ namedResourceSpec: named, discreteResourceSpec: discrete }: GenericResource): boolean {
     if (named) return this.#named.has(`${named.kind}/${named.value}`);
-    return counted === undefined || (this.#counted.get(counted.kind) ?? 0) >= counted.value;
+    return discrete === undefined || (this.#discrete.get(discrete.kind) ?? 0) >= discrete.value;
   }
 
-  #takeGeneric({ namedResourceSpec: named, discreteResourceSpec: counted }: GenericResource): void {
+  #takeGeneric({
+    namedResourceSpec: named,
+    discreteResourceSpec: discrete,
+  }: GenericResource): void {
     if (named) this.#named.delete(`${named.kind}/${named.value}`);
-    if (counted) {
-      const left = this.#counted.get(counted.kind) ?? 0;
-      this.#counted.set(counted.kind, left - Number(counted.value));
+    if (discrete) {
+      const remaining = this.#discrete.get(discrete.kind) ?? 0;
+      this.#discrete.set(discrete.kind, remaining - Number(discrete.value));
     }
   }
 }

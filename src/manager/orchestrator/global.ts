@@ -5,9 +5,9 @@ import {
   type Service,
   type Task,
 } from "../../model/generated/types.ts";
-import { isAccomplished } from "./mode.ts";
-import { availabilityOf, isDown, mustLeave } from "./node-fitness.ts";
-import { fillersOf, removalOf, type Decision } from "./replicated.ts";
+import { isCompletedJobTask } from "./mode.ts";
+import { availabilityOf, isDown, isInvalidNode } from "./node-fitness.ts";
+import { tasksFillingSlot, removalOf, type Decision } from "./replicated.ts";
 import { isWanted } from "./task-order.ts";
 
 /**
@@ -22,33 +22,37 @@ export function reconcileGlobal(
   nodes: readonly Node[],
 ): readonly Decision[] {
   const constraints = service.spec?.task?.placement?.constraints ?? [];
-  const tasksOn = new Map<string, Task[]>();
+  const tasksByNode = new Map<string, Task[]>();
   for (const task of tasks) {
-    const there = tasksOn.get(task.nodeId);
-    if (there) there.push(task);
-    else tasksOn.set(task.nodeId, [task]);
+    const nodeTasks = tasksByNode.get(task.nodeId);
+    if (nodeTasks) nodeTasks.push(task);
+    else tasksByNode.set(task.nodeId, [task]);
   }
 
   const decisions: Decision[] = [];
   for (const node of nodes) {
-    const there = tasksOn.get(node.id) ?? [];
-    tasksOn.delete(node.id);
-    if (mustLeave(node) || !satisfiesAll(node, constraints)) decisions.push(...stopAll(there));
-    else if (takesNew(node) && fillersOf({ tasks: there }, service).length === 0) {
+    const nodeTasks = tasksByNode.get(node.id) ?? [];
+    tasksByNode.delete(node.id);
+    if (isInvalidNode(node) || !satisfiesAll(node, constraints))
+      decisions.push(...stopAll(nodeTasks));
+    else if (
+      acceptsNewTasks(node) &&
+      tasksFillingSlot({ tasks: nodeTasks }, service).length === 0
+    ) {
       decisions.push({ kind: "createTask", slot: 0, nodeId: node.id });
     }
   }
   // What is left was on nodes that are gone, and its history with them.
-  for (const there of tasksOn.values()) decisions.push(...removalOf(there));
+  for (const nodeTasks of tasksByNode.values()) decisions.push(...removalOf(nodeTasks));
   return decisions;
 }
 
-function takesNew(node: Node): boolean {
+function acceptsNewTasks(node: Node): boolean {
   return availabilityOf(node) === NodeSpec_Availability.ACTIVE && !isDown(node);
 }
 
 function stopAll(tasks: readonly Task[]): readonly Decision[] {
   return tasks
-    .filter((task) => isWanted(task) && !isAccomplished(task))
+    .filter((task) => isWanted(task) && !isCompletedJobTask(task))
     .map(({ id }) => ({ kind: "stopTask", taskId: id }));
 }

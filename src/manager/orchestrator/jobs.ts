@@ -1,8 +1,14 @@
 import type { Node, Service, Task } from "../../model/generated/types.ts";
 import { creatableTasks } from "./creation-limit.ts";
 import { reconcileGlobal } from "./global.ts";
-import { isAccomplished } from "./mode.ts";
-import { fillersOf, freeSlotNumbers, removalOf, slotsOf, type Decision } from "./replicated.ts";
+import { isCompletedJobTask } from "./mode.ts";
+import {
+  tasksFillingSlot,
+  freeSlotNumbers,
+  removalOf,
+  slotsOf,
+  type Decision,
+} from "./replicated.ts";
 import { isOfIteration, isWanted } from "./task-order.ts";
 
 const FIRST_SLOT = 0;
@@ -20,29 +26,29 @@ export function reconcileReplicatedJob(
   tasks: readonly Task[],
 ): readonly Decision[] {
   const { maxConcurrent = 0, totalCompletions = 0 } = service.spec?.replicatedJob ?? {};
-  const { current, earlier } = byRun(service, tasks);
-  const taken = new Set<number>();
+  const { current, earlier } = splitByIteration(service, tasks);
+  const usedSlots = new Set<number>();
   const superfluous: Decision[] = [];
   let busyCount = 0;
   for (const slot of slotsOf(current).values()) {
-    if (slot.tasks.some(isAccomplished)) {
-      taken.add(slot.number);
-      superfluous.push(...removalOfUnaccomplished(slot.tasks));
+    if (slot.tasks.some(isCompletedJobTask)) {
+      usedSlots.add(slot.number);
+      superfluous.push(...removalOfDuplicates(slot.tasks));
       continue;
     }
-    const fillers = fillersOf(slot, service);
-    if (fillers.length === 0) continue;
-    taken.add(slot.number);
-    if (fillers.some(isWanted)) busyCount++;
+    const slotTasks = tasksFillingSlot(slot, service);
+    if (slotTasks.length === 0) continue;
+    usedSlots.add(slot.number);
+    if (slotTasks.some(isWanted)) busyCount++;
   }
   const missing = Math.min(
     Number(maxConcurrent) - busyCount,
-    Number(totalCompletions) - taken.size,
+    Number(totalCompletions) - usedSlots.size,
   );
-  const room = creatableTasks(current, missing);
+  const createCount = creatableTasks(current, missing);
   return [
     ...superfluous,
-    ...freeSlotNumbers(taken, room, FIRST_SLOT).map((slot): Decision => ({
+    ...freeSlotNumbers(usedSlots, createCount, FIRST_SLOT).map((slot): Decision => ({
       kind: "createTask",
       slot,
       nodeId: "",
@@ -60,11 +66,11 @@ export function reconcileGlobalJob(
   tasks: readonly Task[],
   nodes: readonly Node[],
 ): readonly Decision[] {
-  const { current, earlier } = byRun(service, tasks);
-  const accomplished = new Set(current.filter(isAccomplished).map(({ nodeId }) => nodeId));
-  const done = new Set(nodes.flatMap(({ id }) => (accomplished.has(id) ? [id] : [])));
+  const { current, earlier } = splitByIteration(service, tasks);
+  const completedNodeIds = new Set(current.filter(isCompletedJobTask).map(({ nodeId }) => nodeId));
+  const done = new Set(nodes.flatMap(({ id }) => (completedNodeIds.has(id) ? [id] : [])));
   return [
-    ...removalOfUnaccomplished(current.filter(({ nodeId }) => done.has(nodeId))),
+    ...removalOfDuplicates(current.filter(({ nodeId }) => done.has(nodeId))),
     ...reconcileGlobal(
       service,
       current.filter(({ nodeId }) => !done.has(nodeId)),
@@ -79,11 +85,11 @@ export function reconcileGlobalJob(
  * of reach: what the other is to do would be done twice. It is forgotten, so that whoever looks at the
  * place sees the completion.
  */
-function removalOfUnaccomplished(tasks: readonly Task[]): readonly Decision[] {
-  return removalOf(tasks.filter((task) => isWanted(task) && !isAccomplished(task)));
+function removalOfDuplicates(tasks: readonly Task[]): readonly Decision[] {
+  return removalOf(tasks.filter((task) => isWanted(task) && !isCompletedJobTask(task)));
 }
 
-function byRun(
+function splitByIteration(
   { jobStatus }: Service,
   tasks: readonly Task[],
 ): { readonly current: readonly Task[]; readonly earlier: readonly Task[] } {

@@ -17,7 +17,7 @@ export function isJobTask({ jobIteration }: Task): boolean {
 }
 
 /** The task did what its job wanted of it; it is kept, as the proof. */
-export function isAccomplished(task: Task): boolean {
+export function isCompletedJobTask(task: Task): boolean {
   return isJobTask(task) && stateOf(task) === TaskState.COMPLETE;
 }
 

@@ -10,7 +10,7 @@ import {
 } from "../../model/generated/types.ts";
 
 /** Where a task belongs: a replica's number, or the node of a global service's task. */
-export interface TaskPlace {
+export interface TaskSlot {
   /** From 1; 0 for a global service's task. */
   readonly slot: number;
   /** Empty until the scheduler chooses one. */
@@ -18,7 +18,7 @@ export interface TaskPlace {
 }
 
 /** What a new task needs beyond its service. */
-export interface NewTask extends TaskPlace {
+export interface NewTask extends TaskSlot {
   readonly id: string;
   readonly at: Timestamp;
   readonly desiredState: TaskState;

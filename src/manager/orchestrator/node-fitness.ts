@@ -12,6 +12,6 @@ export function availabilityOf({ spec }: Node): NodeSpec_Availability {
  * Tasks cannot stay on the node: it is gone, down or being emptied. On one that is merely not heard
  * of yet, as all are under a new leader, they stay. Source: swarmkit orchestrator.InvalidNode.
  */
-export function mustLeave(node: Node | undefined): boolean {
+export function isInvalidNode(node: Node | undefined): boolean {
   return node === undefined || isDown(node) || availabilityOf(node) === NodeSpec_Availability.DRAIN;
 }

@@ -1,6 +1,6 @@
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
-import { endedByItself } from "./restart.ts";
+import { completedOrFailed } from "./restart.ts";
 import { byAge, hasSpecVersion, isUnassigned, isWanted, newestOf, stateOf } from "./task-order.ts";
 
 /**
@@ -15,18 +15,18 @@ export function reapable(
   slotTasks: readonly Task[],
   historyLimit: number,
 ): readonly Task[] {
-  const gone = slotTasks.filter((task) => isOver(task) && isUnwanted(task, service));
-  if (service === undefined) return gone;
+  const removable = slotTasks.filter((task) => hasStopped(task) && isUnwanted(task, service));
+  if (service === undefined) return removable;
   const maxAttempts = Number(service.spec?.task?.restart?.maxAttempts ?? 0);
   const limit = maxAttempts > 0 ? maxAttempts + 1 : historyLimit;
-  if (limit < 0) return gone;
-  const rest = slotTasks.filter((task) => !gone.includes(task));
+  if (limit < 0) return removable;
+  const rest = slotTasks.filter((task) => !removable.includes(task));
   const excess = rest.length - limit;
-  return excess > 0 ? [...gone, ...oldest(rest, excess, maxAttempts)] : gone;
+  return excess > 0 ? [...removable, ...oldest(rest, excess, maxAttempts)] : removable;
 }
 
 /** No agent holds the task any more, or none ever will. */
-function isOver(task: Task): boolean {
+function hasStopped(task: Task): boolean {
   const neverRuns = isUnassigned(task) && !isWanted(task);
   return isTerminal(stateOf(task)) || neverRuns;
 }
@@ -36,17 +36,19 @@ function isUnwanted({ desiredState }: Task, service: Service | undefined): boole
 }
 
 function oldest(tasks: readonly Task[], count: number, maxAttempts: number): readonly Task[] {
-  const waits = tasks.some(({ desiredState }) => desiredState === TaskState.READY);
-  const predecessor = waits ? newestOf(tasks.filter((task) => !isWanted(task))) : undefined;
+  const hasWaitingTask = tasks.some(({ desiredState }) => desiredState === TaskState.READY);
+  const predecessor = hasWaitingTask
+    ? newestOf(tasks.filter((task) => !isWanted(task)))
+    : undefined;
   const newest = newestOf(tasks);
   const isAttempt = (task: Task): boolean =>
-    maxAttempts > 0 && endedByItself(task) && hasSpecVersion(task, newest?.specVersion);
+    maxAttempts > 0 && completedOrFailed(task) && hasSpecVersion(task, newest?.specVersion);
   // The ends that count against the newest's attempts: without them it would be tried for ever.
-  const counted = tasks.filter((task) => task !== newest && isAttempt(task)).sort(byAge);
-  const kept = new Set([predecessor, ...counted.slice(-maxAttempts)]);
-  if (newest !== undefined && isAttempt(newest)) kept.add(newest);
+  const attempts = tasks.filter((task) => task !== newest && isAttempt(task)).sort(byAge);
+  const retained = new Set([predecessor, ...attempts.slice(-maxAttempts)]);
+  if (newest !== undefined && isAttempt(newest)) retained.add(newest);
   return tasks
-    .filter((task) => isOver(task) && !isWanted(task) && !kept.has(task))
+    .filter((task) => hasStopped(task) && !isWanted(task) && !retained.has(task))
     .sort((left, right) => Number(isAttempt(left)) - Number(isAttempt(right)) || byAge(left, right))
     .slice(0, count);
 }

@@ -32,15 +32,18 @@ export function reconcileReplicas(service: Service, tasks: readonly Task[]): rea
   const replicas = Number(service.spec?.replicated?.replicas ?? 0);
   const slots = slotsOf(tasks);
   const filled = [...slots.values()]
-    .map((slot) => ({ ...slot, tasks: fillersOf(slot, service) }))
+    .map((slot) => ({ ...slot, tasks: tasksFillingSlot(slot, service) }))
     .filter((slot) => slot.tasks.length > 0);
-  const kept = filled.length > replicas ? keepFirst(filled).slice(0, replicas) : filled;
-  const keptNumbers = new Set(kept.map(({ number }) => number));
-  const fresh = freeSlotNumbers(keptNumbers, creatableTasks(tasks, replicas - kept.length));
-  const inUse = new Set([...keptNumbers, ...fresh]);
+  const retained = filled.length > replicas ? sortByRetention(filled).slice(0, replicas) : filled;
+  const retainedNumbers = new Set(retained.map(({ number }) => number));
+  const newNumbers = freeSlotNumbers(
+    retainedNumbers,
+    creatableTasks(tasks, replicas - retained.length),
+  );
+  const inUse = new Set([...retainedNumbers, ...newNumbers]);
   const leftovers = [...slots.values()].filter(({ number }) => !inUse.has(number));
   return [
-    ...fresh.map((slot): Decision => ({ kind: "createTask", slot, nodeId: "" })),
+    ...newNumbers.map((slot): Decision => ({ kind: "createTask", slot, nodeId: "" })),
     ...leftovers.flatMap((slot) => removalOf(slot.tasks)),
   ];
 }
@@ -59,11 +62,11 @@ export function slotsOf(tasks: readonly Task[]): ReadonlyMap<number, Slot> {
     if (slot) slot.push(task);
     else slots.set(task.slot, [task]);
   }
-  return new Map([...slots].map(([number, its]) => [number, { number, tasks: its }]));
+  return new Map([...slots].map(([number, slotTasks]) => [number, { number, tasks: slotTasks }]));
 }
 
 /** The tasks on account of which the slot needs no new one. */
-export function fillersOf(
+export function tasksFillingSlot(
   slot: { readonly tasks: readonly Task[] },
   service: Service,
 ): readonly Task[] {
@@ -77,13 +80,13 @@ export function fillersOf(
 
 /** The lowest `count` numbers from `first` that are not taken. */
 export function freeSlotNumbers(
-  taken: ReadonlySet<number>,
+  usedNumbers: ReadonlySet<number>,
   count: number,
   first = 1,
 ): readonly number[] {
   const free: number[] = [];
   for (let number = first; free.length < count; number++) {
-    if (!taken.has(number)) free.push(number);
+    if (!usedNumbers.has(number)) free.push(number);
   }
   return free;
 }
@@ -93,11 +96,11 @@ export function freeSlotNumbers(
  * copies there, and so on; running before others; low numbers first. Slots without a node, or in
  * the middle of an update, come last.
  */
-function keepFirst(filled: readonly Slot[]): readonly Slot[] {
-  const copiesOn = new Map<string, number>();
+function sortByRetention(filled: readonly Slot[]): readonly Slot[] {
+  const countsByNode = new Map<string, number>();
   return filled
     .toSorted((a, b) => Number(isRunning(b)) - Number(isRunning(a)) || a.number - b.number)
-    .map((slot) => ({ slot, copy: nthCopy(slot, copiesOn) }))
+    .map((slot) => ({ slot, copy: rankOnNode(slot, countsByNode) }))
     .toSorted((a, b) => a.copy - b.copy)
     .map(({ slot }) => slot);
 }
@@ -107,10 +110,10 @@ function isRunning({ tasks }: Slot): boolean {
 }
 
 /** The slot's rank among the service's on its node, from 1; beyond all others where it has none. */
-function nthCopy({ tasks }: Slot, copiesOn: Map<string, number>): number {
+function rankOnNode({ tasks }: Slot, countsByNode: Map<string, number>): number {
   const [only] = tasks;
   if (only === undefined || tasks.length > 1 || only.nodeId === "") return Infinity;
-  const copy = (copiesOn.get(only.nodeId) ?? 0) + 1;
-  copiesOn.set(only.nodeId, copy);
+  const copy = (countsByNode.get(only.nodeId) ?? 0) + 1;
+  countsByNode.set(only.nodeId, copy);
   return copy;
 }

@@ -7,8 +7,8 @@ import {
 } from "../../model/generated/types.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { durationMs } from "../../model/time.ts";
-import { isAccomplished } from "./mode.ts";
-import { availabilityOf, isDown, mustLeave } from "./node-fitness.ts";
+import { isCompletedJobTask } from "./mode.ts";
+import { availabilityOf, isDown, isInvalidNode } from "./node-fitness.ts";
 import {
   byAge,
   createdAtMs,
@@ -53,9 +53,9 @@ export interface RestartView {
  * Source: swarmkit manager/orchestrator/restart.
  */
 export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView): RestartDecision {
-  if (!isWanted(task) || isAccomplished(task)) return "nothing";
+  if (!isWanted(task) || isCompletedJobTask(task)) return "nothing";
   const ended = isTerminal(stateOf(task));
-  const displaced = task.nodeId !== "" && mustLeave(node);
+  const displaced = task.nodeId !== "" && isInvalidNode(node);
   if (!ended && !displaced) return "nothing";
   // Another has taken its place already: an update that starts the new one first.
   const replaced = slotTasks.some((other) => isWanted(other) && byAge(other, task) > 0);
@@ -68,7 +68,7 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
 /** Whether the policy lets another task follow this one, which ended or is displaced. */
 export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
   const policy = task.spec?.restart;
-  if (isAccomplished(task)) return false;
+  if (isCompletedJobTask(task)) return false;
   switch (policy?.condition ?? RestartPolicy_RestartCondition.ANY) {
     case RestartPolicy_RestartCondition.NONE:
       return false;
@@ -78,15 +78,15 @@ export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
     default:
       break;
   }
-  if (policy === undefined || policy.maxAttempts === 0 || !endedByItself(task)) return true;
-  return restartsCounted(task, slotTasks) < policy.maxAttempts;
+  if (policy === undefined || policy.maxAttempts === 0 || !completedOrFailed(task)) return true;
+  return countRestarts(task, slotTasks) < policy.maxAttempts;
 }
 
 /**
  * How many restarts count against this one: each task of the same spec in the slot that ended by
  * itself was restarted once, at that moment. The reaper keeps as many of them as matter.
  */
-export function restartsCounted(task: Task, slotTasks: readonly Task[]): number {
+export function countRestarts(task: Task, slotTasks: readonly Task[]): number {
   const windowMs = durationMs(task.spec?.restart?.window, 0);
   const sinceMs = windowMs > 0 ? reachedAtMs(task) - windowMs : -Infinity;
   return slotTasks.filter(
@@ -94,7 +94,7 @@ export function restartsCounted(task: Task, slotTasks: readonly Task[]): number 
       other.id !== task.id &&
       hasSpecVersion(other, task.specVersion) &&
       isOfIteration(other, task.jobIteration) &&
-      endedByItself(other) &&
+      completedOrFailed(other) &&
       reachedAtMs(other) > sinceMs,
   ).length;
 }
@@ -104,11 +104,11 @@ export function restartsCounted(task: Task, slotTasks: readonly Task[]): number 
  * would have started, or each replacement would follow the last at once.
  */
 export function endedEarly(task: Task): boolean {
-  return task.desiredState === TaskState.READY && endedByItself(task);
+  return task.desiredState === TaskState.READY && completedOrFailed(task);
 }
 
 /** The task finished or failed, rather than being stopped, moved or lost with its node. */
-export function endedByItself(task: Task): boolean {
+export function completedOrFailed(task: Task): boolean {
   const state = stateOf(task);
   if (state === TaskState.REJECTED) return task.status?.message !== ENFORCER_MESSAGE;
   return state === TaskState.COMPLETE || state === TaskState.FAILED;
@@ -129,12 +129,12 @@ export function startInMs(
   const older = slotTasks.filter((other) => byAge(other, task) < 0);
   const ageMs = Math.max(0, nowMs - createdAtMs(task));
   const delayMs = Math.max(0, delayOf(task, newestOf(older)) - ageMs);
-  if (waitsToStop(task, slotTasks, findNode) === undefined) return delayMs;
+  if (stoppingPredecessor(task, slotTasks, findNode) === undefined) return delayMs;
   return Math.max(delayMs, OLD_TASK_TIMEOUT_MS - ageMs, 0);
 }
 
 /** An older task of the place that has yet to stop, on a node that can tell when it has. */
-export function waitsToStop(
+export function stoppingPredecessor(
   task: Task,
   slotTasks: readonly Task[],
   findNode: (nodeId: string) => Node | undefined,
@@ -152,6 +152,6 @@ function delayOf(task: Task, predecessor: Task | undefined): number {
   const restarted =
     hasSpecVersion(predecessor, task.specVersion) &&
     isOfIteration(predecessor, task.jobIteration) &&
-    endedByItself(predecessor);
+    completedOrFailed(predecessor);
   return restarted ? delayMs : 0;
 }

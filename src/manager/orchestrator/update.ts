@@ -15,9 +15,9 @@ import { durationText } from "../../model/duration-text.ts";
 import { taskStateName } from "../../model/task/task-state.ts";
 import { durationMs, durationOf, timestampMs } from "../../model/time.ts";
 import { isDirty } from "./dirty.ts";
-import { availabilityOf, mustLeave } from "./node-fitness.ts";
-import { fillersOf } from "./replicated.ts";
-import { endedByItself } from "./restart.ts";
+import { availabilityOf, isInvalidNode } from "./node-fitness.ts";
+import { tasksFillingSlot } from "./replicated.ts";
+import { completedOrFailed } from "./restart.ts";
 import {
   byAge,
   createdAtMs,
@@ -36,10 +36,10 @@ const DEFAULT_UPDATE: UpdateConfig = makeUpdateConfig({
 });
 
 /** How far apart the notes of one moment may be: of an update's start and of its first task. */
-const SAME_MOMENT_MS = 1000;
+const START_TOLERANCE_MS = 1000;
 
 /** Replicas that are too many leave before the others are updated: none is updated in vain. */
-const LEAVERS_FIRST_MS = 100;
+const SCALE_DOWN_WAIT_MS = 100;
 
 /** One change that the update makes next. */
 export type UpdateStep =
@@ -75,7 +75,7 @@ export interface UpdateView {
 }
 
 /** A replica's slot, or a node of a global service, in the course of an update. */
-interface Place {
+interface UpdateSlot {
   readonly slot: number;
   readonly nodeId: string;
   readonly clean: readonly Task[];
@@ -86,7 +86,7 @@ interface Place {
   readonly awaited: Task | undefined;
 }
 
-const NOTHING: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
+const EMPTY_PLAN: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
 
 export function isUpdating({ updateStatus }: Service): boolean {
   const state = updateStatus?.state;
@@ -115,41 +115,43 @@ function isPaused({ updateStatus }: Service): boolean {
  */
 export function planUpdate(view: UpdateView): UpdatePlan {
   const { service } = view;
-  if (isPaused(service)) return NOTHING;
-  const places = placesOf(view);
+  if (isPaused(service)) return EMPTY_PLAN;
+  const slots = updateSlotsOf(view);
   const replicas = service.spec?.replicated?.replicas;
-  if (replicas !== undefined && places.length > replicas) {
-    return { ...NOTHING, lookAgainInMs: LEAVERS_FIRST_MS };
+  if (replicas !== undefined && slots.length > replicas) {
+    return { ...EMPTY_PLAN, lookAgainInMs: SCALE_DOWN_WAIT_MS };
   }
 
   const config =
     (isRollback(service) ? service.spec?.rollback : service.spec?.update) ?? DEFAULT_UPDATE;
-  const mixed = places.filter(({ clean, dirty }) => clean.length > 0 && dirty.length > 0);
-  const pending = places.filter(({ clean, dirty }) => clean.length === 0 && dirty.length > 0);
+  const mixed = slots.filter(({ clean, dirty }) => clean.length > 0 && dirty.length > 0);
+  const pending = slots.filter(({ clean, dirty }) => clean.length === 0 && dirty.length > 0);
 
-  const failure = failureOf(places, config, view);
+  const failure = failureOf(slots, config, view);
   if (isUpdating(service) && failure !== undefined) return { verdict: failure, steps: [] };
 
   const delayMs = durationMs(config.delay, 0);
-  const awaited = places.flatMap((place) => place.awaited ?? []);
-  const busyFor = awaited.map((task) => busyForMs(task, delayMs, view)).filter((ms) => ms > 0);
+  const awaited = slots.flatMap((slot) => slot.awaited ?? []);
+  const delaysLeftMs = awaited.map((task) => busyForMs(task, delayMs, view)).filter((ms) => ms > 0);
   const parallelism = Number(config.parallelism);
-  const freeCount = parallelism === 0 ? Infinity : Math.max(0, parallelism - busyFor.length);
+  const freeCount = parallelism === 0 ? Infinity : Math.max(0, parallelism - delaysLeftMs.length);
   const next = pending.slice(0, freeCount);
   const steps = [
-    ...mixed.flatMap((place) => finish(place, config)),
-    ...next.map((place) => replacement(place, config)),
+    ...mixed.flatMap((slot) => stopOldTasks(slot, config)),
+    ...next.map((slot) => replacement(slot, config)),
   ];
   if (pending.length > 0 || mixed.length > 0) {
     const kind = isUpdating(service) ? "goOn" : "start";
-    return { verdict: { kind }, steps, lookAgainInMs: leastOf(busyFor) };
+    return { verdict: { kind }, steps, lookAgainInMs: minOf(delaysLeftMs) };
   }
-  if (!isUpdating(service)) return NOTHING;
+  if (!isUpdating(service)) return EMPTY_PLAN;
 
   const monitorMs = durationMs(config.monitor, DEFAULT_MONITOR_MS);
-  const watchedFor = awaited.map((task) => busyForMs(task, monitorMs, view)).filter((ms) => ms > 0);
-  if (watchedFor.length === 0) return { verdict: { kind: "complete" }, steps: [] };
-  return { ...NOTHING, lookAgainInMs: leastOf(watchedFor) };
+  const monitorLeftMs = awaited
+    .map((task) => busyForMs(task, monitorMs, view))
+    .filter((ms) => ms > 0);
+  if (monitorLeftMs.length === 0) return { verdict: { kind: "complete" }, steps: [] };
+  return { ...EMPTY_PLAN, lookAgainInMs: minOf(monitorLeftMs) };
 }
 
 /**
@@ -164,21 +166,21 @@ function busyForMs(task: Task, afterMs: number, view: UpdateView): number {
   return Math.max(0, sinceMs + afterMs - view.nowMs);
 }
 
-function leastOf(values: readonly number[]): number | undefined {
+function minOf(values: readonly number[]): number | undefined {
   return values.length === 0 ? undefined : Math.min(...values);
 }
 
 /** What too many early ends amount to; undefined while there are few enough. */
 function failureOf(
-  places: readonly Place[],
+  slots: readonly UpdateSlot[],
   config: UpdateConfig,
   view: UpdateView,
 ): UpdateVerdict | undefined {
   const monitorMs = durationMs(config.monitor, DEFAULT_MONITOR_MS);
-  const total = places.filter(
+  const total = slots.filter(
     ({ fresh, clean }) => fresh !== undefined || clean.length === 0,
   ).length;
-  const failures = places.flatMap((place) => failureAt(place, monitorMs, view) ?? []);
+  const failures = slots.flatMap((slot) => failureAt(slot, monitorMs, view) ?? []);
   const [first] = failures;
   if (first === undefined || failures.length / total <= config.maxFailureRatio) return undefined;
   const cause = `due to failure or early termination of task ${first}`;
@@ -204,11 +206,11 @@ function failureOf(
 
 /** The task that failed here for the update, and how where that is not plain from its state. */
 function failureAt(
-  { fresh, awaited }: Place,
+  { fresh, awaited }: UpdateSlot,
   monitorMs: number,
   view: UpdateView,
 ): string | undefined {
-  if (fresh !== undefined && endedByItself(fresh)) {
+  if (fresh !== undefined && completedOrFailed(fresh)) {
     const sinceMs = view.runningSinceMs(fresh.id);
     if (sinceMs === undefined || reachedAtMs(fresh) - sinceMs <= monitorMs) return fresh.id;
   }
@@ -216,12 +218,12 @@ function failureAt(
   if (busyForMs(awaited, 0, view) > 0) return undefined;
   const limit = durationText(updateLimitMs(view.service));
   const err = awaited.status?.err ?? "";
-  const why = err === "" ? `it is ${taskStateName(stateOf(awaited))}` : err;
-  return `${awaited.id}: it did not run within ${limit}: ${why}`;
+  const reason = err === "" ? `it is ${taskStateName(stateOf(awaited))}` : err;
+  return `${awaited.id}: it did not run within ${limit}: ${reason}`;
 }
 
 /** A place where old and new are both wanted: the old go, when that is due. */
-function finish({ clean, dirty }: Place, config: UpdateConfig): readonly UpdateStep[] {
+function stopOldTasks({ clean, dirty }: UpdateSlot, config: UpdateConfig): readonly UpdateStep[] {
   const startsFirst = config.order === UpdateConfig_UpdateOrder.START_FIRST;
   const isReplaced =
     !startsFirst || clean.some((task) => isWanted(task) && stateOf(task) === TaskState.RUNNING);
@@ -229,7 +231,7 @@ function finish({ clean, dirty }: Place, config: UpdateConfig): readonly UpdateS
   return dirty.filter(isWanted).map(({ id }) => ({ kind: "stopTask", taskId: id }));
 }
 
-function replacement({ slot, nodeId, dirty }: Place, config: UpdateConfig): UpdateStep {
+function replacement({ slot, nodeId, dirty }: UpdateSlot, config: UpdateConfig): UpdateStep {
   const startsFirst = config.order === UpdateConfig_UpdateOrder.START_FIRST;
   return {
     kind: "replace",
@@ -241,7 +243,7 @@ function replacement({ slot, nodeId, dirty }: Place, config: UpdateConfig): Upda
 }
 
 /** The places that are filled and may be updated, in order. */
-function placesOf(view: UpdateView): readonly Place[] {
+function updateSlotsOf(view: UpdateView): readonly UpdateSlot[] {
   const { service, tasks, findNode } = view;
   const isGlobal = service.spec?.global !== undefined;
   const groups = new Map<string | number, Task[]>();
@@ -251,39 +253,43 @@ function placesOf(view: UpdateView): readonly Place[] {
     if (group) group.push(task);
     else groups.set(key, [task]);
   }
-  const places: Place[] = [];
+  const slots: UpdateSlot[] = [];
   for (const group of groups.values()) {
     const [first] = group;
     if (first === undefined) continue;
     const { slot, nodeId } = first;
     if (isGlobal && !mayUpdateOn(findNode(nodeId))) continue;
-    const fillers = fillersOf({ tasks: group }, service);
-    if (fillers.length === 0) continue;
-    const dirty = fillers.filter((task) => isDirty(service, task, findNode(task.nodeId)));
-    const clean = fillers.filter((task) => !dirty.includes(task));
-    const fresh = freshOf(group, service);
+    const currentTasks = tasksFillingSlot({ tasks: group }, service);
+    if (currentTasks.length === 0) continue;
+    const dirty = currentTasks.filter((task) => isDirty(service, task, findNode(task.nodeId)));
+    const clean = currentTasks.filter((task) => !dirty.includes(task));
+    const fresh = firstUpdatedTask(group, service);
     const moved = fresh && !isWanted(fresh) && stateOf(fresh) < TaskState.RUNNING;
     const awaited = moved ? newestOf(clean) : fresh;
-    places.push({ slot, nodeId: isGlobal ? nodeId : "", clean, dirty, fresh, awaited });
+    slots.push({ slot, nodeId: isGlobal ? nodeId : "", clean, dirty, fresh, awaited });
   }
-  return places.sort((a, b) => a.slot - b.slot || (a.nodeId < b.nodeId ? -1 : 1));
+  return slots.sort((a, b) => a.slot - b.slot || (a.nodeId < b.nodeId ? -1 : 1));
 }
 
 function mayUpdateOn(node: Node | undefined): boolean {
   return (
-    node !== undefined && !mustLeave(node) && availabilityOf(node) === NodeSpec_Availability.ACTIVE
+    node !== undefined &&
+    !isInvalidNode(node) &&
+    availabilityOf(node) === NodeSpec_Availability.ACTIVE
   );
 }
 
 /** The first task of the new spec that followed one of another here, since the update began. */
-function freshOf(group: readonly Task[], service: Service): Task | undefined {
+function firstUpdatedTask(group: readonly Task[], service: Service): Task | undefined {
   const sinceMs = isUpdating(service)
-    ? timestampMs(service.updateStatus?.startedAt) - SAME_MOMENT_MS
+    ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS
     : 0;
-  const isOfSpec = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
+  const hasCurrentSpec = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
   const [first] = group
-    .filter((task) => isOfSpec(task) && createdAtMs(task) >= sinceMs)
+    .filter((task) => hasCurrentSpec(task) && createdAtMs(task) >= sinceMs)
     .sort(byAge);
   if (first === undefined) return undefined;
-  return group.some((other) => !isOfSpec(other) && byAge(other, first) < 0) ? first : undefined;
+  return group.some((other) => !hasCurrentSpec(other) && byAge(other, first) < 0)
+    ? first
+    : undefined;
 }

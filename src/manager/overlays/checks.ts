@@ -22,7 +22,7 @@ interface Check {
 }
 
 /** A node that carries a network; an engine of Docker's by itself cannot be asked. */
-export interface Carrier {
+export interface CheckTarget {
   readonly nodeId: string;
   readonly tells: boolean;
 }
@@ -44,24 +44,24 @@ export class Checks {
   /** Has nodes asked by `ask`, and waits until all have answered, or for as long as that is sensible. */
   async run(
     networkId: string,
-    carriers: readonly Carrier[],
-    ask: (nodeId: string, check: OverlayCheck) => boolean,
+    targets: readonly CheckTarget[],
+    send: (nodeId: string, check: OverlayCheck) => boolean,
     signal: AbortSignal,
   ): Promise<CheckNetworkResponse> {
     const id = String(++this.#count);
-    const asked = makeOverlayCheck({ id, networkId });
+    const request = makeOverlayCheck({ id, networkId });
     const nodeIds = new Set(
-      carriers.map(({ nodeId }) => nodeId).filter((nodeId) => ask(nodeId, asked)),
+      targets.map(({ nodeId }) => nodeId).filter((nodeId) => send(nodeId, request)),
     );
     const check: Check = { nodeIds, findings: new Map(), wake: new Wake() };
     this.#open.set(id, check);
-    let late = false;
+    let timedOut = false;
     const cancel = this.#clock.after(CHECK_LIMIT_MS, () => {
-      late = true;
+      timedOut = true;
       check.wake.set();
     });
     try {
-      while (!late && check.findings.size < nodeIds.size && !signal.aborted)
+      while (!timedOut && check.findings.size < nodeIds.size && !signal.aborted)
         await check.wake.wait(signal);
       signal.throwIfAborted();
     } finally {
@@ -69,15 +69,17 @@ export class Checks {
       this.#open.delete(id);
     }
     return makeCheckNetworkResponse({
-      nodes: carriers.map(({ nodeId, tells }) => {
-        const silent = tells ? silence(networkId, nodeIds.has(nodeId)) : untold(networkId);
-        return makeNodeFindings({ nodeId, findings: check.findings.get(nodeId) ?? [silent] });
+      nodes: targets.map(({ nodeId, tells }) => {
+        const fallback = tells
+          ? noResponseFinding(networkId, nodeIds.has(nodeId))
+          : dockerEngineFinding(networkId);
+        return makeNodeFindings({ nodeId, findings: check.findings.get(nodeId) ?? [fallback] });
       }),
     });
   }
 
   /** A node has answered. */
-  take(nodeId: string, checkId: string, findings: readonly NetworkFinding[]): void {
+  addFindings(nodeId: string, checkId: string, findings: readonly NetworkFinding[]): void {
     const check = this.#open.get(checkId);
     if (check?.nodeIds.has(nodeId) !== true) return;
     check.findings.set(nodeId, findings);
@@ -85,12 +87,12 @@ export class Checks {
   }
 }
 
-function silence(networkId: string, wasAsked: boolean): NetworkFinding {
-  const detail = wasAsked ? "the node has not answered in time" : "the node is not connected";
+function noResponseFinding(networkId: string, wasSent: boolean): NetworkFinding {
+  const detail = wasSent ? "the node has not answered in time" : "the node is not connected";
   return makeNetworkFinding({ kind: "network", subject: networkId, detail });
 }
 
-function untold(networkId: string): NetworkFinding {
+function dockerEngineFinding(networkId: string): NetworkFinding {
   const detail = "a Docker Engine, which does not tell: see how the others find the path to it";
   return makeNetworkFinding({ kind: "network", subject: networkId, ok: true, detail });
 }

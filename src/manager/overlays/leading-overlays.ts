@@ -11,14 +11,14 @@ import {
 import type { Clock } from "../../system/clock.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, Store } from "../store/store.ts";
-import { Carriers, type Mark } from "../assignment/network-usage.ts";
+import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.ts";
 import { Checks } from "./checks.ts";
 import { isServing } from "../assignment/describe-networks.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
 
 /** Changes that come within this time are told together. */
-const GATHER_MS = 5;
+const BATCH_DELAY_MS = 5;
 
 /** A node that watches, and what ends that. */
 interface Watch {
@@ -30,11 +30,11 @@ interface Watch {
 export class LeadingOverlays {
   readonly #store: Store;
   readonly #clock: Clock;
-  readonly #carriers: Carriers;
+  readonly #usage: NetworkUsage;
   readonly #watches = new Map<string, Watch>();
   readonly #withdrawals: Withdrawals;
   readonly #checks: Checks;
-  readonly #letGo: () => void;
+  readonly #unsubscribe: () => void;
   /** Grows by every commit that changes anything for anybody. */
   #version = 1;
 
@@ -46,8 +46,8 @@ export class LeadingOverlays {
     this.#clock = clock;
     this.#withdrawals = new Withdrawals(clock, onRelease);
     this.#checks = new Checks(clock);
-    this.#carriers = store.view((tx) => new Carriers(tx));
-    this.#letGo = store.onCommit((commit) => this.#onCommit(commit));
+    this.#usage = store.view((tx) => new NetworkUsage(tx));
+    this.#unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
   }
 
   isHeld(taskId: string): boolean {
@@ -58,7 +58,7 @@ export class LeadingOverlays {
     try {
       await untilAborted(signal);
     } finally {
-      this.#letGo();
+      this.#unsubscribe();
       this.#withdrawals.close();
       for (const { controller } of this.#watches.values()) controller.abort();
       this.#watches.clear();
@@ -77,9 +77,9 @@ export class LeadingOverlays {
     try {
       while (!signal.aborted) {
         await watcher.wake.wait(signal);
-        await this.#clock.sleep(GATHER_MS, signal);
+        await this.#clock.sleep(BATCH_DELAY_MS, signal);
         if (signal.aborted) break;
-        const change = this.#store.view((tx) => watcher.take(tx, this.#carriers, this.#version));
+        const change = this.#store.view((tx) => watcher.take(tx, this.#usage, this.#version));
         if (change) yield change;
       }
     } finally {
@@ -89,11 +89,11 @@ export class LeadingOverlays {
   }
 
   /** All changes up to the version are in force on the node. */
-  applied(nodeId: string, version: number): void {
+  onApplied(nodeId: string, version: number): void {
     const watcher = this.#watches.get(nodeId)?.watcher;
     if (!watcher || version > this.#version) return; // What it heard from another leader.
     watcher.applied = Math.max(watcher.applied, version);
-    this.#withdrawals.applied(nodeId, version);
+    this.#withdrawals.onApplied(nodeId, version);
   }
 
   /** Has every node that carries the network look at it. */
@@ -104,42 +104,42 @@ export class LeadingOverlays {
     if (this.#checks.isFull) {
       throw new OperationalError("resourceExhausted", "Too many checks of networks at once");
     }
-    const nodeIds = [...this.#carriers.on(networkId).nodes].toSorted();
-    const carrying = this.#store.view((tx) =>
+    const nodeIds = [...this.#usage.on(networkId).nodes].toSorted();
+    const targets = this.#store.view((tx) =>
       nodeIds.flatMap((nodeId) => {
         const node = tx.nodes.get(nodeId);
-        if (!node || !this.#carriers.carriedBy(node).has(networkId)) return [];
+        if (!node || !this.#usage.activeNetworksOf(node).has(networkId)) return [];
         return { nodeId, tells: !isDockerEngine(node) };
       }),
     );
-    const ask = (nodeId: string, check: OverlayCheck): boolean =>
-      this.#watches.get(nodeId)?.watcher.ask(check) === true;
-    return this.#checks.run(networkId, carrying, ask, signal);
+    const send = (nodeId: string, check: OverlayCheck): boolean =>
+      this.#watches.get(nodeId)?.watcher.requestCheck(check) === true;
+    return this.#checks.run(networkId, targets, send, signal);
   }
 
-  checked(nodeId: string, checkId: string, findings: readonly NetworkFinding[]): void {
-    this.#checks.take(nodeId, checkId, findings);
+  onChecked(nodeId: string, checkId: string, findings: readonly NetworkFinding[]): void {
+    this.#checks.addFindings(nodeId, checkId, findings);
   }
 
   #onCommit({ changes }: Commit): void {
-    const marks = this.#store.view((tx) =>
-      changes.flatMap((change) => this.#carriers.turned(change, tx)),
+    const entries = this.#store.view((tx) =>
+      changes.flatMap((change) => this.#usage.applyChange(change, tx)),
     );
-    if (marks.length > 0) this.#version++;
-    for (const mark of marks) this.#tell(mark);
+    if (entries.length > 0) this.#version++;
+    for (const entry of entries) this.#notifyWatchers(entry);
     this.#withdraw(changes);
     for (const change of changes) {
-      if (change.kind === "node" && isLost(change)) this.#withdrawals.lost(change.object.id);
+      if (change.kind === "node" && isLost(change)) this.#withdrawals.onNodeLost(change.object.id);
     }
   }
 
-  #tell(mark: Mark): void {
-    const { nodes } = this.#carriers.on(mark.networkId);
-    for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.mark(mark);
+  #notifyWatchers(entry: NetworkEntryKey): void {
+    const { nodes } = this.#usage.on(entry.networkId);
+    for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.mark(entry);
     // Which networks a node carries follows from its own attachments.
-    if (mark.kind === "peer") this.#watches.get(mark.id)?.watcher.wake.set();
+    if (entry.kind === "peer") this.#watches.get(entry.id)?.watcher.wake.set();
     // The first and the last published port bring the mesh up and down on every node.
-    if (mark.kind === "service" && this.#carriers.on(mark.networkId).services.size <= 1) {
+    if (entry.kind === "service" && this.#usage.on(entry.networkId).services.size <= 1) {
       for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.wake.set();
     }
   }
@@ -148,31 +148,33 @@ export class LeadingOverlays {
   #withdraw(changes: readonly Change[]): void {
     const groups = new Map<string, string[]>();
     for (const change of changes) {
-      if (change.kind !== "task" || !stops(change)) continue;
+      if (change.kind !== "task" || !isStopRequest(change)) continue;
       const key = change.object.networks.map(({ network }) => network?.id ?? "").join(" ");
       const group = groups.get(key);
       if (group) group.push(change.object.id);
       else groups.set(key, [change.object.id]);
     }
     for (const [key, taskIds] of groups) {
-      const nodeIds = key.split(" ").flatMap((networkId) => this.#watching(networkId));
+      const nodeIds = key.split(" ").flatMap((networkId) => this.#watchingNodeIds(networkId));
       this.#withdrawals.hold(taskIds, nodeIds, this.#version);
     }
   }
 
   /** The nodes that were told of the network. */
-  #watching(networkId: string): readonly string[] {
-    return [...this.#carriers.on(networkId).nodes].filter(
-      (nodeId) => this.#watches.get(nodeId)?.watcher.carries(networkId) === true,
+  #watchingNodeIds(networkId: string): readonly string[] {
+    return [...this.#usage.on(networkId).nodes].filter(
+      (nodeId) => this.#watches.get(nodeId)?.watcher.hasNetwork(networkId) === true,
     );
   }
 }
 
 /** A task that connections are led to is to stop from now on. */
-function stops(change: ChangeOf<"task">): boolean {
+function isStopRequest(change: ChangeOf<"task">): boolean {
   if (change.action !== "update") return false;
   const { object: task, previous } = change;
-  return hasAddress(task) && isServing(previous) && !isServing(task) && isUp(task, previous);
+  return (
+    hasAddress(task) && isServing(previous) && !isServing(task) && hasSameState(task, previous)
+  );
 }
 
 function hasAddress({ networks }: Task): boolean {
@@ -180,7 +182,7 @@ function hasAddress({ networks }: Task): boolean {
 }
 
 /** It has not ended by itself. */
-function isUp(task: Task, previous: Task): boolean {
+function hasSameState(task: Task, previous: Task): boolean {
   return task.status?.state === previous.status?.state;
 }
 

@@ -59,11 +59,11 @@ export function createOverlays(deps: OverlaysDeps): Overlays {
         current().watch(callerIdOf(context), context.signal),
       ),
       serve(OverlaysService.Applied, async ({ version }, context) => {
-        current().applied(callerIdOf(context), version);
+        current().onApplied(callerIdOf(context), version);
         return makeOverlaysAppliedResponse();
       }),
       serve(OverlaysService.Checked, async ({ checkId, findings }, context) => {
-        current().checked(callerIdOf(context), checkId, findings);
+        current().onChecked(callerIdOf(context), checkId, findings);
         return makeNetworkCheckedResponse();
       }),
     ],

@@ -5,7 +5,7 @@ import {
 } from "../../model/generated/types.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { ReadTx } from "../store/store.ts";
-import type { Carriers, Mark, ThingKind } from "../assignment/network-usage.ts";
+import type { NetworkUsage, NetworkEntryKey, EntryKind } from "../assignment/network-usage.ts";
 import {
   describeEndpoint,
   describeNetwork,
@@ -22,8 +22,8 @@ export class Watcher {
   readonly wake = new Wake();
   /** The version up to which everything is in force on the node. */
   applied = -1;
-  #carried: ReadonlySet<string> | undefined;
-  #dirty = new Map<string, Mark>();
+  #networkIds: ReadonlySet<string> | undefined;
+  #dirty = new Map<string, NetworkEntryKey>();
   #checks: OverlayCheck[] = [];
 
   constructor(nodeId: string) {
@@ -31,35 +31,35 @@ export class Watcher {
   }
 
   /** Whether the node was told of the network. */
-  carries(networkId: string): boolean {
-    return this.#carried?.has(networkId) === true;
+  hasNetwork(networkId: string): boolean {
+    return this.#networkIds?.has(networkId) === true;
   }
 
   /** Something of a network that the node may carry changed. */
-  mark(mark: Mark): void {
-    if (!this.carries(mark.networkId)) return;
-    this.#dirty.set(`${mark.kind}/${mark.networkId}/${mark.id}`, mark);
+  mark(entry: NetworkEntryKey): void {
+    if (!this.hasNetwork(entry.networkId)) return;
+    this.#dirty.set(`${entry.kind}/${entry.networkId}/${entry.id}`, entry);
     this.wake.set();
   }
 
   /** Has the node look at a network that it carries; false where it does not. */
-  ask(check: OverlayCheck): boolean {
-    if (!this.carries(check.networkId)) return false;
+  requestCheck(check: OverlayCheck): boolean {
+    if (!this.hasNetwork(check.networkId)) return false;
     this.#checks.push(check);
     this.wake.set();
     return true;
   }
 
   /** What the node has to be told; undefined when nothing. Counts as told from now on. */
-  take(tx: ReadTx, carriers: Carriers, version: number): OverlayChange | undefined {
-    const carried = carriers.carriedBy(tx.nodes.get(this.nodeId));
-    const before = this.#carried;
+  take(tx: ReadTx, usage: NetworkUsage, version: number): OverlayChange | undefined {
+    const networkIds = usage.activeNetworksOf(tx.nodes.get(this.nodeId));
+    const before = this.#networkIds;
     const checks = this.#checks.splice(0);
     const dirty = [...this.#dirty.values()];
     this.#dirty.clear();
-    this.#carried = carried;
-    if (!before || !sameSet(before, carried)) {
-      const all = [...carried].flatMap((id) => everythingOn(id, carriers));
+    this.#networkIds = networkIds;
+    if (!before || !sameSet(before, networkIds)) {
+      const all = [...networkIds].flatMap((id) => allEntriesOf(id, usage));
       return describeAll(tx, this.nodeId, all, { version, complete: true, checks });
     }
     if (dirty.length === 0 && checks.length === 0) return undefined;
@@ -67,35 +67,42 @@ export class Watcher {
   }
 }
 
-function everythingOn(networkId: string, carriers: Carriers): readonly Mark[] {
-  const { nodes, tasks, services } = carriers.on(networkId);
-  const marks = (kind: ThingKind, ids: Iterable<string>): readonly Mark[] =>
+function allEntriesOf(networkId: string, usage: NetworkUsage): readonly NetworkEntryKey[] {
+  const { nodes, tasks, services } = usage.on(networkId);
+  const entries = (kind: EntryKind, ids: Iterable<string>): readonly NetworkEntryKey[] =>
     [...ids].sort().map((id) => ({ networkId, kind, id }));
   return [
-    ...marks("network", [networkId]),
-    ...marks("peer", nodes),
-    ...marks("endpoint", tasks),
-    ...marks("service", services),
+    ...entries("network", [networkId]),
+    ...entries("peer", nodes),
+    ...entries("endpoint", tasks),
+    ...entries("service", services),
   ];
 }
 
 function describeAll(
   tx: ReadTx,
   nodeId: string,
-  marks: readonly Mark[],
+  entries: readonly NetworkEntryKey[],
   head: Pick<OverlayChange, "version" | "complete" | "checks">,
 ): OverlayChange {
-  const removed = (kind: ThingKind): string[] => (head.complete ? [] : goneOf[kind]);
-  const goneOf: Record<ThingKind, string[]> = { network: [], peer: [], endpoint: [], service: [] };
+  const removed = (kind: EntryKind): string[] => (head.complete ? [] : removedIds[kind]);
+  const removedIds: Record<EntryKind, string[]> = {
+    network: [],
+    peer: [],
+    endpoint: [],
+    service: [],
+  };
   const collect = <T>(
-    kind: ThingKind,
+    kind: EntryKind,
     describe: (networkId: string, id: string) => T | undefined,
   ): readonly T[] =>
-    marks.flatMap((mark) => {
-      if (mark.kind !== kind) return [];
-      const found = describe(mark.networkId, mark.id);
+    entries.flatMap((entry) => {
+      if (entry.kind !== kind) return [];
+      const found = describe(entry.networkId, entry.id);
       if (found !== undefined) return [found];
-      goneOf[kind].push(kind === "network" ? mark.networkId : `${mark.networkId}/${mark.id}`);
+      removedIds[kind].push(
+        kind === "network" ? entry.networkId : `${entry.networkId}/${entry.id}`,
+      );
       return [];
     });
   return makeOverlayChange({

@@ -32,27 +32,27 @@ export class Withdrawals {
 
   /** Holds the tasks until each of the nodes is as far as `version`. */
   hold(taskIds: readonly string[], nodeIds: Iterable<string>, version: number): void {
-    const waitsFor = new Set(nodeIds);
-    if (waitsFor.size === 0 || taskIds.length === 0) return;
+    const pendingNodeIds = new Set(nodeIds);
+    if (pendingNodeIds.size === 0 || taskIds.length === 0) return;
     const cancel = this.#clock.after(WITHDRAWAL_LIMIT_MS, () => this.#release(withdrawal));
-    const withdrawal: Withdrawal = { version, taskIds, nodeIds: waitsFor, cancel };
+    const withdrawal: Withdrawal = { version, taskIds, nodeIds: pendingNodeIds, cancel };
     for (const taskId of taskIds) this.#held.set(taskId, withdrawal);
-    for (const nodeId of waitsFor) {
-      const known = this.#byNode.get(nodeId) ?? new Set<Withdrawal>();
-      this.#byNode.set(nodeId, known.add(withdrawal));
+    for (const nodeId of pendingNodeIds) {
+      const withdrawals = this.#byNode.get(nodeId) ?? new Set<Withdrawal>();
+      this.#byNode.set(nodeId, withdrawals.add(withdrawal));
     }
   }
 
   /** Everything up to `version` is in force on the node. */
-  applied(nodeId: string, version: number): void {
+  onApplied(nodeId: string, version: number): void {
     for (const withdrawal of [...(this.#byNode.get(nodeId) ?? [])]) {
-      if (withdrawal.version <= version) this.#letGo(withdrawal, nodeId);
+      if (withdrawal.version <= version) this.#acknowledge(withdrawal, nodeId);
     }
   }
 
   /** The node is down or gone: nobody waits for it any more. */
-  lost(nodeId: string): void {
-    this.applied(nodeId, Infinity);
+  onNodeLost(nodeId: string): void {
+    this.onApplied(nodeId, Infinity);
   }
 
   /** Holds nothing any more, and tells nobody. */
@@ -62,16 +62,16 @@ export class Withdrawals {
     this.#byNode.clear();
   }
 
-  #letGo(withdrawal: Withdrawal, nodeId: string): void {
+  #acknowledge(withdrawal: Withdrawal, nodeId: string): void {
     this.#forget(withdrawal, nodeId);
     withdrawal.nodeIds.delete(nodeId);
     if (withdrawal.nodeIds.size === 0) this.#release(withdrawal);
   }
 
   #forget(withdrawal: Withdrawal, nodeId: string): void {
-    const known = this.#byNode.get(nodeId);
-    known?.delete(withdrawal);
-    if (known?.size === 0) this.#byNode.delete(nodeId);
+    const withdrawals = this.#byNode.get(nodeId);
+    withdrawals?.delete(withdrawal);
+    if (withdrawals?.size === 0) this.#byNode.delete(nodeId);
   }
 
   #release(withdrawal: Withdrawal): void {

@@ -17,7 +17,7 @@ import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 import { containerIdOf, findContainer, isKnownToEngine } from "./find-container.ts";
 import { Passage } from "./passage.ts";
-import { checkAllowed, whyNotListening } from "./refusals.ts";
+import { checkAllowed, notListeningError } from "./refusals.ts";
 
 export interface PassagesDeps {
   readonly store: Store;
@@ -27,9 +27,9 @@ export interface PassagesDeps {
 
 /** Passages at once: more are more than people and their tools can have a use for. */
 const MAX_PASSAGES = 1024;
-export const MAX_OF_NODE = 128;
+export const MAX_PASSAGES_PER_NODE = 128;
 /** A node that listens takes up a passage within this time. */
-export const TAKE_UP_MS = 10_000;
+export const ACCEPT_TIMEOUT_MS = 10_000;
 
 /** A node that waits to be called. */
 interface Listener {
@@ -59,7 +59,7 @@ export class LeadingPassages {
 
   /** The passages that the node is asked to take up. A newer call of its ends the older. */
   async *listen(nodeId: string, caller: AbortSignal): AsyncGenerator<PassageCall> {
-    this.#hangUp(nodeId);
+    this.#closeListener(nodeId);
     const { controller, release } = childController(caller);
     const listener: Listener = { calls: [], wake: new Wake(), controller };
     this.#listeners.set(nodeId, listener);
@@ -74,7 +74,7 @@ export class LeadingPassages {
     } finally {
       release();
       // What was open went through the session that this was part of.
-      if (this.#listeners.get(nodeId) === listener) this.#hangUp(nodeId);
+      if (this.#listeners.get(nodeId) === listener) this.#closeListener(nodeId);
     }
   }
 
@@ -94,30 +94,30 @@ export class LeadingPassages {
       ...{ passageId: passage.id, nodeId: task.nodeId, hostname, containerId },
       ...{ taskId: task.id, taskName: taskName(task) },
     });
-    let isTold = false;
+    let isComplete = false;
     try {
-      await this.#awaitTakenUp(passage, hostname, context.signal);
+      await this.#awaitAccept(passage, hostname, context.signal);
       yield makePassageBytes({ opened });
       for await (const data of passage.read("open", context.signal)) {
         yield makePassageBytes({ data });
       }
-      isTold = true;
+      isComplete = true;
     } finally {
-      if (!isTold) passage.fail(gone(passage.id));
+      if (!isComplete) passage.fail(passageNotFound(passage.id));
     }
   }
 
   /** A passage that the node is the other end of. */
   ofNode(passageId: string, nodeId: string): Passage {
     const passage = this.#passages.get(passageId);
-    if (passage?.nodeId !== nodeId) throw gone(passageId);
+    if (passage?.nodeId !== nodeId) throw passageNotFound(passageId);
     return passage;
   }
 
   /** A passage that the manager has opened. */
   ofManager(passageId: string, managerId: string): Passage {
     const passage = this.#passages.get(passageId);
-    if (passage?.managerId !== managerId) throw gone(passageId);
+    if (passage?.managerId !== managerId) throw passageNotFound(passageId);
     return passage;
   }
 
@@ -135,23 +135,25 @@ export class LeadingPassages {
         );
       }
       const containerId = task === "none" ? undefined : containerIdOf(task);
-      const isAnswered =
+      const wasTriedLocally =
         task !== "none" && task.nodeId === managerId && isKnownToEngine(task, container);
-      if (task === "none" || containerId === undefined || isAnswered) {
+      if (task === "none" || containerId === undefined || wasTriedLocally) {
         throw new OperationalError("notFound", `No such container: ${container || taskId}`);
       }
       const node = tx.nodes.get(task.nodeId);
-      if (!this.#listeners.has(task.nodeId)) throw whyNotListening(task, containerId, node);
+      if (!this.#listeners.has(task.nodeId)) throw notListeningError(task, containerId, node);
       return { task, containerId, hostname: node?.description?.hostname ?? task.nodeId };
     });
   }
 
   #begin(nodeId: string, managerId: string): Passage {
-    const ofNode = [...this.#passages.values()].filter((each) => each.nodeId === nodeId).length;
-    if (ofNode >= MAX_OF_NODE || this.#passages.size >= MAX_PASSAGES) {
+    const nodePassageCount = [...this.#passages.values()].filter(
+      (each) => each.nodeId === nodeId,
+    ).length;
+    if (nodePassageCount >= MAX_PASSAGES_PER_NODE || this.#passages.size >= MAX_PASSAGES) {
       throw new OperationalError(
         "resourceExhausted",
-        `Too many requests for containers on other nodes are under way: at most ${MAX_OF_NODE} a node and ${MAX_PASSAGES} in all. End some, or connect to the node's own engine`,
+        `Too many requests for containers on other nodes are under way: at most ${MAX_PASSAGES_PER_NODE} a node and ${MAX_PASSAGES} in all. End some, or connect to the node's own engine`,
       );
     }
     const id = newId(this.#deps.entropy);
@@ -160,20 +162,22 @@ export class LeadingPassages {
     return passage;
   }
 
-  async #awaitTakenUp(passage: Passage, hostname: string, signal: AbortSignal): Promise<void> {
+  async #awaitAccept(passage: Passage, hostname: string, signal: AbortSignal): Promise<void> {
     try {
-      await withDeadline(this.#deps.clock, TAKE_UP_MS, signal, (inTime) => passage.takenUp(inTime));
+      await withDeadline(this.#deps.clock, ACCEPT_TIMEOUT_MS, signal, (deadline) =>
+        passage.waitForAccept(deadline),
+      );
     } catch (error) {
       if (errorCodeOf(error) !== "deadlineExceeded") throw error;
       throw new OperationalError(
         "unavailable",
-        `Node ${hostname} has not answered for ${TAKE_UP_MS / 1000} seconds: is it up?`,
+        `Node ${hostname} has not answered for ${ACCEPT_TIMEOUT_MS / 1000} seconds: is it up?`,
         { cause: error },
       );
     }
   }
 
-  #hangUp(nodeId: string): void {
+  #closeListener(nodeId: string): void {
     const listener = this.#listeners.get(nodeId);
     if (listener === undefined) return;
     this.#listeners.delete(nodeId);
@@ -193,6 +197,6 @@ export function notLeading(): OperationalError {
   });
 }
 
-function gone(passageId: string): OperationalError {
+function passageNotFound(passageId: string): OperationalError {
   return new OperationalError("notFound", `There is no passage ${passageId}, or not any more`);
 }

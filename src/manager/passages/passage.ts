@@ -5,9 +5,9 @@ import { Wake } from "../../system/async/wake.ts";
 import { BYTE_STREAM_LIMITS } from "../../system/async/queue-limits.ts";
 
 /** One of the four streams that meet in a passage. */
-export type End = "open" | "send" | "receive" | "answer";
+export type PassageStream = "open" | "send" | "receive" | "answer";
 
-export interface PassageFacts {
+export interface PassageIdentity {
   readonly id: string;
   /** The manager that has opened it, and the node whose engine is at its other end. */
   readonly managerId: string;
@@ -18,115 +18,115 @@ export interface PassageFacts {
  * Where what a manager sends meets what a node's engine answers: two streams of each. It lasts until
  * both directions have ended; what breaks off in one takes everything along.
  */
-export class Passage implements PassageFacts {
+export class Passage implements PassageIdentity {
   readonly id: string;
   readonly managerId: string;
   readonly nodeId: string;
   readonly #toNode = new BoundedQueue(BYTE_STREAM_LIMITS);
   readonly #toManager = new BoundedQueue(BYTE_STREAM_LIMITS);
-  readonly #begun = new Set<End>();
-  readonly #ended = new Set<End>();
-  readonly #takenUp = new Wake();
+  readonly #started = new Set<PassageStream>();
+  readonly #ended = new Set<PassageStream>();
+  readonly #accepted = new Wake();
   /** Who must hear at once that it failed. */
-  readonly #told = new Set<(failure: Error) => void>();
-  readonly #onOver: () => void;
+  readonly #failureListeners = new Set<(failure: Error) => void>();
+  readonly #onClose: () => void;
   #failure: Error | undefined;
 
-  constructor({ id, managerId, nodeId }: PassageFacts, onOver: () => void) {
+  constructor({ id, managerId, nodeId }: PassageIdentity, onClose: () => void) {
     this.id = id;
     this.managerId = managerId;
     this.nodeId = nodeId;
-    this.#onOver = onOver;
+    this.#onClose = onClose;
   }
 
   /** Resolves once the node has taken it up; throws when it never will. */
-  async takenUp(signal: AbortSignal): Promise<void> {
-    while (!this.#begun.has("receive") && this.#failure === undefined && !signal.aborted) {
-      await this.#takenUp.wait(signal);
+  async waitForAccept(signal: AbortSignal): Promise<void> {
+    while (!this.#started.has("receive") && this.#failure === undefined && !signal.aborted) {
+      await this.#accepted.wait(signal);
     }
     if (this.#failure !== undefined) throw this.#failure;
     signal.throwIfAborted();
   }
 
   /** What has come for this end, until the other side has no more. */
-  async *read(end: "open" | "receive", signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    this.#begin(end);
-    if (end === "receive") this.#takenUp.set();
+  async *read(stream: "open" | "receive", signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    this.#begin(stream);
+    if (stream === "receive") this.#accepted.set();
     try {
-      yield* (end === "open" ? this.#toManager : this.#toNode).read(signal);
-      this.#finish(end);
+      yield* (stream === "open" ? this.#toManager : this.#toNode).read(signal);
+      this.#finish(stream);
     } finally {
       // Whoever reads has gone away before the end.
-      if (!this.#ended.has(end)) this.fail(broken(end));
+      if (!this.#ended.has(stream)) this.fail(disconnectedError(stream));
     }
   }
 
   /** Passes on what this end says, until it has no more to say. Throws as soon as the passage fails. */
   write(
-    end: "send" | "answer",
+    stream: "send" | "answer",
     messages: AsyncIterable<PassageBytes>,
     signal: AbortSignal,
   ): Promise<void> {
-    this.#begin(end);
+    this.#begin(stream);
     // One that says nothing would not hear of it otherwise.
     return new Promise((resolve, reject) => {
-      this.#told.add(reject);
-      this.#pass(end, messages, signal)
+      this.#failureListeners.add(reject);
+      this.#forward(stream, messages, signal)
         .then(resolve, reject)
-        .finally(() => this.#told.delete(reject));
+        .finally(() => this.#failureListeners.delete(reject));
     });
   }
 
-  async #pass(
-    end: "send" | "answer",
+  async #forward(
+    stream: "send" | "answer",
     messages: AsyncIterable<PassageBytes>,
     signal: AbortSignal,
   ): Promise<void> {
-    const pipe = end === "send" ? this.#toNode : this.#toManager;
+    const pipe = stream === "send" ? this.#toNode : this.#toManager;
     try {
       for await (const { data } of messages) if (data.length > 0) await pipe.write(data, signal);
       signal.throwIfAborted();
       pipe.end();
-      this.#finish(end);
+      this.#finish(stream);
     } catch (error) {
-      this.fail(broken(end));
+      this.fail(disconnectedError(stream));
       throw error;
     }
   }
 
   fail(failure: Error): void {
-    if (this.#failure !== undefined || this.#isOver) return;
+    if (this.#failure !== undefined || this.#isClosed) return;
     this.#failure = failure;
     this.#toNode.fail(failure);
     this.#toManager.fail(failure);
-    this.#takenUp.set();
-    for (const tell of this.#told) tell(failure);
-    this.#onOver();
+    this.#accepted.set();
+    for (const listener of this.#failureListeners) listener(failure);
+    this.#onClose();
   }
 
-  get #isOver(): boolean {
-    return this.#ended.size === ENDS;
+  get #isClosed(): boolean {
+    return this.#ended.size === STREAM_COUNT;
   }
 
-  #begin(end: End): void {
+  #begin(stream: PassageStream): void {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#begun.has(end)) {
+    if (this.#started.has(stream)) {
       throw new OperationalError("alreadyExists", `Passage ${this.id} is in use`);
     }
-    this.#begun.add(end);
+    this.#started.add(stream);
   }
 
-  #finish(end: End): void {
-    this.#ended.add(end);
-    if (this.#isOver) this.#onOver();
+  #finish(stream: PassageStream): void {
+    this.#ended.add(stream);
+    if (this.#isClosed) this.#onClose();
     // An answer to nothing: whoever opened it will not come back.
-    else if (end === "open" && !this.#begun.has("send")) this.fail(broken(end));
+    else if (stream === "open" && !this.#started.has("send")) this.fail(disconnectedError(stream));
   }
 }
 
-const ENDS = 4;
+const STREAM_COUNT = 4;
 
-function broken(end: End): OperationalError {
-  const who = end === "open" || end === "send" ? "The manager that asked" : "The node";
-  return new OperationalError("unavailable", `${who} broke the connection off`);
+function disconnectedError(stream: PassageStream): OperationalError {
+  const peer = stream === "open" || stream === "send" ? "The manager that asked" : "The node";
+  return new OperationalError("unavailable", `${peer} broke the connection off`);
 }

@@ -18,34 +18,37 @@ export function checkAllowed(tx: ReadTx): void {
 }
 
 /** Why a node that has the container does not take requests for it, and what to do instead. */
-export function whyNotListening(
+export function notListeningError(
   task: Task,
   containerId: string,
   node: Node | undefined,
 ): OperationalError {
   const host = node?.description?.hostname ?? task.nodeId;
-  const where = `Container ${containerId.slice(0, 12)} of task ${taskName(task)} is on node ${host}`;
+  const location = `Container ${containerId.slice(0, 12)} of task ${taskName(task)} is on node ${host}`;
   if (!node) {
-    return new OperationalError("unavailable", `${where}, which is no longer part of this swarm`);
+    return new OperationalError(
+      "unavailable",
+      `${location}, which is no longer part of this swarm`,
+    );
   }
   if (isDockerEngine(node)) {
     return new OperationalError(
       "failedPrecondition",
-      `${where}, which runs Docker Engine rather than Skein: connect to that host`,
+      `${location}, which runs Docker Engine rather than Skein: connect to that host`,
     );
   }
   if (forbidsRemoteContainers(node.description?.engine?.labels ?? {})) {
     return new OperationalError(
       "permissionDenied",
-      `${where}, whose daemon runs with --no-remote-containers: connect to that host`,
+      `${location}, whose daemon runs with --no-remote-containers: connect to that host`,
     );
   }
   if (node.status?.state !== NodeStatus_State.READY) {
-    return new OperationalError("unavailable", `${where}, which is down`);
+    return new OperationalError("unavailable", `${location}, which is down`);
   }
   return new OperationalError(
     "unavailable",
-    `${where}, which takes no requests of managers right now: it has no Docker Engine, an older ` +
+    `${location}, which takes no requests of managers right now: it has no Docker Engine, an older ` +
       "Skein, or has just connected. Try again, or connect to that host",
   );
 }

@@ -6,7 +6,7 @@ import { Transaction, type Stamp } from "../store/transaction.ts";
 import { encodeActions } from "./entry.ts";
 
 /** A transaction whose turn has not come. */
-export interface Waiting {
+export interface QueuedTransaction {
   /** Whether it may become several entries if it is too large for one. */
   readonly divisible: boolean;
   /** Runs it; gives what to call once it is committed. */
@@ -25,13 +25,13 @@ const GROUP_ACTIONS = 500;
 const GROUP_TRANSACTIONS = 500;
 
 /** What one entry will hold, and who waits for it. */
-class Part {
+class PendingEntry {
   readonly actions: Action[] = [];
   readonly data: Uint8Array[] = [];
-  readonly #waiting: { readonly done: () => void; readonly waiting: Waiting }[] = [];
+  readonly #waiting: { readonly done: () => void; readonly waiting: QueuedTransaction }[] = [];
   bytes = 0;
 
-  add(waiting: Waiting, done: () => void): void {
+  add(waiting: QueuedTransaction, done: () => void): void {
     this.#waiting.push({ waiting, done });
   }
 
@@ -51,19 +51,19 @@ class Part {
 export class GroupCommit {
   readonly #batch: Batch;
   readonly #stamp: Stamp;
-  readonly #parts: Part[] = [];
+  readonly #entries: PendingEntry[] = [];
 
   constructor(batch: Batch, stamp: Stamp) {
     this.#batch = batch;
     this.#stamp = stamp;
   }
 
-  get parts(): readonly Part[] {
-    return this.#parts;
+  get entries(): readonly PendingEntry[] {
+    return this.#entries;
   }
 
   /** Runs as many as belong in one group; tells how many. */
-  runAll(transactions: readonly Waiting[]): number {
+  runAll(transactions: readonly QueuedTransaction[]): number {
     let count = 0;
     for (const transaction of transactions) {
       this.#run(transaction);
@@ -76,52 +76,52 @@ export class GroupCommit {
   #isFull(): boolean {
     let bytes = 0;
     let actions = 0;
-    for (const part of this.#parts) {
-      bytes += part.bytes;
-      actions += part.actions.length;
+    for (const entry of this.#entries) {
+      bytes += entry.bytes;
+      actions += entry.actions.length;
     }
     return bytes >= GROUP_BYTES || actions >= GROUP_ACTIONS;
   }
 
-  #run(waiting: Waiting): void {
+  #run(waiting: QueuedTransaction): void {
     const mark = this.#batch.mark();
     const tx = new Transaction(this.#batch, this.#stamp);
     try {
       const done = waiting.run(tx);
-      const pieces = encode(tx.actions, waiting.divisible);
-      const parts = pieces.map((piece) => this.#partWith(piece));
-      (parts.at(-1) ?? this.#partFor(0)).add(waiting, done);
+      const chunks = encode(tx.actions, waiting.divisible);
+      const entries = chunks.map((chunk) => this.#appendChunk(chunk));
+      (entries.at(-1) ?? this.#entryWithCapacity(0)).add(waiting, done);
     } catch (error) {
       this.#batch.rollBack(mark);
-      this.#partFor(0).add(waiting, () => waiting.reject(error));
+      this.#entryWithCapacity(0).add(waiting, () => waiting.reject(error));
     }
   }
 
-  #partWith({ actions, data }: Piece): Part {
-    const part = this.#partFor(data.length);
-    part.actions.push(...actions);
-    part.data.push(data);
-    part.bytes += data.length;
-    return part;
+  #appendChunk({ actions, data }: EncodedChunk): PendingEntry {
+    const entry = this.#entryWithCapacity(data.length);
+    entry.actions.push(...actions);
+    entry.data.push(data);
+    entry.bytes += data.length;
+    return entry;
   }
 
-  #partFor(bytes: number): Part {
-    const last = this.#parts.at(-1);
+  #entryWithCapacity(bytes: number): PendingEntry {
+    const last = this.#entries.at(-1);
     if (last && last.bytes + bytes <= MAX_ENTRY_BYTES) return last;
-    const made = new Part();
-    this.#parts.push(made);
-    return made;
+    const entry = new PendingEntry();
+    this.#entries.push(entry);
+    return entry;
   }
 }
 
 /** Actions that one entry can hold, and their encoding. */
-interface Piece {
+interface EncodedChunk {
   readonly actions: readonly Action[];
   readonly data: Uint8Array;
 }
 
 /** All actions in one piece, or in as few as they need where that is allowed. */
-function encode(actions: readonly Action[], divisible: boolean): readonly Piece[] {
+function encode(actions: readonly Action[], divisible: boolean): readonly EncodedChunk[] {
   if (actions.length === 0) return [];
   const data = encodeActions(actions);
   if (data.length <= MAX_ENTRY_BYTES) return [{ actions, data }];

@@ -7,7 +7,7 @@ import type { Action } from "../store/action.ts";
 import { StoreState } from "../store/store-state.ts";
 import type { Change, Commit, ReadTx, Store, UpdateOptions, WriteTx } from "../store/store.ts";
 import { decodeActions, joinEntry } from "./entry.ts";
-import { GroupCommit, type Waiting } from "./group-commit.ts";
+import { GroupCommit, type QueuedTransaction } from "./group-commit.ts";
 import type { Proposer, RaftMembership } from "./raft-seam.ts";
 import { decodeSnapshot } from "./snapshot-reader.ts";
 import { encodeSnapshot } from "./snapshot.ts";
@@ -42,7 +42,7 @@ export class ReplicatedStore implements Store {
   readonly #listeners = new Set<(commit: Commit) => void>();
   #appliedIndex = 0;
   #raft: { readonly proposer: Proposer; readonly signal: AbortSignal } | undefined;
-  #waiting: Waiting[] = [];
+  #waiting: QueuedTransaction[] = [];
   #draining: Promise<void> | undefined;
 
   constructor(deps: { readonly clock: Clock; readonly entropy: Entropy; readonly log: Log }) {
@@ -85,9 +85,9 @@ export class ReplicatedStore implements Store {
   }
 
   onCommit(listener: (commit: Commit) => void): () => void {
-    const own = (commit: Commit): void => listener(commit);
-    this.#listeners.add(own);
-    return () => this.#listeners.delete(own);
+    const wrapper = (commit: Commit): void => listener(commit);
+    this.#listeners.add(wrapper);
+    return () => this.#listeners.delete(wrapper);
   }
 
   /** Raft's: applies a committed entry; `local` is what this store gave with its proposal. */
@@ -114,8 +114,8 @@ export class ReplicatedStore implements Store {
   }
 
   /** Raft's: becomes what `pieces` hold, all at once, and gives back the membership in it. */
-  async restore(index: number, pieces: AsyncIterable<Uint8Array>): Promise<RaftMembership> {
-    const { membership, store } = await decodeSnapshot(pieces);
+  async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<RaftMembership> {
+    const { membership, store } = await decodeSnapshot(chunks);
     const changes = await this.#inSteps(this.#state.restoreInSteps(store));
     this.#appliedIndex = index;
     this.#publish(index, changes);
@@ -173,15 +173,15 @@ export class ReplicatedStore implements Store {
   async #propose(group: GroupCommit): Promise<void> {
     let base = this.#appliedIndex;
     let failure: unknown;
-    for (const part of group.parts) {
-      if (failure === undefined && part.actions.length > 0) {
+    for (const entry of group.entries) {
+      if (failure === undefined && entry.actions.length > 0) {
         try {
-          base = await this.#proposeOne(part.actions, part.data, base);
+          base = await this.#proposeOne(entry.actions, entry.data, base);
         } catch (error) {
           failure = error;
         }
       }
-      part.settle(failure);
+      entry.settle(failure);
     }
   }
 

@@ -22,9 +22,9 @@ export interface DecodedSnapshot {
  * Decodes a snapshot from pieces that may be cut anywhere, without ever holding all of its bytes:
  * the objects of each piece are decoded as it comes. Throws `dataLoss` for what is none.
  */
-export async function decodeSnapshot(pieces: AsyncIterable<Uint8Array>): Promise<DecodedSnapshot> {
+export async function decodeSnapshot(chunks: AsyncIterable<Uint8Array>): Promise<DecodedSnapshot> {
   const decoder = new Decoder();
-  for await (const piece of pieces) decoder.take(piece);
+  for await (const chunk of chunks) decoder.take(chunk);
   return decoder.finish();
 }
 
@@ -43,13 +43,14 @@ class Decoder {
   readonly #head: Uint8Array[] = [];
   #rest: Uint8Array = new Uint8Array(0);
   /** Bytes of the store's message that are still to come. */
-  #storeLeft = 0;
+  #storeBytesLeft = 0;
 
-  take(piece: Uint8Array): void {
-    const bytes = this.#rest.length === 0 ? piece : concatenate(this.#rest, piece);
+  take(chunk: Uint8Array): void {
+    const bytes = this.#rest.length === 0 ? chunk : concatenate(this.#rest, chunk);
     let at = 0;
     for (;;) {
-      const next = this.#storeLeft > 0 ? this.#takeObjects(bytes, at) : this.#takeField(bytes, at);
+      const next =
+        this.#storeBytesLeft > 0 ? this.#takeObjects(bytes, at) : this.#takeField(bytes, at);
       if (next === at) break;
       at = next;
     }
@@ -57,10 +58,10 @@ class Decoder {
   }
 
   finish(): DecodedSnapshot {
-    if (this.#rest.length > 0 || this.#storeLeft > 0) throw damaged("it ends too soon");
+    if (this.#rest.length > 0 || this.#storeBytesLeft > 0) throw damaged("it ends too soon");
     const head = this.#head.reduce(concatenate, new Uint8Array(0));
     const { membership } = SnapshotCodec.decode(head);
-    return { membership, store: together(this.#parts) };
+    return { membership, store: mergeSnapshots(this.#parts) };
   }
 
   /** A field of the Snapshot; of the store only what is before its contents. */
@@ -68,7 +69,7 @@ class Decoder {
     const field = fieldAt(bytes, at, bytes.length, true);
     if (!field) return at;
     if (field.number === STORE_FIELD && field.wireType === LENGTH_DELIMITED) {
-      this.#storeLeft = field.end - field.from;
+      this.#storeBytesLeft = field.end - field.from;
       return field.from;
     }
     if (field.end > bytes.length) return at;
@@ -78,7 +79,7 @@ class Decoder {
 
   /** As many whole objects of the store as are there, within a step. */
   #takeObjects(bytes: Uint8Array, from: number): number {
-    const end = Math.min(bytes.length, from + this.#storeLeft);
+    const end = Math.min(bytes.length, from + this.#storeBytesLeft);
     let at = from;
     while (at < end && at - from < STEP_BYTES) {
       const field = fieldAt(bytes, at, end, false);
@@ -86,13 +87,13 @@ class Decoder {
       at = field.end;
     }
     if (at > from) this.#parts.push(StoreSnapshotCodec.decode(bytes.subarray(from, at)));
-    this.#storeLeft -= at - from;
+    this.#storeBytesLeft -= at - from;
     return at;
   }
 }
 
 /** The lists of all parts as one. */
-function together(parts: readonly StoreSnapshot[]): StoreSnapshot {
+function mergeSnapshots(parts: readonly StoreSnapshot[]): StoreSnapshot {
   return makeStoreSnapshot({
     nodes: parts.flatMap(({ nodes }) => nodes),
     services: parts.flatMap(({ services }) => services),
@@ -111,14 +112,19 @@ function together(parts: readonly StoreSnapshot[]): StoreSnapshot {
  * The field that begins at `at`; undefined when it is not all there before `end`. `open` accepts one
  * whose contents are still to come.
  */
-function fieldAt(bytes: Uint8Array, at: number, end: number, open: boolean): Field | undefined {
+function fieldAt(
+  bytes: Uint8Array,
+  at: number,
+  end: number,
+  allowPartial: boolean,
+): Field | undefined {
   const tag = varintAt(bytes, at, end);
   if (!tag) return undefined;
   const [number, wireType] = [tag.value >>> 3, tag.value & 7];
   const sized = sizeAt(bytes, tag.end, end, wireType);
   if (!sized) return undefined;
   const field = { number, wireType, from: sized.from, end: sized.from + sized.size };
-  return open || field.end <= end ? field : undefined;
+  return allowPartial || field.end <= end ? field : undefined;
 }
 
 function sizeAt(

@@ -50,8 +50,8 @@ export function* encodeSnapshot(
   for (const list of LISTS) {
     for (let at = 0; at < store[list].length; at += STEP_OBJECTS) {
       const objects = store[list].slice(at, at + STEP_OBJECTS);
-      const part = StoreSnapshotCodec.encode(makeStoreSnapshot({ [list]: objects }));
-      yield join(Uint8Array.of(STORE_TAG, ...varint(part.length)), part);
+      const chunk = StoreSnapshotCodec.encode(makeStoreSnapshot({ [list]: objects }));
+      yield join(Uint8Array.of(STORE_TAG, ...varint(chunk.length)), chunk);
     }
   }
 }

@@ -1,34 +1,34 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Action, ActionOf } from "./action.ts";
-import { OverlayTable } from "./uncommitted-table.ts";
+import { UncommittedTable } from "./uncommitted-table.ts";
 import { readTx, type Readers } from "./read-tx.ts";
 import { SCHEMAS } from "./schema.ts";
 import type { ObjectKind, ObjectTypes, ReadTx } from "./store.ts";
 
-type Overlays = { readonly [K in ObjectKind]: OverlayTable<ObjectTypes[K]> };
+type UncommittedTables = { readonly [K in ObjectKind]: UncommittedTable<ObjectTypes[K]> };
 
 /**
  * Changes on top of the committed tables, each checked against all before it. Part of them can be
  * taken back, so that a transaction that fails leaves no trace in a batch of several.
  */
 export class Batch {
-  readonly tables: Overlays;
+  readonly tables: UncommittedTables;
   /** The same, as everyone sees tables. */
   readonly view: ReadTx;
   readonly #undo: (() => void)[] = [];
 
-  constructor(below: Readers) {
+  constructor(committed: Readers) {
     this.tables = {
-      node: new OverlayTable(below.node, SCHEMAS.node),
-      service: new OverlayTable(below.service, SCHEMAS.service),
-      task: new OverlayTable(below.task, SCHEMAS.task),
-      network: new OverlayTable(below.network, SCHEMAS.network),
-      cluster: new OverlayTable(below.cluster, SCHEMAS.cluster),
-      secret: new OverlayTable(below.secret, SCHEMAS.secret),
-      config: new OverlayTable(below.config, SCHEMAS.config),
-      resource: new OverlayTable(below.resource, SCHEMAS.resource),
-      extension: new OverlayTable(below.extension, SCHEMAS.extension),
-      volume: new OverlayTable(below.volume, SCHEMAS.volume),
+      node: new UncommittedTable(committed.node, SCHEMAS.node),
+      service: new UncommittedTable(committed.service, SCHEMAS.service),
+      task: new UncommittedTable(committed.task, SCHEMAS.task),
+      network: new UncommittedTable(committed.network, SCHEMAS.network),
+      cluster: new UncommittedTable(committed.cluster, SCHEMAS.cluster),
+      secret: new UncommittedTable(committed.secret, SCHEMAS.secret),
+      config: new UncommittedTable(committed.config, SCHEMAS.config),
+      resource: new UncommittedTable(committed.resource, SCHEMAS.resource),
+      extension: new UncommittedTable(committed.extension, SCHEMAS.extension),
+      volume: new UncommittedTable(committed.volume, SCHEMAS.volume),
     };
     this.view = readTx(this.tables);
   }
@@ -48,7 +48,7 @@ export class Batch {
    * `notFound` for an object that is not there. Source: swarmkit manager/state/store/memory.go.
    */
   perform<K extends ObjectKind>({ action, kind, object }: ActionOf<K>): void {
-    const table: OverlayTable<ObjectTypes[K]> = this.tables[kind];
+    const table: UncommittedTable<ObjectTypes[K]> = this.tables[kind];
     const present = table.get(object.id) !== undefined;
     if (action === "create" && present) throw idTaken(kind, object.id);
     if (action !== "create" && !present) throw missing(kind, object.id);

@@ -35,18 +35,18 @@ export function matchesCommon(
 }
 
 /** No wish at all is met by anything. */
-export function anyOf<T>(wishes: readonly T[], meets: (wish: T) => boolean): boolean {
-  return wishes.length === 0 || wishes.some(meets);
+export function anyOf<T>(values: readonly T[], matches: (value: T) => boolean): boolean {
+  return values.length === 0 || values.some(matches);
 }
 
 /** A wished label without a value asks only that it be there. */
 export function hasLabels(
   labels: Readonly<Record<string, string>>,
-  wished: Readonly<Record<string, string>>,
+  required: Readonly<Record<string, string>>,
 ): boolean {
-  return Object.entries(wished).every(([key, value]) => {
-    const held = ownValue(labels, key);
-    return value === "" ? held !== undefined : held === value;
+  return Object.entries(required).every(([key, value]) => {
+    const actual = ownValue(labels, key);
+    return value === "" ? actual !== undefined : actual === value;
   });
 }
 

@@ -96,18 +96,18 @@ function taskReferences({ spec }: Task): readonly string[] {
 
 function serviceReferences({ spec }: Service): readonly string[] {
   if (spec === undefined) return NO_KEYS;
-  const ofTask = spec.task === undefined ? NO_KEYS : specReferences(spec.task);
-  if (spec.networks.length === 0) return ofTask;
-  const own = spec.networks.map(({ target }) => referenceKey("network", target));
-  return [...new Set([...ofTask, ...own])];
+  const taskKeys = spec.task === undefined ? NO_KEYS : specReferences(spec.task);
+  if (spec.networks.length === 0) return taskKeys;
+  const networkKeys = spec.networks.map(({ target }) => referenceKey("network", target));
+  return [...new Set([...taskKeys, ...networkKeys])];
 }
 
 /** A service's tasks share its spec, so its references are worked out once. */
 const referencesOfSpec = new WeakMap<TaskSpec, readonly string[]>();
 
 function specReferences(spec: TaskSpec): readonly string[] {
-  const known = referencesOfSpec.get(spec);
-  if (known) return known;
+  const cached = referencesOfSpec.get(spec);
+  if (cached) return cached;
   const keys = new Set<string>();
   for (const { secretId } of spec.container?.secrets ?? []) {
     keys.add(referenceKey("secret", secretId));

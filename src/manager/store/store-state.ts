@@ -3,7 +3,7 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { makeStoreSnapshot, type StoreSnapshot } from "../../model/generated/types.ts";
 import { OBJECT_KINDS, type Action, type ActionOf } from "./action.ts";
 import { Batch, performAll } from "./batch.ts";
-import { Sharing } from "./spec-interner.ts";
+import { SpecInterner } from "./spec-interner.ts";
 import { readTx } from "./read-tx.ts";
 import { NARROW_TASK_INDEXES, SCHEMAS } from "./schema.ts";
 import type { Change, ObjectKind, ObjectTypes, ReadTx } from "./store.ts";
@@ -36,7 +36,7 @@ const STEP_OBJECTS = 500;
 export class StoreState {
   #tables = emptyTables();
   #view = readTx(this.#tables);
-  readonly #sharing = new Sharing();
+  readonly #interner = new SpecInterner();
 
   /** Reads the committed state. */
   get view(): ReadTx {
@@ -54,7 +54,7 @@ export class StoreState {
    */
   apply(actions: readonly Action[]): readonly Change[] {
     performAll(this.beginBatch(), actions);
-    return actions.map((action) => this.#commit(shared(action, this.#sharing)));
+    return actions.map((action) => this.#commit(internAction(action, this.#interner)));
   }
 
   /** Applies what was performed on a batch begun on exactly this state. */
@@ -93,7 +93,7 @@ export class StoreState {
     const after = emptyTables();
     let count = 0;
     for (const action of actionsOf(snapshot)) {
-      commitTo(after, shared(action, this.#sharing));
+      commitTo(after, internAction(action, this.#interner));
       if (++count % STEP_OBJECTS === 0) yield;
     }
     const changes: Change[] = [];
@@ -126,10 +126,10 @@ function commitTo<K extends ObjectKind>(
   return change as unknown as Change; // Its parts belong together by K, unseen by the compiler.
 }
 
-function shared(action: Action, sharing: Sharing): Action {
-  if (action.kind === "service") sharing.learn(action.object);
+function internAction(action: Action, interner: SpecInterner): Action {
+  if (action.kind === "service") interner.addService(action.object);
   if (action.kind !== "task" || action.action === "remove") return action;
-  return { ...action, object: sharing.share(action.object) };
+  return { ...action, object: interner.intern(action.object) };
 }
 
 function actionsOf(snapshot: StoreSnapshot): readonly Action[] {

@@ -11,7 +11,7 @@ export interface TableIndex<T> {
   delete(object: T): void;
 }
 
-const NOTHING: readonly never[] = Object.freeze([]);
+const EMPTY: readonly never[] = Object.freeze([]);
 
 /** Where many objects may stand under a key: the list under it is kept until one of them changes. */
 export class WideIndex<T extends Identified> implements TableIndex<T> {
@@ -25,7 +25,7 @@ export class WideIndex<T extends Identified> implements TableIndex<T> {
   }
 
   list(key: string): readonly T[] {
-    return this.#buckets.get(key)?.list() ?? NOTHING;
+    return this.#buckets.get(key)?.list() ?? EMPTY;
   }
 
   put(object: T, previous: T | undefined): void {
@@ -45,9 +45,9 @@ export class WideIndex<T extends Identified> implements TableIndex<T> {
   #bucketOf(key: string): SortedObjects<T> {
     const found = this.#buckets.get(key);
     if (found) return found;
-    const made = new SortedObjects<T>();
-    this.#buckets.set(key, made);
-    return made;
+    const bucket = new SortedObjects<T>();
+    this.#buckets.set(key, bucket);
+    return bucket;
   }
 
   #remove(key: string, id: string): void {
@@ -83,7 +83,7 @@ export class NarrowIndex<T extends Identified> implements TableIndex<T> {
 
   list(key: string): readonly T[] {
     const ids = this.#ids.get(key);
-    if (ids === undefined) return NOTHING;
+    if (ids === undefined) return EMPTY;
     const objects = listOf(ids).flatMap((id) => this.#get(id) ?? []);
     return objects.sort(byId);
   }
@@ -102,7 +102,7 @@ export class NarrowIndex<T extends Identified> implements TableIndex<T> {
   delete(object: T): void {
     const { id } = object;
     for (const key of this.#keysOf(object)) {
-      const left = listOf(this.#ids.get(key) ?? NOTHING).filter((other) => other !== id);
+      const left = listOf(this.#ids.get(key) ?? EMPTY).filter((other) => other !== id);
       const [only] = left;
       if (only === undefined) this.#ids.delete(key);
       else this.#ids.set(key, left.length === 1 ? only : left);

@@ -11,7 +11,7 @@ export interface TableReader<T> {
   list(index: IndexName, key: string): readonly T[];
 }
 
-const NOTHING: readonly never[] = Object.freeze([]);
+const EMPTY: readonly never[] = Object.freeze([]);
 
 /** The committed objects of one kind. */
 export class StoredTable<T extends Identified> implements TableReader<T> {
@@ -42,7 +42,7 @@ export class StoredTable<T extends Identified> implements TableReader<T> {
   }
 
   list(index: IndexName, key: string): readonly T[] {
-    return this.#indexes.find(({ name }) => name === index)?.list(key) ?? NOTHING;
+    return this.#indexes.find(({ name }) => name === index)?.list(key) ?? EMPTY;
   }
 
   put(object: T): void {

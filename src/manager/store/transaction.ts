@@ -78,9 +78,9 @@ export class Transaction implements WriteTx {
   }
 
   #perform<K extends ObjectKind>(action: ActionName, kind: K, object: ObjectTypes[K]): void {
-    const performed: ActionOf<K> = { action, kind, object: deepFreeze(object) };
-    this.#batch.perform(performed);
-    this.#record(performed as Action); // An ActionOf of one kind is one of the union.
+    const change: ActionOf<K> = { action, kind, object: deepFreeze(object) };
+    this.#batch.perform(change);
+    this.#record(change as Action); // An ActionOf of one kind is one of the union.
   }
 
   /**
@@ -88,25 +88,25 @@ export class Transaction implements WriteTx {
    * once, as it is in the end; objects with unique names keep every step, for a name may have
    * moved from one to the other in between.
    */
-  #record(performed: Action): void {
-    const coalesced = performed.kind === "task" || performed.kind === "node";
-    const key = coalesced ? performed.object.id : `#${this.#performedCount}`;
+  #record(change: Action): void {
+    const coalesced = change.kind === "task" || change.kind === "node";
+    const key = coalesced ? change.object.id : `#${this.#performedCount}`;
     this.#performedCount++;
     const earlier = this.#actions.get(key);
     if (earlier === undefined) {
-      this.#actions.set(key, performed);
+      this.#actions.set(key, change);
       return;
     }
-    if (earlier.action === "create" && performed.action === "remove") {
+    if (earlier.action === "create" && change.action === "remove") {
       this.#actions.delete(key);
       return;
     }
-    this.#actions.set(key, { ...performed, action: actionOver(earlier.action, performed.action) });
+    this.#actions.set(key, { ...change, action: mergeActions(earlier.action, change.action) });
   }
 }
 
 /** What two changes of one object amount to; a task removed and made anew is an update. */
-function actionOver(earlier: ActionName, later: ActionName): ActionName {
+function mergeActions(earlier: ActionName, later: ActionName): ActionName {
   if (later === "remove") return "remove";
   return earlier === "create" ? "create" : "update";
 }

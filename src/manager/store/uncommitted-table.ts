@@ -6,8 +6,8 @@ import type { TableReader } from "./table.ts";
  * A table as it would be with some changes that are not committed yet. Costs what changed, not what
  * is there: reads fall through to the table below.
  */
-export class OverlayTable<T extends Identified> implements TableReader<T> {
-  readonly #below: TableReader<T>;
+export class UncommittedTable<T extends Identified> implements TableReader<T> {
+  readonly #base: TableReader<T>;
   readonly #indexes: readonly (readonly [name: string, keysOf: KeysOf<T>])[];
   /** By id; undefined where removed. */
   readonly #changed = new Map<string, T | undefined>();
@@ -15,10 +15,10 @@ export class OverlayTable<T extends Identified> implements TableReader<T> {
   #indexed: Map<string, Set<string>> | undefined;
   #size: number;
 
-  constructor(below: TableReader<T>, schema: TableSchema<T>) {
-    this.#below = below;
+  constructor(base: TableReader<T>, schema: TableSchema<T>) {
+    this.#base = base;
     this.#indexes = Object.entries(schema);
-    this.#size = below.size;
+    this.#size = base.size;
   }
 
   get size(): number {
@@ -26,30 +26,30 @@ export class OverlayTable<T extends Identified> implements TableReader<T> {
   }
 
   get(id: string): T | undefined {
-    return this.#changed.has(id) ? this.#changed.get(id) : this.#below.get(id);
+    return this.#changed.has(id) ? this.#changed.get(id) : this.#base.get(id);
   }
 
   all(): readonly T[] {
     const changed = [...this.#changed.values()].filter((object) => object !== undefined);
-    return this.#merge(this.#below.all(), changed);
+    return this.#merge(this.#base.all(), changed);
   }
 
   list(index: IndexName, key: string): readonly T[] {
     const ids = this.#index().get(`${index}/${key}`);
     const changed = [...(ids ?? [])].flatMap((id) => this.#changed.get(id) ?? []);
-    return this.#merge(this.#below.list(index, key), changed);
+    return this.#merge(this.#base.list(index, key), changed);
   }
 
   /** Puts the object there, or takes the id away, and gives the function that undoes it. */
   set(id: string, object: T | undefined): () => void {
-    const known = this.#changed.has(id);
+    const wasChanged = this.#changed.has(id);
     const before = this.#changed.get(id);
     const sizeBefore = this.#size;
     this.#size += Number(object !== undefined) - Number(this.get(id) !== undefined);
     this.#replace(id, before, object);
     return () => {
       this.#replace(id, object, before);
-      if (!known) this.#changed.delete(id);
+      if (!wasChanged) this.#changed.delete(id);
       this.#size = sizeBefore;
     };
   }
@@ -80,10 +80,10 @@ export class OverlayTable<T extends Identified> implements TableReader<T> {
     return indexed;
   }
 
-  #merge(below: readonly T[], changed: readonly T[]): readonly T[] {
-    if (this.#changed.size === 0) return below;
-    const unchanged = below.filter(({ id }) => !this.#changed.has(id));
-    if (changed.length === 0) return unchanged.length === below.length ? below : unchanged;
+  #merge(base: readonly T[], changed: readonly T[]): readonly T[] {
+    if (this.#changed.size === 0) return base;
+    const unchanged = base.filter(({ id }) => !this.#changed.has(id));
+    if (changed.length === 0) return unchanged.length === base.length ? base : unchanged;
     return [...unchanged, ...changed].sort(byId);
   }
 }

@@ -21,10 +21,10 @@ export function unimplemented(message: string): never {
 
 /** The caller changed an older version than the stored one. The text is the one tools match on. */
 export function checkVersion(
-  given: { readonly index: number } | undefined,
+  callerVersion: { readonly index: number } | undefined,
   stored: { readonly version?: { readonly index: number } | undefined } | undefined,
 ): void {
-  if (given?.index !== (stored?.version?.index ?? 0)) {
+  if (callerVersion?.index !== (stored?.version?.index ?? 0)) {
     throw new OperationalError("unknown", "update out of sequence", { reason: "outdated" });
   }
 }

@@ -17,8 +17,8 @@ export function validateName(annotations: Annotations | undefined): void {
 }
 
 /** Refuses a negative span; `what` names the field. */
-export function validateSpan(span: Duration | undefined, what: string): void {
-  if (durationMs(span, 0) < 0) invalid(`TaskSpec: ${what} cannot be negative`);
+export function validateDuration(duration: Duration | undefined, field: string): void {
+  if (durationMs(duration, 0) < 0) invalid(`TaskSpec: ${field} cannot be negative`);
 }
 
 export function validateResources(resources: Resources | undefined): void {

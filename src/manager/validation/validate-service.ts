@@ -16,7 +16,7 @@ import type { ReadTx } from "../store/store.ts";
 import { nameOf } from "../store/filters.ts";
 import { invalid } from "./refuse.ts";
 import { refuseUnsupported } from "./unsupported.ts";
-import { validateName, validateResources, validateSpan } from "./validate-common.ts";
+import { validateName, validateResources, validateDuration } from "./validate-common.ts";
 import { validateContainer } from "./validate-container.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateTemplates } from "./validate-templates.ts";
@@ -65,8 +65,8 @@ function validateConstraints(constraints: readonly string[]): void {
 }
 
 function validateRestart(policy: RestartPolicy | undefined): void {
-  validateSpan(policy?.delay, "restart-delay");
-  validateSpan(policy?.window, "restart-window");
+  validateDuration(policy?.delay, "restart-delay");
+  validateDuration(policy?.window, "restart-window");
 }
 
 function validateMode({ replicated, global, replicatedJob, globalJob, update }: ServiceSpec): void {
@@ -84,8 +84,8 @@ function validateMode({ replicated, global, replicatedJob, globalJob, update }: 
 
 function validateUpdate(update: UpdateConfig | undefined): void {
   if (!update) return;
-  validateSpan(update.delay, "update-delay");
-  validateSpan(update.monitor, "update-monitor");
+  validateDuration(update.delay, "update-delay");
+  validateDuration(update.monitor, "update-monitor");
   if (!(update.maxFailureRatio >= 0 && update.maxFailureRatio <= 1)) {
     invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1");
   }
@@ -128,8 +128,11 @@ export function checkPorts(
     const { protocol, publishedPort } = wanted;
     for (const service of tx.services.publishing(protocol, publishedPort)) {
       if (service.id === serviceId) continue;
-      const taken = [...(service.spec?.endpoint?.ports ?? []), ...(service.endpoint?.ports ?? [])];
-      const clash = taken.find(
+      const usedPorts = [
+        ...(service.spec?.endpoint?.ports ?? []),
+        ...(service.endpoint?.ports ?? []),
+      ];
+      const clash = usedPorts.find(
         (port) => portKey(port) === portKey(wanted) && (isIngress(wanted) || isIngress(port)),
       );
       if (!clash) continue;

@@ -33,15 +33,15 @@ export function validateTemplates(
   const budget = new TemplateBudget(MAX_WORK);
   const options = { strict: true, functions: TASK_FUNCTIONS, budget };
   let length = 0;
-  const check = (what: string, text: string): string => {
+  const check = (field: string, text: string): string => {
     if (!text.includes("{{")) return text;
     length += text.length;
     if (length > MAX_LENGTH) {
-      invalid(`expanding ${what} failed: templates may have ${MAX_LENGTH} characters in all`);
+      invalid(`expanding ${field} failed: templates may have ${MAX_LENGTH} characters in all`);
     }
-    const pieces = parseTemplate(text);
-    const filled = pieces.ok ? executeTemplate(pieces.value, context, options) : pieces;
-    return filled.ok ? filled.value : invalid(`expanding ${what} failed: ${filled.error}`);
+    const parsed = parseTemplate(text);
+    const expanded = parsed.ok ? executeTemplate(parsed.value, context, options) : parsed;
+    return expanded.ok ? expanded.value : invalid(`expanding ${field} failed: ${expanded.error}`);
   };
   checkMounts(container.mounts, check);
   for (const entry of container.env) check("env", entry.slice(entry.indexOf("=") + 1));
@@ -50,7 +50,7 @@ export function validateTemplates(
 
 function checkMounts(
   mounts: readonly Mount[],
-  check: (what: string, text: string) => string,
+  check: (field: string, text: string) => string,
 ): void {
   const targets = new Set<string>();
   for (const mount of mounts) {

@@ -1,6 +1,6 @@
 import type { TableEntry } from "../../gossip/core/local-tables.ts";
 import { isIngress } from "../../manager/allocator/attachments.ts";
-import type { Carriers } from "../../manager/assignment/network-usage.ts";
+import type { NetworkUsage } from "../../manager/assignment/network-usage.ts";
 import {
   describeEndpoint,
   describePeer,
@@ -31,7 +31,7 @@ const PLACES = "overlay_peer_table";
  */
 export function entriesForEngines(
   tx: ReadTx,
-  carriers: Pick<Carriers, "on">,
+  carriers: Pick<NetworkUsage, "on">,
 ): ReadonlyMap<string, readonly TableEntry[]> {
   const nodes = tx.nodes.all();
   const engines = nodes.filter(isDockerEngine);

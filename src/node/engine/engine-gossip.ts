@@ -4,7 +4,7 @@ import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";
 import type { PublishedState } from "../../gossip/publisher.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
-import { Carriers } from "../../manager/assignment/network-usage.ts";
+import { NetworkUsage } from "../../manager/assignment/network-usage.ts";
 import { NodeStatus_State } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
@@ -125,12 +125,12 @@ const CONCERNING: ReadonlySet<string> = new Set(["node", "task", "service", "net
 class PublishedEntries {
   readonly #deps: EngineGossipDeps;
   /** Who is on which network, so that not all tasks are looked at for those that engines carry. */
-  readonly #carriers: Carriers;
+  readonly #carriers: NetworkUsage;
   #known: PublishedState | undefined;
 
   constructor(deps: EngineGossipDeps) {
     this.#deps = deps;
-    this.#carriers = deps.store.view((tx) => new Carriers(tx));
+    this.#carriers = deps.store.view((tx) => new NetworkUsage(tx));
   }
 
   read(): PublishedState {
@@ -149,7 +149,7 @@ class PublishedEntries {
     const { store } = this.#deps;
     return store.onCommit(({ changes }) => {
       store.view((tx) => {
-        for (const change of changes) this.#carriers.turned(change, tx);
+        for (const change of changes) this.#carriers.applyChange(change, tx);
       });
       if (!changes.some(({ kind }) => CONCERNING.has(kind))) return;
       this.#known = undefined;

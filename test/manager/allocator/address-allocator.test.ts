@@ -21,7 +21,7 @@ import {
   heldByNode,
   heldByService,
   heldByTask,
-  type Holding,
+  type HeldAddresses,
 } from "../../../src/manager/allocator/attachments.ts";
 import { Scene, wantedNetwork } from "./scene.ts";
 import { holds } from "../../support/properties.ts";
@@ -40,7 +40,7 @@ function newScene(): Scene {
 
 /** Everything that anybody holds, the slow way. */
 function heldIn(scene: Scene): readonly string[] {
-  const holdings: readonly Holding[] = [
+  const holdings: readonly HeldAddresses[] = [
     ...[...scene.tasks.values()].flatMap(heldByTask),
     ...[...scene.services.values()].flatMap(heldByService),
     ...[...scene.nodes.values()].flatMap(heldByNode),
@@ -183,7 +183,7 @@ test("when everything is gone, everything is free", (t) => {
         NETWORKS.map((id) => scene.book.freeCount(id)),
         before,
       );
-      for (let at = 0; at < 5; at++) t.is(scene.book.usedOn(`n${at}`).size, 0);
+      for (let at = 0; at < 5; at++) t.is(scene.book.networksUsedOn(`n${at}`).size, 0);
     }),
     RUNS,
   );

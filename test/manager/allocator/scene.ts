@@ -1,4 +1,4 @@
-import { AddressBook } from "../../../src/manager/allocator/address-allocator.ts";
+import { AddressAllocator } from "../../../src/manager/allocator/address-allocator.ts";
 import type { AllocationView } from "../../../src/manager/allocator/allocate.ts";
 import { allocateNetwork } from "../../../src/manager/allocator/allocate-network.ts";
 import {
@@ -28,18 +28,18 @@ export class Scene implements AllocationView {
         ),
       ),
   });
-  book: AddressBook;
+  book: AddressAllocator;
 
   constructor() {
     this.book = this.newBook();
   }
 
   /** As a new leader makes one. */
-  newBook(): AddressBook {
+  newBook(): AddressAllocator {
     const all = <T>(objects: ReadonlyMap<string, T>): { all(): readonly T[] } => ({
       all: () => [...objects.values()],
     });
-    return new AddressBook({
+    return new AddressAllocator({
       networks: all(this.networks),
       nodes: all(this.nodes),
       services: all(this.#services),
@@ -51,44 +51,44 @@ export class Scene implements AllocationView {
     const given = allocateNetwork(network, [...this.networks.values()], undefined);
     if (!given.ok) throw new Error(given.error);
     this.networks.set(network.id, given.value);
-    this.book.networkTurned({ before: undefined, after: given.value });
+    this.book.onNetworkChange({ before: undefined, after: given.value });
     return given.value;
   }
 
   putTask(task: Task): void {
     const before = this.tasks.get(task.id);
     this.tasks.set(task.id, task);
-    this.book.taskTurned({ before, after: task });
+    this.book.onTaskChange({ before, after: task });
   }
 
   removeTask(id: string): void {
     const before = this.tasks.get(id);
     this.tasks.delete(id);
-    this.book.taskTurned({ before, after: undefined });
+    this.book.onTaskChange({ before, after: undefined });
   }
 
   putService(service: Service): void {
     const before = this.#services.get(service.id);
     this.#services.set(service.id, service);
-    this.book.serviceTurned({ before, after: service });
+    this.book.onServiceChange({ before, after: service });
   }
 
   removeService(id: string): void {
     const before = this.#services.get(id);
     this.#services.delete(id);
-    this.book.serviceTurned({ before, after: undefined });
+    this.book.onServiceChange({ before, after: undefined });
   }
 
   putNode(node: Node): void {
     const before = this.nodes.get(node.id);
     this.nodes.set(node.id, node);
-    this.book.nodeTurned({ before, after: node });
+    this.book.onNodeChange({ before, after: node });
   }
 
   removeNode(id: string): void {
     const before = this.nodes.get(id);
     this.nodes.delete(id);
-    this.book.nodeTurned({ before, after: undefined });
+    this.book.onNodeChange({ before, after: undefined });
   }
 }
 

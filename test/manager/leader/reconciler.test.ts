@@ -1,5 +1,5 @@
 import test from "ava";
-import { AddressBook } from "../../../src/manager/allocator/address-allocator.ts";
+import { AddressAllocator } from "../../../src/manager/allocator/address-allocator.ts";
 import { runReconciler } from "../../../src/manager/leader/reconciler.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
@@ -21,8 +21,8 @@ test("a reconciler that finds nothing to do lets others have their turn", async 
   await runReconciler(
     {
       name: "idle",
-      all: () => keys,
-      concerns: () => [],
+      allKeys: () => keys,
+      keysFor: () => [],
       reconcile: () => {
         inTurn.push((inTurn.pop() ?? 0) + 1);
         if (++looked === keys.length) ending.abort();
@@ -34,7 +34,7 @@ test("a reconciler that finds nothing to do lets others have their turn", async 
       clock: realClock,
       entropy: new SimEntropy(new Prng(1)),
       log: SILENT_LOG,
-      book: store.view((tx) => new AddressBook(tx)),
+      allocator: store.view((tx) => new AddressAllocator(tx)),
     },
     ending.signal,
   );

@@ -1,16 +1,16 @@
 import test from "ava";
-import { DirtySet } from "../../../src/manager/leader/work-queue.ts";
+import { WorkQueue } from "../../../src/manager/leader/work-queue.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
-function scene(): { readonly dirty: DirtySet<string>; readonly sim: Simulation } {
+function scene(): { readonly dirty: WorkQueue<string>; readonly sim: Simulation } {
   const sim = new Simulation(1);
-  return { dirty: new DirtySet<string>(sim.process("m").clock), sim };
+  return { dirty: new WorkQueue<string>(sim.process("m").clock), sim };
 }
 
 test("DirtySet: a key that rests is taken once the rest is over, if it was marked", async (t) => {
   const { dirty, sim } = scene();
-  dirty.rest("a", 100);
-  dirty.rest("b", 100);
+  dirty.throttle("a", 100);
+  dirty.throttle("b", 100);
   dirty.add("a");
   dirty.add("c");
   t.deepEqual(dirty.take(9), ["c"]);
@@ -23,9 +23,9 @@ test("DirtySet: a key that rests is taken once the rest is over, if it was marke
 test("DirtySet: a key that was marked before its rest is taken after it", async (t) => {
   const { dirty, sim } = scene();
   dirty.add("a");
-  dirty.rest("a", 100);
+  dirty.throttle("a", 100);
   t.deepEqual(dirty.take(9), []);
-  dirty.rest("a", 200);
+  dirty.throttle("a", 200);
   await sim.advance(150);
   t.deepEqual(dirty.take(9), []);
   await sim.advance(100);
@@ -34,13 +34,13 @@ test("DirtySet: a key that was marked before its rest is taken after it", async 
 
 test("DirtySet: a later look waits for the rest, and closing ends both", async (t) => {
   const { dirty, sim } = scene();
-  dirty.rest("a", 100);
+  dirty.throttle("a", 100);
   dirty.addAfter("a", 10);
   await sim.advance(50);
   t.deepEqual(dirty.take(9), []);
   await sim.advance(100);
   t.deepEqual(dirty.take(9), ["a"]);
-  dirty.rest("a", 100);
+  dirty.throttle("a", 100);
   dirty.add("a");
   dirty.close();
   await sim.advance(200);

@@ -16,7 +16,7 @@ import {
   type Service,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { findMisfits } from "../../../src/manager/orchestrator/enforce.ts";
+import { findNoncompliantTasks } from "../../../src/manager/orchestrator/enforce.ts";
 import { node } from "../../support/build.ts";
 import { service, task } from "./tasks.ts";
 
@@ -27,7 +27,7 @@ const reserving = (cpus: number): ReturnType<typeof makeTaskSpec> =>
 const constrained = (constraint: string): ReturnType<typeof makeTaskSpec> =>
   makeTaskSpec({ placement: makePlacement({ constraints: [constraint] }) });
 const misfits = (one: Node, tasks: readonly Task[], its?: Service): string =>
-  findMisfits(one, tasks, () => its)
+  findNoncompliantTasks(one, tasks, () => its)
     .map(({ id }) => id)
     .join(" ");
 

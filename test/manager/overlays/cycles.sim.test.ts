@@ -1,5 +1,5 @@
 import test from "ava";
-import { AddressBook } from "../../../src/manager/allocator/address-allocator.ts";
+import { AddressAllocator } from "../../../src/manager/allocator/address-allocator.ts";
 import { LeadingOverlays } from "../../../src/manager/overlays/leading-overlays.ts";
 import {
   NodeStatus_State,
@@ -51,7 +51,7 @@ class Carrier {
     const watching = overlays.watch(nodeId, new AbortController().signal);
     for await (const change of watching) {
       this.#take(change);
-      overlays.applied(nodeId, change.version);
+      overlays.onApplied(nodeId, change.version);
     }
   }
 
@@ -163,7 +163,7 @@ async function settle({ cluster, carriers }: Scene): Promise<unknown> {
   await cluster.sim.advance(60_000);
   await cluster.runsUntil("web", FEW);
   const free = cluster.store.view((tx) => {
-    const book = new AddressBook(tx);
+    const book = new AddressAllocator(tx);
     return ["mesh", "back"].map((id) => book.freeCount(id));
   });
   return { free, nodes: carriers.map(({ footprint }) => footprint) };

@@ -49,7 +49,7 @@ class Listener {
     for await (const change of overlays.watch(nodeId, this.#leaving.signal)) {
       this.changes.push(change);
       this.tables.apply(change);
-      if (this.answers) overlays.applied(nodeId, change.version);
+      if (this.answers) overlays.onApplied(nodeId, change.version);
     }
   }
 
@@ -231,7 +231,7 @@ test.serial("a task's stop is held until every node that watches has let go of i
   const gone = cluster.tasks("a").find(({ desiredState }) => desiredState > 512)!;
   t.true(overlays.isHeld(gone.id));
   t.is(first.serving.length, 2);
-  overlays.applied("n2", second.changes.at(-1)!.version);
+  overlays.onApplied("n2", second.changes.at(-1)!.version);
   t.false(overlays.isHeld(gone.id));
   t.deepEqual(released, [gone.id]);
 
@@ -270,8 +270,8 @@ test.serial(
       ok: true,
       detail: "MTU 1450",
     });
-    overlays.checked("n1", asked!.id, [fine]);
-    overlays.checked("stranger", asked!.id, [fine]);
+    overlays.onChecked("n1", asked!.id, [fine]);
+    overlays.onChecked("stranger", asked!.id, [fine]);
     await cluster.sim.advance(10_000);
 
     const { nodes } = await checking;

@@ -1,5 +1,5 @@
 import test from "ava";
-import { MAX_OF_NODE } from "../../../src/manager/passages/leading-passages.ts";
+import { MAX_PASSAGES_PER_NODE } from "../../../src/manager/passages/leading-passages.ts";
 import {
   NodeRole,
   NodeStatus_State,
@@ -228,7 +228,8 @@ test("a node that hangs is given up on", async (t) => {
 test("there are only so many passages to a node at once", async (t) => {
   const scene = await sceneWith(ECHO);
   const open = [];
-  for (let at = 0; at < MAX_OF_NODE; at++) open.push(await scene.open({ container: "web.1.t1" }));
+  for (let at = 0; at < MAX_PASSAGES_PER_NODE; at++)
+    open.push(await scene.open({ container: "web.1.t1" }));
   await t.throwsAsync(scene.open({ container: "web.1.t1" }), {
     code: "resourceExhausted",
     message: /Too many requests/,

@@ -1,5 +1,5 @@
 import test from "ava";
-import { whyNotListening } from "../../../src/manager/passages/refusals.ts";
+import { notListeningError } from "../../../src/manager/passages/refusals.ts";
 import {
   makeEngineDescription,
   makeNode,
@@ -45,6 +45,6 @@ test("a host whose owner lets no manager at its containers says so, and does not
   t.is(openContainers("process", open, process), undefined);
 
   const description = makeNodeDescription({ engine: makeEngineDescription({ labels }) });
-  const { message } = whyNotListening(makeTask(), "c", makeNode({ description }));
+  const { message } = notListeningError(makeTask(), "c", makeNode({ description }));
   t.regex(message, /--no-remote-containers: connect to that host/);
 });

@@ -23,7 +23,7 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { VXLAN_IDS_OPTION } from "../../../src/model/overlay-options.ts";
-import { Carriers } from "../../../src/manager/assignment/network-usage.ts";
+import { NetworkUsage } from "../../../src/manager/assignment/network-usage.ts";
 import { entriesForEngines } from "../../../src/node/engine/engine-entries.ts";
 import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";
 import {
@@ -90,7 +90,7 @@ async function entries(nodes: readonly Node[], tasks: readonly Task[]) {
     for (const each of nodes) tx.create("node", each);
     for (const each of tasks) tx.create("task", each);
   });
-  return [...store.view((tx) => entriesForEngines(tx, new Carriers(tx)))].map(
+  return [...store.view((tx) => entriesForEngines(tx, new NetworkUsage(tx)))].map(
     ([networkId, rows]) => [
       networkId,
       ...rows.map(({ table, key, value }) => {

@@ -19,7 +19,7 @@ export function serviceStatus(
     iteration === undefined
       ? tasks
       : tasks.filter((task) => (task.jobIteration?.index ?? 0) === iteration);
-  const count = (meets: (task: Task) => boolean): number => current.filter(meets).length;
+  const count = (predicate: (task: Task) => boolean): number => current.filter(predicate).length;
   const { replicated, replicatedJob, global, globalJob } = service?.spec ?? {};
   return makeListServiceStatusesResponse_ServiceStatus({
     serviceId,

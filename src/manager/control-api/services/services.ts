@@ -38,17 +38,17 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
   return [
     ...createRoutes(deps),
     serve(ControlService.GetService, async ({ serviceId, insertDefaults }) => {
-      const service = stored(deps, serviceId);
-      const shown =
+      const service = getService(deps, serviceId);
+      const result =
         insertDefaults && service.spec ? { ...service, spec: withDefaults(service.spec) } : service;
-      return makeGetServiceResponse({ service: shown });
+      return makeGetServiceResponse({ service: result });
     }),
     serve(ControlService.UpdateService, async (request) => {
       const { serviceId, spec } = request;
       validateServiceSpec(spec);
       await store.update((tx) => {
         const service = tx.services.get(serviceId) ?? notFound("service", serviceId);
-        checkUnchangeable(service, spec);
+        checkImmutableFields(service, spec);
         const next = nextService(service, { ...request, spec }, deps.clock.wallMs());
         if (!deepEqual(next.spec?.endpoint, service.spec?.endpoint)) {
           checkPorts(tx, serviceId, next.spec?.endpoint);
@@ -56,13 +56,13 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
         checkReferences(tx, next.spec?.task);
         if (next.spec) checkTaskCount(tx, next.spec, service.spec);
         if (next.spec && changesNetworks(service.spec, next.spec)) checkNetworks(tx, next.spec);
-        if (!isOfSpec(service, request.serviceVersion)) {
+        if (!hasSeenCurrentSpec(service, request.serviceVersion)) {
           checkVersion(request.serviceVersion, service.meta);
         }
         checkSize(next);
         tx.update("service", next);
       });
-      return makeUpdateServiceResponse({ service: stored(deps, serviceId) });
+      return makeUpdateServiceResponse({ service: getService(deps, serviceId) });
     }),
     serve(ControlService.RemoveService, async ({ serviceId }) => {
       await store.update((tx) => {
@@ -122,12 +122,12 @@ function createRoutes(deps: ControlDeps): readonly Route[] {
         tx.create("service", service);
         return service.id;
       });
-      return makeCreateServiceResponse({ service: stored(deps, created) });
+      return makeCreateServiceResponse({ service: getService(deps, created) });
     }),
   ];
 }
 
-function stored({ store }: ControlDeps, id: string): Service {
+function getService({ store }: ControlDeps, id: string): Service {
   return store.view((tx) => tx.services.get(id)) ?? notFound("service", id);
 }
 
@@ -142,15 +142,15 @@ function runtimeOf(spec: ServiceSpec | undefined): string {
  * that a second change fails while the first is carried out. After a rollback a version says nothing of
  * the spec's age.
  */
-function isOfSpec(
+function hasSeenCurrentSpec(
   { meta, specVersion, previousSpecVersion, updateStatus }: Service,
   version: { readonly index: number } | undefined,
 ): boolean {
-  const [asked, last] = [version?.index ?? 0, meta?.version?.index ?? 0];
+  const [callerIndex, last] = [version?.index ?? 0, meta?.version?.index ?? 0];
   const spec = specVersion?.index ?? 0;
   const isRolledBack =
     spec < (previousSpecVersion?.index ?? 0) || ROLLBACK_STATES.has(updateStatus?.state);
-  return !isRolledBack && spec < asked && asked <= last;
+  return !isRolledBack && spec < callerIndex && callerIndex <= last;
 }
 
 const ROLLBACK_STATES: ReadonlySet<UpdateStatus_UpdateState | undefined> = new Set([
@@ -165,7 +165,7 @@ function removeService(tx: WriteTx, id: string): void {
   tx.remove("service", id);
 }
 
-function checkUnchangeable({ spec: old }: Service, spec: ServiceSpec): void {
+function checkImmutableFields({ spec: old }: Service, spec: ServiceSpec): void {
   if (!old) return;
   // Moving to the task's networks is a change of both.
   const moved = !deepEqual(old.task?.networks ?? [], spec.task?.networks ?? []);
@@ -199,7 +199,7 @@ function nextService(
   const next =
     rollback === UpdateServiceRequest_Rollback.PREVIOUS
       ? rolledBack(service, nowMs)
-      : changed(service, spec);
+      : withNewSpec(service, spec);
   if (!jobStatus) return next;
   const iteration = (jobStatus.jobIteration?.index ?? 0) + 1;
   return {
@@ -215,7 +215,7 @@ function nextService(
  * The version that the service had becomes that of its new spec: tasks that carry another one are
  * looked at. Source: swarmkit manager/controlapi.
  */
-function changed(service: Service, spec: ServiceSpec): Service {
+function withNewSpec(service: Service, spec: ServiceSpec): Service {
   return {
     ...service,
     spec,

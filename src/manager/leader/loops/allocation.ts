@@ -5,7 +5,7 @@ import { allocateNetwork } from "../../allocator/allocate-network.ts";
 import { isIngress, isNodeLocal, needsIngress, networksOf } from "../../allocator/attachments.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { Change, ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
-import { allocatedService, allocatedTask } from "../allocate-objects.ts";
+import { tryAllocateService, tryAllocateTask } from "../allocate-objects.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
@@ -14,10 +14,10 @@ import { WaitingKeys } from "../waiting-keys.ts";
 const IDLE_MS = 5000;
 
 /** So many of those that wait are looked at for each thing that becomes free. */
-const TRIED_AT_ONCE = 4;
+const RETRY_BATCH_SIZE = 4;
 
 /** What services wait for that found no free port. */
-const PORTS = "ports";
+const PORTS_RESOURCE = "ports";
 
 /**
  * Networks, services, nodes and new tasks get addresses, ports and whatever else they need before a
@@ -29,28 +29,29 @@ export function allocation(deps: LoopDeps): Reconciler {
   return {
     name: "allocation",
 
-    *all(tx) {
+    *allKeys(tx) {
       for (const network of tx.networks.all())
         if (isUnallocated(network)) yield keyOf("network", network);
       for (const service of tx.services.all()) {
-        if (!isServiceAllocated(service, deps.book)) yield keyOf("service", service);
+        if (!isServiceAllocated(service, deps.allocator)) yield keyOf("service", service);
       }
-      for (const node of tx.nodes.all()) if (isUnsettled(node, deps)) yield keyOf("node", node);
+      for (const node of tx.nodes.all())
+        if (hasOutdatedAttachments(node, deps)) yield keyOf("node", node);
       for (const task of tx.tasks.all()) if (isNew(task)) yield keyOf("task", task);
     },
 
-    *concerns(change, tx) {
+    *keysFor(change, tx) {
       yield* ownKeys(change, deps);
-      yield* keysAround(change, tx, deps);
-      yield* freedBy(change, waiting);
+      yield* dependentKeys(change, tx, deps);
+      yield* unblockedKeys(change, waiting);
     },
 
     reconcile(tx, key) {
       const [kind, id = ""] = key.split("/");
-      if (kind === "network") giveToNetwork(tx, deps, id);
-      if (kind === "service") giveToService(tx, deps, id, waiting);
-      if (kind === "task") giveToTask(tx, deps, id, waiting);
-      return kind === "node" ? giveToNode(tx, deps, id, idleSinceMs) : undefined;
+      if (kind === "network") reconcileNetwork(tx, deps, id);
+      if (kind === "service") reconcileService(tx, deps, id, waiting);
+      if (kind === "task") reconcileTask(tx, deps, id, waiting);
+      return kind === "node" ? reconcileNode(tx, deps, id, idleSinceMs) : undefined;
     },
   };
 }
@@ -70,10 +71,10 @@ function isUnallocated(network: Network): boolean {
 }
 
 /** The node lacks an address on a network that it carries, or has one that it does not need. */
-function isUnsettled(node: Node, { book }: LoopDeps): boolean {
-  const used = book.usedOn(node.id);
+function hasOutdatedAttachments(node: Node, { allocator }: LoopDeps): boolean {
+  const used = allocator.networksUsedOn(node.id);
   const attached = new Set(node.attachments.map(({ network }) => network?.id ?? ""));
-  const { ingressId } = book;
+  const { ingressId } = allocator;
   const missing = [...used].some((id) => !attached.has(id));
   if (missing || (ingressId !== undefined && !attached.has(ingressId))) return true;
   return [...attached].some((id) => id !== ingressId && !used.has(id));
@@ -84,22 +85,23 @@ function* ownKeys(change: Change, deps: LoopDeps): Iterable<string> {
   if (change.action === "remove") return;
   if (change.kind === "network" && isUnallocated(change.object))
     yield keyOf("network", change.object);
-  if (change.kind === "service" && !isServiceAllocated(change.object, deps.book)) {
+  if (change.kind === "service" && !isServiceAllocated(change.object, deps.allocator)) {
     yield keyOf("service", change.object);
   }
-  if (change.kind === "node" && isUnsettled(change.object, deps))
+  if (change.kind === "node" && hasOutdatedAttachments(change.object, deps))
     yield keyOf("node", change.object);
   if (change.kind === "task" && isNew(change.object)) yield keyOf("task", change.object);
 }
 
 /** What changed makes others need something, or need it no more. */
-function* keysAround(change: Change, tx: ReadTx, deps: LoopDeps): Iterable<string> {
+function* dependentKeys(change: Change, tx: ReadTx, deps: LoopDeps): Iterable<string> {
   if (change.kind === "task" && change.object.networks.length > 0) {
-    const node = movesNode(change) ? tx.nodes.get(change.object.nodeId) : undefined;
-    if (node && isUnsettled(node, deps)) yield keyOf("node", node);
+    const node = affectsNodeNetworks(change) ? tx.nodes.get(change.object.nodeId) : undefined;
+    if (node && hasOutdatedAttachments(node, deps)) yield keyOf("node", node);
   }
   if (change.kind !== "network" || change.action === "update") return;
-  for (const node of tx.nodes.all()) if (isUnsettled(node, deps)) yield keyOf("node", node);
+  for (const node of tx.nodes.all())
+    if (hasOutdatedAttachments(node, deps)) yield keyOf("node", node);
   if (!isIngress(change.object)) return;
   for (const service of tx.services.all()) {
     if (needsIngress(service.spec?.endpoint)) yield keyOf("service", service);
@@ -107,7 +109,7 @@ function* keysAround(change: Change, tx: ReadTx, deps: LoopDeps): Iterable<strin
 }
 
 /** The task came to its node, or onto networks there, or is over. */
-function movesNode(change: ChangeOf<"task">): boolean {
+function affectsNodeNetworks(change: ChangeOf<"task">): boolean {
   if (change.action !== "update") return true;
   const { object: task, previous } = change;
   if (task.nodeId !== previous.nodeId) return true;
@@ -117,12 +119,12 @@ function movesNode(change: ChangeOf<"task">): boolean {
 }
 
 /** Those that may now get what they wait for. */
-function* freedBy(change: Change, waiting: WaitingKeys): Iterable<string> {
+function* unblockedKeys(change: Change, waiting: WaitingKeys): Iterable<string> {
   switch (change.kind) {
     case "task": {
-      if (change.action === "create" || !movesNode(change)) return;
+      if (change.action === "create" || !affectsNodeNetworks(change)) return;
       const { networks } = change.action === "update" ? change.previous : change.object;
-      for (const { network } of networks) yield* waiting.next(network?.id ?? "", TRIED_AT_ONCE);
+      for (const { network } of networks) yield* waiting.next(network?.id ?? "", RETRY_BATCH_SIZE);
       return;
     }
     case "service": {
@@ -130,9 +132,9 @@ function* freedBy(change: Change, waiting: WaitingKeys): Iterable<string> {
       yield* waiting.next(keyOf("service", change.object), Infinity);
       const before = change.action === "update" ? change.previous : change.object;
       if (change.action === "update" && before.endpoint === change.object.endpoint) return;
-      yield* waiting.next(PORTS, TRIED_AT_ONCE);
+      yield* waiting.next(PORTS_RESOURCE, RETRY_BATCH_SIZE);
       for (const { networkId } of before.endpoint?.virtualIps ?? []) {
-        yield* waiting.next(networkId, TRIED_AT_ONCE);
+        yield* waiting.next(networkId, RETRY_BATCH_SIZE);
       }
       return;
     }
@@ -141,7 +143,7 @@ function* freedBy(change: Change, waiting: WaitingKeys): Iterable<string> {
       const before = change.action === "update" ? change.previous : change.object;
       if (change.action === "update" && before.attachments === change.object.attachments) return;
       for (const { network } of before.attachments) {
-        yield* waiting.next(network?.id ?? "", TRIED_AT_ONCE);
+        yield* waiting.next(network?.id ?? "", RETRY_BATCH_SIZE);
       }
       return;
     }
@@ -153,26 +155,31 @@ function* freedBy(change: Change, waiting: WaitingKeys): Iterable<string> {
   }
 }
 
-function giveToNetwork(tx: WriteTx, { log }: LoopDeps, id: string): void {
+function reconcileNetwork(tx: WriteTx, { log }: LoopDeps, id: string): void {
   const network = tx.networks.get(id);
   if (!network || !isUnallocated(network)) return;
-  const given = allocateNetwork(network, tx.networks.all(), tx.clusters.all()[0], tx.nodes.all());
-  if (given.ok) tx.update("network", given.value);
-  else log.warn("a network got no subnet", { reason: `${id}: ${given.error}` });
+  const result = allocateNetwork(network, tx.networks.all(), tx.clusters.all()[0], tx.nodes.all());
+  if (result.ok) tx.update("network", result.value);
+  else log.warn("a network got no subnet", { reason: `${id}: ${result.error}` });
 }
 
-function giveToService(tx: WriteTx, { book }: LoopDeps, id: string, waiting: WaitingKeys): void {
+function reconcileService(
+  tx: WriteTx,
+  { allocator }: LoopDeps,
+  id: string,
+  waiting: WaitingKeys,
+): void {
   const key = keyOf("service", { id });
   waiting.delete(key);
-  const service = allocatedService(tx, book, id);
-  if (!service || isServiceAllocated(service, book)) return;
+  const service = tryAllocateService(tx, allocator, id);
+  if (!service || isServiceAllocated(service, allocator)) return;
   const targets = networksOf(service.spec).map(({ target }) => target);
-  waiting.add(key, [PORTS, book.ingressId ?? "", ...targets]);
+  waiting.add(key, [PORTS_RESOURCE, allocator.ingressId ?? "", ...targets]);
 }
 
-function giveToTask(
+function reconcileTask(
   tx: WriteTx,
-  { book, clock }: LoopDeps,
+  { allocator, clock }: LoopDeps,
   id: string,
   waiting: WaitingKeys,
 ): void {
@@ -180,37 +187,43 @@ function giveToTask(
   waiting.delete(key);
   const task = tx.tasks.get(id);
   if (!task || !isNew(task)) return;
-  const service = allocatedService(tx, book, task.serviceId);
-  const next = allocatedTask(tx, book, task, service, timestampOf(clock.wallMs()));
+  const service = tryAllocateService(tx, allocator, task.serviceId);
+  const next = tryAllocateTask(tx, allocator, task, service, timestampOf(clock.wallMs()));
   if (next !== task) tx.update("task", next);
   if (stateOf(next) !== TaskState.NEW) return;
-  const own = task.spec?.networks ?? [];
-  const targets = (own.length > 0 ? own : networksOf(service?.spec)).map(({ target }) => target);
-  waiting.add(key, [keyOf("service", { id: task.serviceId }), book.ingressId ?? "", ...targets]);
+  const taskNetworks = task.spec?.networks ?? [];
+  const targets = (taskNetworks.length > 0 ? taskNetworks : networksOf(service?.spec)).map(
+    ({ target }) => target,
+  );
+  waiting.add(key, [
+    keyOf("service", { id: task.serviceId }),
+    allocator.ingressId ?? "",
+    ...targets,
+  ]);
 }
 
-function giveToNode(
+function reconcileNode(
   tx: WriteTx,
-  { book, clock, log }: LoopDeps,
+  { allocator, clock, log }: LoopDeps,
   id: string,
   idleSinceMs: Map<string, number>,
 ): number | undefined {
   const node = tx.nodes.get(id);
   if (!node) return undefined;
   const nowMs = clock.monotonicMs();
-  let lookAgainInMs: number | undefined;
-  const keeps = (networkId: string): boolean => {
-    const idle = `${id}/${networkId}`;
-    const sinceMs = idleSinceMs.get(idle) ?? nowMs;
-    const restMs = sinceMs + IDLE_MS - nowMs;
-    if (restMs <= 0) return !idleSinceMs.delete(idle);
-    idleSinceMs.set(idle, sinceMs);
-    lookAgainInMs = Math.min(lookAgainInMs ?? restMs, restMs);
+  let requeueAfterMs: number | undefined;
+  const shouldKeep = (networkId: string): boolean => {
+    const idleKey = `${id}/${networkId}`;
+    const sinceMs = idleSinceMs.get(idleKey) ?? nowMs;
+    const remainingMs = sinceMs + IDLE_MS - nowMs;
+    if (remainingMs <= 0) return !idleSinceMs.delete(idleKey);
+    idleSinceMs.set(idleKey, sinceMs);
+    requeueAfterMs = Math.min(requeueAfterMs ?? remainingMs, remainingMs);
     return true;
   };
-  for (const used of book.usedOn(id)) idleSinceMs.delete(`${id}/${used}`);
-  const given = allocateNode(node, book, tx, keeps);
-  if (given.node !== node) tx.update("node", given.node);
-  for (const reason of given.faults) log.warn("a node got no address", { nodeId: id, reason });
-  return lookAgainInMs;
+  for (const used of allocator.networksUsedOn(id)) idleSinceMs.delete(`${id}/${used}`);
+  const result = allocateNode(node, allocator, tx, shouldKeep);
+  if (result.node !== node) tx.update("node", result.node);
+  for (const reason of result.faults) log.warn("a node got no address", { nodeId: id, reason });
+  return requeueAfterMs;
 }

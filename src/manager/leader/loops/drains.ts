@@ -6,24 +6,24 @@ import {
 } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { departureCause } from "../../orchestrator/explain/cause.ts";
-import { decideDrain } from "../../orchestrator/drain.ts";
+import { nextDrainStep } from "../../orchestrator/drain.ts";
 import { availabilityOf } from "../../orchestrator/node-fitness.ts";
 import { byAge, isWanted } from "../../orchestrator/task-order.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { askToStop, createTask } from "../task-writes.ts";
+import { requestStop, createTask } from "../task-writes.ts";
 
 /** Tasks of start-first services leave a drained node only once others run in their place. */
 export function drains(deps: LoopDeps): Reconciler {
   return {
     name: "drains",
 
-    *all(tx) {
-      for (const task of tx.tasks.all()) if (mayHaveToLeave(tx, task)) yield task.id;
+    *allKeys(tx) {
+      for (const task of tx.tasks.all()) if (isOnDrainedNode(tx, task)) yield task.id;
     },
 
-    concerns(change, tx) {
+    keysFor(change, tx) {
       if (change.kind === "node") {
         if (change.action !== "update" || !availabilityChanged(change)) return [];
         return tx.tasks.onNode(change.object.id).flatMap(({ id, slot }) => (slot > 0 ? [id] : []));
@@ -33,7 +33,7 @@ export function drains(deps: LoopDeps): Reconciler {
       const older = tx.tasks
         .inSlot(task.serviceId, task.slot)
         .filter((other) => isWanted(other) && byAge(other, task) < 0);
-      return [...older, ...(mayHaveToLeave(tx, task) ? [task] : [])].map(({ id }) => id);
+      return [...older, ...(isOnDrainedNode(tx, task) ? [task] : [])].map(({ id }) => id);
     },
 
     reconcile(tx, taskId) {
@@ -44,7 +44,7 @@ export function drains(deps: LoopDeps): Reconciler {
   };
 }
 
-function mayHaveToLeave(tx: ReadTx, task: Task): boolean {
+function isOnDrainedNode(tx: ReadTx, task: Task): boolean {
   if (!isWanted(task) || task.slot === 0 || task.serviceId === "") return false;
   const node = tx.nodes.get(task.nodeId);
   return node !== undefined && availabilityOf(node) === NodeSpec_Availability.DRAIN;
@@ -60,21 +60,21 @@ function availabilityChanged(change: {
 function drain(tx: WriteTx, deps: LoopDeps, service: Service, task: Task): number | undefined {
   const node = tx.nodes.get(task.nodeId);
   const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
-  const step = decideDrain({ service, task, slotTasks, node, nowMs: deps.clock.wallMs() });
+  const step = nextDrainStep({ service, task, slotTasks, node, nowMs: deps.clock.wallMs() });
   switch (step.kind) {
     case "none":
       return undefined;
     case "wait":
       return step.inMs;
-    case "relieve": {
-      const because = `task ${task.id} has to move: ${departureCause(tx, task)}`;
-      const place = { slot: task.slot, nodeId: "" };
-      createTask(tx, deps, service, place, TaskState.RUNNING, because);
+    case "createReplacement": {
+      const reason = `task ${task.id} has to move: ${departureCause(tx, task)}`;
+      const target = { slot: task.slot, nodeId: "" };
+      createTask(tx, deps, service, target, TaskState.RUNNING, reason);
       return undefined; // Its creation brings us back.
     }
     case "stop": {
       const surplus = tx.tasks.get(step.taskId);
-      if (surplus) askToStop(tx, deps, surplus, TaskState.SHUTDOWN, step.because);
+      if (surplus) requestStop(tx, deps, surplus, TaskState.SHUTDOWN, step.because);
       return undefined;
     }
     default:

@@ -1,6 +1,6 @@
 import { TaskState, makeTaskStatus } from "../../../model/generated/types.ts";
 import { timestampOf } from "../../../model/time.ts";
-import { findMisfits } from "../../orchestrator/enforce.ts";
+import { findNoncompliantTasks } from "../../orchestrator/enforce.ts";
 import { ENFORCER_MESSAGE } from "../../orchestrator/restart.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
@@ -13,24 +13,26 @@ export function enforcement({ clock }: LoopDeps): Reconciler {
   return {
     name: "enforcement",
 
-    all: (tx) => tx.nodes.all().map(({ id }) => id),
+    allKeys: (tx) => tx.nodes.all().map(({ id }) => id),
 
-    concerns(change) {
+    keysFor(change) {
       if (change.kind !== "node" || change.action !== "update") return [];
       const { object: after, previous: before } = change;
-      const alike =
+      const isUnchanged =
         after.spec === before.spec &&
         after.description === before.description &&
         after.role === before.role &&
         after.status?.addr === before.status?.addr;
-      return alike ? [] : [after.id];
+      return isUnchanged ? [] : [after.id];
     },
 
     reconcile(tx, nodeId) {
       const node = tx.nodes.get(nodeId);
       if (!node) return undefined;
-      const misfits = findMisfits(node, tx.tasks.onNode(nodeId), (id) => tx.services.get(id));
-      for (const task of misfits.slice(0, MAX_WRITES)) {
+      const noncompliant = findNoncompliantTasks(node, tx.tasks.onNode(nodeId), (id) =>
+        tx.services.get(id),
+      );
+      for (const task of noncompliant.slice(0, MAX_WRITES)) {
         tx.update("task", {
           ...task,
           status: makeTaskStatus({
@@ -42,7 +44,7 @@ export function enforcement({ clock }: LoopDeps): Reconciler {
           }),
         });
       }
-      return misfits.length > MAX_WRITES ? 0 : undefined;
+      return noncompliant.length > MAX_WRITES ? 0 : undefined;
     },
   };
 }

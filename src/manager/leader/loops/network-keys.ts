@@ -13,7 +13,7 @@ import type { Reconciler } from "../reconciler.ts";
 const SUBSYSTEMS = ["networking:gossip", "networking:ipsec"];
 const KEY_BYTES = 16;
 /** The one before, the one in use, and the one that comes next. */
-const KEYS_EACH = 3;
+const KEYS_PER_SUBSYSTEM = 3;
 const ROTATION_MS = 12 * 3_600_000;
 
 /** The cluster has network keys, and new ones from time to time. */
@@ -22,16 +22,16 @@ export function networkKeys({ clock, entropy }: LoopDeps): Reconciler {
   return {
     name: "network keys",
 
-    all: (tx) => tx.clusters.all().map(({ id }) => id),
+    allKeys: (tx) => tx.clusters.all().map(({ id }) => id),
 
-    concerns: (change) =>
+    keysFor: (change) =>
       change.kind === "cluster" && change.action === "create" ? [change.object.id] : [],
 
     reconcile(tx, id) {
       const cluster = tx.clusters.get(id);
       if (!cluster) return undefined;
       const isDue = clock.monotonicMs() >= rotateAtMs;
-      const count = cluster.networkBootstrapKeys.length === 0 ? KEYS_EACH : isDue ? 1 : 0;
+      const count = cluster.networkBootstrapKeys.length === 0 ? KEYS_PER_SUBSYSTEM : isDue ? 1 : 0;
       if (count > 0) {
         rotateAtMs = clock.monotonicMs() + ROTATION_MS;
         tx.update(
@@ -45,19 +45,23 @@ export function networkKeys({ clock, entropy }: LoopDeps): Reconciler {
 }
 
 /** The cluster with so many new keys for each purpose; the oldest go. */
-export function withNewKeys(cluster: Cluster, count: number, draw: () => Uint8Array): Cluster {
+export function withNewKeys(
+  cluster: Cluster,
+  count: number,
+  generateKey: () => Uint8Array,
+): Cluster {
   let clock = cluster.encryptionKeyLamportClock;
   const keys = SUBSYSTEMS.flatMap((subsystem) => {
-    const known = cluster.networkBootstrapKeys.filter((key) => key.subsystem === subsystem);
+    const existing = cluster.networkBootstrapKeys.filter((key) => key.subsystem === subsystem);
     const fresh = Array.from({ length: count }, () =>
       makeEncryptionKey({
         subsystem,
         algorithm: EncryptionKey_Algorithm.AES_128_GCM,
-        key: draw(),
+        key: generateKey(),
         lamportTime: ++clock,
       }),
     );
-    return [...known.sort(byTime), ...fresh].slice(-KEYS_EACH);
+    return [...existing.sort(byTime), ...fresh].slice(-KEYS_PER_SUBSYSTEM);
   });
   return { ...cluster, networkBootstrapKeys: keys, encryptionKeyLamportClock: clock };
 }

@@ -14,11 +14,11 @@ export function orphans({ clock }: LoopDeps): Reconciler {
   return {
     name: "orphans",
 
-    *all(tx) {
+    *allKeys(tx) {
       for (const task of tx.tasks.all()) if (isOrphan(task, tx)) yield task.nodeId;
     },
 
-    concerns(change, tx) {
+    keysFor(change, tx) {
       if (change.action === "remove") return change.kind === "node" ? [change.object.id] : [];
       return change.kind === "task" && isOrphan(change.object, tx) ? [change.object.nodeId] : [];
     },

@@ -1,33 +1,38 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import { departureCause, successionCause } from "../../orchestrator/explain/cause.ts";
+import { departureCause, replacementCause } from "../../orchestrator/explain/cause.ts";
 import { leavesGracefully } from "../../orchestrator/drain.ts";
-import { finalState, isAccomplished, isJob, isPerNode } from "../../orchestrator/mode.ts";
-import { mustLeave } from "../../orchestrator/node-fitness.ts";
+import { finalState, isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
+import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { decideRestart, endedEarly, startInMs } from "../../orchestrator/restart.ts";
 import { isOfIteration, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
-import { tasksInPlaceOf } from "../../orchestrator/explain/cluster-view.ts";
-import { allocatedService } from "../allocate-objects.ts";
+import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
+import { tryAllocateService } from "../allocate-objects.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { askToStop, createTask } from "../task-writes.ts";
+import { requestStop, createTask } from "../task-writes.ts";
 
 /** A task that ended, or whose node is down, gone or drained, is replaced as its policy says. */
-export function restarts(deps: LoopDeps): Reconciler {
+export function replacements(deps: LoopDeps): Reconciler {
   return {
     name: "restarts",
 
-    all: (tx) => tx.tasks.all().flatMap((task) => (needsLook(task, tx) ? [task.id] : [])),
+    allKeys: (tx) =>
+      tx.tasks.all().flatMap((task) => (mayNeedReplacement(task, tx) ? [task.id] : [])),
 
-    concerns(change, tx) {
+    keysFor(change, tx) {
       if (change.kind === "task") {
-        return change.action !== "remove" && needsLook(change.object, tx) ? [change.object.id] : [];
+        return change.action !== "remove" && mayNeedReplacement(change.object, tx)
+          ? [change.object.id]
+          : [];
       }
       if (change.kind !== "node") return [];
       const { action, object: node } = change;
-      if (action !== "remove" && !mustLeave(node)) return [];
-      return tx.tasks.onNode(node.id).flatMap((task) => (needsLook(task, tx) ? [task.id] : []));
+      if (action !== "remove" && !isInvalidNode(node)) return [];
+      return tx.tasks
+        .onNode(node.id)
+        .flatMap((task) => (mayNeedReplacement(task, tx) ? [task.id] : []));
     },
 
     reconcile(tx, taskId) {
@@ -38,37 +43,37 @@ export function restarts(deps: LoopDeps): Reconciler {
   };
 }
 
-function needsLook(task: Task, tx: ReadTx): boolean {
-  if (!isWanted(task) || task.serviceId === "" || isAccomplished(task)) return false;
+function mayNeedReplacement(task: Task, tx: ReadTx): boolean {
+  if (!isWanted(task) || task.serviceId === "" || isCompletedJobTask(task)) return false;
   if (isTerminal(stateOf(task))) return !endedEarly(task);
-  return task.nodeId !== "" && mustLeave(tx.nodes.get(task.nodeId));
+  return task.nodeId !== "" && isInvalidNode(tx.nodes.get(task.nodeId));
 }
 
 function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
-  const service = allocatedService(tx, deps.book, task.serviceId);
+  const service = tryAllocateService(tx, deps.allocator, task.serviceId);
   if (service === undefined) return;
   const isGlobal = isPerNode(service);
   // What is left of an earlier run of a job is removed, not run again.
   if (isJob(service) && !isOfIteration(task, service.jobStatus?.jobIteration)) return;
-  const slotTasks = tasksInPlaceOf(tx, task);
+  const slotTasks = tasksInSlotOf(tx, task);
   const node = tx.nodes.get(task.nodeId);
   if (endedEarly(task)) return; // Once it is due to start.
   if (leavesGracefully(service, task, node)) return; // Draining sees to it.
   const decision = decideRestart({ task, slotTasks, node, isGlobal });
   if (decision === "nothing") return;
   const ended = isTerminal(stateOf(task));
-  askToStop(tx, deps, task, TaskState.SHUTDOWN, ended ? undefined : departureCause(tx, task));
+  requestStop(tx, deps, task, TaskState.SHUTDOWN, ended ? undefined : departureCause(tx, task));
   if (decision === "retire") return;
-  const place = { slot: task.slot, nodeId: isGlobal ? task.nodeId : "" };
-  const because = successionCause(tx, task, slotTasks);
-  const successor = createTask(tx, deps, service, place, TaskState.READY, because);
+  const target = { slot: task.slot, nodeId: isGlobal ? task.nodeId : "" };
+  const reason = replacementCause(tx, task, slotTasks);
+  const successor = createTask(tx, deps, service, target, TaskState.READY, reason);
   startIfDue(tx, deps, successor);
 }
 
 /** A replacement that has nothing to wait for is wanted running from the start. */
 export function startIfDue(tx: WriteTx, deps: LoopDeps, task: Task): number {
   const nodeOf = (nodeId: string): ReturnType<ReadTx["nodes"]["get"]> => tx.nodes.get(nodeId);
-  const inMs = startInMs(task, tasksInPlaceOf(tx, task), nodeOf, deps.clock.wallMs());
+  const inMs = startInMs(task, tasksInSlotOf(tx, task), nodeOf, deps.clock.wallMs());
   if (inMs <= 0) start(tx, task);
   return inMs;
 }

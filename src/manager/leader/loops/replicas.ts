@@ -4,17 +4,17 @@ import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/global.ts";
 import { reconcileGlobalJob, reconcileReplicatedJob } from "../../orchestrator/jobs.ts";
-import { isAccomplished, isJob, isPerNode } from "../../orchestrator/mode.ts";
-import { mustLeave } from "../../orchestrator/node-fitness.ts";
+import { isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
+import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { reconcileReplicas, removalOf, type Decision } from "../../orchestrator/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
-import { tasksInPlaceOf } from "../../orchestrator/explain/cluster-view.ts";
-import { allocatedService } from "../allocate-objects.ts";
+import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
+import { tryAllocateService } from "../allocate-objects.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { TaskLimitReports } from "./task-limit-reports.ts";
-import { askToStop, createTask } from "../task-writes.ts";
+import { requestStop, createTask } from "../task-writes.ts";
 
 /** What was decided for a service and is not written yet: too much for one transaction. */
 interface Backlog {
@@ -27,41 +27,42 @@ interface Backlog {
 const THROTTLED_RECHECK_MS = 1_000;
 
 /** Every service has as many tasks as it wants, and a service that is gone has none. */
-export function replication(deps: LoopDeps): Reconciler {
+export function replicaCounts(deps: LoopDeps): Reconciler {
   const backlogs = new Map<string, Backlog>();
   const reports = new TaskLimitReports(deps.log);
   return {
     name: "replication",
 
-    all(tx) {
+    allKeys(tx) {
       const ids = new Set(tx.services.all().map(({ id }) => id));
       for (const { serviceId } of tx.tasks.all()) if (serviceId !== "") ids.add(serviceId);
       return ids;
     },
 
-    concerns(change, tx) {
+    keysFor(change, tx) {
       if (change.kind === "service") return [change.object.id];
       if (change.kind === "task" && leavesGap(change, tx)) return [change.object.serviceId];
-      if (change.kind === "node" && concernsGlobal(change)) return globalServices(tx);
+      if (change.kind === "node" && affectsGlobalServices(change)) return globalServices(tx);
       return [];
     },
 
     reconcile(tx, serviceId) {
-      const service = allocatedService(tx, deps.book, serviceId);
+      const service = tryAllocateService(tx, deps.allocator, serviceId);
       const backlog = backlogs.get(serviceId);
       backlogs.delete(serviceId);
       // Deciding looks at all of a service's tasks: not once for every part of a long list.
-      const goesOn = backlog !== undefined && backlog.service === service;
-      const wanted = goesOn ? backlog.decisions : decide(tx, serviceId, service);
-      const decisions = goesOn ? wanted : withinCluster(tx, wanted);
+      const resumesBacklog = backlog !== undefined && backlog.service === service;
+      const wanted = resumesBacklog ? backlog.decisions : decide(tx, serviceId, service);
+      const decisions = resumesBacklog ? wanted : withinTaskLimit(tx, wanted);
       const isClusterFull = decisions.length < wanted.length;
       for (const decision of decisions.slice(0, MAX_WRITES)) {
-        if (!goesOn || isStillRight(tx, serviceId, decision)) apply(tx, deps, service, decision);
+        if (!resumesBacklog || isStillValid(tx, serviceId, decision))
+          apply(tx, deps, service, decision);
       }
       const rest = decisions.slice(MAX_WRITES);
       if (rest.length > 0) backlogs.set(serviceId, { service, decisions: rest });
       // After the last part, everything is looked at once more: much may have changed meanwhile.
-      if (rest.length > 0 || goesOn) return 0;
+      if (rest.length > 0 || resumesBacklog) return 0;
       reports.check(serviceId, service, isClusterFull);
       const throttled = service && isThrottled(service, tx.tasks.ofService(serviceId));
       return isClusterFull || throttled === true ? THROTTLED_RECHECK_MS : undefined;
@@ -70,21 +71,21 @@ export function replication(deps: LoopDeps): Reconciler {
 }
 
 /** Leaves out new tasks that the managers' memory has no room for. */
-function withinCluster(tx: ReadTx, decisions: readonly Decision[]): readonly Decision[] {
-  const room = MAX_STORED_TASKS - tx.tasks.size;
-  if (decisions.length <= room) return decisions;
+function withinTaskLimit(tx: ReadTx, decisions: readonly Decision[]): readonly Decision[] {
+  const capacity = MAX_STORED_TASKS - tx.tasks.size;
+  if (decisions.length <= capacity) return decisions;
   let created = 0;
-  return decisions.filter(({ kind }) => kind !== "createTask" || ++created <= room);
+  return decisions.filter(({ kind }) => kind !== "createTask" || ++created <= capacity);
 }
 
 /** Whether what was decided some transactions ago is not wrong by now. */
-function isStillRight(tx: ReadTx, serviceId: string, decision: Decision): boolean {
+function isStillValid(tx: ReadTx, serviceId: string, decision: Decision): boolean {
   if (decision.kind !== "createTask") return true;
   const { slot, nodeId } = decision;
-  const place = { serviceId, slot, nodeId };
+  const target = { serviceId, slot, nodeId };
   // A job's slot 0 has no node yet either.
-  const suited = slot > 0 || nodeId === "" || !mustLeave(tx.nodes.get(nodeId));
-  return suited && !tasksInPlaceOf(tx, place).some(isWanted);
+  const isNodeEligible = slot > 0 || nodeId === "" || !isInvalidNode(tx.nodes.get(nodeId));
+  return isNodeEligible && !tasksInSlotOf(tx, target).some(isWanted);
 }
 
 function decide(tx: ReadTx, serviceId: string, service: Service | undefined): readonly Decision[] {
@@ -114,7 +115,8 @@ function apply(
     case "stopTask": {
       const task = tx.tasks.get(decision.taskId);
       const desired = decision.kind === "removeTask" ? TaskState.REMOVE : TaskState.SHUTDOWN;
-      if (task) askToStop(tx, deps, task, desired, removalCause(service, decision.kind, task, tx));
+      if (task)
+        requestStop(tx, deps, task, desired, removalCause(service, decision.kind, task, tx));
       break;
     }
     default:
@@ -130,8 +132,8 @@ function removalCause(
 ): string {
   if (service === undefined) return "its service was removed";
   const run = service.jobStatus?.jobIteration;
-  const isDone = tasksInPlaceOf(tx, task).some(
-    (other) => other.id !== task.id && isAccomplished(other) && isOfIteration(other, run),
+  const isDone = tasksInSlotOf(tx, task).some(
+    (other) => other.id !== task.id && isCompletedJobTask(other) && isOfIteration(other, run),
   );
   if (isDone && isOfIteration(task, run)) return "another task had done its work already";
   if (isJob(service) && kind === "removeTask") return "the job was started anew";
@@ -145,14 +147,14 @@ function leavesGap(change: ChangeOf<"task">, tx: ReadTx): boolean {
   const { object: task } = change;
   if (task.serviceId === "") return false;
   if (change.action === "create") return !tx.services.get(task.serviceId);
-  if (isAccomplished(task)) return change.action === "update"; // Room for the job's next one.
+  if (isCompletedJobTask(task)) return change.action === "update"; // Room for the job's next one.
   const before = change.action === "update" ? change.previous : task;
   const lost = isWanted(before) && (change.action === "remove" || !isWanted(task));
-  return lost && !tasksInPlaceOf(tx, task).some(isWanted);
+  return lost && !tasksInSlotOf(tx, task).some(isWanted);
 }
 
 /** What decides on which nodes a global service runs may have changed. */
-function concernsGlobal(change: ChangeOf<"node">): boolean {
+function affectsGlobalServices(change: ChangeOf<"node">): boolean {
   if (change.action !== "update") return true;
   const { object: after, previous: before } = change;
   return (

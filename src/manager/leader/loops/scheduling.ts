@@ -15,7 +15,7 @@ const COALESCE_MS = 25;
 
 /** How many tasks one round places, and how many changes are taken in at once: ~10 ms of work. */
 const ROUND_TASKS = 2500;
-const INTAKE = 2000;
+const CHANGES_PER_STEP = 2000;
 
 /** How often a waiting task's figures are rewritten while the reason stays the same. */
 const REFRESH_MS = 10_000;
@@ -25,28 +25,28 @@ const RETRY_MS = 200;
 /** While this manager leads: gives every pending task a node, or the reason why there is none. */
 export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Promise<void> {
   const { store, clock } = deps;
-  const intake = new Intake();
+  const buffer = new ChangeBuffer();
   const stopListening = store.onCommit(({ changes }) =>
-    changes.forEach((change) => intake.note(change)),
+    changes.forEach((change) => buffer.add(change)),
   );
-  store.view((tx) => intake.noteAll(tx));
+  store.view((tx) => buffer.addAll(tx));
   const scheduler = new Scheduler();
   try {
     let lastEndMs = -Infinity;
     while (!signal.aborted) {
-      await intake.wake.wait(signal);
+      await buffer.wake.wait(signal);
       const idleMs = clock.monotonicMs() - lastEndMs;
       if (idleMs < COALESCE_MS && !scheduler.hasUntried)
         await clock.sleep(COALESCE_MS - idleMs, signal);
-      while (!signal.aborted && !store.view((tx) => intake.feed(scheduler, tx, clock.wallMs()))) {
+      while (!signal.aborted && !store.view((tx) => buffer.feed(scheduler, tx, clock.wallMs()))) {
         await clock.sleep(0, signal); // Others get their turn.
       }
       if (signal.aborted) return;
       const { placements, misfits, unfinished } = scheduler.schedule(clock.wallMs(), ROUND_TASKS);
-      await place(placements, intake, deps, signal);
-      await explainMisfits(misfits, deps, signal);
+      await writePlacements(placements, buffer, deps, signal);
+      await writeExplanations(misfits, deps, signal);
       if (unfinished) {
-        intake.wake.set();
+        buffer.wake.set();
         await clock.sleep(0, signal); // Where nothing was written, too.
       }
       // A round that had nothing to do does not make the next one wait.
@@ -58,30 +58,30 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
 }
 
 /** What the scheduler must be told of. */
-class Intake {
+class ChangeBuffer {
   readonly wake = new Wake();
   /** Tasks as they were committed, in that order: the last one of a task is how it is. */
   readonly #tasks: { readonly task: Task; readonly isGone: boolean }[] = [];
   /** How many of those the scheduler knows. */
-  #told = 0;
+  #fedCount = 0;
   /** Tasks that it takes for placed and that are not. */
   readonly #refused = new Set<string>();
   readonly #nodes = new Set<string>();
 
-  noteAll(tx: ReadTx): void {
+  addAll(tx: ReadTx): void {
     for (const { id } of tx.nodes.all()) this.#nodes.add(id);
     for (const task of tx.tasks.all()) this.#tasks.push({ task, isGone: false });
     this.wake.set();
   }
 
-  note({ kind, object, action }: Change): void {
+  add({ kind, object, action }: Change): void {
     if (kind === "task") this.#tasks.push({ task: object, isGone: action === "remove" });
     else if (kind === "node") this.#nodes.add(object.id);
     else return;
     this.wake.set();
   }
 
-  noteRefused(taskId: string): void {
+  addRefused(taskId: string): void {
     this.#refused.add(taskId);
     this.wake.set();
   }
@@ -96,15 +96,15 @@ class Intake {
       else scheduler.removeNode(id);
     }
     this.#nodes.clear();
-    const end = Math.min(this.#tasks.length, this.#told + INTAKE);
-    for (const { task, isGone } of this.#tasks.slice(this.#told, end)) {
+    const end = Math.min(this.#tasks.length, this.#fedCount + CHANGES_PER_STEP);
+    for (const { task, isGone } of this.#tasks.slice(this.#fedCount, end)) {
       if (isGone) scheduler.removeTask(task.id);
       else scheduler.putTask(task, nowMs);
     }
-    this.#told = end;
+    this.#fedCount = end;
     if (end < this.#tasks.length) return false;
     this.#tasks.length = 0;
-    this.#told = 0;
+    this.#fedCount = 0;
     for (const id of this.#refused) {
       const task = tx.tasks.get(id);
       if (task) scheduler.putTask(task, nowMs);
@@ -116,9 +116,9 @@ class Intake {
 }
 
 /** Writes the placements; what is not written is told to the scheduler again as it is. */
-async function place(
+async function writePlacements(
   placements: readonly Placement[],
-  intake: Intake,
+  buffer: ChangeBuffer,
   { store, clock, log }: LeaderDeps,
   signal: AbortSignal,
 ): Promise<void> {
@@ -128,10 +128,10 @@ async function place(
         (tx) => chunk.filter((placement) => !assign(tx, placement, clock.wallMs())),
         { divisible: true },
       );
-      for (const { taskId } of refused) intake.noteRefused(taskId);
+      for (const { taskId } of refused) buffer.addRefused(taskId);
       return true;
     } catch (error) {
-      for (const { taskId } of chunk) intake.noteRefused(taskId);
+      for (const { taskId } of chunk) buffer.addRefused(taskId);
       if (!signal.aborted)
         log.warn("placements were not committed", { count: chunk.length, error });
       if (!(error instanceof OperationalError)) throw error;
@@ -167,17 +167,19 @@ function isPending(task: Task): boolean {
   return stateOf(task) === TaskState.PENDING && isWanted(task);
 }
 
-async function explainMisfits(
-  misfits: readonly UnschedulableTask[],
+async function writeExplanations(
+  unschedulable: readonly UnschedulableTask[],
   { store, clock, log }: LeaderDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const nowMs = clock.wallMs();
-  const news = store.view((tx) => misfits.filter((misfit) => isNews(tx, misfit, nowMs)));
-  const writes = chunksOf(news).map((chunk) =>
+  const outdated = store.view((tx) =>
+    unschedulable.filter((task) => needsRewrite(tx, task, nowMs)),
+  );
+  const writes = chunksOf(outdated).map((chunk) =>
     store.update(
       (tx) => {
-        for (const misfit of chunk) explain(tx, misfit, nowMs);
+        for (const task of chunk) explain(tx, task, nowMs);
       },
       { divisible: true },
     ),
@@ -189,7 +191,11 @@ async function explainMisfits(
   }
 }
 
-function isNews(tx: ReadTx, { taskId, explanation }: UnschedulableTask, nowMs: number): boolean {
+function needsRewrite(
+  tx: ReadTx,
+  { taskId, explanation }: UnschedulableTask,
+  nowMs: number,
+): boolean {
   const status = tx.tasks.get(taskId)?.status;
   if (status === undefined || status.err === explanation) return false;
   const fresh = nowMs - timestampMs(status.timestamp) < REFRESH_MS;

@@ -15,11 +15,11 @@ import {
   type UpdateVerdict,
 } from "../../orchestrator/update.ts";
 import type { ChangeOf, WriteTx } from "../../store/store.ts";
-import { allocatedService } from "../allocate-objects.ts";
+import { tryAllocateService } from "../allocate-objects.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { startIfDue } from "./replacements.ts";
-import { askToStop, createTask } from "../task-writes.ts";
+import { requestStop, createTask } from "../task-writes.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
@@ -27,23 +27,23 @@ const MAX_STEPS = MAX_WRITES / 2;
 /** Tasks that are not as their service asks are replaced, as its update policy says. */
 export function updates(deps: LoopDeps): Reconciler {
   // Since when ended tasks had run: the store keeps only when they ended.
-  const ranSinceMs = new Map<string, number>();
+  const startTimesMs = new Map<string, number>();
   return {
     name: "updates",
     // A service's tasks change often while it is updated, and each look is at all of them.
-    gatherMs: 20,
+    batchDelayMs: 20,
 
-    all: (tx) => tx.services.all().map(({ id }) => id),
+    allKeys: (tx) => tx.services.all().map(({ id }) => id),
 
-    concerns(change, tx) {
+    keysFor(change, tx) {
       if (change.kind === "service") return [change.object.id];
       if (change.kind !== "task") return [];
       const { object: task } = change;
-      if (change.action === "remove") ranSinceMs.delete(task.id);
+      if (change.action === "remove") startTimesMs.delete(task.id);
       const service = tx.services.get(task.serviceId);
       if (service === undefined) return [];
       if (isUpdating(service)) {
-        noteRun(change, ranSinceMs);
+        recordStartTime(change, startTimesMs);
         return [service.id];
       }
       const outdated = isWanted(task) && !hasSpecVersion(task, service.specVersion);
@@ -51,37 +51,37 @@ export function updates(deps: LoopDeps): Reconciler {
     },
 
     reconcile(tx, serviceId) {
-      const service = allocatedService(tx, deps.book, serviceId);
+      const service = tryAllocateService(tx, deps.allocator, serviceId);
       if (!service || !(service.spec?.replicated ?? service.spec?.global)) return undefined;
       const plan = planUpdate({
         service,
         tasks: tx.tasks.ofService(serviceId),
         findNode: (nodeId) => tx.nodes.get(nodeId),
-        runningSinceMs: (taskId) => ranSinceMs.get(taskId),
+        runningSinceMs: (taskId) => startTimesMs.get(taskId),
         nowMs: deps.clock.wallMs(),
       });
-      for (const step of plan.steps.slice(0, MAX_STEPS)) takeStep(tx, deps, service, step);
-      judge(tx, deps, service, plan.verdict);
+      for (const step of plan.steps.slice(0, MAX_STEPS)) applyStep(tx, deps, service, step);
+      writeUpdateStatus(tx, deps, service, plan.verdict);
       return plan.steps.length > MAX_STEPS ? 0 : plan.lookAgainInMs;
     },
   };
 }
 
-function noteRun(change: ChangeOf<"task">, ranSinceMs: Map<string, number>): void {
+function recordStartTime(change: ChangeOf<"task">, startTimesMs: Map<string, number>): void {
   if (change.action !== "update") return;
   const { object: task, previous } = change;
   if (stateOf(previous) === TaskState.RUNNING && isTerminal(stateOf(task))) {
-    ranSinceMs.set(task.id, reachedAtMs(previous));
+    startTimesMs.set(task.id, reachedAtMs(previous));
   }
 }
 
-function takeStep(tx: WriteTx, deps: LoopDeps, service: Service, step: UpdateStep): void {
+function applyStep(tx: WriteTx, deps: LoopDeps, service: Service, step: UpdateStep): void {
   switch (step.kind) {
     case "replace": {
-      const because = updateCause(service);
-      for (const taskId of step.stopTaskIds) stop(tx, deps, taskId, because);
-      const made = createTask(tx, deps, service, step, step.desiredState, because);
-      if (made.desiredState === TaskState.READY) startIfDue(tx, deps, made);
+      const reason = updateCause(service);
+      for (const taskId of step.stopTaskIds) stop(tx, deps, taskId, reason);
+      const replacement = createTask(tx, deps, service, step, step.desiredState, reason);
+      if (replacement.desiredState === TaskState.READY) startIfDue(tx, deps, replacement);
       break;
     }
     case "stopTask":
@@ -92,20 +92,20 @@ function takeStep(tx: WriteTx, deps: LoopDeps, service: Service, step: UpdateSte
   }
 }
 
-function stop(tx: WriteTx, deps: LoopDeps, taskId: string, because: string): void {
+function stop(tx: WriteTx, deps: LoopDeps, taskId: string, reason: string): void {
   const task = tx.tasks.get(taskId);
-  if (task) askToStop(tx, deps, task, TaskState.SHUTDOWN, because);
+  if (task) requestStop(tx, deps, task, TaskState.SHUTDOWN, reason);
 }
 
 function updateCause(service: Service): string {
   const { updateStatus } = service;
-  const back = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
-  if (back) return `the service is rolled back (${updateStatus.message})`;
+  const isRollback = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
+  if (isRollback) return `the service is rolled back (${updateStatus.message})`;
   return `the service was updated to version ${service.specVersion?.index ?? 0} of its spec`;
 }
 
 /** Writes what became of the update, in the words that people and tools know from Swarm. */
-function judge(
+function writeUpdateStatus(
   tx: WriteTx,
   { clock, log }: LoopDeps,
   service: Service,

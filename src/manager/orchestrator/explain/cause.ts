@@ -2,7 +2,7 @@ import { NodeSpec_Availability, type Task } from "../../../model/generated/types
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { availabilityOf, isDown } from "../node-fitness.ts";
-import { endedByItself, restartsCounted } from "../restart.ts";
+import { completedOrFailed, countRestarts } from "../restart.ts";
 import { stateOf } from "../task-order.ts";
 
 /** Why the task cannot stay on its node: `host1 is drained`. */
@@ -16,15 +16,19 @@ export function departureCause(view: ClusterView, task: Task): string {
 }
 
 /** Why another task must follow this one, which ended or cannot stay where it is. */
-export function successionCause(view: ClusterView, task: Task, slotTasks: readonly Task[]): string {
-  const on = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
+export function replacementCause(
+  view: ClusterView,
+  task: Task,
+  slotTasks: readonly Task[],
+): string {
+  const location = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
   if (!isTerminal(stateOf(task))) {
     return `task ${task.id} had to move: ${departureCause(view, task)}`;
   }
   const err = task.status?.err ?? "";
-  const what = `task ${task.id} ended${on} as ${taskStateName(stateOf(task))}${err === "" ? "" : ` (${err})`}`;
-  if (!endedByItself(task)) return what;
-  const count = restartsCounted(task, slotTasks) + 1;
-  const most = task.spec?.restart?.maxAttempts ?? 0;
-  return `${what}: restart ${count}${most > 0 ? ` of ${most}` : ""}`;
+  const summary = `task ${task.id} ended${location} as ${taskStateName(stateOf(task))}${err === "" ? "" : ` (${err})`}`;
+  if (!completedOrFailed(task)) return summary;
+  const count = countRestarts(task, slotTasks) + 1;
+  const maxAttempts = task.spec?.restart?.maxAttempts ?? 0;
+  return `${summary}: restart ${count}${maxAttempts > 0 ? ` of ${maxAttempts}` : ""}`;
 }

@@ -13,7 +13,7 @@ export interface ClusterView {
 }
 
 /** All tasks of a service in the task's place: its slot, or its node where it has none. */
-export function tasksInPlaceOf(
+export function tasksInSlotOf(
   view: ClusterView,
   { serviceId, slot, nodeId }: Pick<Task, "serviceId" | "slot" | "nodeId">,
 ): readonly Task[] {
@@ -31,8 +31,8 @@ export function nodeName(view: ClusterView, nodeId: string): string {
 }
 
 /** `web.3`, or `agent.host1` for a task that belongs to its node. */
-export function placeText(view: ClusterView, task: Task): string {
+export function slotName(view: ClusterView, task: Task): string {
   const name = view.services.get(task.serviceId)?.spec?.annotations?.name;
-  const place = task.slot > 0 ? String(task.slot) : nodeName(view, task.nodeId);
-  return `${name ?? task.serviceAnnotations?.name ?? task.serviceId}.${place}`;
+  const suffix = task.slot > 0 ? String(task.slot) : nodeName(view, task.nodeId);
+  return `${name ?? task.serviceAnnotations?.name ?? task.serviceId}.${suffix}`;
 }

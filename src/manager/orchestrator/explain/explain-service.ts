@@ -9,7 +9,7 @@ import { durationText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { isDirty } from "../dirty.ts";
-import { mustLeave } from "../node-fitness.ts";
+import { isInvalidNode } from "../node-fitness.ts";
 import { hasSpecVersion, isOfIteration, isUnassigned, isWanted, stateOf } from "../task-order.ts";
 
 /** How far a service is, and what holds it up, task for task counted. */
@@ -24,7 +24,7 @@ export function explainProgress(
     isJob ? jobText(service, tasks) : runningText(service, tasks),
     ...updateText(view, service, tasks, nowMs),
     ...waitingText(tasks),
-    ...leavingText(view, tasks),
+    ...drainText(view, tasks),
   ];
 }
 
@@ -44,16 +44,16 @@ function runningText(service: Service, tasks: readonly Task[]): string {
 
 function jobText(service: Service, tasks: readonly Task[]): string {
   const current = tasks.filter((task) => isOfIteration(task, service.jobStatus?.jobIteration));
-  const count = (meets: (task: Task) => boolean): number => current.filter(meets).length;
+  const count = (predicate: (task: Task) => boolean): number => current.filter(predicate).length;
   const completed = count((task) => stateOf(task) === TaskState.COMPLETE);
   const running = count((task) => isWanted(task) && !isTerminal(stateOf(task)));
   const failed = count(
     (task) => stateOf(task) === TaskState.FAILED || stateOf(task) === TaskState.REJECTED,
   );
   const total = service.spec?.replicatedJob?.totalCompletions;
-  const of = total === undefined ? "" : ` of ${total}`;
+  const totalText = total === undefined ? "" : ` of ${total}`;
   const iteration = service.jobStatus?.jobIteration?.index ?? 0;
-  return `${nameOf(service)} has completed ${completed}${of} tasks in run ${iteration + 1}; ${running} are under way and ${failed} attempts failed.`;
+  return `${nameOf(service)} has completed ${completed}${totalText} tasks in run ${iteration + 1}; ${running} are under way and ${failed} attempts failed.`;
 }
 
 function updateText(
@@ -65,8 +65,8 @@ function updateText(
   const { updateStatus: status } = service;
   if (status === undefined) return [];
   const { UPDATING, ROLLBACK_STARTED } = UpdateStatus_UpdateState;
-  const goesOn = status.state === UPDATING || status.state === ROLLBACK_STARTED;
-  if (!goesOn) return [`Its last update says: ${status.message}.`];
+  const isInProgress = status.state === UPDATING || status.state === ROLLBACK_STARTED;
+  if (!isInProgress) return [`Its last update says: ${status.message}.`];
   const wanted = tasks.filter(isWanted);
   const done = wanted.filter(
     (task) =>
@@ -96,10 +96,11 @@ function waitingText(tasks: readonly Task[]): readonly string[] {
     );
 }
 
-function leavingText(view: ClusterView, tasks: readonly Task[]): readonly string[] {
+function drainText(view: ClusterView, tasks: readonly Task[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const task of tasks) {
-    if (!isWanted(task) || isUnassigned(task) || !mustLeave(view.nodes.get(task.nodeId))) continue;
+    if (!isWanted(task) || isUnassigned(task) || !isInvalidNode(view.nodes.get(task.nodeId)))
+      continue;
     if (stateOf(task) !== TaskState.RUNNING) continue;
     counts.set(task.nodeId, (counts.get(task.nodeId) ?? 0) + 1);
   }

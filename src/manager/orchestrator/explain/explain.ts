@@ -11,16 +11,16 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { explainProgress } from "./explain-service.ts";
-import { nodeName, placeText, tasksInPlaceOf, type ClusterView } from "./cluster-view.ts";
+import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
 import {
-  endedByItself,
+  completedOrFailed,
   endedEarly,
   mayRestart,
-  restartsCounted,
+  countRestarts,
   startInMs,
-  waitsToStop,
+  stoppingPredecessor,
 } from "../restart.ts";
-import { isDown, mustLeave } from "../node-fitness.ts";
+import { isDown, isInvalidNode } from "../node-fitness.ts";
 import { byAge, isLive, isUnassigned, isWanted, newestOf, stateOf } from "../task-order.ts";
 
 /**
@@ -33,11 +33,11 @@ import { byAge, isLive, isUnassigned, isWanted, newestOf, stateOf } from "../tas
 export function explainTask(view: ClusterView, taskId: string, nowMs: number): readonly string[] {
   const task = view.tasks.get(taskId);
   if (task === undefined) return [];
-  const slotTasks = tasksInPlaceOf(view, task);
+  const slotTasks = tasksInSlotOf(view, task);
   return [
-    presentState(view, task, nowMs),
-    ...madeBecause(task),
-    ...stopsBecause(task, slotTasks),
+    stateText(view, task, nowMs),
+    ...creationText(task),
+    ...stopText(task, slotTasks),
     ...nextStep(view, task, slotTasks, nowMs),
   ];
 }
@@ -56,11 +56,11 @@ export function explainService(
   const tasks = view.tasks.ofService(serviceId);
   return [
     ...explainProgress(view, service, tasks, nowMs),
-    ...unsettled(view, service, tasks).flatMap((task) => {
-      const slotTasks = tasksInPlaceOf(view, task);
-      const because = madeBecause(task);
+    ...notableTasks(view, service, tasks).flatMap((task) => {
+      const slotTasks = tasksInSlotOf(view, task);
+      const reason = creationText(task);
       return [
-        [presentState(view, task, nowMs), ...because].join(" "),
+        [stateText(view, task, nowMs), ...reason].join(" "),
         ...nextStep(view, task, slotTasks, nowMs),
       ];
     }),
@@ -74,32 +74,32 @@ export function explainService(
 export function explainNode(view: ClusterView, nodeId: string, nowMs: number): readonly string[] {
   const node = view.nodes.get(nodeId);
   if (node === undefined) return [];
-  const there = view.tasks.onNode(nodeId).filter((task) => isLive(task));
+  const liveTasks = view.tasks.onNode(nodeId).filter((task) => isLive(task));
   const name = nodeName(view, nodeId);
-  if (!mustLeave(node)) return [`${name} has ${countText(there.length, "task")}.`];
-  const why = isDown(node) ? "is down" : "is drained";
-  if (there.length === 0) return [`${name} ${why} and has no tasks left.`];
-  const staying = there.filter(isWanted);
-  const stopping = there.length - staying.length;
+  if (!isInvalidNode(node)) return [`${name} has ${countText(liveTasks.length, "task")}.`];
+  const detail = isDown(node) ? "is down" : "is drained";
+  if (liveTasks.length === 0) return [`${name} ${detail} and has no tasks left.`];
+  const staying = liveTasks.filter(isWanted);
+  const stopping = liveTasks.length - staying.length;
   return [
-    `${name} ${why}: ${countText(there.length, "task")} left, of which ${stopping} are stopping.`,
-    ...staying.slice(0, MOST_TASKS).map((task) => reliefText(view, task, nowMs)),
+    `${name} ${detail}: ${countText(liveTasks.length, "task")} left, of which ${stopping} are stopping.`,
+    ...staying.slice(0, MAX_LISTED_TASKS).map((task) => replacementText(view, task, nowMs)),
   ];
 }
 
 /** What a task waits for that shall leave its node. */
-function reliefText(view: ClusterView, task: Task, nowMs: number): string {
-  const newer = tasksInPlaceOf(view, task).filter((other) => byAge(other, task) > 0);
-  const relief = newer.find(isWanted);
-  const name = placeText(view, task);
-  if (relief === undefined) return `${name} is about to be replaced.`;
+function replacementText(view: ClusterView, task: Task, nowMs: number): string {
+  const newer = tasksInSlotOf(view, task).filter((other) => byAge(other, task) > 0);
+  const replacement = newer.find(isWanted);
+  const name = slotName(view, task);
+  if (replacement === undefined) return `${name} is about to be replaced.`;
   const service = view.services.get(task.serviceId);
   const [first] = newer.toSorted(byAge);
-  const leftMs =
+  const remainingMs =
     (service ? drainLimitMs(service) : 0) + timestampMs(first?.meta?.createdAt) - nowMs;
-  const err = relief.status?.err ?? "";
-  const state = `${taskStateName(stateOf(relief))}${err === "" ? "" : `: ${err}`}`;
-  return `${name} runs on until task ${relief.id} does (${state}), for ${durationText(leftMs)} at most.`;
+  const err = replacement.status?.err ?? "";
+  const state = `${taskStateName(stateOf(replacement))}${err === "" ? "" : `: ${err}`}`;
+  return `${name} runs on until task ${replacement.id} does (${state}), for ${durationText(remainingMs)} at most.`;
 }
 
 function countText(count: number, noun: string): string {
@@ -107,50 +107,54 @@ function countText(count: number, noun: string): string {
 }
 
 /** How many single tasks an explanation of their service speaks of. */
-const MOST_TASKS = 10;
+const MAX_LISTED_TASKS = 10;
 
 /** The tasks that a person asks about: the newest of each place, where it does not simply run. */
-function unsettled(view: ClusterView, service: Service, tasks: readonly Task[]): readonly Task[] {
+function notableTasks(
+  view: ClusterView,
+  service: Service,
+  tasks: readonly Task[],
+): readonly Task[] {
   const isJob = (service.spec?.replicatedJob ?? service.spec?.globalJob) !== undefined;
   const done = isJob ? TaskState.COMPLETE : TaskState.RUNNING;
   return tasks
     .filter((task) => stateOf(task) !== done && stateOf(task) !== TaskState.RUNNING)
-    .filter((task) => newestOf(tasksInPlaceOf(view, task)) === task)
+    .filter((task) => newestOf(tasksInSlotOf(view, task)) === task)
     .filter(({ desiredState }) => desiredState < TaskState.REMOVE)
-    .slice(0, MOST_TASKS);
+    .slice(0, MAX_LISTED_TASKS);
 }
 
-function presentState(view: ClusterView, task: Task, nowMs: number): string {
+function stateText(view: ClusterView, task: Task, nowMs: number): string {
   const { status } = task;
   const state = stateOf(task);
   const sinceMs = Math.max(0, nowMs - timestampMs(status?.appliedAt ?? status?.timestamp));
-  const name = `Task ${placeText(view, task)} (${task.id})`;
+  const name = `Task ${slotName(view, task)} (${task.id})`;
   const err = status?.err ?? "";
-  const why = err === "" ? "" : `: ${err}`;
+  const detail = err === "" ? "" : `: ${err}`;
   if (isUnassigned(task) && isWanted(task)) {
     const created = Math.max(0, nowMs - timestampMs(task.meta?.createdAt));
-    const reason = err === "" ? ": the scheduler has not looked at it yet" : why;
+    const reason = err === "" ? ": the scheduler has not looked at it yet" : detail;
     return `${name} has waited for a node for ${durationText(created)}${reason}.`;
   }
-  const on = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
+  const location = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
   const code = status?.container?.exitCode ?? 0;
   const exit =
     isTerminal(state) && code !== 0 && !err.includes(String(code)) ? ` (exit ${code})` : "";
-  return `${name} is ${taskStateName(state)}${on} since ${durationText(sinceMs)}${exit}${why}.`;
+  return `${name} is ${taskStateName(state)}${location} since ${durationText(sinceMs)}${exit}${detail}.`;
 }
 
-function madeBecause(task: Task): readonly string[] {
-  const because = createdBecause(task);
-  return because === undefined ? [] : [`It was made because ${because}.`];
+function creationText(task: Task): readonly string[] {
+  const reason = createdBecause(task);
+  return reason === undefined ? [] : [`It was made because ${reason}.`];
 }
 
-function stopsBecause(task: Task, slotTasks: readonly Task[]): readonly string[] {
+function stopText(task: Task, slotTasks: readonly Task[]): readonly string[] {
   if (isWanted(task)) return [];
-  const because = stoppedBecause(task);
+  const reason = stoppedBecause(task);
   const successor = slotTasks.filter((other) => byAge(other, task) > 0).toSorted(byAge)[0];
-  const followed = successor === undefined ? "" : ` Task ${successor.id} took its place.`;
-  if (because !== undefined) return [`It was asked to stop because ${because}.${followed}`];
-  return followed === "" ? [] : [followed.trim()];
+  const successorText = successor === undefined ? "" : ` Task ${successor.id} took its place.`;
+  if (reason !== undefined) return [`It was asked to stop because ${reason}.${successorText}`];
+  return successorText === "" ? [] : [successorText.trim()];
 }
 
 /** What happens next, and when, if nothing changes before. */
@@ -166,8 +170,8 @@ function nextStep(
   }
   const isLast = newestOf(slotTasks) === task;
   if (!isTerminal(stateOf(task)) || !isLast) return [];
-  if (!endedByItself(task) || mayRestart(task, slotTasks)) return [];
-  return [retiredText(task, slotTasks)];
+  if (!completedOrFailed(task) || mayRestart(task, slotTasks)) return [];
+  return [noRestartText(task, slotTasks)];
 }
 
 function startText(
@@ -180,14 +184,14 @@ function startText(
   const inMs = startInMs(task, slotTasks, findNode, nowMs);
   if (endedEarly(task))
     return `Another is tried in ${durationText(inMs)}, when the restart delay is over.`;
-  const stopping = waitsToStop(task, slotTasks, findNode);
+  const stopping = stoppingPredecessor(task, slotTasks, findNode);
   if (stopping === undefined) {
     return `It starts in ${durationText(inMs)}, when its restart delay is over.`;
   }
   return `It starts when task ${stopping.id} has stopped, in ${durationText(inMs)} at the latest.`;
 }
 
-function retiredText(task: Task, slotTasks: readonly Task[]): string {
+function noRestartText(task: Task, slotTasks: readonly Task[]): string {
   const policy = task.spec?.restart;
   if (policy?.condition === RestartPolicy_RestartCondition.NONE) {
     return "It is not restarted: its restart condition is none.";
@@ -195,7 +199,7 @@ function retiredText(task: Task, slotTasks: readonly Task[]): string {
   if (stateOf(task) === TaskState.COMPLETE) {
     return "It is not restarted: it completed, and its restart condition is on-failure.";
   }
-  const used = restartsCounted(task, slotTasks);
+  const used = countRestarts(task, slotTasks);
   const window = policy?.window ? " within its window" : "";
   return `It is not restarted: all ${policy?.maxAttempts ?? 0} attempts are used (${used} restarts counted${window}).`;
 }
