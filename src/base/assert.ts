@@ -1,20 +1,20 @@
-/** A broken invariant: a bug, never bad input. ARCHITECTURE.md says what an unexpected exception ends. */
+/** Signals a bug, never bad input. See "Unexpected exceptions" in ARCHITECTURE.md. */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }
 
-/** Stops at a broken invariant. Stays on in production: corruption becomes unavailability. */
+/** Enabled in production too: it is safer to stop than to corrupt data. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new InvariantError(message);
 }
 
-/** The value, which the caller knows to be there. */
+/** Asserts that `value` is neither undefined nor null. */
 export function must<T>(value: T | undefined | null, message: string): T {
   if (value === undefined || value === null) throw new InvariantError(message);
   return value;
 }
 
-/** Marks the default of an exhaustive switch: a new member of the union fails to compile here. */
+/** Default case of an exhaustive switch: an unhandled union member is a compile error. */
 export function unreachable(value: never): never {
   throw new InvariantError(`Unreachable: ${String(value)}`);
 }

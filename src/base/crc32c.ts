@@ -2,10 +2,7 @@ const STEP = 8;
 const TABLES = makeTables();
 const [T0, T1, T2, T3, T4, T5, T6, T7] = TABLES;
 
-/**
- * The checksum of what is stored, from `from` up to `to`, eight bytes at a step. Source: CRC-32C
- * (Castagnoli), RFC 3720 appendix B.4.
- */
+/** Computes the checksum with slicing-by-8. Source: CRC-32C (Castagnoli), RFC 3720 appendix B.4. */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length): number {
   let crc = -1;
   let at = from;
@@ -50,7 +47,7 @@ type Tables = readonly [
   Int32Array,
 ];
 
-/** The k-th table says what a byte does to the checksum when k more bytes follow it. */
+/** Table k holds the CRC of each byte value followed by k zero bytes. */
 function makeTables(): Tables {
   const first = new Int32Array(256);
   for (let byte = 0; byte < 256; byte++) {

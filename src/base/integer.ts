@@ -1,12 +1,12 @@
-/** A whole number of up to 64 bits: bigint beyond 2^53, where numbers have gaps; else number. */
+/** A 64-bit integer: a number within the safe integer range, otherwise a bigint. */
 export type Integer = number | bigint;
 
-/** The next number of a counter, which starts again at 0 after 2^64-1. */
+/** Wraps around to 0 after 2^64-1. */
 export function increment(value: Integer): Integer {
   return toInteger(BigInt.asUintN(64, BigInt(value) + 1n));
 }
 
-/** The same value as a number if that is exact. Equal integers are always equal values so. */
+/** Converts to a number if that is exact, so that equal integers compare equal with `===`. */
 export function toInteger(value: bigint): Integer {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;

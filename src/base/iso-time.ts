@@ -2,8 +2,8 @@ const ISO_TIME =
   /^(\d{4}-\d{2}-\d{2})T(?:[01]\d|2[0-3]):\d{2}:\d{2}(?:\.\d+)?(?:Z|[-+]\d{2}:\d{2})?$/;
 
 /**
- * Milliseconds since the Unix epoch of an ISO 8601 time, which is local without a zone; undefined for other texts.
- * `Date.parse` alone reads many of those, and takes February 30 for March 2.
+ * Parses an ISO 8601 time (local if it has no zone) into Unix milliseconds, or returns undefined.
+ * Stricter than `Date.parse`, which accepts other formats and reads February 30 as March 2.
  */
 export function parseIsoTime(text: string): number | undefined {
   const [, day] = ISO_TIME.exec(text) ?? [];

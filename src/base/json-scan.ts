@@ -1,12 +1,12 @@
-/** What a JSON text may hold at most. */
 export interface JsonLimits {
-  /** Levels of objects and lists. Nesting is slow to parse, and recursive code runs out of stack. */
+  /** Maximum nesting. Deep nesting is slow to parse and overflows the stack in recursive code. */
   readonly depth: number;
-  /** Objects and lists. A million of them block the process for a second; as many other values do not. */
+  /**
+   * Maximum number of objects and arrays. Parsing a million blocks for a second; scalars are cheap.
+   */
   readonly objects: number;
 }
 
-/** Start and end of a part of a text. */
 export type Span = readonly [start: number, end: number];
 
 const QUOTE = 0x22;
@@ -15,13 +15,13 @@ const MINUS = 0x2d;
 const POINT = 0x2e;
 const BACKSLASH = 0x5c;
 
-/** From the length of 2^53, the first integer that a number may not hold, to that of 2^64. */
+/** 2^53 has 16 digits, and 2^64 has 20. */
 const INTEGER = /^-?\d{16,20}$/;
 const MIN_DIGITS = 16;
 
 /**
- * One pass over a JSON text, before it is parsed: throws a SyntaxError beyond a limit, and finds the integers of up to
- * 64 bits that a number does not hold exactly.
+ * Scans unparsed JSON for 64-bit integers outside the safe range. Throws a SyntaxError if a limit
+ * is exceeded.
  */
 export function findLargeIntegers(json: string, limits: JsonLimits): readonly Span[] {
   const found: Span[] = [];
@@ -50,7 +50,7 @@ function limitError(limit: string): SyntaxError {
   return new SyntaxError(limit);
 }
 
-/** The closing quote, or the text's end. */
+/** Returns the index of the closing quote, or the input length if the string is unterminated. */
 function endOfString(json: string, start: number): number {
   let end = json.indexOf('"', start);
   while (end >= 0 && isEscaped(json, end, start)) end = json.indexOf('"', end + 1);
@@ -73,7 +73,7 @@ function isDigit(char: number): boolean {
   return char >= 0x30 && char <= 0x39;
 }
 
-/** A digit, a point, a sign, or the letter of an exponent. */
+/** 0x65 and 0x45 are the exponent letters `e` and `E`. */
 function isNumberChar(char: number): boolean {
   if (isDigit(char) || char === POINT) return true;
   return char === 0x65 || char === 0x45 || char === MINUS || char === PLUS;

@@ -1,16 +1,16 @@
 import { findLargeIntegers, type JsonLimits, type Span } from "./json-scan.ts";
 
 /**
- * Marks strings that stand for an integer while a text is parsed or written. It is half a surrogate pair, which no
- * text in UTF-8 contains.
+ * Prefix of the placeholder strings for large integers. A lone surrogate cannot occur in UTF-8
+ * input.
  */
 const MARK = "\ud800";
 
 const UNLIMITED: JsonLimits = { depth: Infinity, objects: Infinity };
 
 /**
- * JSON.parse that loses no digits: integers of 64 bits that a number does not hold exactly become bigint. Throws a
- * SyntaxError for invalid JSON, and beyond `limits`.
+ * Like `JSON.parse`, but returns 64-bit integers outside the safe range as bigint. Throws a
+ * SyntaxError if the JSON is invalid or exceeds `limits`.
  */
 export function parseJson(json: string, limits = UNLIMITED): unknown {
   const text = withoutLoneSurrogates(json);
@@ -22,19 +22,19 @@ export function parseJson(json: string, limits = UNLIMITED): unknown {
   );
 }
 
-/** JSON.stringify that writes a bigint as the integer it is. */
+/** Like `JSON.stringify`, but writes bigints as JSON numbers. */
 export function stringifyJson(value: unknown, indent?: number): string {
   try {
     return JSON.stringify(value, undefined, indent);
   } catch (error) {
-    if (!(error instanceof TypeError)) throw error; // There is a bigint, which is rare.
+    if (!(error instanceof TypeError)) throw error; // A bigint causes a TypeError; this is rare.
   }
   const mark = (_key: string, each: unknown): unknown =>
     typeof each === "bigint" ? `${MARK}${each}` : each;
   return JSON.stringify(value, mark, indent).replace(/"\\ud800(-?\d+)"/g, "$1");
 }
 
-/** Valid JSON with its large integers as marked strings. */
+/** Replaces large integers with placeholder strings. */
 function markLargeIntegers(json: string, large: readonly Span[]): string {
   const parts: string[] = [];
   let from = 0;
@@ -49,8 +49,8 @@ const ESCAPE =
   /\\(?:u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|u[dD][89a-fA-F][\da-fA-F]{2}|[^])/g;
 
 /**
- * JSON whose escapes are pairs of surrogates or none: UTF-8 cannot encode half a pair, so no peer could
- * read it. Each becomes U+FFFD, as in Go's encoding/json.
+ * Replaces escaped lone surrogates with U+FFFD, as Go's encoding/json does. UTF-8 cannot encode
+ * them, so peers could not read them.
  */
 function withoutLoneSurrogates(json: string): string {
   if (!/\\u[dD][89a-fA-F]/.test(json)) return json;

@@ -1,7 +1,7 @@
 import { assert } from "./assert.ts";
 
 /**
- * Seeded pseudo-random numbers: jitter, shuffles and simulations, never keys or ids.
+ * Seeded generator for jitter, shuffles and simulations. Never use it for keys or ids.
  * Source: xoshiro128** by Blackman and Vigna, seeded through splitmix32.
  */
 export class Prng {
@@ -26,7 +26,6 @@ export class Prng {
     this.#d = next() | 1;
   }
 
-  /** A whole number of 32 bits. */
   uint32(): number {
     const scaled = Math.imul(this.#b, 5);
     const result = Math.imul((scaled << 7) | (scaled >>> 25), 9) >>> 0;
@@ -40,39 +39,38 @@ export class Prng {
     return result;
   }
 
-  /** A number in [0, 1). */
+  /** Returns a number in [0, 1). */
   unit(): number {
     return this.uint32() / 2 ** 32;
   }
 
-  /** A whole number in [0, limit). */
+  /** Returns an integer in [0, limit). */
   below(limit: number): number {
     assert(limit > 0 && limit <= 2 ** 32, `Prng.below: limit out of range: ${limit}`);
     return Math.floor(this.unit() * limit);
   }
 
-  /** A whole number in [low, high], both included. */
+  /** Returns an integer in [low, high]. */
   between(low: number, high: number): number {
     return low + this.below(high - low + 1);
   }
 
-  /** True with the given probability. */
   chance(probability: number): boolean {
     return this.unit() < probability;
   }
 
-  /** One of `items`, each as likely as the next. */
+  /** Picks an item with uniform probability. */
   pick<T>(items: readonly T[]): T {
     const item = items[this.below(items.length)];
-    return item as T; // In range by construction; T itself may include undefined.
+    return item as T; // The index is in range, and T may include undefined.
   }
 
-  /** A shuffled copy. Source: Fisher and Yates. */
+  /** Returns a shuffled copy. Source: Fisher and Yates. */
   shuffle<T>(items: readonly T[]): T[] {
     const copy = [...items];
     for (let last = copy.length - 1; last > 0; last--) {
       const other = this.below(last + 1);
-      [copy[last], copy[other]] = [copy[other] as T, copy[last] as T]; // Both in range.
+      [copy[last], copy[other]] = [copy[other] as T, copy[last] as T];
     }
     return copy;
   }

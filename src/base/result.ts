@@ -1,4 +1,4 @@
-/** An outcome that is part of a contract: the caller handles both cases, by the compiler. */
+/** Return type for expected failures: the compiler makes the caller handle both cases. */
 export type Result<T, E> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };
 

@@ -1,4 +1,4 @@
-/** Replaces lone surrogates, which UTF-8 cannot encode, by U+FFFD. */
+/** Replaces lone surrogates, which UTF-8 cannot encode, with U+FFFD. */
 export function wellFormed(text: string): string {
   return text.replace(/\p{Surrogate}/gu, "\uFFFD");
 }
@@ -6,9 +6,8 @@ export function wellFormed(text: string): string {
 const ELLIPSIS = " … ";
 
 /**
- * The text if its size is at most `max`, else its beginning and end around an ellipsis. No character is
- * cut in half. `sizeOf` must count at least 1 per UTF-16 code unit; its sum over all characters is the
- * size of the text.
+ * Shortens `text` to size `max` by replacing its middle with an ellipsis, without splitting
+ * characters. `sizeOf` must be additive and count at least 1 per UTF-16 code unit.
  */
 export function shortened(
   text: string,
@@ -17,7 +16,7 @@ export function shortened(
 ): string {
   if (text.length <= max && sizeOf(text) <= max) return text;
   const half = Math.floor((max - sizeOf(ELLIPSIS)) / 2);
-  // More than `half` code units never fit. One more, so that a character cut in half is left out.
+  // At most `half` code units fit. Take one extra, so that a split surrogate pair is dropped.
   const first = Array.from(wellFormed(text.slice(0, half + 1)));
   const last = Array.from(wellFormed(text.slice(-half - 1))).reverse();
   const start = takeWithinSize(first, half, sizeOf).join("");
@@ -25,7 +24,7 @@ export function shortened(
   return `${start}${ELLIPSIS}${end}`;
 }
 
-/** The first characters that have room in `max`. */
+/** Returns the longest prefix whose size is at most `max`. */
 function takeWithinSize(
   characters: readonly string[],
   max: number,
@@ -36,7 +35,7 @@ function takeWithinSize(
   return characters.slice(0, end < 0 ? undefined : end);
 }
 
-/** The text in UTF-8, for layers without a TextEncoder. */
+/** Encodes UTF-8 in pure layers, which have no TextEncoder. */
 export function utf8Bytes(text: string): readonly number[] {
   const parts = encodeURIComponent(wellFormed(text)).matchAll(/%(..)|[^]/g);
   return Array.from(parts, ([part, hex]) =>

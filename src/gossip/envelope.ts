@@ -9,12 +9,12 @@ import { concatBytes, uint32 } from "./core/bytes.ts";
 
 const NO_HEADER = new Uint8Array(0);
 
-/** Seals with the key in use, and opens what was sealed with any of them. */
+/** Encrypts with the primary gossip key and decrypts with any of the keys. */
 export class Envelope {
   readonly #cipher: GossipCipher;
   readonly #keys: () => readonly Uint8Array[];
 
-  /** `keys` in the order in which they are used: of three, the one in the middle is in use. */
+  /** `keys` returns the keys in rotation order. The second of the three is the primary key. */
   constructor(cipher: GossipCipher, keys: () => readonly Uint8Array[]) {
     this.#cipher = cipher;
     this.#keys = keys;

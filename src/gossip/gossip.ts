@@ -35,24 +35,26 @@ export interface GossipDeps {
   readonly entropy: Entropy;
   readonly log: Log;
   readonly envelope: Envelope;
-  /** Where the others reach this member. */
+  /** Address advertised to peers. */
   readonly address: GossipAddress;
-  /** Where others may be: those who are not known yet are spoken with. */
+  /** Candidate peers. Addresses that are not in the member list yet are contacted. */
   readonly peers: () => readonly GossipAddress[];
-  /** What engines are to know of their networks, beside what they know from each other. */
+  /** Table entries to publish to the engines. */
   readonly published: () => PublishedState;
 }
 
 const EXCHANGE_TIMEOUT_MS = 5_000;
-/** How often peers are looked for that are not known; and how many are spoken with at once. */
+/** Interval between attempts to join unknown peers. */
 const DISCOVERY_INTERVAL_MS = 2_000;
 const MAX_CONCURRENT_JOINS = 4;
-/** How often all is compared with one of those that are known. */
+/** Anti-entropy interval: the full state is exchanged with one random peer. */
 const PUSH_PULL_INTERVAL_MS = 30_000;
 const TYPE = NetworkdbGossipMessage_Type;
 const MAX_DEPTH = 4;
 
-/** A member of the Docker Engines' gossip, through which they find each other. */
+/**
+ * Joins the gossip cluster of the Docker Engines, so that they can discover each other through it.
+ */
 export class Gossip implements GossipListener {
   readonly #deps: GossipDeps;
   readonly #prng: Prng;
@@ -61,7 +63,7 @@ export class Gossip implements GossipListener {
   readonly #publisher: Publisher;
   readonly #wake = new Wake();
   #port: GossipPort | undefined;
-  /** Nothing was due earlier when it was last looked. */
+  /** The gossip loop must be woken for work that is due before this time. */
   #nextTickMs = 0;
 
   constructor(deps: GossipDeps) {
@@ -82,19 +84,19 @@ export class Gossip implements GossipListener {
     });
   }
 
-  /** Where those are that take part, but for this member. */
+  /** Returns the addresses of all alive or suspect peers. */
   others(): readonly GossipAddress[] {
     return this.#members.others();
   }
 
-  /** Something of what is to be published may have changed. */
+  /** Call this when the result of `published` may have changed. */
   schedulePublish(): void {
     this.#publisher.schedulePublish();
   }
 
   /**
-   * Takes part by `port` until `signal` aborts. It says farewell then, but where engines would at once
-   * forget what they have been told: its next life, or another leader, takes that over before they miss it.
+   * Gossips until `signal` aborts. Announces its leave only if it has published nothing: engines
+   * would drop its entries immediately, before the next leader can republish them.
    */
   async run(port: GossipPort, signal: AbortSignal): Promise<void> {
     this.#port = port;
@@ -122,7 +124,7 @@ export class Gossip implements GossipListener {
         if (message?.kind === "user") this.#userMessage(message.payload, 0);
         else if (message) this.#members.receive(message, sender, this.#nowMs());
       }
-      // Engines drop what a member has said of networks when they believe it dead.
+      // Engines drop the entries of a member that they have marked dead.
       if (this.#members.takeDeclaredDead()) this.#publisher.republishAll();
       this.#flush();
     });
@@ -146,7 +148,7 @@ export class Gossip implements GossipListener {
     });
   }
 
-  /** Whatever comes, nothing but a line for whoever looks for the reason. */
+  /** Invalid input from the network must only produce a debug log line. */
   #dropOnError<T>(from: GossipAddress | undefined, work: () => T): T | undefined {
     try {
       return work();
@@ -175,7 +177,7 @@ export class Gossip implements GossipListener {
     }
   }
 
-  /** Speaks with those that are not known yet, and from time to time with one that is. */
+  /** Joins unknown peers, and periodically exchanges state with a known one. */
   async #pushPullLoop(signal: AbortSignal): Promise<void> {
     const { clock, peers } = this.#deps;
     let nextPushPullMs = this.#nowMs() + PUSH_PULL_INTERVAL_MS;
@@ -290,7 +292,7 @@ function userMessage(type: NetworkdbGossipMessage["type"], data: Uint8Array): Ui
   return encodeMessage({ kind: "user", payload: wrap(type, data) });
 }
 
-/** Sockets that take both kinds of addresses tell IPv4 ones as IPv6 ones. */
+/** Dual-stack sockets report IPv4 addresses in IPv4-mapped form. */
 function normalizeHost(host: string): string {
   const address = parseIpAddress(host.split("%", 1)[0] ?? "");
   return address ? formatIp(address) : host;

@@ -22,9 +22,8 @@ import {
 import type { NetworkTable } from "./core/network-table.ts";
 import { LocalTables, type TableEntry } from "./core/local-tables.ts";
 
-/** What a member wants to be known of networks. */
 export interface PublishedState {
-  /** Grows with each of it, whoever says it: a later word is to hold. */
+  /** Lower bound for Lamport times. It increases across leaders, so that newer entries win. */
   readonly version: number;
   readonly networks: ReadonlyMap<string, readonly TableEntry[]>;
 }
@@ -34,30 +33,30 @@ interface PublisherDeps {
   readonly node: string;
   readonly table: NetworkTable;
   readonly published: () => PublishedState;
-  /** Tells everybody of this member's coming and going. */
+  /** Broadcasts that this member joined or left a network. */
   readonly announce: (event: NetworkdbNetworkEvent) => void;
-  /** Sends a message to one member; false where that was not to be. */
+  /** Sends a message to one member. Resolves to false on failure. */
   readonly tell: (node: string, payload: Uint8Array, signal: AbortSignal) => Promise<boolean>;
 }
 
-/** Changes are gathered for so long; and looked for this often even if nobody spoke of any. */
+/** Changes within this delay are sent together. */
 const BATCH_DELAY_MS = 200;
 const RESYNC_INTERVAL_MS = 2_000;
 const MAX_CONCURRENT_SENDS = 8;
 const TYPE = NetworkdbGossipMessage_Type;
 
 /**
- * Says to engines what is on their networks beside what they carry: joins each network of which there is
- * something to say, sends it to the engines on it, then what changes, and answers those that ask for all.
+ * Publishes table entries to Docker Engines. Joins each network that has entries, sends its engines
+ * a full sync followed by incremental updates, and responds to bulk sync requests.
  */
 export class Publisher {
   readonly #deps: PublisherDeps;
   readonly #localTables: LocalTables;
   readonly #changed = new Wake();
   readonly #syncRequested = new Wake();
-  /** Who has been sent all that is said of a network. */
+  /** Nodes that have received a full sync, by network id. */
   readonly #syncedNodes = new Map<string, Set<string>>();
-  /** Who waits for all of which networks. */
+  /** Network ids of pending bulk sync requests, by node. */
   readonly #syncRequests = new Map<string, readonly string[]>();
 
   constructor(deps: PublisherDeps) {
@@ -69,12 +68,11 @@ export class Publisher {
     return this.#localTables.networks().length === 0;
   }
 
-  /** Something of what is to be said, or of who is to hear it, may have changed. */
+  /** Call this when the entries or their recipients may have changed. */
   schedulePublish(): void {
     this.#changed.set();
   }
 
-  /** Everybody is to be told all of it once more. */
   republishAll(): void {
     this.#syncedNodes.clear();
     this.#changed.set();
@@ -87,7 +85,7 @@ export class Publisher {
     ]);
   }
 
-  /** Takes all that an engine knows of networks, and notes that it waits for the same. */
+  /** Queues a response if the engine initiated the bulk sync. */
   bulkSync({ lTime, unsolicited, nodeName, networks }: NetworkdbBulkSyncMessage): void {
     this.#localTables.witness(lTime);
     if (!unsolicited) return;
@@ -95,7 +93,7 @@ export class Publisher {
     this.#syncRequested.set();
   }
 
-  /** Takes an engine's word: that on an entry of this member's is an older leader's. */
+  /** Republishes a network if an event from a previous leader overwrites one of its entries. */
   tableEvent(event: NetworkdbTableEvent): void {
     if (!this.#localTables.receive(event)) return;
     this.#syncedNodes.delete(event.networkId);
@@ -124,7 +122,7 @@ export class Publisher {
     }
   }
 
-  /** What is to be sent to whom for what is said to be what is wanted. */
+  /** Applies the desired entries and yields the updates to send to each node. */
   *#pendingUpdates(): Iterable<{
     readonly node: string;
     readonly networkIds: readonly string[];
@@ -171,7 +169,7 @@ export class Publisher {
     }
   }
 
-  /** That this member is on the networks, and what it says of them. */
+  /** Encodes this member's join events followed by a bulk sync of `events`. */
   #message(
     networkIds: readonly string[],
     events: readonly NetworkdbTableEvent[],
@@ -195,7 +193,7 @@ export class Publisher {
   }
 }
 
-/** A message of NetworkDB, as it rides on the gossip. */
+/** Wraps `data` in a NetworkDB `GossipMessage`. */
 export function wrap(type: NetworkdbGossipMessage["type"], data: Uint8Array): Uint8Array {
   return NetworkdbGossipMessageCodec.encode(makeNetworkdbGossipMessage({ type, data }));
 }

@@ -1,18 +1,15 @@
 import type { Cluster } from "./generated/types.ts";
 import { timestampMs, timestampOf } from "./time.ts";
 
-/** How long a removed node's certificate is remembered after it expired. Source: swarmkit. */
+/** Blacklist entries are kept this long after the certificate expires. Source: swarmkit. */
 const GRACE_MS = 7 * 24 * 3_600_000;
 
-/** Whether the node was removed while its certificate may still be valid: none of its calls count. */
+/** True for a removed node whose certificate may still be valid. Its calls must be rejected. */
 export function isBlacklisted(cluster: Cluster, nodeId: string): boolean {
   return Object.hasOwn(cluster.blacklistedCertificates, nodeId);
 }
 
-/**
- * The cluster once the node's certificate, valid until `notAfterMs`, counts no more. Entries that
- * have outlived their certificate are dropped on the way.
- */
+/** Blacklists a node whose certificate expires at `notAfterMs`, and drops expired entries. */
 export function withBlacklisted(
   cluster: Cluster,
   nodeId: string,

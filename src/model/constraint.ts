@@ -3,7 +3,7 @@ import { ownValue } from "../base/object/own-value.ts";
 import { NodeRole, type Node } from "./generated/types.ts";
 import { containsIp, equalIp, parseIpAddress, parseIpSubnet } from "./ip-address.ts";
 
-/** What a placement constraint asks of a node: `node.labels.zone==a`. */
+/** A parsed placement constraint, such as `node.labels.zone==a`. */
 export interface Constraint {
   readonly key: string;
   readonly operator: "==" | "!=";
@@ -13,11 +13,10 @@ export interface Constraint {
 export const NODE_LABELS = "node.labels.";
 export const ENGINE_LABELS = "engine.labels.";
 
-// Source of both: swarmkit manager/constraint.
+// Source: swarmkit manager/constraint (both patterns).
 const KEY = /^[a-z_][a-z0-9\-_.]+$/i;
 const VALUE = /^[a-z0-9:\-_\s.*()?+[\]\\^$|/]+$/i;
 
-/** The constraint in `text`, or what is wrong with it. */
 export function parseConstraint(text: string): Result<Constraint, string> {
   const operator = (["==", "!="] as const).find((candidate) => text.includes(candidate));
   if (operator === undefined) return err("constraint expected one operator from ==, !=");
@@ -29,7 +28,7 @@ export function parseConstraint(text: string): Result<Constraint, string> {
   return ok({ key, operator, value });
 }
 
-/** The constraints, or what is wrong with the first bad one. */
+/** Stops at the first invalid constraint. */
 export function parseConstraints(texts: readonly string[]): Result<readonly Constraint[], string> {
   const constraints: Constraint[] = [];
   for (const text of texts) {
@@ -40,7 +39,7 @@ export function parseConstraints(texts: readonly string[]): Result<readonly Cons
   return ok(constraints);
 }
 
-/** Whether the node is as the constraint asks. A key that nobody knows admits no node. */
+/** A constraint with an unknown key matches no node. */
 export function satisfies(node: Node, { key, operator, value }: Constraint): boolean {
   const mustMatch = operator === "==";
   if (key.toLowerCase() === "node.ip") return hasIp(node, value) === mustMatch;
@@ -48,14 +47,17 @@ export function satisfies(node: Node, { key, operator, value }: Constraint): boo
   return actual !== undefined && (actual.toLowerCase() === value.toLowerCase()) === mustMatch;
 }
 
-/** Whether the node satisfies all of `texts`; one that cannot be parsed admits no node. */
+/** An invalid constraint matches no node. */
 export function satisfiesAll(node: Node, texts: readonly string[]): boolean {
   if (texts.length === 0) return true;
   const parsed = parseConstraints(texts);
   return parsed.ok && parsed.value.every((constraint) => satisfies(node, constraint));
 }
 
-/** The value of `node.labels.X` or `engine.labels.X`, empty where missing; undefined for other keys. */
+/**
+ * Resolves `node.labels.X` or `engine.labels.X`. Returns "" for a missing label, undefined for
+ * other keys.
+ */
 export function labelOf(node: Node, key: string): string | undefined {
   const lower = key.toLowerCase();
   if (lower.startsWith(NODE_LABELS) && key.length > NODE_LABELS.length) {
@@ -84,7 +86,7 @@ function attributeOf(node: Node, key: string): string | undefined {
   }
 }
 
-/** Undefined where `value` is neither an address nor a subnet: such a constraint admits no node. */
+/** Returns undefined if `value` is not an address or subnet, so that neither operator matches. */
 function hasIp(node: Node, value: string): boolean | undefined {
   const actual = parseIpAddress(node.status?.addr ?? "");
   const address = parseIpAddress(value);

@@ -4,23 +4,23 @@ import { timestampMs } from "./time.ts";
 /** How long a demoted manager may use its old certificate. It needs a few seconds to replace it. */
 export const DEMOTION_GRACE_MS = 60_000;
 
-/** What a manager knows when a node shows a manager's certificate. */
+/** Inputs for checking whether a caller's manager certificate is stale. */
 export interface DemotionCheck {
-  /** The node as this manager's store has it. */
+  /** The caller's node object in the local store. */
   readonly node: Pick<Node, "role" | "meta"> | undefined;
   /** Unknown when another manager forwarded the call. */
   readonly issuedAtMs: number | undefined;
-  /** This manager saw the demotion less than `DEMOTION_GRACE_MS` ago. */
+  /** True if this manager saw the demotion less than `DEMOTION_GRACE_MS` ago. */
   readonly isInGrace: boolean;
-  /** The leader's store is up to date; a follower may not know yet that the node was promoted again. */
+  /** A follower's store may not yet show that the node was promoted again. */
   readonly isLeader: boolean;
 }
 
-/** Whether a manager's certificate was issued before its node became a worker, and counts no more. */
+/** Returns true if the manager certificate predates the node's demotion and must be rejected. */
 export function isFromBeforeDemotion(check: DemotionCheck): boolean {
   const { node, issuedAtMs, isInGrace, isLeader } = check;
   if (node?.role !== NodeRole.WORKER || isInGrace) return false;
   if (isLeader) return true;
-  // Workers are issued no manager's certificate: a newer one shows that this store lags behind.
+  // Workers never get manager certificates, so a newer certificate means that this store is stale.
   return issuedAtMs !== undefined && issuedAtMs <= timestampMs(node.meta?.updatedAt);
 }

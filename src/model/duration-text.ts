@@ -5,7 +5,7 @@ const UNITS = [
   { ms: 1000, name: "s" },
 ] as const;
 
-/** A span of time as people say it, to two figures at least: `850 ms`, `4.2 s`, `12 min`, `3 h`. */
+/** Formats a rounded duration for display: `850 ms`, `4.2 s`, `12 min`, `3 h`. */
 export function durationText(ms: number): string {
   const unit = UNITS.find((one) => ms >= one.ms);
   if (unit === undefined) return `${Math.max(0, Math.round(ms))} ms`;
@@ -14,7 +14,7 @@ export function durationText(ms: number): string {
   return `${rounded} ${unit.name}`;
 }
 
-/** Reads `90s`, `10m`, `1h30m`, `500ms`, as Go writes spans; undefined for anything else. */
+/** Parses a Go duration such as `90s`, `1h30m` or `500ms`. Returns undefined if it is invalid. */
 export function parseDurationMs(text: string): number | undefined {
   const part = /(\d+(?:\.\d+)?)(ms|s|m|h)/gy;
   const factors: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };

@@ -1,9 +1,12 @@
-/** An address as 16 bytes; an IPv4 one as IPv6 maps it (`::ffff:…`), so that both forms are equal. */
+/**
+ * Always 16 bytes. IPv4 is stored in mapped form (`::ffff:…`), so that both notations compare
+ * equal.
+ */
 export type IpAddress = readonly number[];
 
 const MAPPED_IPV4 = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
 
-/** The address in `text`, without a port or a zone; undefined where there is none. */
+/** Parses an address without port or zone. Returns undefined if it is invalid. */
 export function parseIpAddress(text: string): IpAddress | undefined {
   if (!text.includes(":")) {
     const bytes = parseIpv4(text);
@@ -12,14 +15,13 @@ export function parseIpAddress(text: string): IpAddress | undefined {
   return parseIpv6(text);
 }
 
-/** Addresses that share their first bits. */
 export interface IpSubnet {
   readonly address: IpAddress;
-  /** Of the 128: an IPv4 prefix counts from 96. */
+  /** Prefix length out of 128 bits: add 96 to an IPv4 prefix length. */
   readonly prefixBits: number;
 }
 
-/** The subnet in `text`, as in `10.0.0.0/8`; undefined where there is none. */
+/** Parses CIDR notation such as `10.0.0.0/8`. Returns undefined if it is invalid. */
 export function parseIpSubnet(text: string): IpSubnet | undefined {
   const slash = text.indexOf("/");
   const prefix = text.slice(slash + 1);
@@ -30,12 +32,12 @@ export function parseIpSubnet(text: string): IpSubnet | undefined {
   return address === undefined || prefixBits > 128 ? undefined : { address, prefixBits };
 }
 
-/** The first address of the subnet: its prefix, with nothing after it. */
+/** Returns the network address, with all host bits cleared. */
 export function baseOf({ address, prefixBits }: IpSubnet): IpAddress {
   return address.map((byte, at) => byte & maskAt(prefixBits, at));
 }
 
-/** The address so many after this one; undefined past the last there is. */
+/** Returns undefined on overflow. */
 export function plusIp(address: IpAddress, count: number): IpAddress | undefined {
   const sum = [...address];
   let rest = count;
@@ -47,7 +49,7 @@ export function plusIp(address: IpAddress, count: number): IpAddress | undefined
   return rest > 0 ? undefined : sum;
 }
 
-/** How many addresses after `base` it is; undefined where it is before it, or 2^31 or more after. */
+/** Returns `address - base`, or undefined if the result is outside [0, 2^31). */
 export function distanceIp(base: IpAddress, address: IpAddress): number | undefined {
   let distance = 0;
   for (const [at, byte] of address.entries()) {
@@ -61,7 +63,7 @@ export function isIpv4(address: IpAddress): boolean {
   return MAPPED_IPV4.every((byte, at) => byte === address[at]);
 }
 
-/** As people write it: `10.0.0.1`, or IPv6 in the form of RFC 5952. */
+/** Uses dotted decimal for IPv4 and the RFC 5952 form for IPv6. */
 export function formatIp(address: IpAddress): string {
   if (isIpv4(address)) return address.slice(12).join(".");
   const groups = Array.from(
@@ -75,7 +77,7 @@ export function formatIp(address: IpAddress): string {
   return `${hex(groups.slice(0, start))}::${hex(groups.slice(start + length))}`;
 }
 
-/** `10.0.0.0/24`: what is after the prefix is left out. */
+/** Formats CIDR notation with the host bits cleared, such as `10.0.0.0/24`. */
 export function formatSubnet(subnet: IpSubnet): string {
   const base = baseOf(subnet);
   return `${formatIp(base)}/${subnet.prefixBits - (isIpv4(base) ? 96 : 0)}`;
@@ -87,7 +89,7 @@ export function overlap(left: IpSubnet, right: IpSubnet): boolean {
     : containsIp(right, left.address);
 }
 
-/** Where the longest run of zeros begins, the first of several, and its length. */
+/** Finds the longest run of zero groups. The first run wins a tie. */
 function longestZeros(groups: readonly number[]): readonly [start: number, length: number] {
   let best: readonly [number, number] = [0, 0];
   let start = 0;
@@ -117,7 +119,7 @@ export function containsIp({ address, prefixBits }: IpSubnet, candidate: IpAddre
 function parseIpv4(text: string): readonly number[] | undefined {
   const parts = text.split(".");
   if (parts.length !== 4) return undefined;
-  // A leading zero might mean octal: refused, as Go does.
+  // Like Go, reject leading zeros, which could mean octal.
   if (!parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) < 256)) {
     return undefined;
   }
@@ -136,7 +138,7 @@ function parseIpv6(text: string): IpAddress | undefined {
   return [...head, ...new Array<number>(16 - head.length - tail.length).fill(0), ...tail];
 }
 
-/** Groups of two bytes. The last one of an address may be an IPv4 address. */
+/** Parses 16-bit groups. An IPv6 address may end with an embedded IPv4 address. */
 function parseGroups(text: string, isEnd: boolean): number[] | undefined {
   const bytes: number[] = [];
   const groups = text.split(":");

@@ -1,24 +1,26 @@
 import type { LogMessage, Timestamp } from "./generated/types.ts";
 
-/** How far one stream of one task was read: its newest line, and how many lines bear that time. */
+/**
+ * Position in one log stream: the latest timestamp and the number of lines read with that
+ * timestamp.
+ */
 interface Cursor {
   readonly at: Timestamp;
   readonly count: number;
 }
 
 /**
- * How far somebody has read the logs of tasks, so that after an interruption he can ask for the rest
- * and pass over what he has seen: nothing twice, nothing missed.
+ * Tracks a reader's position in task logs, so that it can resume without duplicates or gaps.
  *
- * One program's stream bears times in order; its two streams, and those of two tasks, need not. Only
- * what comes after `resume` is compared: a clock that jumps back on a worker hides no line.
+ * Timestamps are ordered only within one stream of one task. They are compared only after `resume`,
+ * so a worker's clock jumping backwards does not hide lines.
  */
 export class LogPosition {
   readonly #cursors = new Map<string, Cursor>();
-  /** Per stream that is being read again: how many lines of its mark's time were passed over. */
+  /** Number of lines skipped at the cursor's timestamp, for each stream being replayed. */
   readonly #resuming = new Map<string, number>();
 
-  /** Whether the message is new to the reader; it counts as read from now on. */
+  /** Advances the position. Returns false if the message is a duplicate. */
   accept(message: LogMessage): boolean {
     const { timestamp: at } = message;
     if (at === undefined) return true;
@@ -30,14 +32,14 @@ export class LogPosition {
     return true;
   }
 
-  /** What was read before an interruption may come again: of these tasks, or of all. */
+  /** Starts skipping replayed lines of the specified tasks (default: all tasks). */
   resume(taskIds?: ReadonlySet<string>): void {
     for (const key of this.#cursors.keys()) {
       if (taskIds?.has(taskOf(key)) !== false) this.#resuming.set(key, 0);
     }
   }
 
-  /** Where to begin again for these tasks; undefined when one of them was never heard of. */
+  /** Returns the timestamp to resume from, or undefined if any of the tasks has no position yet. */
   since(taskIds: Iterable<string>): Timestamp | undefined {
     let earliest: Timestamp | undefined;
     for (const taskId of taskIds) {
@@ -61,7 +63,7 @@ export class LogPosition {
     return false;
   }
 
-  /** The earlier end of the task's streams. */
+  /** Returns the earliest cursor time among the task's streams. */
   #earliestOf(taskId: string): Timestamp | undefined {
     let earliest: Timestamp | undefined;
     for (const [key, { at }] of this.#cursors) {

@@ -1,5 +1,5 @@
-// How long agents take to return after an outage. Agents time their attempts by it, and a new leader
-// waits that long before it marks nodes down, so both always use the same numbers.
+// Reconnection timing, shared so that both sides agree: agents schedule their attempts with it, and
+// a new leader derives its grace period before marking nodes down.
 
 const MIN_DELAY_MS = 200;
 const MAX_DELAY_MS = 2_000;
@@ -14,14 +14,14 @@ export function retryDelayLimitMs(lostMs: number): number {
   return Math.min(Math.max(lostMs * DELAY_SHARE, MIN_DELAY_MS), MAX_DELAY_MS);
 }
 
-/** Timeout of one attempt; grows, because the machines may be busy. */
+/** The timeout grows during an outage, because the machines may be overloaded. */
 export function attemptTimeoutMs(lostMs: number): number {
   return Math.min(Math.max(lostMs * ATTEMPT_SHARE, MIN_ATTEMPT_MS), MAX_ATTEMPT_MS);
 }
 
 /**
- * Longest time from the election of a leader to the agent's next session: an attempt that started too
- * early times out, then come the delay and the attempt that succeeds.
+ * Worst-case time from an election to the agent's next session: one attempt that times out, one
+ * delay and one successful attempt.
  */
 export function reconnectLimitMs(lostMs: number): number {
   return 2 * attemptTimeoutMs(lostMs) + retryDelayLimitMs(lostMs);
@@ -33,7 +33,7 @@ const ENGINE_ATTEMPT_MS = 5_000;
 /** An engine picks managers at random and may pick the same dead one several times in a row. */
 const ATTEMPTS_PER_DEAD_MANAGER = 3;
 
-/** The same for a Docker Engine, whose delay reaches its maximum within seconds. */
+/** Like `reconnectLimitMs`, for a Docker Engine. Its backoff reaches the maximum within seconds. */
 export function engineReconnectLimitMs(deadManagers: number): number {
   const failures = 1 + ATTEMPTS_PER_DEAD_MANAGER * deadManagers;
   return failures * (ENGINE_ATTEMPT_MS + ENGINE_DELAY_MS) + ENGINE_ATTEMPT_MS;

@@ -1,9 +1,9 @@
-/** An option of a tmpfs: its name and, if it has one, its value. */
+/** An option name, optionally followed by a value. */
 export type TmpfsOption = readonly string[];
 
 /**
- * The wire has one text for a tmpfs's options. Docker's managers write the API's list as JSON there,
- * SwarmKit's own tools write options between commas.
+ * Parses the tmpfs options string. Docker's managers write a JSON array; SwarmKit's tools write a
+ * comma-separated list.
  */
 export function tmpfsOptionsOf(text: string): readonly TmpfsOption[] {
   const list = text.startsWith("[") ? parseJsonList(text) : undefined;

@@ -1,17 +1,17 @@
 const MEMORY_UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-/** `1 node`, `3 nodes`. */
+/** Formats a count with its noun: `1 node`, `3 nodes`. */
 export function countOf(count: number, noun: string): string {
   return count === 1 ? `1 ${noun}` : `${count} ${noun}s`;
 }
 
-/** Billionths of a processor as people count them: `0.5 CPUs`. */
+/** Formats nano-CPUs for display, such as `0.5 CPUs`. */
 export function cpus(nanoCpus: number): string {
   const count = Math.round(nanoCpus / 1e6) / 1000;
   return count === 1 ? "1 CPU" : `${count} CPUs`;
 }
 
-/** `512 MiB`. */
+/** Formats bytes with a binary unit, such as `512 MiB`. */
 export function memory(bytes: number): string {
   let value = bytes;
   let unit = 0;

@@ -1,16 +1,16 @@
 import type { Task } from "../model/generated/types.ts";
 import type { NodeInfo } from "./node-info.ts";
 
-/** One thing that a task asks of a node, worked out once for all nodes. */
+/** One requirement of a task, prepared once and evaluated for each node. */
 export interface Check {
   admits(node: NodeInfo): boolean;
-  /** Swarm's words for what was wrong with that many nodes, which people and tools know. */
+  /** Returns Swarm's rejection message. Tools match on its text. */
   explain(nodeCount: number): string;
-  /** Our own figures: how far the nodes are from what is asked. */
+  /** Returns additional detail about the rejected nodes, such as the amount of missing memory. */
   detail?(nodes: readonly NodeInfo[]): string | undefined;
-  /** Whether placing a task on a node may change the answer for that node. */
+  /** True if placing a task on a node can change the result of `admits` for that node. */
   readonly changesWithTasks: boolean;
 }
 
-/** Makes the check for a task, or nothing when it asks for nothing of that kind. */
+/** Creates the check for a task. Returns undefined if the filter does not apply. */
 export type Filter = (task: Task) => Check | undefined;

@@ -12,7 +12,7 @@ import { hostPorts, type NodeInfo } from "./node-info.ts";
 import { nearestByResources } from "./nearest.ts";
 import { missingPlugin } from "./plugins.ts";
 
-/** Whether a node takes new tasks at all. */
+/** True if the node accepts new tasks. */
 export function isReady({ status, spec }: Node): boolean {
   return (
     status?.state === NodeStatus_State.READY &&
@@ -87,7 +87,7 @@ const constraints: Filter = ({ spec }) => {
   };
 };
 
-/** Each constraint and how many nodes do not satisfy it, most first. */
+/** Lists each constraint with the number of nodes that fail it, in descending order. */
 function describeUnsatisfied(required: readonly Constraint[], nodes: readonly NodeInfo[]): string {
   return required
     .map((constraint) => ({
@@ -125,7 +125,10 @@ function isPlatform(required: Platform, actual: Platform): boolean {
   );
 }
 
-/** Engines report the kernel's name, images Go's. Source: swarmkit manager/scheduler/filter.go. */
+/**
+ * Converts the kernel names that engines report to the Go names in images. Source: swarmkit
+ * manager/scheduler/filter.go.
+ */
 function architecture(name: string): string {
   if (name === "x86_64") return "amd64";
   return name === "aarch64" ? "arm64" : name;
@@ -159,7 +162,7 @@ const maxReplicas: Filter = ({ spec, serviceId }) => {
   };
 };
 
-/** In the order in which Swarm asks them: a node counts for the first that it fails. */
+/** Same order as in Swarm. A rejected node is attributed to the first filter that it fails. */
 export const FILTERS: readonly Filter[] = [
   ready,
   resources,

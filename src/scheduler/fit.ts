@@ -3,7 +3,6 @@ import type { Check } from "./filter.ts";
 import { FILTERS } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 
-/** What a task asks of its node, check by check. */
 export function checksOf(task: Task): readonly Check[] {
   return FILTERS.flatMap((filter) => filter(task) ?? []);
 }
@@ -15,15 +14,15 @@ export function admitsAll(checks: readonly Check[], node: NodeInfo): boolean {
   return true;
 }
 
-/** Why no node admits a task. */
+/** Reason why a task cannot be scheduled. */
 export interface Explanation {
-  /** As Swarm says it: `insufficient resources on 3 nodes; missing plugin on 1 node`. */
+  /** Swarm's message, such as `insufficient resources on 3 nodes; missing plugin on 1 node`. */
   readonly text: string;
-  /** Our figures on the same: `worker2 lacks 512 MiB of memory`. */
+  /** Detail added by Skein, such as `worker2 lacks 512 MiB of memory`. */
   readonly detail: string;
 }
 
-/** The reasons of the nodes that do not fit, commonest first; each counts for the first it fails. */
+/** Groups nodes by their first failed check and lists the reasons, most frequent first. */
 export function explain(checks: readonly Check[], nodes: readonly NodeInfo[]): Explanation {
   const rejected = checks.map((check) => ({ check, nodes: [] as NodeInfo[] }));
   for (const node of nodes) {
@@ -38,7 +37,7 @@ export function explain(checks: readonly Check[], nodes: readonly NodeInfo[]): E
   };
 }
 
-/** What a task that fits nowhere says of itself: Swarm's sentence, then our figures. */
+/** Formats the status error of an unschedulable task. */
 export function noSuitableNode({ text, detail }: Explanation): string {
   if (text === "") return "no suitable node";
   return detail === "" ? `no suitable node (${text})` : `no suitable node (${text}): ${detail}`;

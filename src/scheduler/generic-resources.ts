@@ -11,9 +11,8 @@ interface NamedKind {
 }
 
 /**
- * A node's resources of kinds that only its operator knows: counted (`ssd=4`) or each with a name
- * (`gpu=UUID1,UUID2`). Tasks reserve a number of units, which are assigned in the order described, or a
- * unit by its name.
+ * A node's user-defined resources, either discrete (`ssd=4`) or named (`gpu=UUID1,UUID2`). Tasks
+ * reserve a unit by name, or a number of units, which are assigned in advertised order.
  * Source: swarmkit api/genericresource.
  */
 export class GenericPool {
@@ -30,7 +29,7 @@ export class GenericPool {
     }
   }
 
-  /** How many of `kind` are free, apart from those that `wanted` names. */
+  /** Counts the free units of `kind`, excluding units that `requested` reserves by name. */
   freeCount(kind: string, requested: readonly GenericResource[]): number {
     const named = this.#named.get(kind);
     if (!named) return this.#countOf(kind);
@@ -47,16 +46,16 @@ export class GenericPool {
     });
   }
 
-  /** Whether the node has this unit and no task holds it. */
+  /** Returns false for a unit that the node does not have. */
   isFree(kind: string, name: string): boolean {
     const named = this.#named.get(kind);
     return named !== undefined && named.all.includes(name) && !named.taken.has(name);
   }
 
-  /** Takes what is wanted, which must be covered; gives what it was in detail. */
+  /** Reserves resources and returns the assigned units. The caller must check `covers` first. */
   claim(requested: readonly GenericResource[]): readonly GenericResource[] {
     if (requested.length === 0) return requested;
-    // Units reserved by name first, so that none of them is chosen for a number of units.
+    // Reserve named units first, so that a request by count cannot take them.
     const byName = requested.filter((one) => one.namedResourceSpec !== undefined);
     this.take(byName);
     const chosen = requested.flatMap((one) => this.#choose(one));
@@ -64,7 +63,7 @@ export class GenericPool {
     return [...byName, ...chosen];
   }
 
-  /** Takes exactly these, whether or not the node still has them. */
+  /** Marks the units as reserved, even if the node no longer advertises them. */
   take(assigned: readonly GenericResource[]): void {
     for (const { namedResourceSpec: named, discreteResourceSpec: counted } of assigned) {
       if (named) this.#named.get(named.kind)?.taken.add(named.value);

@@ -1,4 +1,4 @@
-/** A binary heap whose least item is at the top. */
+/** Binary min-heap. */
 export class Heap<T> {
   readonly #less: (left: T, right: T) => boolean;
   readonly #items: T[];
@@ -38,7 +38,7 @@ export class Heap<T> {
     return top;
   }
 
-  /** The top item has become greater: finds its new place. */
+  /** Restores heap order after the top item's key has increased. */
   sinkTop(): void {
     this.#sink(0);
   }
@@ -57,11 +57,11 @@ export class Heap<T> {
 
   #isLess(left: number, right: number): boolean {
     if (left >= this.#items.length) return false;
-    return this.#less(this.#items[left] as T, this.#items[right] as T); // Both in range.
+    return this.#less(this.#items[left] as T, this.#items[right] as T);
   }
 
   #swap(left: number, right: number): void {
-    const item = this.#items[left] as T; // In range, as is the other.
+    const item = this.#items[left] as T;
     this.#items[left] = this.#items[right] as T;
     this.#items[right] = item;
   }

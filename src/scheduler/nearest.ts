@@ -2,7 +2,7 @@ import type { Resources } from "../model/generated/types.ts";
 import { cpus, memory } from "./figures.ts";
 import type { NodeInfo } from "./node-info.ts";
 
-/** The node that comes closest to what is wanted, and what it lacks: the least that must change. */
+/** Describes the missing resources on the node that comes closest to fitting the request. */
 export function nearestByResources(requested: Resources, nodes: readonly NodeInfo[]): string {
   let nearest: { readonly node: NodeInfo; readonly shortage: number } | undefined;
   for (const node of nodes) {
@@ -18,7 +18,7 @@ export function nearestByResources(requested: Resources, nodes: readonly NodeInf
   return `${name === "" ? nearest.node.id : name} lacks ${describeShortages(nearest.node, requested).join(" and ")}`;
 }
 
-/** The greatest part of any one resource that is missing: 0.5 when half of it is. */
+/** Returns the largest missing fraction of any requested resource. */
 function shortageOn(node: NodeInfo, { nanoCpus, memoryBytes, generic }: Resources): number {
   const parts = [
     missingFraction(Number(nanoCpus), node.nanoCpus),

@@ -8,17 +8,16 @@ import {
 } from "../model/generated/types.ts";
 import { GenericPool } from "./generic-resources.ts";
 
-/** A node that fails a service's tasks this often within `FAULTY_WINDOW_MS` is chosen last. */
+/** A node with this many failures of a task group within `FAULTY_WINDOW_MS` is ranked last. */
 const FAULTY_COUNT = 5; // Source: swarmkit manager/scheduler maxFailures.
 const FAULTY_WINDOW_MS = 5 * 60_000; // Source: swarmkit manager/scheduler monitorFailures.
 
-/** How many groups' failures are remembered; forgetting only makes a choice less wise. */
+/** The failure history is cleared at this size. That affects only node ranking. */
 const MAX_FAILING_GROUPS = 1000;
 
-/** What a task holds of its node. */
 export interface Reservation {
   readonly task: Task;
-  /** Which of the node's resources in particular. */
+  /** Generic resource units assigned to the task. */
   readonly generic: readonly GenericResource[];
 }
 
@@ -27,18 +26,18 @@ interface Failure {
   readonly atMs: number;
 }
 
-/** Tasks that count when choosing among nodes: those that are wanted. */
+/** Only active tasks count towards a node's load. */
 export function isActive({ desiredState }: Task): boolean {
   return desiredState <= TaskState.COMPLETE;
 }
 
-/** Tasks of one service and one version of its spec are alike to the scheduler. */
+/** Tasks with the same service and spec version are scheduled as one group. */
 export function groupKey(task: Task): string {
   const version = task.specVersion?.index;
   return version === undefined ? `task/${task.id}` : `${task.serviceId}/${version}`;
 }
 
-/** The published ports that a task takes of its node itself: `tcp/8080`. */
+/** Returns the task's host-mode ports as keys such as `tcp/8080`. */
 export function hostPorts({ endpoint }: Task): readonly string[] {
   if (endpoint === undefined || endpoint.ports.length === 0) return NO_PORTS;
   return endpoint.ports.filter(isHostPort).map(portKey);
@@ -55,7 +54,7 @@ function portKey({ protocol, publishedPort }: PortConfig): string {
   return `${PROTOCOLS[protocol] ?? protocol}/${publishedPort}`;
 }
 
-/** What the scheduler knows of one node, kept up to date change by change. */
+/** Scheduling state of one node, updated incrementally. */
 export class NodeInfo {
   readonly id: string;
   #node: Node;
@@ -83,7 +82,7 @@ export class NodeInfo {
     return this.#activeCount;
   }
 
-  /** What is left for new tasks; below 0 where more is reserved than there is. */
+  /** Unreserved capacity. Negative if the node is overcommitted. */
   get nanoCpus(): number {
     return this.#nanoCpus;
   }
@@ -96,7 +95,9 @@ export class NodeInfo {
     return this.#generic;
   }
 
-  /** The part of its processors or memory that is reserved, whichever is more; 0 where it has none. */
+  /**
+   * Reserved fraction of CPU or memory, whichever is higher. 0 if the node reports no resources.
+   */
   get fullness(): number {
     const nanoCpus = Number(this.#node.description?.resources?.nanoCpus ?? 0);
     const memoryBytes = Number(this.#node.description?.resources?.memoryBytes ?? 0);
@@ -125,7 +126,7 @@ export class NodeInfo {
     for (const reservation of this.#reservations.values()) this.#reserve(reservation);
   }
 
-  /** A task that wants a place here takes it; tells what of it in particular. */
+  /** Reserves the task's resources. Returns the generic resource units assigned to it. */
   claim(task: Task): readonly GenericResource[] {
     const requested = task.spec?.resources?.reservations?.generic ?? [];
     if (requested.length === 0) {
@@ -133,7 +134,7 @@ export class NodeInfo {
       return requested;
     }
     const generic = this.#generic.claim(requested);
-    this.#generic.release(generic); // Taken again with the rest.
+    this.#generic.release(generic); // `add` reserves them again.
     this.add({ task, generic });
     return generic;
   }
@@ -146,7 +147,7 @@ export class NodeInfo {
     if (isActive(task)) this.#count(task.serviceId, 1);
   }
 
-  /** The task as it is now, if it holds exactly what it held; else nothing is done. */
+  /** Updates the stored task if its reservation is unchanged. Otherwise returns false. */
   renew(task: Task): boolean {
     const existing = this.#reservations.get(task.id);
     if (existing === undefined || isActive(existing.task) !== isActive(task)) return false;
@@ -174,7 +175,7 @@ export class NodeInfo {
     if (isActive(task)) this.#count(task.serviceId, -1);
   }
 
-  /** A task failed here. Told again of the same task, it counts once. */
+  /** Records a task failure. Repeated reports for the same task count once. */
   noteFailure(task: Task, atMs: number): void {
     const key = groupKey(task);
     const existing = (this.#failures.get(key) ?? []).filter(
@@ -185,7 +186,9 @@ export class NodeInfo {
     this.#failures.set(key, [...existing, { taskId: task.id, atMs }]);
   }
 
-  /** How many tasks of the group failed here lately; 0 while they are few enough to ignore. */
+  /**
+   * Returns the group's recent failures on this node, or 0 if there are fewer than `FAULTY_COUNT`.
+   */
   faults(group: string, nowMs: number): number {
     const failures = this.#failures.get(group);
     if (failures === undefined) return 0;

@@ -13,9 +13,10 @@ interface Plugin {
 }
 
 /**
- * Finds the first plugin that a node lacks for the task; undefined when the task needs none.
- * A node without an engine has no plugins to speak of and lacks none; one that lists no log
- * plugins is too old to list them. A node that runs Skein says whether it can encrypt. Source: swarmkit manager/scheduler/filter.go PluginFilter.
+ * Returns a function that finds the first required plugin missing on a node, or undefined if the
+ * task needs no plugins. Nodes without an engine always pass. Old engines do not list log plugins,
+ * so an empty list passes too. Encrypted networks also require `canEncrypt`. Source: swarmkit
+ * manager/scheduler/filter.go PluginFilter.
  */
 export function missingPlugin(task: Task): ((node: Node) => string | undefined) | undefined {
   const required = pluginsOf(task);

@@ -7,16 +7,14 @@ import { groupKey, isActive, NodeInfo } from "./node-info.ts";
 import { spreadTree } from "./spread.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";
 
-/** A task and the node that it goes to. */
 export interface Placement {
   readonly taskId: string;
   readonly nodeId: string;
   readonly genericResources: readonly GenericResource[];
-  /** The node was given beforehand, as a global service's is, and only had to be checked. */
+  /** True if the task already had a node (global services), which the scheduler only validated. */
   readonly preassigned: boolean;
 }
 
-/** A task that fits nowhere, and why. */
 export interface UnschedulableTask {
   readonly taskId: string;
   readonly explanation: string;
@@ -25,36 +23,34 @@ export interface UnschedulableTask {
 export interface Round {
   readonly placements: readonly Placement[];
   readonly misfits: readonly UnschedulableTask[];
-  /** More tasks wait than one round places. */
+  /** True if the round reached its limit before trying all pending tasks. */
   readonly unfinished: boolean;
 }
 
 /**
- * Decides which task goes to which node. Keeps what it needs of nodes and tasks between rounds, told
- * of each change by `put…` and `remove…`; what it decided counts at once, and stands until the
- * caller puts the task again as it really is.
+ * Assigns tasks to nodes. The caller reports every change through the `put…` and `remove…` methods.
+ * A placement reserves resources immediately; to undo it, put the stored task again.
  */
 export class Scheduler {
   readonly #nodes = new Map<string, NodeInfo>();
   readonly #waiting = new WaitingTasks();
-  /** Where each task that holds something holds it. */
+  /** Maps task id to node id for tasks with a reservation. */
   readonly #nodeOf = new Map<string, string>();
-  /** Tasks whose node is not known, or not any more, by that node. */
+  /** Indexed by node id, then task id. */
   readonly #tasksOfUnknownNodes = new Map<string, Map<string, Task>>();
 
   #defaultPlacement: "spread" | "binpack" = "spread";
 
-  /** Whether tasks wait that the last round did not come to. */
+  /** True if another round has pending tasks to try. */
   get hasUntried(): boolean {
     return this.#waiting.hasUntried;
   }
 
-  /** How many tasks wait for a node. */
   get waitingCount(): number {
     return this.#waiting.size;
   }
 
-  /** How tasks are placed whose service does not say. */
+  /** Sets the strategy for services without a placement label. */
   setDefaultPlacement(placement: "spread" | "binpack"): void {
     this.#defaultPlacement = placement;
   }
@@ -79,10 +75,10 @@ export class Scheduler {
     if (!existing) return;
     this.#nodes.delete(nodeId);
     for (const { task } of existing.holdings.values()) this.#reserve(task);
-    this.#waiting.retryAll(); // For their explanations: there is one node less.
+    this.#waiting.retryAll(); // The node counts in the explanations have changed.
   }
 
-  /** The task as it is now. */
+  /** Adds or updates a task. */
   putTask(task: Task, nowMs: number): void {
     const state = task.status?.state ?? TaskState.NEW;
     if (state === TaskState.FAILED || state === TaskState.REJECTED)
@@ -107,8 +103,8 @@ export class Scheduler {
   }
 
   /**
-   * Places what waits, at most `limit` tasks. Those that nothing changed for since they fitted
-   * nowhere are left alone.
+   * Places up to `limit` pending tasks. Unschedulable tasks are retried only after a relevant
+   * change.
    */
   schedule(nowMs: number, limit: number): Round {
     const placements: Placement[] = [];
@@ -126,7 +122,6 @@ export class Scheduler {
     return { placements, misfits, unfinished: this.hasUntried };
   }
 
-  /** Checks the node that a task was given beforehand. */
   #placePreassigned(task: Task, placements: Placement[], misfits: UnschedulableTask[]): void {
     const node = this.#nodes.get(task.nodeId);
     const checks = checksOf(task);
@@ -139,7 +134,7 @@ export class Scheduler {
     misfits.push({ taskId: task.id, explanation });
   }
 
-  /** Places tasks that are alike; when one fits nowhere, others like it do not either. */
+  /** Tasks of a group have the same requirements, so if one is unschedulable, the rest are too. */
   #placeGroup(
     tasks: readonly Task[],
     round: {
@@ -172,7 +167,7 @@ export class Scheduler {
     }
     const next = tasks[placedCount];
     if (next === undefined) {
-      this.#waiting.retryGroup(first); // Where more wait, only the limit stopped them.
+      this.#waiting.retryGroup(first); // The round's limit may have left tasks in the group.
       return;
     }
     const explanation = noSuitableNode(explain(checks, nodes));
@@ -188,14 +183,14 @@ export class Scheduler {
     return { taskId: task.id, nodeId: node.id, genericResources, preassigned };
   }
 
-  /** Whether only the task's progress is news; what it holds of its node is as before. */
+  /** Fast path for status updates. Returns false if the task's reservation has changed. */
   #renewReservation(task: Task): boolean {
     if (isTerminal(task.status?.state ?? TaskState.NEW)) return false;
     if (this.#nodeOf.get(task.id) !== task.nodeId) return false;
     return this.#nodes.get(task.nodeId)?.renew(task) ?? false;
   }
 
-  /** Takes back what a task holds; gives the task as it was. */
+  /** Releases a reservation and returns the version of the task that held it. */
   #release(taskId: string): Task | undefined {
     const nodeId = this.#nodeOf.get(taskId);
     if (nodeId === undefined) return undefined;
@@ -209,7 +204,7 @@ export class Scheduler {
     return reservation?.task;
   }
 
-  /** The task holds what it reserved on its node, which may not be known yet. */
+  /** If the node is unknown, the reservation is deferred until `putNode` adds it. */
   #reserve(task: Task): void {
     this.#nodeOf.set(task.id, task.nodeId);
     const node = this.#nodes.get(task.nodeId);
@@ -222,7 +217,7 @@ export class Scheduler {
     this.#tasksOfUnknownNodes.set(task.nodeId, orphans);
   }
 
-  /** A task that was given its node beforehand fails there or nowhere: it teaches nothing. */
+  /** Ignores preassigned tasks, which cannot run on another node anyway. */
   #recordFailure(task: Task, nowMs: number): void {
     if (task.slot === 0) return;
     const { appliedAt, timestamp } = task.status ?? {};
@@ -236,7 +231,6 @@ function placementOf({ serviceAnnotations }: Task): string | undefined {
   return serviceAnnotations?.labels[PLACEMENT_LABEL];
 }
 
-/** Whether the change of a node is none to the scheduler. */
 function isSameForScheduling(before: Node, after: Node): boolean {
   return (
     before.spec === after.spec &&

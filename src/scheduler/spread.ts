@@ -6,41 +6,41 @@ import type { NodeInfo } from "./node-info.ts";
 /** A node that could take the next task of the group. */
 interface Candidate {
   readonly node: NodeInfo;
-  /** How often the group's tasks failed there lately, where that is often. */
+  /** Result of `NodeInfo.faults` for the group. */
   readonly faults: number;
-  /** Its tasks of the service, and in all: kept here, as they are compared again and again. */
+  /** Number of the service's tasks on the node. Cached, like `totalCount`, for fast comparisons. */
   ownCount: number;
   totalCount: number;
-  /** How full it is, where full nodes are wanted; else 0. */
+  /** Reserved fraction of the node under `binpack`, otherwise 0. */
   fullness: number;
 }
 
-/** Nodes that are alike under the preferences so far, and the best of them. */
+/** Subtree of nodes with equal label values for all higher-level preferences. */
 interface Branch {
-  /** How many tasks of the service are below, on nodes fit or not. */
+  /** Number of the service's tasks in the subtree, including tasks on ineligible nodes. */
   readonly taskCount: number;
-  /** Who takes the next task; undefined when there is no more room. */
+  /** Candidate for the next task. Undefined if the subtree is full. */
   readonly best: Candidate | undefined;
-  /** The best one has taken a task. */
+  /** Updates the ranking after a task was placed on `best`. */
   advance(): void;
 }
 
 export interface SpreadOptions {
   readonly serviceId: string;
   readonly preferences: readonly PlacementPreference[];
-  /** Whether the node could take a task before any of this round is placed. */
+  /** Checks a node before the first placement. */
   readonly admits: (node: NodeInfo) => boolean;
-  /** Whether a node that has taken one can take another. */
+  /** Rechecks a node after a task was placed on it. */
   readonly admitsMore: (node: NodeInfo) => boolean;
   readonly faultsOf: (node: NodeInfo) => number;
-  /** Among nodes alike under the preferences, the fullest that has room rather than the emptiest. */
+  /** Enables bin packing: within a branch, prefer the fullest eligible node. */
   readonly packs: boolean;
 }
 
 /**
- * The nodes as a tree with a level for each spread preference. At every level the next task goes
- * where the fewest of its service are, and among nodes to the best; so the groups, and the nodes in
- * each, fill up evenly. Placing a task costs the logarithm of what is there.
+ * Builds a tree with one level per spread preference. Each task goes to the branch with the fewest
+ * tasks of its service, then to the best node in it, so both fill evenly. A placement takes O(log
+ * n).
  */
 export function spreadTree(nodes: readonly NodeInfo[], options: SpreadOptions): Branch {
   const keys = options.preferences.flatMap(({ spread }) => spread?.spreadDescriptor ?? []);
@@ -56,7 +56,7 @@ function branchOf(
   const groups = new Map<string, NodeInfo[]>();
   for (const node of nodes) {
     const value = labelOf(node.node, key);
-    if (value === undefined) return branchOf(nodes, remainingKeys, options); // Not a label: no preference.
+    if (value === undefined) return branchOf(nodes, remainingKeys, options); // Ignore non-label keys.
     const group = groups.get(value);
     if (group) group.push(node);
     else groups.set(value, [node]);
@@ -139,8 +139,8 @@ class Leaf implements Branch {
 }
 
 /**
- * Fewer faults, then fewer tasks of the service, then fewer tasks in all; the id decides the rest,
- * so that the same cluster is always served alike. Source: swarmkit manager/scheduler nodeLess.
+ * Prefers fewer failures, then fewer tasks of the service, then fewer tasks in total. The node id
+ * breaks ties deterministically. Source: swarmkit manager/scheduler nodeLess.
  */
 function isBetter(left: Candidate, right: Candidate): boolean {
   if (left.faults !== right.faults) return left.faults < right.faults;
@@ -149,7 +149,7 @@ function isBetter(left: Candidate, right: Candidate): boolean {
   return left.node.id < right.node.id;
 }
 
-/** Fewer faults, then the fullest by reservations, then by tasks, so that others stay empty. */
+/** Prefers fewer failures, then higher reservations, then more tasks, to keep other nodes empty. */
 function isFuller(left: Candidate, right: Candidate): boolean {
   if (left.faults !== right.faults) return left.faults < right.faults;
   if (left.fullness !== right.fullness) return left.fullness > right.fullness;

@@ -1,16 +1,16 @@
 import type { Task } from "../model/generated/types.ts";
 import { groupKey } from "./node-info.ts";
 
-/** Tasks that are alike, in the order in which they came, which is mostly that of their slots. */
+/** Tasks with the same group key, in arrival order, which is usually slot order. */
 interface Group {
   readonly key: string;
-  /** Those that wait no more stay until they are passed by. */
+  /** Deleted entries are removed lazily. */
   items: Entry[];
-  /** No item before this one waits. */
+  /** All entries before this index are deleted. */
   head: number;
-  /** How many wait. */
+  /** Number of entries that are still waiting. */
   count: number;
-  /** The slot of the one that came last. */
+  /** Used to detect entries that arrive out of slot order. */
   lastSlot: number;
   isInOrder: boolean;
 }
@@ -21,11 +21,11 @@ interface Entry {
   isWaiting: boolean;
 }
 
-/** The tasks that wait for a node, in groups that are alike. */
+/** Pending tasks, grouped by service and spec version. */
 export class WaitingTasks {
   readonly #groups = new Map<string, Group>();
   readonly #waiting = new Map<string, Entry>();
-  /** Groups worth a try, longest waiting first; the others fitted nowhere and nothing changed. */
+  /** Groups to try next, oldest first. All other groups are known to be unschedulable. */
   readonly #untried = new Set<string>();
 
   get size(): number {
@@ -36,7 +36,7 @@ export class WaitingTasks {
     return this.#untried.size > 0;
   }
 
-  /** The task as it is now. Its group is worth a try if the task is new here. */
+  /** Adds or updates a task. A new task marks its group as untried. */
   put(task: Task): void {
     const key = task.nodeId === "" ? groupKey(task) : `task/${task.id}`;
     const existing = this.#waiting.get(task.id);
@@ -68,8 +68,8 @@ export class WaitingTasks {
   }
 
   /**
-   * The first `limit` tasks, in order of slot, of the next group worth a try; it counts as tried
-   * until something changes. Costs no more however many wait.
+   * Returns the first `limit` tasks of the next untried group in slot order, and marks the group as
+   * tried. The cost does not grow with the number of pending tasks.
    */
   takeGroup(limit: number): readonly Task[] | undefined {
     for (const key of this.#untried) {
@@ -80,19 +80,19 @@ export class WaitingTasks {
     return undefined;
   }
 
-  /** All that wait and are like the task, itself among them. */
+  /** Returns all pending tasks in the task's group, including the task itself. */
   alike(taskId: string): readonly Task[] {
     const group = this.#waiting.get(taskId)?.group;
     return group ? firstOf(group, Infinity) : [];
   }
 
-  /** What is left of the task's group, if anything, is worth another try after all. */
+  /** Marks the task's group as untried if it still has pending tasks. */
   retryGroup(task: Task): void {
     const key = groupKey(task);
     if (this.#groups.has(key)) this.#untried.add(key);
   }
 
-  /** Something has changed that may help anyone. */
+  /** Called after a change that could make any group schedulable. */
   retryAll(): void {
     if (this.#untried.size === this.#groups.size) return;
     for (const key of this.#groups.keys()) this.#untried.add(key);
@@ -107,7 +107,7 @@ export class WaitingTasks {
   }
 }
 
-/** The first that wait, in order of slot. */
+/** Returns up to `limit` pending tasks in slot order. */
 function firstOf(group: Group, limit: number): readonly Task[] {
   compact(group);
   const first: Task[] = [];
@@ -119,7 +119,7 @@ function firstOf(group: Group, limit: number): readonly Task[] {
   return first;
 }
 
-/** Puts the items in order, and drops those that wait no more once they are the most. */
+/** Restores slot order, and removes deleted entries once they are the majority. */
 function compact(group: Group): void {
   const isMostlyStale = group.items.length > 2 * group.count + 64;
   if (group.isInOrder && !isMostlyStale) return;

@@ -2,19 +2,15 @@ import { makeJoinTokens, type NodeRole, type RootCA } from "../model/generated/t
 import type { Entropy } from "./entropy.ts";
 import { digestText, newJoinToken } from "./join-token.ts";
 
-/**
- * Certificates are valid from this long before they were issued: the clocks of two machines differ.
- * Source: swarmkit ca/certificates.go.
- */
+/** Certificates are backdated to tolerate clock skew. Source: swarmkit ca/certificates.go. */
 export const BACKDATED_MS = 3_600_000;
 
-/** A root certificate and the key that signs with it, both in PEM. */
+/** A root certificate and its private key, both in PEM. */
 export interface SigningRoot {
   readonly certificate: string;
   readonly key: string;
 }
 
-/** Whom a certificate names. */
 export interface CertificateSubject {
   readonly nodeId: string;
   readonly role: NodeRole;
@@ -22,47 +18,46 @@ export interface CertificateSubject {
   readonly organization: string;
 }
 
-/** What a node's certificate says. */
+/** Identity, validity and issuer read from a node certificate. */
 export interface CertificateInfo extends CertificateSubject {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** Of the issuer, in DER, as nodes report them to show which root they have. */
+  /** DER-encoded. Nodes report their issuer to show which root they use. */
   readonly issuerSubject: Uint8Array;
   readonly issuerPublicKey: Uint8Array;
 }
 
-/** What a root certificate says. */
 export interface RootInfo {
-  /** Itself, as PEM in its usual form. */
+  /** Normalized PEM. */
   readonly certificate: string;
   readonly notAfterMs: number;
-  /** In DER, as nodes report them of who certified them. */
+  /** DER-encoded, for comparison with the issuer that nodes report. */
   readonly subject: Uint8Array;
   readonly publicKey: Uint8Array;
 }
 
 /**
- * Certificates as a seam: X.509 in life, marked text in simulation. Certificates, keys and requests
- * are PEM texts that end in a newline.
+ * Certificate seam: X.509 in production, tagged text in simulations. Certificates, keys and CSRs
+ * are PEM with a trailing newline.
  */
 export interface Certificates {
-  /** A new cluster's root: self-signed, valid for 20 years. */
+  /** Creates a self-signed root that is valid for 20 years. */
   createRoot(): Promise<SigningRoot>;
   /**
-   * The next root's name and key, certified by the root before it: with that beside their own
-   * certificate, nodes of the next root are believed by those who know only the one before.
+   * Signs the new root with the previous one. With the result as an intermediate, certificates from
+   * the new root verify on nodes that trust only the previous root.
    */
   crossSign(previous: SigningRoot, nextCertificate: string): Promise<string>;
   /**
-   * Reads one root certificate, and checks that `key`, where it is given, is its own.
-   * `invalidArgument` for what cannot be the root of a cluster, and why.
+   * Parses a root certificate and checks that `key`, if present, matches it. Throws
+   * `invalidArgument` if it is unsuitable as a cluster root.
    */
   inspectRoot(certificate: string, key?: string): Promise<RootInfo>;
-  /** A new key and a request to certify it. */
+  /** Generates a private key and a certificate signing request. */
   createRequest(): Promise<{ readonly csr: Uint8Array; readonly key: string }>;
   /**
-   * Certifies a request. Only its public key is believed: whom the certificate names is the
-   * caller's word. `invalidArgument` for what is no request or is not signed by its own key.
+   * Issues a certificate for `subject`, using only the public key from the CSR. Throws
+   * `invalidArgument` if the CSR is malformed or has an invalid signature.
    */
   sign(
     root: SigningRoot,
@@ -71,22 +66,22 @@ export interface Certificates {
     validityMs: number,
   ): Promise<string>;
   /**
-   * Reads a node's certificate, after checking that `rootCertificate` issued it and that it is
-   * valid now, or was before it expired. Refused with `unauthenticated`, and the reason.
+   * Verifies a node certificate's issuer and validity period, and parses it. Throws
+   * `unauthenticated` if verification fails.
    */
   inspect(
     certificate: string,
     rootCertificate: string,
     options?: { readonly allowExpired: boolean },
   ): Promise<CertificateInfo>;
-  /** The SHA-256 of a root bundle's PEM bytes, which join tokens carry. */
+  /** Returns the SHA-256 of the PEM root bundle, as used in join tokens. */
   rootDigest(rootCertificate: string): Uint8Array;
 }
 
-/** What a cluster keeps of its root. */
+/** Root CA fields stored in the cluster object. */
 export type RootRecord = Pick<RootCA, "caKey" | "caCert" | "caCertHash" | "joinTokens">;
 
-/** A root as its cluster keeps it from now on, with join tokens that nobody has seen. */
+/** Builds the stored form of a root, with newly generated join tokens. */
 export function newRootRecord(
   { certificate, key }: SigningRoot,
   certificates: Pick<Certificates, "rootDigest">,

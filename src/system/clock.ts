@@ -1,11 +1,11 @@
-/** Time as a seam: real in life, virtual in simulation. */
+/** Time seam: real in production, virtual in simulations. */
 export interface Clock {
-  /** Milliseconds since some fixed moment; never goes back. For every interval. */
+  /** Monotonic time with an arbitrary origin. Use it for all intervals. */
   monotonicMs(): number;
-  /** Milliseconds since the Unix epoch; may jump. For certificates and for people. */
+  /** Unix time, which may jump. Use it for certificates and displayed timestamps. */
   wallMs(): number;
-  /** Resolves after `ms`, or at once when `signal` is aborted: look at the signal afterwards. */
+  /** Resolves after `ms`, or early if `signal` aborts. Callers must check the signal afterwards. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
-  /** Calls `wake` once after `ms`, unless the returned function was called before. */
+  /** Calls `wake` after `ms`. Returns a function that cancels the timer. */
   after(ms: number, wake: () => void): () => void;
 }

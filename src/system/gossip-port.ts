@@ -1,51 +1,50 @@
-/** Where a member of a gossip is reached, by packets and by streams. */
+/** UDP and TCP address of a gossip member. */
 export interface GossipAddress {
   /** An IPv4 or IPv6 address. */
   readonly host: string;
   readonly port: number;
 }
 
-/** The head of a message on a stream: what kind it is, and how long what follows is. */
+/** Stream message header: 1 type byte and a 4-byte length. */
 export const STREAM_HEAD_BYTES = 5;
-/** The only kind there is: an encrypted message. Source: memberlist, encryptMsg. */
+/** Type byte of an encrypted message, the only supported type. Source: memberlist, encryptMsg. */
 export const STREAM_KIND = 10;
 /** Longer messages are rejected. Source: memberlist, maxPushStateBytes. */
 export const MAX_STREAM_BYTES = 20 * 1024 * 1024;
 
-/** A port that gossip comes in by and goes out from. */
 export interface GossipPort {
-  /** Packets may be lost; nobody is told. */
+  /** Best effort: packet loss is not reported. */
   send(to: GossipAddress, packet: Uint8Array): void;
   /**
-   * Sends a message, head and all, over a stream of its own, and gives the one that comes back.
-   * `unavailable` where nobody is there, `invalidArgument` where what comes is no message.
+   * Sends a framed message over a new connection and returns the response. Throws `unavailable` if
+   * the peer is unreachable, or `invalidArgument` if the response is malformed.
    */
   exchange(to: GossipAddress, message: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
-  /** The same where nothing comes back: resolves once the other side has taken it. */
+  /** Like `exchange`, but expects no response. Resolves when the peer closes the connection. */
   tell(to: GossipAddress, message: Uint8Array, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Hears what comes in. Neither throws, whatever it is. */
+/** Handles incoming gossip. The methods must not throw, even for invalid input. */
 export interface GossipListener {
   packet(packet: Uint8Array, from: GossipAddress): void;
-  /** A whole message, head and all, on a stream; gives the answer, if there is one. */
+  /** Handles a stream message, including its header. Returns the response, if any. */
   message(message: Uint8Array): Uint8Array | undefined;
 }
 
-/** The network as gossip sees it: real in life, simulated in simulation. */
+/** Network seam for gossip. */
 export interface GossipNetwork {
-  /** Listens for packets and streams. `unavailable` where that cannot be. */
+  /** Listens for packets and streams. Throws `unavailable` if the address cannot be bound. */
   open(at: GossipAddress, listener: GossipListener): Promise<GossipPort>;
 }
 
-/** Encrypts what members of a gossip say to each other, in memberlist's form. */
+/** Encrypts gossip in memberlist's format. */
 export interface GossipCipher {
-  /** `head` goes along in the clear, and cannot be changed. */
+  /** `head` is authenticated but not encrypted. */
   seal(key: Uint8Array, plain: Uint8Array, head: Uint8Array): Uint8Array;
-  /** Undefined when it was not sealed with this key and this head, or is damaged. */
+  /** Returns undefined if the key or `head` is wrong, or the data is corrupt. */
   unseal(key: Uint8Array, sealed: Uint8Array, head: Uint8Array): Uint8Array | undefined;
 }
 
-/** What sealing adds to a message's length. */
+/** Encryption overhead per message. */
 export const SEAL_BYTES = 29;

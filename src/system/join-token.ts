@@ -1,9 +1,9 @@
 import { OperationalError } from "../base/errors.ts";
 import { base36, type Entropy } from "./entropy.ts";
 
-// SWMTKN-1-<digest of the root, base 36, 50 places>-<secret, base 36, 25 places>: it admits a node
-// in a role and tells it which root to believe. Source: swarmkit ca/config.go.
-// Version 2, SWMTKN-2-<0 or 1>-<digest>-<secret>, also says whether all nodes must run in FIPS mode.
+// Format: SWMTKN-1-<root digest>-<secret>, both in base 36. The secret determines the node's role,
+// and the digest pins the root certificate. SWMTKN-2-<0 or 1>-<digest>-<secret> adds a flag for
+// mandatory FIPS mode. Source: swarmkit ca/config.go.
 const PREFIX = "SWMTKN";
 const VERSION = "1";
 const VERSION_WITH_FIPS = "2";
@@ -12,25 +12,24 @@ const SECRET_LENGTH = 25;
 const SECRET_BYTES = 16;
 
 export interface JoinToken {
-  /** Of the root bundle, as it stands in the token. */
+  /** Digest of the root bundle, in base 36. */
   readonly digest: string;
   readonly secret: string;
 }
 
-/** The digest of a root bundle as tokens carry it. */
+/** Encodes a root bundle digest for use in a token. */
 export function digestText(digest: Uint8Array): string {
   return base36(digest, DIGEST_LENGTH);
 }
 
-/** A token with a fresh secret for the root of that digest. */
 export function newJoinToken(digest: string, entropy: Entropy): string {
   const secret = base36(entropy.bytes(SECRET_BYTES), SECRET_LENGTH);
   return `${PREFIX}-${VERSION}-${digest}-${secret}`;
 }
 
 /**
- * Reads a token. Throws `invalidArgument` if it is malformed, and `failedPrecondition` if its swarm requires
- * FIPS mode. The token itself is in no message.
+ * Throws `invalidArgument` if the token is malformed, or `failedPrecondition` if its swarm requires
+ * FIPS mode. Error messages never include the token.
  */
 export function parseJoinToken(text: string): JoinToken {
   const [prefix, version, ...rest] = text.trim().split("-");
@@ -53,7 +52,7 @@ export function parseJoinToken(text: string): JoinToken {
     );
   }
   if (fips === "1") {
-    // The first words are Docker's.
+    // The message starts with Docker's text.
     throw new OperationalError(
       "failedPrecondition",
       "node is not FIPS-enabled but cluster requires FIPS: its join tokens begin with SWMTKN-2-1, and " +

@@ -1,4 +1,4 @@
-/** The one list of fields that log lines carry; `task_id` does not compile where `taskId` exists. */
+/** All allowed log fields. A closed list keeps the names consistent. */
 export interface LogFields {
   readonly nodeId?: string | undefined;
   readonly raftId?: string | undefined;
@@ -18,9 +18,9 @@ export interface LogFields {
   readonly network?: string | undefined;
   readonly path?: string | undefined;
   readonly containerId?: string | undefined;
-  /** Who asked, as the connection says. */
+  /** Client identity, taken from the connection. */
   readonly client?: string | undefined;
-  /** What was run in a container, without its environment. */
+  /** Command run in a container, without its environment. */
   readonly command?: string | undefined;
   readonly reason?: string | undefined;
   readonly count?: number | undefined;
@@ -30,15 +30,15 @@ export interface LogFields {
 }
 
 /**
- * Where lines for people go: a constant message and data in fields. Never a secret, a token, a key
- * or a spec's environment. `error`: a person must act; `warn`: we recovered or will retry; `info`:
- * what an operator would tell a colleague; `debug`: everything else.
+ * Structured log: a constant message, with data in fields. Never log secrets, tokens, keys or a
+ * spec's environment. Levels: `error` needs operator action; `warn` is recovered or retried; `info`
+ * is a notable event; `debug` is everything else.
  */
 export interface Log {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** A log whose lines all carry `component` and `fields`. */
+  /** Returns a log that adds `component` and `fields` to every line. */
   child(component: string, fields?: LogFields): Log;
 }

@@ -1,6 +1,9 @@
 import type { Log, LogFields } from "./log.ts";
 
-/** Warns once for each reason, until the work succeeds again; repetitions are logged at level `debug`. */
+/**
+ * Logs a failure as a warning once, then at `debug` until the reason changes or the operation
+ * succeeds.
+ */
 export class RepeatedWarning {
   readonly #log: Log;
   readonly #message: string;

@@ -1,21 +1,20 @@
 import { OperationalError } from "../base/errors.ts";
 import type { NodeRole } from "../model/generated/types.ts";
 
-/** How bytes become a message of one type, and back. `decode` throws `invalidArgument`. */
+/** Serializes one message type. `decode` throws `invalidArgument` for malformed input. */
 export interface Codec<T> {
   encode(message: T): Uint8Array;
   decode(bytes: Uint8Array): T;
 }
 
-/** Which side of a method streams. */
 export type MethodKind = "unary" | "serverStream" | "clientStream";
 
-/** Who may call a method: any peer, or one whose certificate carries one of these roles. */
+/** Allowed callers: any peer, or peers whose certificate has one of these roles. */
 export type Authorization = "anyone" | readonly NodeRole[];
 
-/** One method of a surface, with its types; the generated `wire/generated/services.ts` has them all. */
+/** Typed descriptor of an RPC method. Instances are generated in `wire/generated/services.ts`. */
 export interface Method<Request, Response, Kind extends MethodKind = MethodKind> {
-  /** As on the wire: `/package.Service/Method`. */
+  /** gRPC path: `/package.Service/Method`. */
   readonly path: string;
   readonly kind: Kind;
   readonly request: Codec<Request>;
@@ -27,7 +26,7 @@ export type UnaryMethod<Request, Response> = Method<Request, Response, "unary">;
 export type ServerStreamMethod<Request, Response> = Method<Request, Response, "serverStream">;
 export type ClientStreamMethod<Request, Response> = Method<Request, Response, "clientStream">;
 
-/** Who a peer is, by its certificate: CN, OU and O. */
+/** Peer identity from the CN, OU and O fields of its certificate. */
 export interface Identity {
   readonly nodeId: string;
   readonly role: NodeRole;
@@ -35,23 +34,22 @@ export interface Identity {
   readonly organization: string;
 }
 
-/** Text metadata of a call; keys in lower case. */
+/** Call metadata, with lower-case keys. */
 export type Metadata = Readonly<Record<string, string>>;
 
-/** What a server knows of a call. */
 export interface CallContext {
-  /** The certified caller, or the one a certified manager speaks for; absent without a certificate. */
+  /** Authenticated caller (the original one for a forwarded call). Absent without a certificate. */
   readonly caller?: Identity | undefined;
-  /** `host:port` of the caller; of the original one when a manager forwarded the call. */
+  /** `host:port` of the caller (the original one for a forwarded call). */
   readonly remoteAddress: string;
-  /** Node id of the manager that forwarded the call, if one did. */
+  /** Node id of the manager that forwarded the call, if any. */
   readonly forwardedBy?: string | undefined;
   readonly metadata: Metadata;
-  /** Aborts when the caller goes away, its deadline passes or the server stops. */
+  /** Aborts when the caller disconnects, the deadline passes or the server stops. */
   readonly signal: AbortSignal;
 }
 
-/** The id of the node that calls. `unauthenticated` where it has shown no certificate. */
+/** Throws `unauthenticated` if the caller presented no certificate. */
 export function callerIdOf({ caller }: Pick<CallContext, "caller">): string {
   if (caller !== undefined) return caller.nodeId;
   throw new OperationalError("unauthenticated", "The call needs a node's certificate");
@@ -61,7 +59,7 @@ export type UnaryHandler<Request, Response> = (
   request: Request,
   context: CallContext,
 ) => Promise<Response>;
-/** The stream ends when the iterator does; a slow reader holds the iterator back. */
+/** The stream ends with the iterator. A slow reader applies backpressure. */
 export type ServerStreamHandler<Request, Response> = (
   request: Request,
   context: CallContext,
@@ -71,7 +69,6 @@ export type ClientStreamHandler<Request, Response> = (
   context: CallContext,
 ) => Promise<Response>;
 
-/** The handler that a method of kind `M` needs. */
 export type HandlerOf<M> =
   M extends Method<infer Request, infer Response, infer Kind>
     ? Kind extends "unary"
@@ -81,7 +78,7 @@ export type HandlerOf<M> =
         : ClientStreamHandler<Request, Response>
     : never;
 
-/** A method together with what serves it. Made by `serve`, which checks that the types agree. */
+/** Create routes with `serve`, which checks that the handler matches the method. */
 export interface Route {
   readonly method: Method<unknown, unknown>;
   readonly handler:
@@ -90,12 +87,11 @@ export interface Route {
     | ClientStreamHandler<unknown, unknown>;
 }
 
-/** Pairs a method with a handler of its types. */
 export function serve<M extends { readonly kind: MethodKind }>(
   method: M,
   handler: HandlerOf<M>,
 ): Route {
-  // The pair was checked above; a list of routes forgets each one's own types.
+  // Erase the types, which the signature has checked, so that routes fit in one list.
   return { method, handler } as unknown as Route;
 }
 
@@ -106,13 +102,15 @@ export interface CallOptions {
 
 /** The sending half of a client stream. */
 export interface ClientStream<Request, Response> {
-  /** Resolves when there is room for more. Rejects when the stream has failed. */
+  /** Resolves when the stream can accept more messages. Rejects if it has failed. */
   send(request: Request): Promise<void>;
-  /** Ends the sending half and gives the server's answer. */
+  /** Half-closes the stream and returns the server's response. */
   finish(): Promise<Response>;
 }
 
-/** A way to one peer. Errors are `OperationalError`s with the peer's code. */
+/**
+ * RPC client for one peer. Calls fail with an `OperationalError` that has the peer's status code.
+ */
 export interface Channel {
   unary<Request, Response>(
     method: UnaryMethod<Request, Response>,
@@ -133,9 +131,9 @@ export interface Channel {
 }
 
 /**
- * Opens channels to members. `certified` presents this node's certificate and verifies the
- * manager's; `anonymous` presents none and verifies the peer against `rootCa` only, or, without
- * it, nothing at all (first contact: the join token's digest is checked on what comes back).
+ * Opens channels to other nodes. `certified` uses mutual TLS. `anonymous` sends no client
+ * certificate and verifies the server only if `rootCa` is set. On first contact, the caller instead
+ * checks the downloaded root against the join token's digest.
  */
 export interface Dialer {
   certified(address: string): Channel;

@@ -4,21 +4,24 @@ import { OperationalError, messageOf } from "../base/errors.ts";
 import { toInteger, type Integer } from "../base/integer.ts";
 import type { Codec } from "../system/rpc.ts";
 
-// What the generated codecs share. Without Long, 64-bit reads give numbers, checked below.
-protobuf.util.Long = null as unknown as typeof protobuf.util.Long; // Typed as always there.
+// Runtime support for the generated codecs. With Long disabled, 64-bit reads return numbers, which
+// are range-checked below.
+protobuf.util.Long = null as unknown as typeof protobuf.util.Long; // The type does not allow null.
 protobuf.configure();
 
 export const NOTHING: readonly never[] = Object.freeze([]);
 export const NO_ENTRIES: Readonly<Record<string, never>> = Object.freeze({});
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
-/** Deeper than any honest message; raftpb.Message nests itself. */
+/**
+ * Bounds recursion, because raftpb.Message can contain itself. Valid messages are far shallower.
+ */
 const MAX_DEPTH = 32;
 
 type Write<T> = (writer: Writer, message: T) => Writer;
 type Read<T> = (reader: Reader, end: number, depth: number) => T;
 
-/** A codec of one message type. Damaged or truncated bytes are `invalidArgument`. */
+/** Creates a codec whose `decode` throws `invalidArgument` for corrupt or truncated input. */
 export function codec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T> {
   return {
     encode: (message) => write(protobuf.Writer.create(), message).finish(),
@@ -26,12 +29,12 @@ export function codec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T>
   };
 }
 
-/** Readers whose input stays as it is for as long as anybody holds a part of it. */
+/** Readers that own their buffer, so decoded fields can refer to it without copying. */
 const zeroCopyReaders = new WeakSet<Reader>();
 
 /**
- * The same, but what is decoded shares one copy of the bytes: for messages of many small fields that
- * live equally long, as a copy of each would burden the memory more than its content.
+ * Like `codec`, but decoded byte fields share one copy of the input. Saves allocation overhead for
+ * messages with many small fields of equal lifetime.
  */
 export function sharingCodec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T> {
   return {
@@ -70,7 +73,7 @@ export function checkWire(tag: number, expected: number): void {
   }
 }
 
-/** Reads a length and gives where what follows ends. */
+/** Reads a length prefix and returns the end offset of the field. */
 export function readEnd(reader: Reader): number {
   const length = reader.uint32();
   const end = reader.pos + length;
@@ -79,8 +82,8 @@ export function readEnd(reader: Reader): number {
 }
 
 /**
- * What was kept before, with the field that ends here after it. The room for it at least doubles
- * when it runs out: a message of a million unknown fields must not be copied a million times.
+ * Appends the field just read to the unknown fields. The buffer doubles when full, to avoid
+ * quadratic copying.
  */
 export function keepUnknown(
   previous: Uint8Array | undefined,
@@ -95,28 +98,28 @@ export function keepUnknown(
     buffer = new ArrayBuffer(2 * length);
     new Uint8Array(buffer).set(previous);
   }
-  const all = new Uint8Array(buffer, 0, length); // What was kept is always the beginning of its room.
+  const all = new Uint8Array(buffer, 0, length); // `previous` always starts at offset 0.
   all.set(field, previous.length);
   return all;
 }
 
-/** The list to push to: the shared empty one is replaced by a list of its own. */
+/** Returns a mutable list, replacing the shared empty list with a new one. */
 export function grown<T>(list: readonly T[]): T[] {
-  return list === NOTHING ? [] : (list as T[]); // Made here, by an earlier call, and not frozen yet.
+  return list === NOTHING ? [] : (list as T[]); // Created by an earlier call and not frozen yet.
 }
 
-/** Copied out of the input, which the transport reuses, unless it lasts. */
+/** Copies the bytes unless the reader owns its buffer, because the transport reuses buffers. */
 export function readBytes(reader: Reader): Uint8Array {
   const bytes = reader.bytes();
   return zeroCopyReaders.has(reader) ? bytes : new Uint8Array(bytes);
 }
 
 export function readInt64(reader: Reader): number {
-  return checkSafeInteger(reader.int64() as unknown as number); // A number, as Long is switched off.
+  return checkSafeInteger(reader.int64() as unknown as number); // Long is disabled.
 }
 
 export function readUint64(reader: Reader): number {
-  return checkSafeInteger(reader.uint64() as unknown as number); // A number, as Long is switched off.
+  return checkSafeInteger(reader.uint64() as unknown as number); // Long is disabled.
 }
 
 function checkSafeInteger(value: number): number {
@@ -131,11 +134,11 @@ export function writeInt64(writer: Writer, value: number): void {
   writer.int64(value);
 }
 
-/** A value of any size, exactly. */
+/** Reads a 64-bit integer without losing precision. */
 export function readInteger(reader: Reader, signed: boolean): Integer {
   const start = reader.pos;
   const read = signed ? reader.int64() : reader.uint64();
-  const value = read as unknown as number; // A number, as Long is switched off.
+  const value = read as unknown as number; // Long is disabled.
   if (Number.isSafeInteger(value)) return value;
   reader.pos = start;
   const bits = readId(reader);
@@ -147,7 +150,6 @@ export function writeInteger(writer: Writer, value: Integer): void {
   else writeInt64(writer, value);
 }
 
-/** A 64-bit id, whatever its size. */
 export function readId(reader: Reader): bigint {
   let value = 0n;
   for (let shift = 0n; shift < 70n; shift += 7n) {
@@ -168,11 +170,11 @@ function nextByte(reader: Reader): number {
 export function writeId(writer: Writer, value: bigint): void {
   const low = Number(value & 0xffff_ffffn);
   const high = Number((value >> 32n) & 0xffff_ffffn);
-  // The long-like form that protobufjs takes where Long is absent.
+  // protobufjs accepts this Long-like object even with Long disabled.
   writer.uint64({ low: low | 0, high: high | 0, unsigned: true });
 }
 
-/** google.protobuf.Int64Value and BoolValue: one field, number 1. */
+/** Writes a google.protobuf.Int64Value or BoolValue, whose only field is number 1. */
 export function writeWrapped(writer: Writer, value: Integer | boolean): void {
   writer.fork();
   if (typeof value === "boolean") {
@@ -200,14 +202,14 @@ export function readWrappedBool(reader: Reader): boolean {
   return readWrappedInt64(reader) !== 0;
 }
 
-/** One entry of a map, added to what is there. */
+/** Reads one map entry and adds it to `entries`. */
 export function readEntry<T>(
   reader: Reader,
   entries: Readonly<Record<string, T>>,
   zero: () => T,
   readValue: () => T,
 ): Readonly<Record<string, T>> {
-  const all = entries === NO_ENTRIES ? {} : (entries as Record<string, T>); // Made here, not frozen.
+  const all = entries === NO_ENTRIES ? {} : (entries as Record<string, T>); // Not frozen yet.
   let key = "";
   let value: T | undefined;
   const end = readEnd(reader);
@@ -218,7 +220,7 @@ export function readEntry<T>(
     else reader.skipType(tag & 7);
   }
   checkEnd(reader, end);
-  // A key like "__proto__" is data, never a prototype.
+  // Plain assignment of the key "__proto__" would change the prototype.
   Object.defineProperty(all, key, {
     value: value ?? zero(),
     enumerable: true,

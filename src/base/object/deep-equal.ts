@@ -1,7 +1,6 @@
 /**
- * Whether two pieces of plain data say the same: objects, arrays, byte arrays and primitives. A
- * property that is `undefined` is one that is absent. Parts that are the same object cost nothing,
- * so comparing a frozen object with its update by spread looks only at what differs.
+ * Compares objects, arrays, byte arrays and primitives structurally. An `undefined` property equals
+ * a missing one. Shared references are skipped, so comparing an object with a spread copy is cheap.
  */
 export function deepEqual(left: unknown, right: unknown): boolean {
   if (Object.is(left, right)) return true;
@@ -11,7 +10,7 @@ export function deepEqual(left: unknown, right: unknown): boolean {
   if (Array.isArray(right)) return false;
   if (left instanceof Uint8Array) return right instanceof Uint8Array && equalBytes(left, right);
   if (right instanceof Uint8Array) return false;
-  return equalRecords(left as PlainObject, right as PlainObject); // Plain data: what is left.
+  return equalRecords(left as PlainObject, right as PlainObject);
 }
 
 type PlainObject = Readonly<Record<string, unknown>>;

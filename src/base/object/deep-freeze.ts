@@ -1,8 +1,8 @@
 let isEnabled = true;
 
 /**
- * Freezes plain data once, all the way down; parts already frozen are skipped, so an update by
- * spread pays only for what is new. Typed arrays cannot be frozen: nobody keeps a writable one.
+ * Freezes plain data recursively. Frozen parts are skipped, so a spread copy costs only its new
+ * parts. Typed arrays cannot be frozen; callers must not modify them.
  */
 export function deepFreeze<T>(value: T): T {
   if (!isEnabled || typeof value !== "object" || value === null) return value;
@@ -13,9 +13,9 @@ export function deepFreeze<T>(value: T): T {
 }
 
 /**
- * From now on this process freezes nothing. A daemon calls it when it starts: V8 gives every frozen copy
- * of a frozen object a hidden class of its own, which costs a store of 100,000 tasks a third of its time
- * and memory. Tests and simulations, which run the same code, keep what writers may not do an error.
+ * Turns `deepFreeze` into a no-op. The daemon calls this at startup: V8 creates a hidden class for
+ * every frozen copy of a frozen object, which costs a third of the time and memory of a store with
+ * 100,000 tasks. Tests and simulations keep freezing to catch illegal writes.
  */
 export function stopFreezing(): void {
   isEnabled = false;

@@ -1,16 +1,16 @@
-/** A template that cannot be carried out on its value; caught where execution begins. */
+/** Runtime error of a template. `executeTemplate` converts it to a `Result`. */
 export class ExecutionError extends Error {
   override readonly name = "ExecutionError";
 }
 
-/** Output, inputs and steps of a template: enough for a config of the largest size that includes secrets. */
+/** In characters. Enough to render a config of the maximum size that includes secrets. */
 const DEFAULT_BUDGET = 8 << 20;
 /** One step takes about as long as copying this many characters. */
 const STEP_COST = 16;
 
 /**
- * Limits what templates may cost: a short one can loop over all labels of a service many times, or double
- * a text with every action. One budget may be shared by several templates.
+ * Limits the cost of one or more templates. Even a short template can nest loops over all labels or
+ * double a string with every action.
  */
 export class TemplateBudget {
   #remaining: number;
@@ -20,7 +20,7 @@ export class TemplateBudget {
     this.#remaining = work;
   }
 
-  /** Charges `work` characters, or throws. */
+  /** Charges `work` characters. Throws when the budget is exhausted. */
   spend(work: number): void {
     this.#remaining -= work;
     if (this.#remaining >= 0) return;
@@ -33,7 +33,7 @@ export class TemplateBudget {
     this.spend(count * STEP_COST);
   }
 
-  /** Charges a step that reads `value`, which may look at all of it. */
+  /** Charges one step plus the full size of `value`. */
   read<T>(value: T): T {
     this.spend(STEP_COST + this.#sizeOf(value));
     return value;

@@ -10,26 +10,25 @@ type Branch = Extract<TemplateNode, { readonly pipeline: unknown; readonly body:
 interface Scope {
   readonly dot: unknown;
   readonly variables: Map<string, unknown>;
-  /** True when a field that the value does not have is a mistake and not just absent. */
   readonly strict: boolean;
   readonly functions: TemplateFunctions;
   readonly budget: TemplateBudget;
 }
 
-/** Functions a template may call besides the usual ones, or instead of them. */
+/** Functions that extend or override the built-in ones. */
 export type TemplateFunctions = Readonly<
   Record<string, (...values: readonly unknown[]) => Result<unknown, string>>
 >;
 
 interface ExecuteOptions {
-  /** Refuses a field that the value does not have. */
+  /** Treats a missing field as an error. */
   readonly strict: boolean;
   readonly functions?: TemplateFunctions;
-  /** Its own for each template unless given. */
+  /** Defaults to a new budget for this template. */
   readonly budget?: TemplateBudget;
 }
 
-/** Fills a template with a value. */
+/** Renders a parsed template with `value` as the dot. */
 export function executeTemplate(
   nodes: readonly TemplateNode[],
   value: unknown,
@@ -117,7 +116,7 @@ function valueOf(term: Term, scope: Scope): unknown {
   return scope.budget.read(callField(readTerm(term, scope), []));
 }
 
-/** The value of a field, or what its method returns for `values`. */
+/** Calls `field` if it is a method; otherwise returns it unchanged. */
 function callField(field: unknown, values: readonly unknown[]): unknown {
   if (!isMethod(field)) {
     if (values.length > 0) throw new ExecutionError("can't give argument to non-function");
@@ -174,7 +173,7 @@ function resolvePath(start: unknown, path: readonly string[], strict: boolean): 
         `there is no field .${field} here: use one of ${fieldNames || "none"}`,
       );
     }
-    value = (value as Record<string, unknown>)[field]; // Checked above to have it.
+    value = (value as Record<string, unknown>)[field];
   }
   return value;
 }

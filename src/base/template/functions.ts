@@ -5,7 +5,7 @@ import { err, ok, type Result } from "../result.ts";
 import { utf8Bytes, wellFormed } from "../text.ts";
 import { sprintf } from "./printf.ts";
 
-/** Go's idea of true: not empty, not zero, not absent. */
+/** Go's truthiness: empty, zero and nil values are false. */
 export function isTrue(value: unknown): boolean {
   if (value === null || value === undefined) return false;
   if (Array.isArray(value)) return value.length > 0;
@@ -13,7 +13,7 @@ export function isTrue(value: unknown): boolean {
   return Boolean(value);
 }
 
-/** A value as Go's templates print it. */
+/** Formats a value as Go's templates do. */
 export function textOf(value: unknown): string {
   if (value === null || value === undefined) return "<no value>";
   if (typeof value === "string") return value;
@@ -65,7 +65,6 @@ const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
   ge: (first, second) => compare(first, second) >= 0,
 };
 
-/** Calls a function by its name in a template. */
 export function callFunction(name: string, values: readonly unknown[]): Result<unknown, string> {
   const builtin = Object.hasOwn(FUNCTIONS, name) ? FUNCTIONS[name] : undefined;
   if (builtin) return ok(builtin(...values));
@@ -73,14 +72,14 @@ export function callFunction(name: string, values: readonly unknown[]): Result<u
   return err(`function "${name}" not defined: use one of ${names}`);
 }
 
-/** How many blanks and zeros the arguments ask for, which no length of a text limits. */
+/** Estimates the padding that a call would produce, which the input size does not bound. */
 export function paddingOf(name: string, values: readonly unknown[]): number {
   if (name === "pad") return Math.max(0, Number(values[1])) + Math.max(0, Number(values[2]));
   if (name !== "printf") return 0;
   const [format, ...others] = values;
   const directives = textOf(format).match(/%[^a-zA-Z%]+/g) ?? [];
   const sizes = directives.flatMap((directive) => directive.match(/\d+/g) ?? []).map(Number);
-  // A size may be an argument, and is that of every item of a list.
+  // With `*`, the width is an argument. A width applies to every item of a list.
   const argumentSizes = directives.some((directive) => directive.includes("*"))
     ? others.map(Number)
     : [];
@@ -102,7 +101,7 @@ function countOf(value: unknown): number {
   throw new ExecutionError(`${textOf(value)} is not a number of characters`);
 }
 
-/** As `print` of Go: a blank stands between two values that are no texts. */
+/** Like Go's `print`: adds a space between operands if neither is a string. */
 function appendOperand(
   before: string,
   value: unknown,
@@ -127,7 +126,7 @@ function escapeJs(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}`;
 }
 
-/** Part of a text, by bytes as in Go, or of a list. */
+/** Slices an array or a string. String indexes count bytes, as in Go. */
 function sliceOf(value: unknown, indexes: readonly unknown[]): unknown {
   if (typeof value !== "string" && !Array.isArray(value)) {
     throw new ExecutionError("error calling slice: only texts and lists can be sliced");
@@ -144,7 +143,7 @@ function sliceOf(value: unknown, indexes: readonly unknown[]): unknown {
   return typeof value === "string" ? sliceBytes(value, from, to) : value.slice(from, to);
 }
 
-/** The characters between two bytes; one that is cut becomes U+FFFD. */
+/** A character that is split by either offset becomes U+FFFD. */
 function sliceBytes(text: string, from: number, to: number): string {
   let at = 0;
   let part = "";
@@ -169,7 +168,7 @@ function indexInto(value: unknown, key: unknown): unknown {
   if (typeof key === "string" && Object.hasOwn(value, key)) {
     return Object.entries(value).find(([name]) => name === key)?.[1];
   }
-  // Go's zero of a map of texts.
+  // In Go, a missing key of a string map yields the empty string.
   return Object.values(value).every((item) => typeof item === "string") ? "" : undefined;
 }
 

@@ -3,22 +3,19 @@ import { shortened } from "../text.ts";
 import { ExecutionError, type TemplateBudget } from "./budget.ts";
 import type { TemplateNode, Pipeline, Term } from "./syntax.ts";
 
-/** Parentheses, and branches in each other: reading and executing them takes stack. */
+/** Nesting limit for parentheses and branches, to prevent a stack overflow. */
 const MAX_DEPTH = 200;
 /** Errors quote the template, which may be long. */
 export const MAX_ERROR_LENGTH = 1_000;
 /** Parsing one character of an action takes about as long as copying this many. */
 const PARSE_WORK = 12;
 
-/** A template that cannot be read; caught where parsing begins. */
+/** Syntax error. `parseTemplate` converts it to a `Result`. */
 class TemplateError extends Error {
   override readonly name = "TemplateError";
 }
 
-/**
- * Reads a template in the language of Go's text/template, the part of it that formats values. Takes time
- * in proportion to its length, which `budget` limits if given.
- */
+/** Parses the formatting subset of Go's text/template in linear time, charged to `budget`. */
 export function parseTemplate(
   text: string,
   budget?: TemplateBudget,
@@ -32,7 +29,7 @@ export function parseTemplate(
   }
 }
 
-/** Items that are taken from the front, each in constant time. */
+/** Cursor over an array, which avoids the linear cost of `Array.shift`. */
 class Queue<T> {
   readonly #items: readonly T[];
   #position = 0;
@@ -59,7 +56,7 @@ type Part =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "action"; readonly text: string };
 
-/** Cuts at `{{` and `}}`; `{{- ` and ` -}}` remove the white space beside them. */
+/** Splits at `{{` and `}}`. The forms `{{- ` and ` -}}` trim adjacent whitespace. */
 function splitActions(text: string, budget: TemplateBudget | undefined): Part[] {
   const parts: Part[] = [];
   let at = 0;
@@ -83,7 +80,7 @@ function splitActions(text: string, budget: TemplateBudget | undefined): Part[] 
   }
 }
 
-/** Where the `}}` is that closes the action or comment. */
+/** Returns the index of the `}}` that closes the action or comment. */
 function endOfAction(text: string, start: number): number {
   const comment = /\s*\/\*/y;
   comment.lastIndex = start;
@@ -105,7 +102,7 @@ function endOfAction(text: string, start: number): number {
   throw new TemplateError('unclosed action: "{{" needs its "}}"');
 }
 
-/** Reads up to the `{{end}}` or `{{else}}` that belongs to `opener`, which stays in `parts`. */
+/** Parses up to the `{{end}}` or `{{else}}` that matches `opener`, without consuming it. */
 function parseNodes(parts: Queue<Part>, opener: string, depth: number): TemplateNode[] {
   const nodes: TemplateNode[] = [];
   for (let part = parts.peek(); part !== undefined; part = parts.peek()) {
@@ -156,7 +153,7 @@ const TOKEN =
 
 interface Token {
   readonly text: string;
-  /** True when a field chain goes on right after: `).Name`, `$x.Name`. */
+  /** True if a field access follows directly, as in `).Name` or `$x.Name`. */
   readonly joined: boolean;
 }
 
@@ -201,7 +198,7 @@ function takePipeline(queue: Queue<Token>, depth: number): Pipeline {
   return { declares, commands };
 }
 
-/** `$value :=`, or `$key, $value :=`. */
+/** Parses `$value :=` or `$key, $value :=`. */
 function takeDeclarations(queue: Queue<Token>): string[] {
   const text = (ahead: number): string => queue.peek(ahead)?.text ?? "";
   const count = text(1) === ":=" ? 1 : text(1) === "," && text(3) === ":=" ? 2 : 0;
@@ -210,7 +207,7 @@ function takeDeclarations(queue: Queue<Token>): string[] {
     const name = queue.take()?.text ?? "";
     if (!name.startsWith("$")) throw new TemplateError(`unexpected "${name}" before ":="`);
     names.push(name);
-    queue.take(); // The comma, or ":=".
+    queue.take(); // Skip the "," or ":=".
   }
   return names;
 }
@@ -235,7 +232,7 @@ function takeTerm(queue: Queue<Token>, depth: number): Term {
   throw new TemplateError(`unexpected "${text}"`);
 }
 
-/** The fields that follow without a blank, such as `.Spec.Name`. */
+/** Parses a field chain such as `.Spec.Name`. */
 function takePath(queue: Queue<Token>, start: Token | undefined, first = ""): string[] {
   const path = first.length > 1 ? [first.slice(1)] : [];
   for (let last = start; last?.joined === true;) {
@@ -256,7 +253,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };
 function escapeOf(code: string): string {
   if (code.length === 1) return ESCAPES[code] ?? code;
   const unit = parseInt(code.slice(1), 16);
-  // Half a character. Source: Go's strconv.Unquote.
+  // Surrogates are invalid. Source: Go's strconv.Unquote.
   if (unit >= 0xd800 && unit <= 0xdfff) throw new TemplateError(`invalid escape "\\${code}"`);
   return String.fromCharCode(unit);
 }

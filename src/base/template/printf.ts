@@ -3,8 +3,9 @@ import { formatFloat, formatInteger, pad, formatString, type Layout } from "./ve
 const DIRECTIVE = /%([-+# 0]*)(\[\d+\])?(\*|\d+)?(\.(?:\*|\d+)?)?(\[\d+\])?([^]?)/gu;
 
 /**
- * `fmt.Sprintf` for the values that templates have: mistakes are part of the text, as in Go. Numbers do not
- * tell `3.0` from `3`, so the verbs of floats accept integers. Source: Go, package fmt.
+ * Implements `fmt.Sprintf` for template values. As in Go, format errors appear in the output. Float
+ * verbs accept integers, because JavaScript cannot distinguish `3.0` from `3`. Source: Go, package
+ * fmt.
  */
 export function sprintf(format: string, values: readonly unknown[]): string {
   let next = 0;
@@ -68,7 +69,7 @@ function formatValue(value: unknown, verb: string, layout: Layout): string {
   return formatScalar(value, verb, layout) ?? `%!${verb}(${formatWithType(value, layout)})`;
 }
 
-/** Undefined if the verb is not for a value of this type. */
+/** Returns undefined if the verb does not apply to the value's type. */
 function formatScalar(value: unknown, verb: string, layout: Layout): string | undefined {
   if (typeof value === "string") return formatString(value, verb, layout);
   if (typeof value === "boolean") {

@@ -1,20 +1,19 @@
-/** A value in an expression of a template. */
+/** Operand of a template command. */
 export type Term =
   | { readonly kind: "literal"; readonly value: string | number | boolean | undefined }
-  /** "." and the fields after it. */
+  /** The dot, optionally followed by a field chain. */
   | { readonly kind: "dot"; readonly path: readonly string[] }
   | { readonly kind: "variable"; readonly name: string; readonly path: readonly string[] }
   | { readonly kind: "function"; readonly name: string }
   | { readonly kind: "group"; readonly pipeline: Pipeline; readonly path: readonly string[] };
 
-/** Commands joined by "|": each gets the result before it as its last argument. */
+/** Commands joined by "|". Each receives the previous result as its last argument. */
 export interface Pipeline {
-  /** Variables that take the result: one, or key and value in a range. */
+  /** Variables assigned from the result. A range may declare two: key and value. */
   readonly declares: readonly string[];
   readonly commands: readonly (readonly Term[])[];
 }
 
-/** A piece of a template. */
 export type TemplateNode =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "print"; readonly pipeline: Pipeline }

@@ -2,16 +2,15 @@ import { err, ok } from "../result.ts";
 import type { TemplateFunctions } from "./execute.ts";
 import { textOf } from "./functions.ts";
 
-/** What the command line's templates can call and a task's cannot. */
 const CLI_ONLY_FUNCTIONS = ["json", "lower", "upper", "title", "split", "pad", "truncate"];
 
 const AVAILABLE_NAMES =
   "and, eq, ge, gt, html, index, join, js, le, len, lt, ne, not, or, print, printf, println, slice, urlquery";
 
 /**
- * What templates in a task's spec can call beside Go's own functions. `join` takes the separator
- * first, then what it joins, unlike the command line's. A worker that is a Docker Engine knows no
- * more, so neither does ours. Source: swarmkit template/template.go.
+ * Function overrides for task spec templates, limited to the set that Docker Engine workers
+ * support. Unlike in the CLI, `join` takes the separator first. Source: swarmkit
+ * template/template.go.
  */
 export const TASK_FUNCTIONS: TemplateFunctions = {
   join: (separator, ...texts) => ok(texts.map((text) => textOf(text)).join(textOf(separator))),

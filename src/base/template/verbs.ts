@@ -1,20 +1,23 @@
 import { utf8Bytes, wellFormed } from "../text.ts";
 
-// How Go's fmt writes texts and numbers. Source: Go, fmt/format.go.
+// Go's formatting verbs for strings and numbers. Source: Go, fmt/format.go.
 
-/** What stands between `%` and the verb. */
+/** Modifiers between `%` and the verb. */
 export interface Layout {
   readonly flags: string;
   readonly width: number;
   readonly precision: number | undefined;
 }
 
-/** The most digits after the point that JavaScript writes. */
+/** Largest precision that `toFixed` accepts. */
 const MAX_FRACTION = 100;
-/** `%g` without a precision writes an exponent from here on. Source: Go, strconv/ftoa.go. */
+/**
+ * Without a precision, `%g` uses scientific notation from this exponent up. Source: Go,
+ * strconv/ftoa.go.
+ */
 const SHORTEST_EXPONENT = 6;
 
-/** A string by one of its verbs; undefined for others. */
+/** Returns undefined if the verb does not apply to strings. */
 export function formatString(value: string, verb: string, layout: Layout): string | undefined {
   const { flags, precision } = layout;
   const truncated =
@@ -46,13 +49,12 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = {
   ...{ "\n": "\\n", "\r": "\\r", "\t": "\\t", "\v": "\\v" },
 };
 
-/** Base and prefix of the verbs of integers. */
 const BASES: Readonly<Record<string, readonly [base: number, prefix: string]>> = {
   ...{ v: [10, ""], d: [10, ""], b: [2, "0b"], o: [8, "0"], O: [8, "0o"], x: [16, "0x"] },
   X: [16, "0x"],
 };
 
-/** An integer by one of its verbs; undefined for others. */
+/** Returns undefined if the verb does not apply to integers. */
 export function formatInteger(value: bigint, verb: string, layout: Layout): string | undefined {
   if (verb === "c" || verb === "q") {
     const isCharacter = value >= 0n && value <= 0x10ffffn;
@@ -63,7 +65,7 @@ export function formatInteger(value: bigint, verb: string, layout: Layout): stri
   const [base, prefix] = BASES[verb] ?? [];
   if (base === undefined || prefix === undefined) return undefined;
   const sign = signOf(value < 0n, flags);
-  // Zeros that fill the width stand after the sign, and the prefix is not counted.
+  // Zero padding goes after the sign. The prefix does not count towards the width.
   const zeros = flags.includes("0") ? width - sign.length : 0;
   const digits = (value < 0n ? -value : value).toString(base).padStart(precision ?? zeros, "0");
   const isPrefixed = verb === "O" || flags.includes("#");
@@ -71,7 +73,6 @@ export function formatInteger(value: bigint, verb: string, layout: Layout): stri
   return pad(sign + text, { ...layout, flags: flags.replaceAll("0", "") });
 }
 
-/** A number by a verb of floats. */
 export function formatFloat(value: number, verb: string, layout: Layout): string {
   const { flags, width, precision } = layout;
   const sign = signOf(value < 0 || Object.is(value, -0), flags);
@@ -92,7 +93,7 @@ function floatDigits(value: number, verb: string, precision: number | undefined)
   return isPlain ? String(rounded) : withExponent(rounded.toExponential());
 }
 
-/** Go's exponents have two digits or more. */
+/** Go prints at least two exponent digits. */
 function withExponent(text: string): string {
   return text.replace(/e([-+])(\d)$/, "e$10$2");
 }
@@ -106,7 +107,7 @@ function applyVerbCase(verb: string, text: string): string {
   return verb >= "A" && verb <= "Z" && verb !== "O" ? text.toUpperCase() : text;
 }
 
-/** Fills up to the width, which counts characters. */
+/** The width is measured in code points. */
 export function pad(text: string, { flags, width }: Layout): string {
   const missing = width - Array.from(text).length;
   if (missing <= 0) return text;

@@ -1,17 +1,19 @@
 interface Broadcast {
-  /** What it is about: a later one about the same takes its place. */
+  /** A newer broadcast with the same key replaces this one. */
   readonly key: string;
   readonly message: Uint8Array;
   sentCount: number;
 }
 
-/** Each message is told to so many members for each power of ten of members. Source: memberlist. */
+/** A message is sent this many times log10 of the cluster size. Source: memberlist. */
 const RETRANSMIT_MULTIPLIER = 4;
 const MAX_QUEUED = 4096;
-/** What a message costs in a packet of several. */
+/** Size in bytes of a message's length field in a compound packet. */
 const OVERHEAD = 2;
 
-/** Messages that are to reach every member, each told on a few times by everybody. */
+/**
+ * Queue of messages for all members. Each member retransmits a message a limited number of times.
+ */
 export class Broadcasts {
   #queue: Broadcast[] = [];
 
@@ -21,12 +23,12 @@ export class Broadcasts {
 
   add(key: string, message: Uint8Array): void {
     this.#queue = this.#queue.filter((each) => each.key !== key);
-    // Full: the oldest is the one that was told most often.
+    // Evict the oldest message, which has been sent most often.
     if (this.#queue.length >= MAX_QUEUED) this.#queue.shift();
     this.#queue.push({ key, message, sentCount: 0 });
   }
 
-  /** What fits in so many bytes, the least told first. It counts as told once more. */
+  /** Returns the least-sent messages that fit in `bytes`, and counts the transmission. */
   take(bytes: number, memberCount: number): readonly Uint8Array[] {
     const limit = RETRANSMIT_MULTIPLIER * Math.ceil(Math.log10(memberCount + 1));
     const batch: Uint8Array[] = [];

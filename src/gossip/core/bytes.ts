@@ -1,6 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
 
-/** One after the other, in one piece. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const result = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
@@ -11,19 +10,19 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return result;
 }
 
-/** What a peer sent is not what the protocol says. */
+/** Creates the error for a peer's protocol violation. */
 export function malformed(problem: string): OperationalError {
   return new OperationalError("invalidArgument", `Malformed gossip: ${problem}`);
 }
 
-/** Names on the wire are plain ASCII; longer or other ones are nobody's. */
+/** Longer names are rejected as malformed. */
 const MAX_NAME = 256;
 
 export function asciiBytes(text: string): Uint8Array {
   return Uint8Array.from(text, (letter) => letter.charCodeAt(0) & 0x7f);
 }
 
-/** Throws `invalidArgument` where the bytes are no printable ASCII, or too many for a name. */
+/** Decodes a name. Throws `invalidArgument` if it is too long or not printable ASCII. */
 export function asciiText(bytes: Uint8Array): string {
   if (bytes.length > MAX_NAME) throw malformed(`a name of ${bytes.length} bytes`);
   let text = "";
@@ -47,7 +46,9 @@ export function uint32(value: number): Uint8Array {
   );
 }
 
-/** A number of `size` bytes, the largest first. Throws `invalidArgument` past the end. */
+/**
+ * Reads a big-endian integer of `size` bytes. Throws `invalidArgument` if the input is truncated.
+ */
 export function uintAt(bytes: Uint8Array, at: number, size: number): number {
   if (at + size > bytes.length) throw malformed("it ends too early");
   let value = 0;

@@ -1,6 +1,6 @@
 const TABLE = makeTable();
 
-/** The checksum of packets. Source: CRC-32, IEEE 802.3. */
+/** Packet checksum. Source: CRC-32, IEEE 802.3. */
 export function crc32(bytes: Uint8Array): number {
   let crc = -1;
   for (const byte of bytes) crc = (crc >>> 8) ^ (TABLE[(crc ^ byte) & 0xff] ?? 0);

@@ -5,7 +5,7 @@ import {
   type NetworkdbTableEvent,
 } from "../../model/generated/types.ts";
 
-/** What a member says of a network: a row of one of its tables. */
+/** A row of a per-network NetworkDB table. */
 export interface TableEntry {
   readonly table: string;
   readonly key: string;
@@ -15,16 +15,16 @@ export interface TableEntry {
 interface LocalEntry {
   readonly entry: TableEntry;
   lamportTime: number;
-  /** Absent while the entry is there. */
+  /** Set if the entry is a tombstone. */
   readonly deletedAtMs: number | undefined;
 }
 
-/** So long it is said that an entry is gone, as engines do. Source: moby networkdb, reapEntryInterval. */
+/** Tombstone lifetime, the same as in Docker. Source: moby networkdb, reapEntryInterval. */
 const REAP_MS = 30 * 60_000;
 
 /**
- * What this member itself says of networks. Of two words on one entry the later one holds, whoever's it is,
- * by the clock of Lamport that all share.
+ * Table entries that this member publishes. In a conflict, the higher Lamport time wins regardless
+ * of owner.
  */
 export class LocalTables {
   readonly #node: string;
@@ -39,12 +39,11 @@ export class LocalTables {
     return this.#clock;
   }
 
-  /** The networks of which something is said. */
   networks(): readonly string[] {
     return [...this.#networks.keys()];
   }
 
-  /** Makes what is said of a network what is wanted, later than `floor`; gives what that changes. */
+  /** Replaces a network's entries. Returns the change events, with Lamport times above `floor`. */
   change(
     networkId: string,
     desired: readonly TableEntry[],
@@ -74,13 +73,13 @@ export class LocalTables {
     return changed.map((each) => this.#event(networkId, each, nowMs));
   }
 
-  /** All that is said of a network. */
+  /** Returns an event for every entry of the network, including tombstones. */
   all(networkId: string, nowMs: number): readonly NetworkdbTableEvent[] {
     const local = [...(this.#networks.get(networkId)?.values() ?? [])];
     return local.map((each) => this.#event(networkId, each, nowMs));
   }
 
-  /** Nothing is said of the network any more. */
+  /** Drops the network's entries without leaving tombstones. */
   leave(networkId: string): void {
     this.#networks.delete(networkId);
   }
@@ -90,7 +89,7 @@ export class LocalTables {
     this.#clock = Math.max(this.#clock, time);
   }
 
-  /** Takes another one's word; true where it was on an own entry, which is to be said again. */
+  /** Returns true if the peer's event overwrites a local entry, which must then be republished. */
   receive({ nodeName, networkId, tableName, key, lTime }: NetworkdbTableEvent): boolean {
     this.witness(lTime);
     const local = this.#networks.get(networkId)?.get(`${tableName} ${key}`);

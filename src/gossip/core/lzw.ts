@@ -7,13 +7,13 @@ const MAX_WIDTH = 12;
 const NONE = -1;
 
 /**
- * Unpacks LZW of bytes with codes of 9 to 12 bits, the lowest bit first, as in GIF. Throws
- * `invalidArgument` at what is none, and where it would be more than `limit` bytes.
+ * Decompresses GIF-style LZW (9 to 12 bit codes, LSB first). Throws `invalidArgument` if the input
+ * is invalid or the output exceeds `limit` bytes.
  * Source: the GIF specification, appendix F; Go's compress/lzw.
  */
 export function unpackLzw(packed: Uint8Array, limit: number): Uint8Array {
   const codes = new CodeReader(packed);
-  // Each code above END is the code before it and one byte more.
+  // Each code above END expands to an earlier code plus one byte.
   const prefix = new Int16Array(1 << MAX_WIDTH);
   const suffix = new Uint8Array(1 << MAX_WIDTH);
   const run = new Uint8Array(1 << MAX_WIDTH);
@@ -32,7 +32,8 @@ export function unpackLzw(packed: Uint8Array, limit: number): Uint8Array {
     }
     const isNew = code === highest && last !== NONE;
     if (code > highest) throw malformed("an LZW code before its time");
-    // From the end: a code that is being made just now is the last one and that one's first byte.
+    // Expand backwards. A code that is not in the table yet is the previous string plus its first
+    // byte.
     let start = run.length;
     let at = isNew ? last : code;
     if (isNew) start--;
@@ -52,7 +53,7 @@ export function unpackLzw(packed: Uint8Array, limit: number): Uint8Array {
     if (highest === 1 << width) {
       if (width < MAX_WIDTH) width++;
       else {
-        // Full: nothing more is learned until a clear code.
+        // The table is full: add no entries until the next clear code.
         last = NONE;
         highest--;
       }

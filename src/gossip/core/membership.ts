@@ -11,7 +11,6 @@ import {
 } from "./messages.ts";
 import type { MemberState, PushPull } from "./push-pull.ts";
 
-/** A packet that is to be sent. */
 export interface OutgoingPacket {
   readonly to: Endpoint;
   readonly messages: readonly Uint8Array[];
@@ -23,7 +22,7 @@ interface Member {
   changedMs: number;
 }
 
-/** Somebody asked whether this member reaches another one. */
+/** An indirect ping in progress on behalf of another member. */
 interface Relay {
   readonly requester: Endpoint;
   readonly sequence: number;
@@ -31,22 +30,25 @@ interface Relay {
   readonly untilMs: number;
 }
 
-/** Protocols that are understood, from, to, and spoken; the same of what rides on it. Source: memberlist. */
+/**
+ * Minimum, maximum and current version of the protocol, then of the delegate protocol. Source:
+ * memberlist.
+ */
 const VERSIONS = Uint8Array.of(1, 5, 2, 0, 0, 0);
 export const GOSSIP_MS = 200;
 const GOSSIP_PEERS = 3;
 const RELAY_MS = 500;
 const MAX_RELAYS = 1024;
 const MAX_MEMBERS = 10_000;
-/** So long one that is dead is remembered, so that old news does not bring it back. */
+/** Dead members are kept this long, so that stale `alive` messages cannot add them again. */
 const DEAD_RETENTION_MS = 60_000;
-/** Of a packet of 1400 bytes: without the head of several messages, nonce, tag and version. */
+/** Payload limit: 1400 bytes minus the compound header, nonce, tag and version. */
 const PACKET_BYTES = 1360;
 
 /**
- * One member of a gossip by the protocol SWIM, as hashicorp's memberlist speaks it, that all others
- * can find each other through. It answers, tells on and contradicts who calls it dead, but looks for
- * no failures itself: engines probe each other, and a busy manager would accuse them wrongly.
+ * SWIM membership, compatible with hashicorp/memberlist. Responds to pings, rebroadcasts updates
+ * and refutes reports of its own failure. It does not probe: engines probe each other, and a busy
+ * manager would report false failures.
  */
 export class Membership {
   readonly #prng: Prng;
@@ -69,29 +71,29 @@ export class Membership {
     return this.#self.node;
   }
 
-  /** Whether somebody of this name takes part, or did a moment ago. */
+  /** Includes members that recently failed or left. */
   isMember(node: string): boolean {
     return node === this.node || this.#members.has(node);
   }
 
-  /** Whether somebody has called this member dead since it was last asked. */
+  /** Returns true if a peer has declared this member dead since the last call. */
   takeDeclaredDead(): boolean {
     const declaredDead = this.#declaredDead;
     this.#declaredDead = false;
     return declaredDead;
   }
 
-  /** Where those are that take part, but for this member. */
+  /** Returns the endpoints of all alive or suspect peers. */
   others(): readonly Endpoint[] {
     return this.#active().map(({ alive }) => alive.endpoint);
   }
 
-  /** Where the member of this name is, if it takes part. */
+  /** Returns undefined if the member is unknown, dead or has left. */
   endpointOf(node: string): Endpoint | undefined {
     return this.#isGone(node) ? undefined : this.#members.get(node)?.alive.endpoint;
   }
 
-  /** Takes one message, but for what rides on the gossip. */
+  /** Handles a membership message. User messages are ignored. */
   receive(message: Message, from: Endpoint, nowMs: number): void {
     switch (message.kind) {
       case "ping":
@@ -121,12 +123,12 @@ export class Membership {
     }
   }
 
-  /** Whether a ping is for this member: an earlier life at this address had another name. */
+  /** A ping may be addressed to a previous process at this address, which had a different name. */
   isPingForSelf({ node }: Ping): boolean {
     return node === "" || node === this.node;
   }
 
-  /** Takes all that another member knows. */
+  /** Merges a peer's full state. */
   merge({ members }: PushPull, nowMs: number): void {
     for (const { state, ...alive } of members) {
       const { node, incarnation } = alive;
@@ -135,12 +137,15 @@ export class Membership {
       else if (state === "left") {
         this.#onSuspectOrDead({ kind: "dead", node, incarnation, from: node }, nowMs);
       }
-      // That it is dead may have been found by a mistake: it can contradict a suspicion.
+      // Downgrade `dead` to `suspect`, so that the member can refute a false report.
       else this.#onSuspectOrDead({ kind: "suspect", node, incarnation, from: this.node }, nowMs);
     }
   }
 
-  /** The member itself was just spoken with: whoever else claims its address is an earlier life of it. */
+  /**
+   * Called after direct contact with `node`. Other members at its address are stale and declared
+   * dead.
+   */
   confirmAddress(node: string, nowMs: number): void {
     const peer = this.#members.get(node)?.alive;
     if (!peer) return;
@@ -150,18 +155,18 @@ export class Membership {
     }
   }
 
-  /** All that this member knows, for another one. */
+  /** Returns the member list for a push/pull. */
   localState(): PushPull["members"] {
     const others = [...this.#members.values()].map(({ alive, state }) => ({ ...alive, state }));
     return [{ ...this.#self, state: "alive" }, ...others];
   }
 
-  /** Has everybody told; a later message about the same takes the place of this one. */
+  /** Queues a message for all members, replacing a queued message with the same key. */
   broadcast(about: string, message: Uint8Array): void {
     if (this.#members.size > 0) this.#broadcasts.add(about, message);
   }
 
-  /** Tells everybody at once, and that this member leaves. */
+  /** Sends `messages` and a leave message directly to every active peer. */
   leave(messages: readonly Uint8Array[]): void {
     const { node, incarnation } = this.#self;
     const leaveMessage = encodeMessage({ kind: "dead", node, incarnation, from: node });
@@ -170,7 +175,7 @@ export class Membership {
     }
   }
 
-  /** Does what is due. */
+  /** Expires indirect pings and dead members, and sends queued broadcasts. */
   tick(nowMs: number): void {
     for (const [sequence, relay] of this.#relays) {
       if (relay.untilMs > nowMs) continue;
@@ -188,7 +193,7 @@ export class Membership {
     }
   }
 
-  /** When `tick` is to be called next; Infinity where nothing is under way. */
+  /** Returns the time of the next `tick`, or Infinity if nothing is pending. */
   dueMs(): number {
     const gossip = this.#broadcasts.isEmpty ? Infinity : this.#lastGossipMs + GOSSIP_MS;
     return Math.min(gossip, ...[...this.#relays.values()].map(({ untilMs }) => untilMs));
@@ -211,7 +216,7 @@ export class Membership {
     return state === "dead" || state === "left";
   }
 
-  /** What is to be told to all goes along while there is room. */
+  /** Piggybacks as many queued broadcasts as fit in the packet. */
   #send(to: Endpoint, message: Message): void {
     const bytes = encodeMessage(message);
     const piggybacked = this.#broadcasts.take(PACKET_BYTES - bytes.length, this.#members.size + 1);
@@ -259,14 +264,14 @@ export class Membership {
     this.broadcast(node, encodeMessage(report));
   }
 
-  /** Says that an earlier life at an address is over. */
+  /** Used for a member whose address now belongs to a newer process. */
   #declareDead({ node, incarnation }: Alive, nowMs: number): void {
     const message: FailureReport = { kind: "dead", node, incarnation, from: this.node };
     if (this.#members.has(node)) this.#onSuspectOrDead(message, nowMs);
     else this.broadcast(node, encodeMessage(message));
   }
 
-  /** A later incarnation than the one that others are wrong about. */
+  /** Overrides a false report by broadcasting `alive` with a higher incarnation. */
   #refute(incarnation: number): void {
     this.#self = { ...this.#self, incarnation: Math.min(incarnation + 1, 0xffff_ffff) };
     this.broadcast(this.node, encodeMessage(this.#self));

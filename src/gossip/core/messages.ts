@@ -27,7 +27,7 @@ export interface Endpoint {
 export interface Ping {
   readonly kind: "ping";
   readonly sequence: number;
-  /** Whom it is meant for; empty where older members ask. */
+  /** Name of the target. Older memberlist versions leave it empty. */
   readonly node: string;
 }
 
@@ -36,7 +36,7 @@ export interface IndirectPing {
   readonly sequence: number;
   readonly target: Endpoint;
   readonly node: string;
-  /** Wants to hear when no answer comes, too. */
+  /** Requests a nack if the target does not respond. */
   readonly nack: boolean;
 }
 
@@ -54,7 +54,7 @@ export interface Alive {
   readonly versions: Uint8Array;
 }
 
-/** One member's word on another; who says of itself that it is dead has left. */
+/** A `dead` report with `from` equal to `node` means that the member left voluntarily. */
 export interface FailureReport {
   readonly kind: "suspect" | "dead";
   readonly node: string;
@@ -71,7 +71,9 @@ export type Message = Ping | IndirectPing | PingResponse | Alive | FailureReport
 
 const MAX_META = 512;
 
-/** Undefined for a kind that this member need not know. Throws `invalidArgument` at nonsense. */
+/**
+ * Returns undefined for unsupported message types. Throws `invalidArgument` for malformed input.
+ */
 export function decodeMessage(bytes: Uint8Array): Message | undefined {
   const body = bytes.subarray(1);
   switch (bytes[0]) {
@@ -109,7 +111,7 @@ export function decodeMessage(bytes: Uint8Array): Message | undefined {
   }
 }
 
-/** The form is that of a message and, with another field for the name, of a push/pull's entry. */
+/** Decodes an `alive` message or a push/pull entry. They differ only in the name field. */
 export function decodeAlive(fields: Fields, nameField: "Node" | "Name"): Alive {
   const meta = fields.bytes("Meta");
   if (meta.length > MAX_META) throw malformed(`a member with ${meta.length} bytes about itself`);
@@ -165,7 +167,7 @@ export function aliveFields({
 
 const IPV4_OFFSET = 12;
 
-/** Four bytes or sixteen. */
+/** Returns 4 bytes for IPv4 and 16 for IPv6. */
 function addressBytes(host: string): Uint8Array {
   const address = parseIpAddress(host) ?? [];
   return Uint8Array.from(isIpv4(address) ? address.slice(IPV4_OFFSET) : address);

@@ -1,9 +1,9 @@
 import { asciiBytes, asciiText, concatBytes, malformed, uint16, uint32, uintAt } from "./bytes.ts";
 
-// MessagePack as memberlist writes it: the older edition, in which texts and bytes are one type.
+// The old MessagePack format that memberlist uses, with one type for both strings and bytes.
 // Source: the MessagePack specification; hashicorp/go-msgpack's default handle.
 
-/** What can be read. Texts are bytes here: only who asks for a field knows which it is. */
+/** A decoded value. Strings remain bytes, because the format does not distinguish the two. */
 export type Packed =
   null | boolean | number | Uint8Array | readonly Packed[] | ReadonlyMap<string, Packed>;
 
@@ -11,7 +11,7 @@ export type Packable = boolean | number | string | Uint8Array;
 
 const MAX_DEPTH = 8;
 
-/** An object by its fields' names. Numbers are whole, from 0 to 2^32 - 1. */
+/** Numbers must be unsigned 32-bit integers. */
 export function packMap(fields: Readonly<Record<string, Packable>>): Uint8Array {
   const entries = Object.entries(fields);
   const parts = entries.flatMap(([name, value]) => [packValue(name), packValue(value)]);
@@ -38,7 +38,7 @@ function rawHeader(length: number): Uint8Array {
   return concatBytes([Uint8Array.of(0xdb), uint32(length)]);
 }
 
-/** One value and where it ends. Throws `invalidArgument` where there is none. */
+/** Decodes the value at offset `at`. Throws `invalidArgument` for malformed input. */
 export function unpack(
   bytes: Uint8Array,
   at = 0,
@@ -142,16 +142,15 @@ function unpackMap(
   return { value: entries, end };
 }
 
-/** The fields of one object, each asked for as what it should be; absent ones are zero or empty. */
+/** Typed access to a decoded map. Missing fields read as zero values. */
 export class Fields {
   readonly end: number;
   readonly #entries: ReadonlyMap<string, Packed>;
 
-  /** Throws `invalidArgument` where no object begins at `at`. */
+  /** Throws `invalidArgument` if the value at offset `at` is not a map. */
   constructor(bytes: Uint8Array, at = 0) {
     const { value, end } = unpack(bytes, at);
     if (!(value instanceof Map)) throw malformed("no object");
-    // What `unpack` gives as a Map is one of these.
     this.#entries = value as ReadonlyMap<string, Packed>;
     this.end = end;
   }

@@ -12,18 +12,17 @@ import {
 
 interface Presence {
   lamportTime: number;
-  /** When the node was heard to leave the network; absent while it is on it. */
+  /** Time at which the leave event arrived. Undefined while the node is on the network. */
   leftAtMs: number | undefined;
 }
 
 const MAX_NETWORKS_PER_NODE = 4096;
-/** So long a node that has left a network is told of, so that nobody takes it for still there. */
+/** A leave is advertised this long, so that all peers learn of it. */
 const TOMBSTONE_TTL_MS = 30 * 60_000;
 
 /**
- * Which engine is on which networks, as engines gossip it: what a new one must know to ask the others
- * for what is on their networks. Of two words on the same thing the later one holds, by the clock of
- * Lamport that all share. Source: moby libnetwork/networkdb.
+ * Tracks which engines are on which networks, so that a new engine can find its sync peers. In a
+ * conflict, the event with the higher Lamport time wins. Source: moby libnetwork/networkdb.
  */
 export class NetworkTable {
   readonly #self: string;
@@ -31,12 +30,12 @@ export class NetworkTable {
   readonly #networks = new Map<string, Map<string, Presence>>();
   #clock = 1;
 
-  /** `self` is the member whose own word on itself is the only one. */
+  /** Incoming events about `self` are ignored. */
   constructor(self: string) {
     this.#self = self;
   }
 
-  /** Takes an engine's word on a node; true where it is news, which is to be told on. */
+  /** Applies a node event. Returns true if it is new and should be rebroadcast. */
   nodeEvent({ nodeName, lTime, type }: NetworkdbNodeEvent, isMember: boolean): boolean {
     this.#witness(lTime);
     if (!isMember || nodeName === this.#self || (this.#nodeTimes.get(nodeName) ?? 0) >= lTime)
@@ -46,7 +45,7 @@ export class NetworkTable {
     return true;
   }
 
-  /** Takes an engine's word on a network; true where it is news, which is to be told on. */
+  /** Applies a network event. Returns true if it is new and should be rebroadcast. */
   networkEvent(
     { nodeName, networkId, lTime, type }: NetworkdbNetworkEvent,
     isMember: boolean,
@@ -64,7 +63,7 @@ export class NetworkTable {
     return true;
   }
 
-  /** Takes all that another member knows. */
+  /** Merges a peer's full state. */
   merge(
     { nodeName, lTime, networks }: NetworkdbNetworkPushPull,
     isMember: (node: string) => boolean,
@@ -79,7 +78,7 @@ export class NetworkTable {
     }
   }
 
-  /** All of it, for another member. */
+  /** Returns the full table for a push/pull. */
   localState(): NetworkdbNetworkPushPull {
     const networks = [...this.#networks].flatMap(([node, presences]) =>
       [...presences].map(([networkId, { lamportTime, leftAtMs }]) =>
@@ -93,14 +92,14 @@ export class NetworkTable {
     return makeNetworkdbNetworkPushPull({ lTime: this.#clock, nodeName, networks });
   }
 
-  /** This member leaves: newer than all that was said of it. */
+  /** Creates this member's leave event, which supersedes all earlier events about it. */
   ownLeave(): NetworkdbNodeEvent {
     const lTime = ++this.#clock;
     const nodeName = this.#self;
     return makeNetworkdbNodeEvent({ type: NetworkdbNodeEvent_Type.LEAVE, lTime, nodeName });
   }
 
-  /** This member comes onto a network, or leaves it. */
+  /** Records that this member joins or leaves a network. Returns the event to broadcast. */
   ownPresence(networkId: string, joins: boolean): NetworkdbNetworkEvent {
     const { JOIN, LEAVE } = NetworkdbNetworkEvent_Type;
     const [nodeName, lTime] = [this.#self, ++this.#clock];
@@ -112,7 +111,7 @@ export class NetworkTable {
     return makeNetworkdbNetworkEvent({ type, lTime, nodeName, networkId });
   }
 
-  /** That a node is on a network, as it was last heard; undefined where it is not. */
+  /** Returns the node's latest join event, or undefined if it is not on the network. */
   presenceOf(nodeName: string, networkId: string): NetworkdbNetworkEvent | undefined {
     const presence = this.#networks.get(nodeName)?.get(networkId);
     if (!presence || presence.leftAtMs !== undefined) return undefined;
@@ -120,14 +119,14 @@ export class NetworkTable {
     return makeNetworkdbNetworkEvent({ type, lTime, nodeName, networkId });
   }
 
-  /** The nodes on a network, but for this member. */
+  /** Excludes this member. */
   nodesOn(networkId: string): readonly string[] {
     return [...this.#networks.keys()].filter(
       (node) => node !== this.#self && this.presenceOf(node, networkId) !== undefined,
     );
   }
 
-  /** Drops what nobody needs to hear any more: nodes that are gone, and networks left long ago. */
+  /** Removes former members and expired tombstones. */
   prune(isMember: (node: string) => boolean, nowMs: number): void {
     for (const node of this.#nodeTimes.keys()) if (!isMember(node)) this.#nodeTimes.delete(node);
     for (const [node, presences] of this.#networks) {

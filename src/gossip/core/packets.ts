@@ -8,14 +8,14 @@ const LZW = 0;
 const CRC_BYTES = 5;
 const MAX_NESTING = 4;
 const MAX_PARTS = 255;
-/** What one packet may become, all that is compressed in it together: it came in 64 KiB. */
+/** Limit on the total decompressed size of a packet, which is at most 64 KiB on the wire. */
 const MAX_PACKET = 256 * 1024;
-/** Messages, and what they are wrapped in, even if that is empty. */
+/** Limit on messages plus wrappers per packet, including empty ones. */
 const MAX_BODIES = 1_024;
 
 /**
- * The messages in one decrypted packet, out of what they are wrapped in: a checksum, compression, and
- * one packet for several. Throws `invalidArgument` at nonsense.
+ * Extracts the messages from a decrypted packet, removing checksum, compression and compound
+ * wrappers. Throws `invalidArgument` for malformed input.
  */
 export function decodePacket(packet: Uint8Array): readonly Uint8Array[] {
   let body = packet;
@@ -51,7 +51,7 @@ function unwrap(body: Uint8Array, into: Unwrapped, depth: number): void {
   }
 }
 
-/** What a compressed message holds; at most `limit` bytes of it. */
+/** Throws `invalidArgument` if the output exceeds `limit` bytes. */
 export function decompress(message: Uint8Array, limit: number): Uint8Array {
   const fields = new Fields(message, 1);
   if (fields.number("Algo") !== LZW) throw malformed("an unknown compression");
@@ -69,7 +69,7 @@ function partsOf(compound: Uint8Array): readonly Uint8Array[] {
   });
 }
 
-/** One packet for all of `messages`: at most 255, each below 64 KiB. */
+/** Accepts at most 255 messages, each smaller than 64 KiB. */
 export function encodePacket(messages: readonly Uint8Array[]): Uint8Array {
   const [only] = messages;
   if (messages.length === 1 && only) return only;

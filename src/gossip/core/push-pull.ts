@@ -3,28 +3,28 @@ import { MESSAGE, aliveFields, decodeAlive, type Alive } from "./messages.ts";
 import { Fields, packMap } from "./msgpack.ts";
 import { decompress } from "./packets.ts";
 
-/** How one member stands, as another one sees it. The numbers are memberlist's. */
+/** Indexed by memberlist's state numbers. */
 export const STATES = ["alive", "suspect", "dead", "left"] as const;
 export type MemberState = (typeof STATES)[number];
 
-/** All that a member knows, which two members tell each other over one stream. */
+/** A member's full state, exchanged with one peer over TCP. */
 export interface PushPull {
   readonly members: readonly (Alive & { readonly state: MemberState })[];
-  /** The sender is new, or has been away. */
+  /** True if the sender is joining or rejoining. */
   readonly join: boolean;
   readonly userState: Uint8Array;
 }
 
 const MAX_MEMBERS = 20_000;
-/** The longest message once it is decompressed: memberlist allows 20 MiB before that. */
+/** Limit on a decompressed stream message. Memberlist allows 20 MiB of compressed data. */
 export const MAX_STREAM = 64 * 1024 * 1024;
 
-/** The message on a stream, out of its compression. */
+/** Decompresses a stream message if necessary. */
 export function streamMessage(plain: Uint8Array): Uint8Array {
   return plain[0] === MESSAGE.compress ? decompress(plain, MAX_STREAM) : plain;
 }
 
-/** Throws `invalidArgument` where `message` is none. */
+/** Throws `invalidArgument` for malformed input. */
 export function decodePushPull(message: Uint8Array): PushPull {
   if (message[0] !== MESSAGE.pushPull) throw malformed("no push/pull");
   const header = new Fields(message, 1);

@@ -2,13 +2,13 @@ import { concatBytes, malformed } from "./bytes.ts";
 import { MESSAGE } from "./messages.ts";
 import { Fields, packMap } from "./msgpack.ts";
 
-/** What rides on the gossip, as a message on a stream: its length goes before it. Source: memberlist. */
+/** Frames a user message for a TCP stream. Source: memberlist. */
 export function encodeUserMessage(payload: Uint8Array): Uint8Array {
   const header = packMap({ UserMsgLen: payload.length });
   return concatBytes([Uint8Array.of(MESSAGE.user), header, payload]);
 }
 
-/** Throws `invalidArgument` where it ends too early. */
+/** Throws `invalidArgument` if the message is truncated. */
 export function decodeUserMessage(message: Uint8Array): Uint8Array {
   const header = new Fields(message, 1);
   const end = header.end + header.number("UserMsgLen");

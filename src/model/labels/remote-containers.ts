@@ -1,6 +1,6 @@
 /**
- * On the cluster's spec it says whether managers may reach containers on other nodes; in a node's
- * description, whether that node lets them. Allowed but where the value is `off`.
+ * The value `off` stops managers from accessing containers on other nodes. It applies to all nodes
+ * in the cluster spec, or to one node in that node's description.
  */
 export const REMOTE_CONTAINERS_LABEL = "skein.remote-containers";
 

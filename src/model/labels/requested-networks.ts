@@ -1,14 +1,15 @@
-/** Which attachable networks of the cluster a container that belongs to no service is to join. */
+/** Container label that lists the attachable networks for a standalone container to join. */
 export const NETWORK_REQUEST_LABEL = "skein.network";
 
-/** One of them, and what the container is called there beside its own name. */
 export interface RequestedNetwork {
-  /** Its name or id. */
+  /** Network name or id. */
   readonly network: string;
   readonly aliases: readonly string[];
 }
 
-/** What the label says: `back,front:www:shop` are two networks, on one of which it has two more names. */
+/**
+ * Example: `back,front:www:shop` requests `back`, and `front` with the aliases `www` and `shop`.
+ */
 export function parseRequestedNetworks(label: string): readonly RequestedNetwork[] {
   return label.split(",").flatMap((part) => {
     const [network = "", ...aliases] = part.split(":").map((word) => word.trim());

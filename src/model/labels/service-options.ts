@@ -1,28 +1,28 @@
 import { UpdateConfig_UpdateOrder, type Service, type ServiceSpec } from "../generated/types.ts";
 import { parseDurationMs } from "../duration-text.ts";
 
-// What Swarm's specs have no field for is said by labels of the service (not of its containers),
-// which every manager and every tool carries along.
+// Options that have no field in Swarm's specs are service labels (not container labels), because
+// all managers and tools preserve labels.
 
-/** `start-first` or `stop-first`: how the service leaves a drained node; else as it is updated. */
+/** Replacement order on drain: `start-first` or `stop-first`. Defaults to the update order. */
 export const DRAIN_LABEL = "skein.drain";
 
-/** How long a task on a drained node waits for its replacement: `5m`. */
+/** Maximum time that a task on a drained node waits for its replacement, such as `5m`. */
 export const DRAIN_LIMIT_LABEL = "skein.drain.limit";
 
-/** How long an update waits for one task to run before that counts as its failure: `10m`. */
+/** Time after which an update counts a task that is not running as failed, such as `10m`. */
 export const UPDATE_LIMIT_LABEL = "skein.update.limit";
 
-/** `spread` or `binpack`: of the service, or of the cluster for services that do not say. */
+/** Placement strategy: `spread` or `binpack`. The same label on the cluster sets the default. */
 export const PLACEMENT_LABEL = "skein.placement";
 
-/** So long one client's connections through a virtual address or the mesh go to one task: `10m`. */
+/** Duration of client session affinity for virtual IPs and the routing mesh, such as `10m`. */
 export const AFFINITY_LABEL = "skein.affinity";
 
-/** `local-first`: a node that runs the service serves published ports from its own tasks; or `spread`. */
+/** Routing of published ports: `local-first` prefers tasks on the same node; `spread` does not. */
 export const MESH_LABEL = "skein.mesh";
 
-/** `v1` or `v2`: connections to published TCP ports begin with a PROXY header that says who calls. */
+/** PROXY protocol version (`v1` or `v2`) that passes the client address on published TCP ports. */
 export const PROXY_PROTOCOL_LABEL = "skein.mesh.proxy-protocol";
 
 const DEFAULT_DRAIN_LIMIT_MS = 5 * 60_000;
@@ -36,7 +36,7 @@ const ALLOWED_VALUES: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 const DURATION_LABELS: readonly string[] = [DRAIN_LIMIT_LABEL, UPDATE_LIMIT_LABEL, AFFINITY_LABEL];
 
-/** What is wrong with the first label of ours that cannot be read; undefined when all can. */
+/** Returns an error message for the first invalid option label, if any. */
 export function findOptionError(labels: Readonly<Record<string, string>>): string | undefined {
   for (const [label, value] of Object.entries(labels)) {
     const allowed = ALLOWED_VALUES.get(label);
@@ -50,7 +50,7 @@ export function findOptionError(labels: Readonly<Record<string, string>>): strin
   return undefined;
 }
 
-/** On a drained node the old task runs until its replacement does. */
+/** True if a task on a drained node keeps running until its replacement is running. */
 export function drainsStartFirst({ spec }: Service): boolean {
   const value = labelOf(spec, DRAIN_LABEL);
   if (value !== undefined) return value === "start-first";
@@ -65,7 +65,7 @@ export function updateLimitMs({ spec }: Service): number {
   return parseDurationMs(labelOf(spec, UPDATE_LIMIT_LABEL) ?? "") ?? DEFAULT_UPDATE_LIMIT_MS;
 }
 
-/** Zero: each connection goes to the next task. */
+/** Returns 0 if session affinity is disabled. */
 export function affinitySeconds({ spec }: Service): number {
   return Math.ceil((parseDurationMs(labelOf(spec, AFFINITY_LABEL) ?? "") ?? 0) / 1000);
 }
@@ -74,7 +74,7 @@ export function servesLocalFirst({ spec }: Service): boolean {
   return labelOf(spec, MESH_LABEL) === "local-first";
 }
 
-/** The version of the PROXY protocol; zero where connections are passed on as they are. */
+/** Returns the PROXY protocol version, or 0 if it is disabled. */
 export function proxyProtocol({ spec }: Service): 0 | 1 | 2 {
   const value = labelOf(spec, PROXY_PROTOCOL_LABEL);
   return value === "v1" ? 1 : value === "v2" ? 2 : 0;

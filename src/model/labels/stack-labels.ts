@@ -1,25 +1,27 @@
-/** The stack that something belongs to. Source: docker, cli/compose/convert. */
+/** Name of the stack that owns the object. Source: docker, cli/compose/convert. */
 export const STACK_LABEL = "com.docker.stack.namespace";
 
-/** The name that services of a stack may call a later version of a secret or config by. */
+/**
+ * Original name of a rotated secret or config. Services of the stack may refer to it by this name.
+ */
 export const STACK_BASE_LABEL = "skein.stack.base";
 
-/** What says whether a secret still holds the same: its data cannot be read. */
+/** Content digest used to detect changes, because a secret's data cannot be read back. */
 export const STACK_DIGEST_LABEL = "skein.stack.digest";
 
-/** Bytes of a secret's digest, which is made by scrypt: those may see it who may not read the secret. */
+/** The digest uses scrypt, because it is visible to users without access to the secret. */
 export const STACK_DIGEST_BYTES = 16;
 
-/** What a secret's digest is salted with: whoever deploys a stack, by whatever command, finds the same. */
+/** The salt is deterministic, so that every deployment computes the same digest. */
 export function stackDigestSalt(base: string): string {
   return `skein stack ${base}`;
 }
 
 const DIGEST_SUFFIX_LENGTH = 8;
-/** Source: swarmkit, api/validation: names of secrets and configs. */
+/** Length limit for secret and config names. Source: swarmkit, api/validation. */
 const MAX_NAME = 64;
 
-/** The name of a later version of what was first stored under `base`. */
+/** Returns the name for a rotated version of the secret or config `base`. */
 export function stackVersionName(base: string, digest: string): string {
   const suffix = digest.slice(0, DIGEST_SUFFIX_LENGTH);
   return `${base.slice(0, MAX_NAME - suffix.length - 1)}-${suffix}`;

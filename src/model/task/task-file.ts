@@ -1,12 +1,12 @@
 import type { ContainerSpec } from "../generated/types.ts";
 
-/** Where a task finds a secret or a config as a file. */
+/** Location and permissions of a secret or config file in a container. */
 export interface FileMount {
   readonly kind: "secret" | "config";
   readonly objectId: string;
-  /** The object's name, for messages. */
+  /** Used in error messages. */
   readonly objectName: string;
-  /** As the spec has it: a name, or an absolute path. */
+  /** File name from the spec, relative or absolute. */
   readonly name: string;
   /** The absolute path in the container. */
   readonly target: string;
@@ -15,15 +15,14 @@ export interface FileMount {
   readonly mode: number;
 }
 
-/** Such a file with what is in it. */
 export interface TaskFile extends FileMount {
   readonly data: Uint8Array;
 }
 
-/** Where secrets with a relative name are. Configs are in the root. Source: moby container package. */
+/** Base directory for relative secret names; configs use `/`. Source: moby container package. */
 const SECRETS_DIRECTORY = "/run/secrets";
 
-/** The files that a container shall find; configs that something else reads are none. */
+/** Lists a container's secret and config files. Skips references without a file target. */
 export function fileMounts({ secrets, configs }: ContainerSpec): readonly FileMount[] {
   return [
     ...secrets.flatMap(({ secretId, secretName, file }): FileMount[] =>
@@ -55,7 +54,7 @@ function absolute(directory: string, name: string): string {
   return name.startsWith("/") ? name : `${directory}/${name}`;
 }
 
-/** Root's where none is given; NaN for what is no number. */
+/** Returns 0 (root) for an empty id and NaN for a non-numeric one. */
 function parseOwnerId(text: string): number {
   return text === "" ? 0 : /^\d+$/.test(text) ? Number(text) : Number.NaN;
 }

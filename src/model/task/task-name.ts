@@ -1,8 +1,8 @@
 import type { Task } from "../generated/types.ts";
 
 /**
- * The task's name, which its container carries: `service.slot.taskid`, with the node's id instead
- * of the slot where there is none. Source: swarmkit api/naming.
+ * Returns the task and container name, `service.slot.taskid`. Global tasks use the node id instead
+ * of a slot. Source: swarmkit api/naming.
  */
 export function taskName(task: Task): string {
   const explicitName = task.annotations?.name ?? "";

@@ -1,23 +1,23 @@
 import { TaskState } from "../generated/types.ts";
 
-// A task's observed state only grows: of two observations the greater is the newer. The numbers
-// leave gaps on purpose. Source: swarmkit api/types.proto.
+// Observed task states increase monotonically, so the higher state is the newer one. The gaps in
+// the numbering are intentional. Source: swarmkit api/types.proto.
 
 const NAMES: ReadonlyMap<number, string> = new Map(
   Object.entries(TaskState).map(([name, value]) => [value, name.toLowerCase()]),
 );
 
-/** The state as people and the HTTP API write it: `running`. */
+/** Returns the lower-case name used by the HTTP API, such as `running`. */
 export function taskStateName(state: TaskState): string {
   return NAMES.get(state) ?? `unknown (${state})`;
 }
 
-/** The state of that name, in lower case. */
+/** Inverse of `taskStateName`. */
 export function parseTaskState(name: string): TaskState | undefined {
   return (TaskState as Readonly<Record<string, TaskState>>)[name.toUpperCase()];
 }
 
-/** Past running: there is no way back from any of these. */
+/** A task in a terminal state never runs again. */
 export function isTerminal(state: TaskState): boolean {
   return state > TaskState.RUNNING;
 }

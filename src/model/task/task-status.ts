@@ -2,12 +2,11 @@ import { shortened } from "../../base/text.ts";
 import type { TaskStatus } from "../generated/types.ts";
 
 /**
- * Longest text in a task's status. Errors of the engine may quote a whole command line, every manager keeps them in
- * memory, and agents report 100 tasks in one message.
+ * Status texts are truncated to this length. Engine errors can quote a whole command line, managers
+ * keep them in memory, and agents report 100 tasks per message.
  */
 const MAX_TEXT_LENGTH = 4096;
 
-/** The status with its texts shortened to what the cluster keeps of them. */
 export function withShortTexts(status: TaskStatus): TaskStatus {
   const { message, err } = status;
   if (message.length <= MAX_TEXT_LENGTH && err.length <= MAX_TEXT_LENGTH) return status;

@@ -4,7 +4,7 @@ import type { Clock } from "../clock.ts";
 export interface RetryOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Returns the delay in ms before the next attempt, or undefined to throw `error`. Counts from 1. */
+  /** Returns the delay in ms, or undefined to throw `error`. `failureCount` starts at 1. */
   readonly backoff: (error: unknown, failureCount: number) => number | undefined;
 }
 
@@ -25,16 +25,16 @@ export async function retry<T>(
   }
 }
 
-/** A change of leader takes about a second: that long it is worth asking again and again. */
+/** Retry quickly for about a second, the usual duration of a leader change. */
 const EAGER_ATTEMPTS = 12;
 const EAGER_MS = 200;
 const FIRST_MS = 100;
 const MAX_MS = 8_000;
 
 /**
- * How long an agent waits before its next attempt to open a session: a random part of a limit, so
- * that agents which lost their manager together do not come back together. The limit stays small
- * for about a second and grows then. Source of the growth: swarmkit agent/agent.go.
+ * Backoff between an agent's session attempts. Full jitter keeps agents from reconnecting at the
+ * same time. The limit grows exponentially after about a second. Source: swarmkit agent/agent.go
+ * (growth).
  */
 export class SessionBackoff {
   readonly #prng: Prng;
@@ -52,7 +52,7 @@ export class SessionBackoff {
     return this.#prng.unit() * this.#limitMs;
   }
 
-  /** A session was opened: the next loss is a new one. */
+  /** Call this after a session has been opened. */
   reset(): void {
     this.#attempts = 0;
     this.#limitMs = 0;
@@ -62,10 +62,7 @@ export class SessionBackoff {
 const FIRST_RETRY_MS = 250;
 const MAX_RETRY_MS = 30_000;
 
-/**
- * How long a task's step waits that failed for the `failureCount`th time in a row and may succeed
- * later. Doubles from a quarter of a second to half a minute.
- */
+/** Backoff for a task step after `failureCount` consecutive temporary failures. */
 export function stepRetryMs(failureCount: number): number {
   return Math.min(FIRST_RETRY_MS * 2 ** (failureCount - 1), MAX_RETRY_MS);
 }

@@ -1,9 +1,9 @@
 import { childController } from "./deadline.ts";
 
 /**
- * Runs all of `works` at once, under one signal. When one throws, or returns before `parent` is
- * aborted where `untilFirst` is set, the others are aborted; resolves, or throws what was thrown
- * first, once every one of them has ended.
+ * Runs operations concurrently, like Go's errgroup: the first error aborts the others.
+ * Waits for all of them, then throws that error. With `untilFirst`, the first return aborts them
+ * too.
  */
 export async function runConcurrently(
   parent: AbortSignal,

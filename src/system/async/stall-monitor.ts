@@ -1,14 +1,11 @@
 import type { Clock } from "../clock.ts";
 
-/** Each look wakes an idle process; a stall must last longer than this to be sure to be seen. */
+/** Each probe wakes an idle process. Stalls shorter than this may go undetected. */
 const PROBE_MS = 250;
-/** A stall counts for this long: what happened once under load will happen again. */
+/** Stalls are remembered this long, because they tend to recur under load. */
 const WINDOW_MS = 10_000;
 
-/**
- * Knows how long this process was lately held up: a busy machine, a long pass, a stopped process.
- * Whoever waits for others must not take its own lateness for their silence.
- */
+/** Measures event-loop lag, so that timeouts do not mistake a local stall for a peer failure. */
 export class StallMonitor {
   readonly #clock: Clock;
   #peaks: readonly { readonly atMs: number; readonly lateMs: number }[] = [];
@@ -17,7 +14,7 @@ export class StallMonitor {
     this.#clock = clock;
   }
 
-  /** The worst delay of the last ten seconds, in milliseconds. */
+  /** Returns the maximum lag within the last `WINDOW_MS`. */
   lateMs(): number {
     const since = this.#clock.monotonicMs() - WINDOW_MS;
     return this.#peaks.reduce(
@@ -35,7 +32,7 @@ export class StallMonitor {
     }
   }
 
-  /** Keeps only what may still be the worst: later delays hide smaller earlier ones. */
+  /** Sliding-window maximum: a new sample replaces all older samples that are not larger. */
   #record(atMs: number, lateMs: number): void {
     const since = atMs - WINDOW_MS;
     this.#peaks = [

@@ -1,16 +1,15 @@
 import { assert } from "../../base/assert.ts";
 import type { Clock } from "../clock.ts";
 
-/** The longest a Node.js timer waits; it fires at once when asked for more. */
+/** Node.js fires timers with a longer delay immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** The machine's own time. */
 export const realClock: Clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
   sleep: (ms, signal) =>
     new Promise((resolve) => {
-      // To listen to the signal would cost more than such a wait.
+      // An abort listener would cost more than a zero-length wait.
       if (ms <= 0) {
         setImmediate(resolve);
         return;
@@ -30,11 +29,13 @@ export const realClock: Clock = {
   after,
 };
 
-/** Waits in pieces where `ms` is more than one timer can wait: a certificate lives for months. */
+/**
+ * Chains timers for delays above `MAX_TIMER_MS`, such as a certificate renewal in several months.
+ */
 function after(ms: number, wake: () => void): () => void {
   assert(!Number.isNaN(ms), "Clock.after: not a number");
   if (ms <= 0) {
-    // A timer would take a millisecond; this comes after what has arrived by now.
+    // `setTimeout` takes at least 1 ms; `setImmediate` runs right after pending I/O.
     const immediate = setImmediate(wake);
     return () => clearImmediate(immediate);
   }

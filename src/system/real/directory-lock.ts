@@ -3,19 +3,17 @@ import { join } from "node:path";
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { openLevelStorage } from "./storage.ts";
 
-/** A state directory in the hands of this process. */
 export interface DirectoryLock {
   release(): Promise<void>;
 }
 
 /**
- * Takes a state directory for this process. The lock is LevelDB's, which is the kernel's: it is
- * gone with the process, whichever way that ends. `failedPrecondition`, with the id of the process
- * that has the directory, while another one lives.
+ * Locks a state directory with LevelDB's file lock, which the kernel releases when the process
+ * exits. Throws `failedPrecondition` with the holder's process id if it is already locked.
  */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const path = join(directory, "lock");
-  // Only for people; LevelDB takes no notice of it, and nothing depends on it.
+  // Used only for the error message. LevelDB ignores this file.
   const ownerPath = join(path, "owner");
   try {
     const lock = await openLevelStorage(path, { create: true });

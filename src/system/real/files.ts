@@ -4,12 +4,12 @@ import { dirname } from "node:path";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import { StorageFailure } from "../storage/storage.ts";
 
-/** Who may read a file that is written. */
+/** Selects the file mode: 0600 for `secret`, 0644 for `open`. */
 export type FileVisibility = "secret" | "open";
 
 /**
- * Replaces a file as a whole: after a crash at any instruction it holds the old text or the new.
- * Durable when this resolves.
+ * After a crash, the file has either the old or the new contents. Resolves once the write is
+ * durable.
  */
 export async function writeFileAtomically(
   path: string,
@@ -18,7 +18,7 @@ export async function writeFileAtomically(
 ): Promise<void> {
   const temporary = `${path}.new`;
   try {
-    // What a crash left may have another mode, and a secret must not pass through it.
+    // A temporary file left by a crash may have a mode that would expose a secret.
     await rm(temporary, { force: true });
     const file = await open(temporary, "wx", visibility === "secret" ? 0o600 : 0o644);
     try {
@@ -30,14 +30,13 @@ export async function writeFileAtomically(
     await rename(temporary, path);
     await syncDirectory(dirname(path));
   } catch (error) {
-    await rm(temporary, { force: true }).catch(() => undefined); // The first failure is the one to tell.
+    await rm(temporary, { force: true }).catch(() => undefined); // Report the original error.
     throw new StorageFailure("unavailable", `Cannot write ${path}: ${messageOf(error)}`, {
       cause: error,
     });
   }
 }
 
-/** The file's text; undefined where there is none. */
 export async function readFileIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, "utf8");
@@ -49,7 +48,7 @@ export async function readFileIfExists(path: string): Promise<string | undefined
   }
 }
 
-/** Makes `path` a directory that only this user enters. Refuses one that cannot be written. */
+/** Creates the directory with mode 0700 if it is missing. Throws if it is not writable. */
 export async function ensurePrivateDirectory(path: string): Promise<void> {
   try {
     await makeDirectories(path, 0o700);
@@ -65,7 +64,7 @@ export async function ensurePrivateDirectory(path: string): Promise<void> {
   }
 }
 
-/** Makes `path` and its missing parents. `mkdir` of Node.js never returns for some paths, such as /proc/x. */
+/** Like `mkdir -p`. The recursive `mkdir` of Node.js hangs on some paths, such as /proc/x. */
 export async function makeDirectories(path: string, mode: number): Promise<void> {
   if (await isDirectory(path)) return;
   const parent = dirname(path);
@@ -73,7 +72,7 @@ export async function makeDirectories(path: string, mode: number): Promise<void>
   try {
     await mkdir(path, { mode });
   } catch (error) {
-    // Another process may have made it since.
+    // Another process may have created it concurrently.
     if (!(await isDirectory(path))) throw error;
   }
 }
@@ -85,7 +84,7 @@ async function isDirectory(path: string): Promise<boolean> {
   );
 }
 
-/** Makes what was renamed into or removed from a directory durable. */
+/** Makes renames and deletions in the directory durable. */
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, "r");
   try {

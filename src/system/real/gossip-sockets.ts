@@ -12,15 +12,15 @@ import {
   type GossipPort,
 } from "../gossip-port.ts";
 
-/** Streams at once; whoever comes when there are so many is turned away. */
+/** Limit on concurrent incoming connections. Further connections are refused. */
 const MAX_STREAMS = 32;
 /**
- * Messages above `LARGE_BYTES` that are received at once. Their sender is only known once they are
- * whole, so this bounds what strangers can make this process hold.
+ * Limit on concurrent messages above `LARGE_BYTES`. Only complete messages can be authenticated, so
+ * this bounds the memory used by unauthenticated peers.
  */
 const MAX_LARGE_MESSAGES = 2;
 const LARGE_BYTES = 2 * 1024 * 1024;
-/** All that a stream is for is said in so long, however little comes at a time. */
+/** Limit on a connection's total lifetime, even if data is still arriving. */
 const STREAM_TIMEOUT_MS = 10_000;
 
 /** UDP for packets and TCP for streams, on one port number. */
@@ -49,7 +49,7 @@ export const gossipSockets: GossipNetwork = {
         cause: error,
       });
     }
-    // A packet that could not be sent is a lost one; a stream that could not be taken comes again.
+    // The protocol tolerates lost packets, and peers retry failed connections.
     packets.on("error", () => undefined);
     server.on("error", () => undefined);
     packets.on("message", (packet, { address, port: from }) =>
@@ -66,7 +66,7 @@ interface LargeMessages {
 class Sockets implements GossipPort {
   readonly #server: Server;
   readonly #packets: UdpSocket;
-  /** Those that others have opened. */
+  /** Incoming connections. */
   readonly #streams: ReadonlySet<Socket>;
   readonly #large: LargeMessages;
 
@@ -83,7 +83,7 @@ class Sockets implements GossipPort {
   }
 
   send({ host, port }: GossipAddress, packet: Uint8Array): void {
-    // An answer to a packet that came from port 0: send() would throw.
+    // `send` throws for port 0, which an incoming packet can have as its source port.
     if (port > 0) this.#packets.send(packet, port, host, () => undefined);
   }
 
@@ -105,13 +105,12 @@ class Sockets implements GossipPort {
   async close(): Promise<void> {
     await new Promise<void>((resolve) => this.#packets.close(() => resolve()));
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    // The end of a daemon waits for nobody who may never be done.
+    // A slow peer must not delay shutdown.
     for (const stream of this.#streams) stream.destroy();
     await closed;
   }
 }
 
-/** Opens a stream for what `work` does with it. */
 async function withConnection<T>(
   { host, port }: GossipAddress,
   signal: AbortSignal,
@@ -149,14 +148,14 @@ function serve(stream: Socket, listener: GossipListener, large: LargeMessages): 
     .catch(() => stream.destroy());
 }
 
-/** One message, head and all. */
+/** Reads one message, including its header. */
 async function readMessage(stream: Socket, large: LargeMessages): Promise<Uint8Array> {
   const chunks: Buffer[] = [];
   let receivedBytes = 0;
   let expectedBytes = STREAM_HEAD_BYTES;
   let isLarge = false;
   try {
-    // The stream stays open for the answer.
+    // Keep the connection open for the response.
     for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
       const bytes = chunk as Buffer; // No encoding is set.
       chunks.push(bytes);
@@ -174,7 +173,7 @@ async function readMessage(stream: Socket, large: LargeMessages): Promise<Uint8A
   throw new OperationalError("unavailable", "The stream ended before the message did");
 }
 
-/** Memberlist repeats what is rejected with its next exchange. */
+/** Rejecting is safe: memberlist sends the state again in its next exchange. */
 function admitLarge(large: LargeMessages): true {
   if (large.count >= MAX_LARGE_MESSAGES) {
     throw new OperationalError("resourceExhausted", "Too many large gossip messages at once");

@@ -2,25 +2,25 @@ import { constants, fstatSync, openSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
 import { isatty } from "node:tty";
 
-/** Lines beyond this are dropped while the log's reader does not read. */
+/** Buffer limit while the reader is stalled. Further lines are dropped. */
 const MAX_WAITING_BYTES = 1 << 20;
-/** Between two attempts to write to a full pipe: doubles while nothing is read. */
+/** Initial delay of the exponential backoff on a full pipe. */
 const FIRST_RETRY_MS = 5;
 const MAX_RETRY_MS = 100;
-/** At exit, the longest wait for a reader that reads nothing. */
+/** Maximum time to wait at exit for a reader that makes no progress. */
 const EXIT_WAIT_MS = 3_000;
 const EMPTY = Buffer.alloc(0);
 
 /**
- * Writes log lines without ever waiting for their reader: a full pipe, a stalled journal or a terminal
- * after Ctrl-S would block the event loop. A line is written at once; if that is not possible it waits
- * in memory, at exit too. Where lines had to be dropped, a line says how many.
+ * Non-blocking log writer: a full pipe, a stalled journal or Ctrl-S must not block the event loop.
+ * Lines that cannot be written immediately are buffered, and flushed at exit at the latest. Dropped
+ * lines are replaced with a notice of their count.
  */
 export class LogWriter {
   readonly #originalDescriptor: number;
   readonly #descriptor: number;
   readonly #describeDropped: (count: number) => string;
-  /** Being written: whole lines, of which the beginning may be written already. */
+  /** Unwritten remainder of the current batch of lines. */
   #current: Uint8Array = EMPTY;
   #currentLines = 0;
   #lines: string[] = [];
@@ -30,19 +30,19 @@ export class LogWriter {
   #isBlocked = false;
   #writesAtExit = false;
 
-  /** `describeDropped` returns the line that stands for `count` dropped ones. */
+  /** `describeDropped` formats the notice for `count` dropped lines. */
   constructor(descriptor: number, describeDropped: (count: number) => string) {
     this.#originalDescriptor = descriptor;
     this.#descriptor = openNonBlocking(descriptor);
     this.#describeDropped = describeDropped;
   }
 
-  /** Never throws. `line` ends with a line break. */
+  /** Never throws. `line` must end with a newline. */
   write(line: string): void {
-    // After a failed write, such as on a full disk, the next line is the next attempt.
+    // After a failed write (a full disk, for example), each new line triggers a retry.
     if (this.#dropped > 0 && !this.#isBlocked) this.#flush();
     const bytes = Buffer.byteLength(line);
-    // Once a line is dropped, so are all until the waiting ones are written: one gap, in its place.
+    // Keep dropping until the buffer drains, so that the log has a single gap.
     if (this.#dropped > 0 || this.#waitingBytes + bytes > MAX_WAITING_BYTES) {
       this.#dropped++;
       return;
@@ -52,7 +52,7 @@ export class LogWriter {
     if (!this.#isBlocked) this.#flush();
   }
 
-  /** As `write`, but the text is never dropped: it says why the process ends. */
+  /** Writes a fatal error message, ignoring the buffer limit. */
   writeLast(text: string): void {
     if (this.#dropped > 0) this.#lines.push(this.#describeDropped(this.#dropped));
     this.#dropped = 0;
@@ -61,7 +61,7 @@ export class LogWriter {
     if (!this.#isBlocked) this.#flush();
   }
 
-  /** Writes until nothing waits, the reader is too slow, or writing fails. */
+  /** Writes until the buffer is empty, or a write would block or fails. */
   #flush(): void {
     while (this.#current.length > 0 || this.#takeNext()) {
       try {
@@ -77,7 +77,7 @@ export class LogWriter {
     }
   }
 
-  /** Whether there is anything to write. */
+  /** Prepares the next batch. Returns false if there is nothing to write. */
   #takeNext(): boolean {
     if (this.#lines.length === 0 && this.#dropped === 0) return false;
     if (this.#lines.length > 0) {
@@ -112,7 +112,7 @@ export class LogWriter {
     this.#waitingBytes = 0;
   }
 
-  /** No timer fires at exit any more. */
+  /** Flushes synchronously, because timers do not fire during exit. */
   #finish(): void {
     const pause = new Int32Array(new SharedArrayBuffer(4));
     const isDone = (): boolean => this.#current.length === 0 && this.#lines.length === 0;
@@ -124,33 +124,34 @@ export class LogWriter {
       left = this.#waitingBytes;
       if (!isDone()) Atomics.wait(pause, 0, 0, FIRST_RETRY_MS);
     }
-    // Node.js itself prints an uncaught exception after this, and must not wait either.
+    // Node.js may still print an uncaught exception, which must not block either.
     if (!isDone()) setNonBlocking(this.#originalDescriptor);
   }
 }
 
-/** A descriptor of the same pipe, terminal or socket that fails with EAGAIN instead of blocking. */
+/** Returns a descriptor for the same target that fails with EAGAIN instead of blocking. */
 function openNonBlocking(descriptor: number): number {
   const target = fstatSync(descriptor);
   if (target.isFIFO() || isatty(descriptor)) {
     try {
-      // Opened again, as the flag would also apply to other programs that have the same descriptor.
+      // Reopen the target, because O_NONBLOCK would affect other processes that share the
+      // descriptor.
       const { O_WRONLY, O_NONBLOCK, O_NOCTTY } = constants;
       return openSync(`/proc/self/fd/${descriptor}`, O_WRONLY | O_NONBLOCK | O_NOCTTY);
     } catch {
-      // Such as no permission: it belongs to another user.
+      // The target may belong to another user. Fall back to the original descriptor.
     }
   }
   if (target.isFIFO() || target.isSocket()) setNonBlocking(descriptor);
   return descriptor;
 }
 
-/** Node.js has no call to set O_NONBLOCK, but sets it for each descriptor that it makes a stream of. */
+/** Node.js has no API for O_NONBLOCK, but sets it when it wraps a descriptor in a socket. */
 function setNonBlocking(descriptor: number): void {
   try {
     new Socket({ fd: descriptor, readable: false, writable: true }).unref();
   } catch {
-    // A terminal or a file: writes to it stay as they are.
+    // Terminals and regular files cannot be wrapped, and remain blocking.
   }
 }
 

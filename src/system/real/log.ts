@@ -3,10 +3,10 @@ import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Log, LogFields } from "../log.ts";
 import { LogWriter } from "./log-writer.ts";
 
-/** Never shown, wherever it stands in a line's fields. */
+/** Redacted at the top level and one level below. */
 const SECRET_FIELDS = ["token", "key", "joinTokens", "caKey", "unlockKey", "secret", "data", "env"];
 
-/** What gives a secret away inside a text, such as another program's error. */
+/** Patterns for secrets embedded in text, such as another program's error message. */
 const SECRET_TEXTS: readonly (readonly [RegExp, string])[] = [
   [/\bSWM(TKN|KEY)-[\w-]+/g, "SWM$1-[redacted]"],
   [/-----BEGIN ([A-Z ]*PRIVATE KEY)-----[\s\S]*?(-----END \1-----|$)/g, "[private key redacted]"],
@@ -14,14 +14,14 @@ const SECRET_TEXTS: readonly (readonly [RegExp, string])[] = [
 
 export interface LogOptions {
   readonly level: string;
-  /** Where lines go: a file descriptor. */
+  /** Output file descriptor. Defaults to stderr. */
   readonly descriptor?: number;
 }
 
 const STANDARD_ERROR = 2;
 let standardError: LogWriter | undefined;
 
-/** JSON lines on standard error, through pino. Logging never throws and never waits. */
+/** Writes JSON lines with pino. Logging never throws or blocks. */
 export function realLog({ level, descriptor = STANDARD_ERROR }: LogOptions): Log {
   const destination = writerOf(descriptor);
   const logger = pino(
@@ -40,12 +40,12 @@ export function realLog({ level, descriptor = STANDARD_ERROR }: LogOptions): Log
   return wrap(logger);
 }
 
-/** Prints on standard error why the process ends, after all log lines that still wait. */
+/** Prints to stderr after all buffered log lines. */
 export function printFatalError(text: string): void {
   writerOf(STANDARD_ERROR).writeLast(text);
 }
 
-/** The one writer of standard error, or another one for a descriptor of the caller's own. */
+/** All logs on stderr share one writer, which keeps their lines in order. */
 function writerOf(descriptor: number): LogWriter {
   if (descriptor !== STANDARD_ERROR) return new LogWriter(descriptor, droppedLine);
   standardError ??= new LogWriter(descriptor, droppedLine);
@@ -71,7 +71,7 @@ function wrap(logger: Logger): Log {
   };
 }
 
-/** An error becomes its message and those of its causes. */
+/** Redacts secrets, and flattens an error to the messages of its cause chain. */
 function serializeFields(fields: LogFields | undefined): Record<string, unknown> {
   const line: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields ?? {})) {
@@ -90,7 +90,7 @@ function describeError(error: unknown): string {
   return messages.join(": ");
 }
 
-/** Where a bug is. An OperationalError says what happened, and needs no more than that. */
+/** Only bugs need a stack trace. For an OperationalError, the message is enough. */
 function stackOf(error: unknown): { readonly stack?: string } {
   if (!(error instanceof Error) || error instanceof OperationalError) return {};
   return error.stack === undefined ? {} : { stack: scrub(error.stack) };

@@ -3,11 +3,11 @@ import { promisify } from "node:util";
 import { messageOf } from "../../base/errors.ts";
 import type { Log } from "../log.ts";
 
-/** Tells systemd that this service is ready, if it asked for that (`Type=notify`). */
+/** Reports readiness to systemd if the unit has `Type=notify`. */
 export async function notifyReady(log: Log): Promise<void> {
   if (process.env["NOTIFY_SOCKET"] === undefined) return;
   try {
-    // Node.js has no datagram sockets for Unix paths.
+    // Node.js does not support Unix datagram sockets.
     await promisify(execFile)("systemd-notify", ["--ready"]);
   } catch (error) {
     log.warn("systemd was not told that the daemon is ready", { reason: messageOf(error) });

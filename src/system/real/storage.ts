@@ -15,31 +15,32 @@ import { DamagedFiles, checkLevelFiles, type TornTail } from "./leveldb/level-ch
 import { LogPreallocation } from "./leveldb/log-preallocation.ts";
 
 export interface OpenOptions {
-  /** Create the database where there is none. A node that has been initialised says false. */
+  /** Creates the database if it is missing. False once the node has been initialized. */
   readonly create: boolean;
   /**
-   * Compare every checksum first, as LevelDB does not, and tell of what a crash cut short. With it
-   * a database that must be there and is not counts as damaged. No other process may have it open.
+   * If set, all checksums are verified before opening, and this is called for each torn log tail. A
+   * missing database then counts as corrupt unless `create` is set. No other process may have it
+   * open.
    */
   readonly onTorn?: (tail: TornTail) => void;
-  /** What a person can do about damage, as a sentence without its full stop. */
+  /** Advice appended to corruption errors: a sentence without a final period. */
   readonly remedy?: string;
-  /** The values cannot be compressed, so that trying would be in vain. */
+  /** Disables compression, for example for encrypted values. */
   readonly incompressible?: boolean;
-  /** Somebody waits for each small batch: space for them is written before they come. */
+  /** Preallocates log space to reduce the latency of small synced batches. */
   readonly reserve?: boolean;
 }
 
-/** Before and after every other key. */
+/** Bounds of the entire key space. */
 const [FIRST_KEY, LAST_KEY] = ["\u0000", "\u{10ffff}"];
 
 const DEFAULT_REMEDY =
   "Restore it from a backup, or remove this node's state directory and join again";
 
 /**
- * A LevelDB database in `directory`, locked by this process while it is open.
- * Errors: `notFound` where there is none and none may be created, `failedPrecondition` when another
- * process has it open, `dataLoss` for damage, `permissionDenied` for a directory that refuses.
+ * Opens and locks a LevelDB database. Throws `notFound` if it is missing and `create` is false,
+ * `failedPrecondition` if another process has it open, `dataLoss` if it is corrupt, and
+ * `permissionDenied` if the directory is not writable.
  */
 export async function openLevelStorage(
   directory: string,
@@ -64,7 +65,7 @@ export async function openLevelStorage(
     (error: unknown): never => {
       throw describeFailure(operation, error, directory, remedy);
     };
-  // LevelDB takes what is asked of it at once on several threads, of which any may come first.
+  // Concurrent writes would run on several threads and could be reordered.
   const writes = new SerialQueue();
   const failStop = new FailStop();
   const preallocation = reserve ? new LogPreallocation(directory) : undefined;
@@ -89,8 +90,8 @@ export async function openLevelStorage(
     range: (range) => scan(level, range, failOn("read")),
     purge: async () => {
       await compact();
-      // LevelDB writes deleted values of its newest log to a table too, and does not compact the lowest level. A
-      // newer table that covers all keys is merged with it.
+      // Flushing the newest log also writes deleted values to a table, and LevelDB does not compact
+      // the lowest level. Force a merge by adding a newer table that spans all keys.
       const range = [FIRST_KEY, LAST_KEY].map((key) => ({ type: "del", key }) as const);
       await batch(range, { sync: false });
       await compact();
@@ -102,7 +103,7 @@ export async function openLevelStorage(
   };
 }
 
-/** One batch. Change by change it takes half the time of an array that has to be looked through. */
+/** Uses a chained batch, which is twice as fast as an array batch. */
 async function write(
   level: Level<string, Uint8Array>,
   changes: readonly StorageChange[],
@@ -113,7 +114,7 @@ async function write(
     if (change.type === "put") batch.put(change.key, change.value);
     else batch.del(change.key);
   }
-  // LevelDB's own option, which the type for all databases leaves out.
+  // The generic Level types omit the `sync` option.
   await batch.write({ sync } as object);
 }
 
@@ -122,7 +123,7 @@ interface Compactable {
 }
 
 function compactable(level: Level<string, Uint8Array>): Compactable {
-  // Under Node.js it is a ClassicLevel; its type leaves out what browsers have not.
+  // On Node.js, Level is ClassicLevel. Its type omits methods that browsers do not support.
   return level as unknown as Compactable;
 }
 
@@ -145,7 +146,7 @@ async function check(
   remedy: string,
 ): Promise<void> {
   try {
-    if (create && !(await pathExists(join(directory, "CURRENT")))) return; // About to be made.
+    if (create && !(await pathExists(join(directory, "CURRENT")))) return; // A new database.
     for (const tail of await checkLevelFiles(directory)) onTorn(tail);
   } catch (error) {
     if (!(error instanceof DamagedFiles)) throw describeFailure("read", error, directory, remedy);
@@ -168,14 +169,16 @@ async function pathExists(path: string): Promise<boolean> {
   );
 }
 
-/** LevelDB gives Buffers, whose `slice` shares memory where that of a Uint8Array copies. */
+/**
+ * Converts LevelDB's Buffers, because `Buffer.slice` shares memory while `Uint8Array.slice` copies.
+ */
 function bytesOf(value: Uint8Array): Uint8Array {
   return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
 }
 
 type Operation = "open" | "read" | "write";
 
-/** LevelDB's reasons, as an operator can act on them. */
+/** Translates a LevelDB error into an actionable message. */
 function describeFailure(
   operation: Operation,
   error: unknown,
@@ -202,7 +205,6 @@ function describeFailure(
   return diskFailure(operation, reason, directory, error);
 }
 
-/** The disk refuses. */
 function diskFailure(
   operation: Operation,
   reason: string,

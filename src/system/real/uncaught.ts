@@ -1,11 +1,8 @@
 import type { Log } from "../log.ts";
 
-/**
- * Ends the process when an exception or a rejected promise has no handler: nothing is known of the state
- * that it left behind.
- */
+/** Exits on an uncaught exception or unhandled rejection, because the state may be inconsistent. */
 export function exitOnUncaught(log: Log): void {
-  // Also called for rejected promises.
+  // Node.js also emits this event for unhandled rejections.
   process.on("uncaughtException", (error: unknown) => {
     const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
     log.error("uncaught exception, the daemon ends", { reason });
@@ -13,7 +10,7 @@ export function exitOnUncaught(log: Log): void {
   });
 }
 
-/** Sends warnings of Node.js to the log rather than to the console. */
+/** Redirects Node.js warnings from the console to the log. */
 export function logProcessWarnings(log: Log): void {
   process.removeAllListeners("warning");
   process.on("warning", ({ message }) => log.warn("Node.js warning", { reason: message }));

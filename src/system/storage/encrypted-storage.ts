@@ -2,30 +2,33 @@ import { OperationalError } from "../../base/errors.ts";
 import type { Storage, StorageChange, StorageRange } from "./storage.ts";
 import type { Keyring } from "./value-cipher.ts";
 
-/** How far encrypting has come in a store that was not: keys up to the one in here are. */
+/** Stores the progress of the initial encryption: the last encrypted key, or `DONE`. */
 const PROGRESS_KEY = "encryption";
 const DONE = "\u{10ffff}";
-/** Values encrypted anew in one step, during which others wait. */
+/** Kept small, because writes are blocked during a re-encryption step. */
 const VALUES_PER_STEP = 16;
 const KEY_ID_BYTES = 4;
 
-/** Whether `storage` is encrypted, or has begun to be: then its keys must be there. */
+/** True if `storage` is fully or partly encrypted, so that opening it requires the keyring. */
 export async function isEncrypted(storage: Storage): Promise<boolean> {
   return (await storage.get(PROGRESS_KEY)) !== undefined;
 }
 
 /**
- * Another storage with every value encrypted, and its keys in clear. A store that was written in clear
- * is encrypted when it is opened; a new data key may be had at any time.
+ * Storage wrapper that encrypts values but not keys. A plaintext store is encrypted on open. The
+ * data key can be rotated at any time.
  */
 export class EncryptedStorage implements Storage {
   readonly #storage: Storage;
   readonly #keyring: Keyring;
   readonly #remedy: string;
-  /** While values are encrypted anew: who wants to write waits for it. */
+  /** Re-encryption step in progress. Writers wait for it. */
   #step: Promise<void> | undefined;
   #rotation: Promise<void> = Promise.resolve();
-  /** Until the old key is removed: a value it encrypted must not return after a loss of power. */
+  /**
+   * Forces synced writes until the old key is removed, so that a power loss cannot restore a value
+   * that needs it.
+   */
   #rotating = false;
   #closed = false;
   readonly #writes = new Set<Promise<void>>();
@@ -36,7 +39,7 @@ export class EncryptedStorage implements Storage {
     this.#remedy = remedy;
   }
 
-  /** `remedy` is what a person can do about damage, as a sentence without its full stop. */
+  /** `remedy` is advice appended to corruption errors: a sentence without a final period. */
   static async open(storage: Storage, keyring: Keyring, remedy: string): Promise<EncryptedStorage> {
     const encrypted = new EncryptedStorage(storage, keyring, remedy);
     await encrypted.#encryptAll();
@@ -70,7 +73,7 @@ export class EncryptedStorage implements Storage {
 
   async *range(range: StorageRange): AsyncIterable<readonly [string, Uint8Array]> {
     const { limit = Infinity } = range;
-    // One more, as the mark may be among them.
+    // Read one extra entry, in case the range includes `PROGRESS_KEY`.
     const wider = range.limit === undefined ? range : { ...range, limit: range.limit + 1 };
     let count = 0;
     for await (const [key, sealed] of this.#storage.range(wider)) {
@@ -84,7 +87,7 @@ export class EncryptedStorage implements Storage {
     return this.#storage.purge();
   }
 
-  /** Once a rotation that is under way has left off, so that nobody writes keys after this. */
+  /** Waits for a running rotation to stop, so that the keyring is not written after closing. */
   async close(): Promise<void> {
     this.#closed = true;
     await Promise.allSettled([this.#rotation]);
@@ -92,8 +95,8 @@ export class EncryptedStorage implements Storage {
   }
 
   /**
-   * Takes a new data key and encrypts everything with it, while others read and write; then the old
-   * one is forgotten. What a crash cuts short is finished when the store is opened again.
+   * Re-encrypts all values with a new data key, then removes the old key. Reads and writes
+   * continue. After a crash, `open` completes the rotation.
    */
   async rotate(): Promise<void> {
     const rotation = this.#rotation.then(async () => {
@@ -106,7 +109,7 @@ export class EncryptedStorage implements Storage {
         this.#rotating = false;
       }
     });
-    this.#rotation = rotation.catch(() => undefined); // Told to its own caller.
+    this.#rotation = rotation.catch(() => undefined); // The error is thrown below.
     await rotation;
   }
 
@@ -117,13 +120,13 @@ export class EncryptedStorage implements Storage {
     await this.#keyring.forgetOlder();
   }
 
-  /** Encrypts a few values anew while nobody writes; gives the key to go on from. */
+  /** Re-encrypts a few values while writes are blocked. Returns the key to continue from. */
   async #reencryptStep(from: string, keyId: number): Promise<string | undefined> {
     this.#checkOpen();
     let end = (): void => undefined;
     this.#step = new Promise((resolve) => (end = resolve));
     try {
-      // A write that failed is told to whoever wrote, and stops everything.
+      // A failed write is reported to its own caller, and makes all later writes fail.
       await Promise.allSettled(this.#writes);
       const changes: StorageChange[] = [];
       let last: string | undefined;
@@ -137,7 +140,7 @@ export class EncryptedStorage implements Storage {
         if (key === PROGRESS_KEY || keyIdOf(sealed) === keyId) continue;
         changes.push(this.#seal({ type: "put", key, value: this.#unseal(key, sealed) }));
       }
-      // Each step: the last one's sync would not cover those in an older log file.
+      // Sync every step: a final sync would not cover steps in an older log file.
       if (changes.length > 0) await this.#storage.batch(changes, { sync: true });
       return last === undefined || count < VALUES_PER_STEP ? undefined : successorOf(last);
     } finally {
@@ -146,7 +149,7 @@ export class EncryptedStorage implements Storage {
     }
   }
 
-  /** Encrypts what was written in clear. Each step says how far it came, and happens or does not. */
+  /** Encrypts a plaintext store. Each batch records its progress atomically, so it can resume. */
   async #encryptAll(): Promise<void> {
     const progress = await this.#storage.get(PROGRESS_KEY);
     let done = new TextDecoder().decode(progress);
@@ -168,7 +171,8 @@ export class EncryptedStorage implements Storage {
       done = last;
       await this.#storage.batch([...changes, progressChange(done)], { sync: true });
     }
-    // What was overwritten is still on the disk, in clear. A crash before the last mark repeats this.
+    // Overwritten plaintext is still on disk. Purge before writing `DONE`, so that a crash repeats
+    // the purge.
     if (hadPlaintext) await this.#storage.purge();
     await this.#storage.batch([progressChange(DONE)], { sync: true });
   }
@@ -211,7 +215,7 @@ function keyIdOf(sealed: Uint8Array): number | undefined {
   return new DataView(sealed.buffer, sealed.byteOffset).getUint32(0);
 }
 
-/** The least key behind `key`. */
+/** Returns the smallest key greater than `key`. */
 function successorOf(key: string): string {
   return `${key}\u0000`;
 }

@@ -1,11 +1,11 @@
 /**
- * Rejects every write after one that failed. LevelDB does not: it writes the next batch behind the
- * truncated record of the failed one, where no reader finds it again.
+ * Rejects all writes after the first failure. LevelDB would append the next batch after the
+ * truncated record, where recovery cannot read it.
  */
 export class FailStop {
   #failure: { readonly error: unknown } | undefined;
 
-  /** One call at a time. */
+  /** Must not be called concurrently. */
   async write(work: () => Promise<void>): Promise<void> {
     if (this.#failure) throw this.#failure.error;
     try {

@@ -1,11 +1,10 @@
 import { OperationalError } from "../../base/errors.ts";
 
-/** One change of a batch. Keys sort by their UTF-8 bytes: pad numbers. */
+/** Keys sort by their UTF-8 bytes, so numbers in keys must be zero-padded. */
 export type StorageChange =
   | { readonly type: "put"; readonly key: string; readonly value: Uint8Array }
   | { readonly type: "del"; readonly key: string };
 
-/** Which part of the key space, in which order. */
 export interface StorageRange {
   readonly gte?: string;
   readonly lt?: string;
@@ -14,23 +13,23 @@ export interface StorageRange {
 }
 
 /**
- * An ordered key-value store on one disk: LevelDB in life, a faulty disk in simulation.
- * Errors are `dataLoss` for damage and `StorageFailure` for a disk that fails; treat both as fatal.
+ * Ordered key-value store: LevelDB in production, a fault-injecting disk in simulations. Throws
+ * `dataLoss` for corruption and `StorageFailure` for I/O errors. Treat both as fatal.
  */
 export interface Storage {
   get(key: string): Promise<Uint8Array | undefined>;
   /**
-   * Applies all changes or none. With `sync` it resolves when they are durable; without, a loss of power
-   * may take them, even if it leaves later batches: a sync covers only the newest of LevelDB's log files.
-   * An empty batch writes and syncs nothing. After one failure every batch is rejected until the storage
-   * is opened again.
+   * Applies the changes atomically. With `sync`, resolves once they are durable. An unsynced batch
+   * can be lost on power failure even if later batches survive, because a sync covers only
+   * LevelDB's newest log file. An empty batch syncs nothing. After a failure, all batches are
+   * rejected until the storage is reopened.
    */
   batch(changes: readonly StorageChange[], options: { readonly sync: boolean }): Promise<void>;
   range(range: StorageRange): AsyncIterable<readonly [string, Uint8Array]>;
-  /** Rewrites what is stored, so that the disk no longer holds what was overwritten or deleted. */
+  /** Compacts the store to remove overwritten and deleted values from the disk. */
   purge(): Promise<void>;
   close(): Promise<void>;
 }
 
-/** The disk fails, so nothing can be promised: close the storage and open it again later. */
+/** Disk I/O error. Durability is no longer guaranteed: close the storage and reopen it later. */
 export class StorageFailure extends OperationalError {}

@@ -1,22 +1,22 @@
-/** Encrypts values so that each can be read back only where it was put, and only whole. */
+/** Authenticated encryption that binds each value to its storage key. */
 export interface ValueCipher {
-  /** Names its key; kept with every value. */
+  /** Stored with every value to identify its encryption key. */
   readonly keyId: number;
   seal(storageKey: string, plain: Uint8Array): Uint8Array;
-  /** Undefined when it was not sealed for this place with this key, or is damaged. */
+  /** Returns undefined if the storage key or encryption key is wrong, or the data is corrupt. */
   unseal(storageKey: string, sealed: Uint8Array): Uint8Array | undefined;
 }
 
-/** The keys of one store, durable somewhere else. */
+/** Encryption keys of one store, persisted outside that store. */
 export interface Keyring {
-  /** What is written is of this key. */
+  /** Returns the cipher for new writes. */
   active(): ValueCipher;
-  /** What may still be read: this one's and those before it. */
+  /** Looks up the active key or an older one. */
   byId(keyId: number): ValueCipher | undefined;
-  /** Older keys than the active one may still be needed. */
+  /** True if values may still be encrypted with an older key. */
   readonly hasOlder: boolean;
-  /** Makes a new key the active one; durable when it resolves. */
+  /** Generates and activates a new key. Resolves once it is durable. */
   rotate(): Promise<void>;
-  /** Forgets all but the active one: nothing needs them any more. */
+  /** Removes all inactive keys. Call this only after all values are re-encrypted. */
   forgetOlder(): Promise<void>;
 }

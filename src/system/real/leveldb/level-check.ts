@@ -5,22 +5,24 @@ import { readLog, type LogContents } from "./level-log.ts";
 import { liveFiles } from "./level-manifest.ts";
 import { checkTable } from "./level-table.ts";
 
-/** The end of a log that a crash cut short: nobody was told that it is durable. */
+/**
+ * An incomplete record left at the end of a log by a crash. It was never acknowledged as durable.
+ */
 export interface TornTail {
   readonly file: string;
   readonly offset: number;
   readonly bytes: number;
 }
 
-/** What is wrong with a database that is not open; throws `DamagedFiles` unless it is only torn. */
+/** Database corruption other than a torn tail. */
 export class DamagedFiles extends Error {
   override readonly name = "DamagedFiles";
 }
 
 /**
- * Reads every file of the closed database in `directory` and compares all checksums. LevelDB alone
- * would drop damaged records of its log and everything that follows in the same block, and hand out
- * damaged tables, without a word. Gives the tails that LevelDB may drop, as a crash cut them short.
+ * Verifies all checksums of a closed database. LevelDB itself silently drops a corrupt log record
+ * with the rest of its block, and returns corrupt table data. Returns the torn tails, which are
+ * safe to drop.
  */
 export async function checkLevelFiles(directory: string): Promise<readonly TornTail[]> {
   const names = await readdir(directory).catch((error: unknown) => {
@@ -47,7 +49,7 @@ export async function checkLevelFiles(directory: string): Promise<readonly TornT
   return torn;
 }
 
-/** LevelDB's logs among a directory's files, by their numbers: after a million files names are longer. */
+/** Returns the log files in numeric order. Sorting by name would fail beyond six digits. */
 export function logsOf(names: readonly string[]): readonly string[] {
   const logs = names.filter((name) => /^\d+\.log$/.test(name));
   return logs.sort((a, b) => Number.parseInt(a) - Number.parseInt(b));
@@ -86,7 +88,7 @@ async function checkTableFile(
   });
 }
 
-/** What `look` finds in a file; what it throws is the file's damage. */
+/** Reports any error thrown by `parse` as corruption of the file. */
 async function parseFile<T>(
   directory: string,
   file: string,

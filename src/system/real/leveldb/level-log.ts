@@ -15,19 +15,19 @@ const SECTOR_BYTES = 512;
 const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4] as const;
 const MASK_DELTA = 0xa282ead8;
 
-/** How a log ends: in a whole record; in one that a crash cut short; or it is damaged. */
+/** A log ends with a complete record, a record truncated by a crash, or corruption. */
 export type LogEnd =
   | { readonly kind: "whole" }
   | { readonly kind: "torn"; readonly offset: number }
   | { readonly kind: "damaged"; readonly offset: number; readonly problem: string };
 
 export interface LogContents {
-  /** The data of every record before the end, put together from its parts. */
+  /** Complete records, reassembled from their fragments. */
   readonly records: readonly Uint8Array[];
   readonly end: LogEnd;
 }
 
-/** LevelDB stores checksums of data that may hold checksums in this guise. */
+/** LevelDB masks stored CRCs, because the checksummed data may itself contain CRCs. */
 export function maskedCrc(bytes: Uint8Array): number {
   const crc = crc32c(bytes);
   return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
@@ -48,7 +48,7 @@ export function readLog(bytes: Uint8Array): LogContents {
     if (!fragments) startOfRecord = at;
     const fragment = fragmentAt(bytes, at);
     if (!fragment) {
-      // Space for records to come, as LogReserve leaves it.
+      // Trailing zeros are space reserved by `LogPreallocation`.
       if (!fragments && isZero(bytes, at)) break;
       return endWith(classifyFailure(bytes, at, startOfRecord));
     }
@@ -70,7 +70,7 @@ interface Fragment {
   readonly data: Uint8Array;
 }
 
-/** The part that begins at `at`, if it is there and sound. */
+/** Returns undefined if the fragment is truncated or corrupt. */
 function fragmentAt(bytes: Uint8Array, at: number, assumedLength?: number): Fragment | undefined {
   if (at + HEADER_BYTES > bytes.length) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset + at, HEADER_BYTES);
@@ -86,9 +86,8 @@ function fragmentAt(bytes: Uint8Array, at: number, assumedLength?: number): Frag
 }
 
 /**
- * Why there is no sound part at `at`. A crash leaves a record that was never finished, so nobody was
- * promised anything that rests on it: the file ends too soon, or lacks sectors that were never written.
- * Anything else is damage to what had been whole.
+ * Distinguishes a torn write from corruption. After a torn write, the file is truncated or has
+ * unwritten sectors, and the record was never acknowledged. Anything else is corruption.
  */
 function classifyFailure(bytes: Uint8Array, at: number, startOfRecord: number): LogEnd {
   const damaged = (problem: string): LogEnd => ({ kind: "damaged", offset: at, problem });
@@ -96,7 +95,7 @@ function classifyFailure(bytes: Uint8Array, at: number, startOfRecord: number): 
     return damaged("it is not sound, and sound records follow it");
   const torn: LogEnd = { kind: "torn", offset: startOfRecord };
   if (at + HEADER_BYTES > bytes.length || isZero(bytes, at)) return torn;
-  // The length is the one thing that no checksum covers.
+  // The checksum does not cover the length field.
   if (isValidWithOtherLength(bytes, at)) return damaged("its length is wrong");
   const view = new DataView(bytes.buffer, bytes.byteOffset + at, HEADER_BYTES);
   const end = at + HEADER_BYTES + view.getUint16(4, true);
@@ -104,7 +103,9 @@ function classifyFailure(bytes: Uint8Array, at: number, startOfRecord: number): 
   return damaged("its checksum is wrong");
 }
 
-/** Whether the last record is whole if it ends where nothing but zeros follows, or a little later. */
+/**
+ * Detects a corrupt length field by trying lengths that end near the start of the trailing zeros.
+ */
 function isValidWithOtherLength(bytes: Uint8Array, at: number): boolean {
   const from = at + HEADER_BYTES;
   const blockEnd = Math.min(at - (at % BLOCK_BYTES) + BLOCK_BYTES, bytes.length);
@@ -117,10 +118,10 @@ function isValidWithOtherLength(bytes: Uint8Array, at: number): boolean {
   return false;
 }
 
-/** So many zeros are no accident. */
+/** A shorter run of zeros could be ordinary data. */
 const MIN_ZERO_RUN = 8;
 
-/** Whether a sector that the record lies in was never written. A disk may write them in any order. */
+/** Checks every sector of the record, because a disk may write sectors in any order. */
 function hasUnwrittenSector(bytes: Uint8Array, start: number, end: number): boolean {
   for (let from = start, to = start; from < end; from = to) {
     to = Math.min(from - (from % SECTOR_BYTES) + SECTOR_BYTES, bytes.length);
@@ -132,7 +133,7 @@ function hasUnwrittenSector(bytes: Uint8Array, start: number, end: number): bool
 function hasValidFragmentAfter(bytes: Uint8Array, from: number): boolean {
   for (let at = from; at + HEADER_BYTES <= bytes.length; at++) {
     const fragment = fragmentAt(bytes, at);
-    // An empty record is too little evidence, and LevelDB writes none but in front of a block's end.
+    // An empty fragment is weak evidence: LevelDB writes one only at the end of a block.
     if (fragment && fragment.data.length > 0) return true;
   }
   return false;

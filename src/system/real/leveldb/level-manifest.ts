@@ -1,20 +1,20 @@
 import { LevelReader } from "./level-reader.ts";
 
-/** The files that a database consists of, by its manifest. */
+/** Files that the manifest lists as part of the database. */
 export interface LiveFiles {
-  /** The oldest log that holds what no table does. */
+  /** Oldest log with data that has not been flushed to a table. */
   readonly logNumber: number;
-  /** Sizes in bytes, by number. */
+  /** Table sizes in bytes, by file number. */
   readonly tables: ReadonlyMap<number, number>;
 }
 
-/** The tags of the fields of a manifest's records. Source: LevelDB db/version_edit.cc. */
+/** Field tags of manifest records. Source: LevelDB db/version_edit.cc. */
 const [COMPARATOR, LOG_NUMBER, NEXT_FILE, LAST_SEQUENCE, COMPACT_POINTER] = [
   1, 2, 3, 4, 5,
 ] as const;
 const [DELETED_FILE, NEW_FILE, PREVIOUS_LOG] = [6, 7, 9] as const;
 
-/** What a manifest's records come to. Throws a RangeError for what is none. */
+/** Replays the manifest records. Throws a RangeError if one is malformed. */
 export function liveFiles(records: readonly Uint8Array[]): LiveFiles {
   let logNumber = 0;
   const tables = new Map<number, number>();
@@ -25,7 +25,7 @@ export function liveFiles(records: readonly Uint8Array[]): LiveFiles {
       if (tag === LOG_NUMBER) logNumber = reader.varint();
       else if (tag === NEW_FILE) readTable(reader, tables);
       else if (tag === DELETED_FILE) {
-        reader.varint(); // Its level.
+        reader.varint(); // Skip the level.
         tables.delete(reader.varint());
       } else skip(tag, reader);
     }
@@ -34,10 +34,10 @@ export function liveFiles(records: readonly Uint8Array[]): LiveFiles {
 }
 
 function readTable(reader: LevelReader, tables: Map<number, number>): void {
-  reader.varint(); // Its level.
+  reader.varint(); // Skip the level.
   const number = reader.varint();
   tables.set(number, reader.varint());
-  reader.prefixed(); // Its smallest and its greatest key.
+  reader.prefixed(); // Skip the smallest and largest keys.
   reader.prefixed();
 }
 

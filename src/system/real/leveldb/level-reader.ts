@@ -1,4 +1,4 @@
-/** Reads LevelDB's little encodings from front to back; throws a RangeError where the bytes end too soon. */
+/** Sequential reader for LevelDB's primitive encodings. Throws a RangeError on truncated input. */
 export class LevelReader {
   readonly #bytes: Uint8Array;
   #at: number;
@@ -23,7 +23,7 @@ export class LevelReader {
     return byte;
   }
 
-  /** A number of up to 53 bits, seven a byte, low ones first. */
+  /** Exact for values of up to 53 bits. */
   varint(): number {
     let value = 0;
     for (let scale = 1; scale < 2 ** 64; scale *= 128) {
@@ -40,7 +40,7 @@ export class LevelReader {
     return this.#bytes.subarray(this.#at - count, this.#at);
   }
 
-  /** Bytes with their count before them. */
+  /** Reads a length-prefixed byte string. */
   prefixed(): Uint8Array {
     return this.bytes(this.varint());
   }

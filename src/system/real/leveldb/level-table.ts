@@ -22,7 +22,7 @@ interface BlockHandle {
   readonly size: number;
 }
 
-/** Throws a RangeError that says what is wrong and where. */
+/** Throws a RangeError that describes the corruption and its offset. */
 export function checkTable(bytes: Uint8Array): void {
   const footerAt = bytes.length - FOOTER_BYTES;
   if (footerAt < 0) throw new RangeError("it ends too soon");
@@ -34,7 +34,7 @@ export function checkTable(bytes: Uint8Array): void {
   }
 }
 
-/** The contents of a block whose checksum is right. */
+/** Verifies and decompresses a block. */
 function blockAt(bytes: Uint8Array, { offset, size }: BlockHandle): Uint8Array {
   const at = `the block at byte ${offset}`;
   const end = offset + size;
@@ -49,7 +49,7 @@ function blockAt(bytes: Uint8Array, { offset, size }: BlockHandle): Uint8Array {
   throw new RangeError(`${at} is compressed in an unknown way`);
 }
 
-/** The places that an index block lists: its entries' values, in front of its restart points. */
+/** The handles are the values of the index entries, which precede the restart points. */
 function readIndexHandles(block: Uint8Array): readonly BlockHandle[] {
   if (block.length < 4) throw new RangeError("its index ends too soon");
   const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
@@ -57,7 +57,7 @@ function readIndexHandles(block: Uint8Array): readonly BlockHandle[] {
   const handles: BlockHandle[] = [];
   const reader = new LevelReader(block);
   while (reader.at < entriesEnd) {
-    reader.varint(); // How much of its key is the one before's.
+    reader.varint(); // Skip the length of the shared key prefix.
     const keyBytes = reader.varint();
     const valueBytes = reader.varint();
     reader.bytes(keyBytes);

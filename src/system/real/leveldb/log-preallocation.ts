@@ -3,33 +3,32 @@ import { join } from "node:path";
 import type { StorageChange } from "../../storage/storage.ts";
 import { logsOf } from "./level-check.ts";
 
-/** Zeros written at a time: some hundred small batches. */
+/** Enough for several hundred small batches. */
 const PREALLOCATE_BYTES = 256 * 1024;
-/** So little left asks for more. */
+/** The log is extended when less preallocated space than this remains. */
 const LOW_WATER_BYTES = 32 * 1024;
-/** What is larger costs so much that the file's growth does not matter. */
+/** For larger batches, the cost of growing the file is negligible. */
 const MAX_SMALL_BATCH_BYTES = 8 * 1024;
-/** A database that is hardly written to gets none. */
+/** Preallocation starts after this many batches, so mostly idle databases skip it. */
 const WARM_UP_BATCHES = 32;
 
-/** What LevelDB's log adds to a batch and to each change, at most. */
+/** Upper bounds of LevelDB's log overhead per batch and per change. */
 const [BATCH_BYTES, CHANGE_BYTES] = [40, 16] as const;
 
 /**
- * Keeps zeros at the end of LevelDB's newest log for the next batches to be written over. A synced
- * batch that makes a file longer costs the file system's journal a synced write as well, which all
- * writers of that file system wait for; one written over what is there costs its own only.
+ * Preallocates LevelDB's newest log with zeros. Syncing a write that grows a file also commits the
+ * file system journal, which delays all writers on that file system. Overwriting avoids this.
  *
- * LevelDB takes zeros for the space of a preallocated file and skips them (its db/log_format.h), and
- * goes on writing where it was. Not to be used while it writes.
+ * LevelDB skips zeros when reading (db/log_format.h) and keeps its own write offset. Do not call
+ * `extend` during a write.
  */
 export class LogPreallocation {
   readonly #directory: string;
   #batches = 0;
-  /** Bounds of what is left of the zeros, as the log's exact size is LevelDB's affair. */
+  /** Bounds on the remaining space. The exact write offset is internal to LevelDB. */
   #minRemaining = 0;
   #maxRemaining = 0;
-  /** Asked for, or refused for good. */
+  /** False while an extension is pending, and permanently after one fails. */
   #idle = true;
 
   constructor(directory: string) {
@@ -37,14 +36,14 @@ export class LogPreallocation {
   }
 
   /**
-   * The next batch may come to lie on zeros. If it is not synced, and neither is its successor, a loss
-   * of power may leave the second without the first: the zeros are no longer the end of the file.
+   * True if the next batch may land in preallocated space. It must then be synced: otherwise a
+   * power loss could keep a later batch and leave a gap of zeros before it.
    */
   get inUse(): boolean {
     return this.#maxRemaining > 0;
   }
 
-  /** Counts a batch that was written; true when it is time to `extend`. */
+  /** Records a written batch. Returns true if `extend` should be called. */
   count(changes: readonly StorageChange[]): boolean {
     let bytes = 0;
     for (const change of changes) {
@@ -61,7 +60,10 @@ export class LogPreallocation {
     return isDue;
   }
 
-  /** Adds zeros. A file system that refuses them refuses LevelDB's batches next, and more clearly. */
+  /**
+   * Appends zeros. Errors are ignored: LevelDB's next write will report a disk problem more
+   * clearly.
+   */
   async extend(): Promise<void> {
     try {
       const newest = logsOf(await readdir(this.#directory)).at(-1) ?? "";
@@ -76,7 +78,7 @@ export class LogPreallocation {
       this.#maxRemaining += PREALLOCATE_BYTES;
       this.#idle = true;
     } catch {
-      // Not asked again.
+      // `#idle` stays false, which disables further attempts.
     }
   }
 }

@@ -1,9 +1,6 @@
 import { LevelReader } from "./level-reader.ts";
 
-/**
- * What was compressed; LevelDB compresses its blocks. Throws a RangeError for what was not.
- * Source: Snappy, format_description.txt.
- */
+/** Throws a RangeError for invalid input. Source: Snappy, format_description.txt. */
 export function decompressSnappy(compressed: Uint8Array): Uint8Array {
   const reader = new LevelReader(compressed);
   const output = new Uint8Array(reader.varint());
@@ -20,7 +17,7 @@ export function decompressSnappy(compressed: Uint8Array): Uint8Array {
     if (offset === 0 || offset > at || at + length > output.length) {
       throw new RangeError("it copies from outside of itself");
     }
-    // Byte by byte: what is copied may be what is being written.
+    // Copy byte by byte, because source and destination may overlap.
     for (const end = at + length; at < end; at++) output[at] = output[at - offset] ?? 0;
   }
   if (at !== output.length) throw new RangeError("it ends too soon");
