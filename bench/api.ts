@@ -7,18 +7,18 @@ import { median } from "./swarm/statistics.ts";
 const IMAGE = "skein/busybox:1";
 const CLIENTS = [1, 16, 64];
 const CREATES_MS = 5_000;
-/** A daemon lives longer than a benchmark: first both do for a while what is then measured. */
+/** Real daemons are long-running, so both contenders warm up before the measurement. */
 const WARM_UP = { clients: 16, ms: 10_000 };
 const SERVICES = 1_000;
 const TASKS_EACH = 20;
-/** How often each list is asked for in a round, and how often before the first that counts. */
+/** Requests per listing and round. The first `UNMEASURED` requests are warm-up. */
 const LISTS_EACH = 15;
 const UNMEASURED = 5;
 const STREAM_BYTES = 2 ** 30;
 
 type Say = (text: string) => void;
 
-/** The HTTP API beside Docker's on the same engines, three managers each; and what passing on costs. */
+/** Compares the HTTP API with Docker's (three managers each) and measures the proxy overhead. */
 export async function benchApi(rounds: number, say: Say): Promise<unknown> {
   const results: Record<string, unknown> = {};
   for (const up of [upSkein, upDocker]) {
@@ -38,7 +38,6 @@ export async function benchApi(rounds: number, say: Say): Promise<unknown> {
   return results;
 }
 
-/** One request over a kept-alive connection; gives the status and how many bytes came. */
 function ask(
   agent: Agent,
   socketPath: string,
@@ -76,7 +75,7 @@ async function creates({ members, name }: Contender, say: Say): Promise<Record<s
   return result;
 }
 
-/** Services created a second by so many clients, each of whom asks for the next when it has one. */
+/** Returns services created per second by closed-loop clients. */
 async function createRate(
   socket: string,
   prefix: string,
@@ -102,16 +101,15 @@ async function createRate(
   return Math.round((done * 1000) / (performance.now() - from));
 }
 
-/** The median, in fractions of a millisecond. */
 function middle(times: readonly number[]): number {
   return times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? NaN;
 }
 
-/** Removes every service, so that what follows starts alike. */
+/** Removes all services, so that each measurement starts from the same state. */
 async function clear(socket: string): Promise<void> {
   const agent = new Agent({ keepAlive: true, maxSockets: 32 });
   const { text } = await ask(agent, socket, "GET", "/services");
-  const services = JSON.parse(text) as readonly { readonly ID: string }[]; // Docker's own shape.
+  const services = JSON.parse(text) as readonly { readonly ID: string }[];
   await Promise.all(services.map(({ ID }) => ask(agent, socket, "DELETE", `/services/${ID}`)));
   agent.destroy();
 }
@@ -121,7 +119,7 @@ async function lists({ members, name }: Contender, rounds: number, say: Say): Pr
   const agent = new Agent({ keepAlive: true, maxSockets: 16 });
   const spec = (at: number): object => ({
     Name: `list-${at}`,
-    // Nowhere to go: what is measured are the lists, not the engines.
+    // Unschedulable on purpose: this measures the listings, not the engines.
     TaskTemplate: {
       ContainerSpec: { Image: IMAGE },
       Placement: { Constraints: ["node.labels.nowhere==here"] },
@@ -178,7 +176,7 @@ async function passThrough({ members }: Contender, rounds: number, say: Say): Pr
   const agent = new Agent();
   const spec = { Image: IMAGE, Cmd: ["sleep", "1000"] };
   const created = await ask(agent, direct, "POST", "/containers/create?name=bench", spec);
-  const { Id } = JSON.parse(created.text) as { readonly Id: string }; // The engine's own shape.
+  const { Id } = JSON.parse(created.text) as { readonly Id: string };
   await ask(agent, direct, "POST", `/containers/${Id}/start`);
   const rates: Record<"direct" | "through", number[]> = { direct: [], through: [] };
   for (let round = 0; round < rounds; round++) {
@@ -198,14 +196,14 @@ async function passThrough({ members }: Contender, rounds: number, say: Say): Pr
   return result;
 }
 
-/** Megabytes a second of what an exec prints, over an upgraded connection. */
+/** Measures the throughput of exec output over an upgraded connection, in MB/s. */
 async function streamRate(agent: Agent, socketPath: string, container: string): Promise<number> {
   const megabytes = STREAM_BYTES / 2 ** 20;
   const exec = await ask(agent, socketPath, "POST", `/containers/${container}/exec`, {
     AttachStdout: true,
     Cmd: ["dd", "if=/dev/zero", "bs=1M", `count=${megabytes}`],
   });
-  const { Id } = JSON.parse(exec.text) as { readonly Id: string }; // The engine's own shape.
+  const { Id } = JSON.parse(exec.text) as { readonly Id: string };
   const body = '{"Detach":false,"Tty":false}';
   const from = performance.now();
   await new Promise<void>((resolve, reject) => {

@@ -15,7 +15,7 @@ interface Times {
   readonly scaleTo80: number[];
 }
 
-/** Deploys 40 replicas and scales to 80 on five real engines: from the call until all of them run. */
+/** Times deploying 40 replicas and scaling to 80 on five real engines, until all tasks run. */
 export async function benchConverge(rounds: number, say: (text: string) => void): Promise<unknown> {
   const docker = await measure(upDocker, rounds, say);
   const skein = await measure(upSkein, rounds, say);
@@ -61,7 +61,7 @@ async function measure(
   return times;
 }
 
-/** Until the containers of the last round are gone, so that the next one has the machine to itself. */
+/** Waits for the last round's containers to be removed, so that they do not slow the next round. */
 async function settle({ members }: Contender): Promise<void> {
   const [{ socket } = { socket: "" }] = members;
   await timeUntil(async () => {

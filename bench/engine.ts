@@ -10,8 +10,8 @@ import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
 import { Rig } from "../test/e2e/rig/rig.ts";
 import { until } from "../test/e2e/rig/shell.ts";
 
-// How long one engine takes to bring up and to remove many containers: driven by this project, and
-// by Docker's own swarm mode on the same engine, in turn. Prints JSON. Needs root on a Debian.
+// Times starting and removing many containers on one engine, alternating between Skein and Docker's
+// swarm mode. Prints JSON. Requires root on Debian.
 //
 //   npm run build && node build/bench/engine.js [containers] [rounds]
 
@@ -49,7 +49,7 @@ async function together(
   await Promise.all(tasks.map(each));
 }
 
-/** A service of that many replicas. Its creation, scheduling and reports cost little beside the containers. */
+/** Runs the containers as a Docker service. The orchestration overhead is negligible. */
 async function docker(host: Host, count: number): Promise<Measured> {
   const options = ["--detach", "--no-resolve-image", "--stop-grace-period", "0s", "--name", "peer"];
   const containers = async (all: "--all" | "--no-trunc"): Promise<number> => {
@@ -84,7 +84,7 @@ async function timed(work: () => Promise<void>): Promise<number> {
   return Math.round(performance.now() - started);
 }
 
-/** The middle one by the time to come up. */
+/** Returns the run with the median `upMs`. */
 function median(measured: readonly Measured[]): Measured | undefined {
   return measured.toSorted((a, b) => a.upMs - b.upMs)[Math.floor(measured.length / 2)];
 }
@@ -96,7 +96,7 @@ const rounds = Number(process.argv[3] ?? 3);
 await using rig = await Rig.up({ hosts: 1 });
 const host = rig.host(1);
 await host.docker("swarm", "init", "--advertise-addr", host.address);
-await ours(host, 4); // The first containers of an engine cost more than any others.
+await ours(host, 4); // Warm-up: an engine's first containers are slower.
 
 const results = { skein: [] as Measured[], docker: [] as Measured[] };
 for (let round = 0; round < rounds; round++) {

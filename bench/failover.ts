@@ -21,8 +21,8 @@ const SERVICE = "bench";
 const REPLICAS = 20;
 
 /**
- * kill -9 of the leader until the next write is accepted, and of a worker until every replica runs
- * on nodes that are alive; then, for Skein, whether anything flaps while the machine is overloaded.
+ * Times recovery after kill -9: of the leader, until the next write succeeds, and of a worker,
+ * until all replicas run again. Also checks Skein for flapping under CPU overload.
  */
 export async function benchFailover(rounds: number, say: (text: string) => void): Promise<unknown> {
   const docker = await measure(upDocker, rounds, say);
@@ -110,7 +110,9 @@ async function allRun({ members }: Contender, count: number): Promise<void> {
 const LOAD_MS = 60_000;
 const BURNERS = 4;
 
-/** Four busy programs on two cores for a minute: nobody may be taken for dead, nobody may lose the lead. */
+/**
+ * Overloads the CPU for a minute. No node should be marked down, and the leader should not change.
+ */
 async function underLoad({ members }: Contender, say: (text: string) => void): Promise<unknown> {
   const burners: ChildProcess[] = Array.from({ length: BURNERS }, () =>
     spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }),

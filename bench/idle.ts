@@ -3,10 +3,10 @@ import { upDocker, upSkein, type ClusterMember, type Contender } from "./swarm/c
 
 const SETTLE_MS = 20_000;
 const MEASURE_MS = 30_000;
-/** The kernel's unit of processor time. */
+/** Unit of the CPU times in /proc (USER_HZ). */
 const TICKS_PER_SECOND = 100;
 
-/** What a manager and a worker cost while nothing happens. */
+/** Measures the memory and CPU use of an idle manager and an idle worker. */
 export async function benchIdle(_rounds: number, say: (text: string) => void): Promise<unknown> {
   return {
     bench: "idle",

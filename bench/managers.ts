@@ -17,7 +17,7 @@ export const silent: Log = {
   child: () => silent,
 };
 
-/** Calls other members' routes in this process, in bytes. */
+/** In-process transport. Requests are still encoded and decoded. */
 class Loopback implements Dialer {
   readonly #routes = new Map<string, readonly Route[]>();
 
@@ -35,7 +35,7 @@ class Loopback implements Dialer {
       await new Promise((resolve) => setImmediate(resolve));
       const route = this.#routes.get(address)?.find((one) => one.method.path === method.path);
       if (!route) throw new OperationalError("unavailable", `Nobody at ${address}`);
-      const handler = route.handler as UnaryHandler<Request, Response>; // Found by its path.
+      const handler = route.handler as UnaryHandler<Request, Response>; // The path determines the type.
       const context = { remoteAddress: "bench:1", metadata: {}, signal };
       return handler(method.request.decode(bytes), context);
     };
@@ -51,8 +51,8 @@ class Loopback implements Dialer {
 }
 
 /**
- * So many managers' logs and stores, on disks of their own under `directory`; gives the store of
- * the one that leads. `ended` resolves once all have stopped, after `signal` has aborted.
+ * Starts `size` managers with separate storage under `directory` and returns the leader's store.
+ * `ended` resolves when all managers have stopped after `signal` aborts.
  */
 export async function formManagers(
   size: number,

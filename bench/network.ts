@@ -10,7 +10,7 @@ import { median } from "./swarm/statistics.ts";
 
 const HTTP_PORT = 8080;
 const BULK_PORT = 9000;
-/** Where processes of the host itself serve: not where the mesh would take it for its own. */
+/** Differs from HTTP_PORT, so that the mesh does not capture traffic to the host's own server. */
 const PUBLISHED = 8000;
 const PROGRAMS = resolve("build/bench/network");
 const FOR_MS = 3_000;
@@ -18,7 +18,9 @@ const SERVER = ["/node/node", "/programs/server.js"];
 const ANSWER_ROUNDS = 5;
 
 type Say = (text: string) => void;
-/** From where to where; `pid`: out of that process's network namespace, else out of the host itself. */
+/**
+ * Source and destination of traffic. With `pid`, the source is that process's network namespace.
+ */
 interface Way {
   readonly from: Host;
   readonly pid?: number | undefined;
@@ -27,8 +29,8 @@ interface Way {
 }
 
 /**
- * What connections cost on their way through virtual addresses and the mesh, beside those to a task's own
- * address and those between hosts without any of it; how much goes through an overlay, beside Docker's.
+ * Compares connection rates through virtual IPs and the mesh with direct connections to a task or
+ * host. Also compares overlay throughput with Docker's.
  */
 export async function benchNetwork(rounds: number, say: Say): Promise<unknown> {
   const ours = await measureSkein(rounds, say);
@@ -126,7 +128,7 @@ async function measureSkein(rounds: number, say: Say): Promise<Ours> {
   };
 }
 
-/** The same overlay of Docker's own swarm mode, by its containers' own addresses: that needs no ip_vs. */
+/** Measures Docker's overlay using container addresses, which does not require ip_vs. */
 async function measureDocker(rounds: number, say: Say): Promise<Megabits> {
   await using rig = await Rig.up({ hosts: 2 });
   const [first, second] = [rig.host(1), rig.host(2)];
@@ -159,7 +161,7 @@ async function measureDocker(rounds: number, say: Say): Promise<Megabits> {
   return throughput;
 }
 
-/** From the moment that a task runs, by its agent's word, until its port answers on every host. */
+/** Times the delay from a task being reported as running until its port responds on every host. */
 async function timeAnswering(cluster: Cluster, say: Say): Promise<number[]> {
   const first = cluster.daemon(1);
   const times: number[] = [];
@@ -175,7 +177,7 @@ async function timeAnswering(cluster: Cluster, say: Say): Promise<number[]> {
     const answeredMs = Math.max(...(await Promise.all(each)));
     await cluster.untilRunning(first, "web", 1);
     const [task] = (await cluster.wanted(first, "web")) ?? [];
-    // The API says when, which our tests do not look at otherwise.
+    // The API returns Timestamp, but the test type omits it.
     const { Timestamp } = task?.Status as unknown as { Timestamp: string };
     times.push(answeredMs - Date.parse(Timestamp));
     say(`answers on all nodes ${times.at(-1)} ms after it runs`);
@@ -192,7 +194,7 @@ async function answers(host: string): Promise<boolean> {
   }
 }
 
-/** Ends with the host. */
+/** The server exits when the host is torn down. */
 async function serveOn(host: Host): Promise<void> {
   await host.spawn([process.execPath, `${PROGRAMS}/server.js`]);
 }
@@ -204,7 +206,7 @@ async function client<T>(mode: "requests" | "bulk", { from, pid, to, port }: Way
     pid === undefined
       ? await from.exec(argv)
       : await run(["nsenter", `--net=/proc/${pid}/ns/net`, ...argv]);
-  return JSON.parse(said) as T; // What our own program prints.
+  return JSON.parse(said) as T;
 }
 
 async function containerOf(host: Host, service: string): Promise<string> {
@@ -222,7 +224,7 @@ async function addressIn(host: Host, service: string): Promise<string> {
   return host.docker("inspect", "--format", format, await containerOf(host, service));
 }
 
-/** The service's address on the network that the task has this address on. */
+/** Returns the service's virtual IP in the same subnet as the address `task`. */
 async function virtualAddress(socket: string, task: string): Promise<string> {
   const format = "{{range .Endpoint.VirtualIPs}}{{.Addr}} {{end}}";
   const inspect = ["service", "inspect", "--format", format, "web"];
@@ -237,7 +239,7 @@ function middle(all: readonly Requests[]): Requests | undefined {
   return sorted[sorted.length >> 1];
 }
 
-/** The middle one of the ratios round by round: what else the machine does hits both alike. */
+/** Median of the per-round ratios, so that background load affects both sides equally. */
 function ratio(these: readonly number[], those: readonly number[]): number {
   const each = these.map((value, at) => value / (those[at] ?? value)).sort((a, b) => a - b);
   return Number((each[each.length >> 1] ?? 0).toFixed(2));

@@ -27,12 +27,12 @@ import { realClock } from "../src/system/real/clock.ts";
 import { realEntropy } from "../src/system/real/entropy.ts";
 import { formManagers, silent } from "./managers.ts";
 
-// From the creation of a service until every task has a node, as the leader of three managers sees
-// it: orchestrator, allocator, scheduler and store together, entries encoded, synced to LevelDB on
-// all three and committed by a majority. All three live in this process and apply everything.
+// Times a service from creation until all its tasks are assigned, on the leader of three managers.
+// Covers the orchestrator, allocator, scheduler and store, including encoding, LevelDB syncs and
+// majority commits. All three managers run in this process and apply every entry.
 
 const NODE_COUNT = 1000;
-/** SwarmKit's own figures for the same, on two cores of an AMD EPYC. */
+/** SwarmKit's results for the same case, on two cores of an AMD EPYC. */
 const SWARMKIT: Readonly<Record<number, readonly number[]>> = { 10_000: [14_000, 38_000] };
 const SIZES = [1000, 10_000];
 
@@ -57,9 +57,9 @@ export async function benchOrchestrate(
 interface Figures {
   readonly firstMs: number;
   readonly allMs: number;
-  /** Of the processor, for all three managers: what a busy machine does not change. */
+  /** CPU time of all three managers. Unlike wall time, it is insensitive to machine load. */
   readonly cpuMs: number;
-  /** All three managers share this loop. */
+  /** All three managers share one event loop. */
   readonly worstLoopDelayMs: number;
   readonly p99LoopDelayMs: number;
 }

@@ -9,17 +9,17 @@ import { RawProcesses } from "./raft/raw.ts";
 
 type Say = (text: string) => void;
 
-/** One thing measured: its figures for each number in flight, one for each round. */
+/** Results of each round, keyed by the number of requests in flight. */
 type Series = Map<number, Figure[]>;
 
 const TIMES = { warmUpMs: 1000, measureMs: 3000 };
-/** Until V8 has compiled what is used often: a daemon lives longer than a benchmark. */
+/** Lets V8 optimize the hot paths, as it would in a long-running daemon. */
 const WARM_UP = { inFlight: 128, warmUpMs: 0, measureMs: 10_000 };
 const MILLION = 1_000_000;
 
 /**
- * Three processes over TLS on this machine's loopback, synced logs, 256-byte values. `--rounds` is
- * how often each throughput is measured; failovers are ten times as many.
+ * Three processes with TLS over loopback, synced logs and 256-byte values. Measures throughput
+ * `rounds` times and failover ten times as often.
  */
 export async function benchRaft(rounds: number, say: Say): Promise<unknown> {
   const throughput = await measureThroughput(rounds, say);
@@ -44,7 +44,7 @@ async function measureCatchingUp(rounds: number, say: Say): Promise<object> {
   return { log: summed(log), snapshot: summed(snapshot) };
 }
 
-/** Raft, the same work without raft, and etcd, in turns, so that all of them meet the same weather. */
+/** Interleaves Raft, the no-Raft baseline and etcd, so that machine noise affects all equally. */
 async function measureThroughput(rounds: number, say: Say): Promise<object> {
   const raw = await RawProcesses.form();
   const cluster = await RaftProcesses.form();
@@ -92,7 +92,7 @@ async function measureThroughput(rounds: number, say: Say): Promise<object> {
   }
 }
 
-/** Medians of the rounds, and the ratios of what belongs together, round by round. */
+/** Computes medians across rounds, and the medians of per-round ratios. */
 function summary(all: ReadonlyMap<string, Series>): object {
   const figures: Record<string, Figure[]> = {};
   for (const [what, series] of all) {
@@ -124,7 +124,7 @@ function ratios(ours: Series | undefined, theirs: Series | undefined): object {
 const SOAK_MS = 15 * 60_000;
 const SAMPLE_MS = 15_000;
 
-/** Fifteen minutes of load: whether the leader's memory stays, and whether it stays the leader. */
+/** Runs 15 minutes of load to detect memory growth and spurious elections. */
 export async function benchRaftSoak(_rounds: number, say: Say): Promise<unknown> {
   const cluster = await RaftProcesses.form();
   try {

@@ -28,7 +28,7 @@ import { realEntropy } from "../src/system/real/entropy.ts";
 import { SILENT_LOG, testStore } from "../test/manager/support/test-store.ts";
 import type { SchedulerCase } from "./scheduler.ts";
 
-stopFreezing(); // As the daemon does.
+stopFreezing(); // The daemon does not freeze objects either.
 
 /** One case of the scheduler's benchmark: `scheduler-case CASE ROUNDS`, JSON out. */
 const one = JSON.parse(process.argv[2] ?? "{}") as SchedulerCase; // Written by bench/scheduler.ts.
@@ -83,7 +83,7 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** Of the processor since `before`: what a busy machine does not change. */
+/** CPU time since `before`. Unlike wall time, it is insensitive to machine load. */
 function cpuMs(before: NodeJS.CpuUsage): number {
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1000;
@@ -116,7 +116,7 @@ function decide(): {
   return { ms, cpu, oneMoreMs: median(moreMs), bytes };
 }
 
-/** From the scheduler's start over a store of pending tasks until the last one is assigned. */
+/** Times the scheduling loop from its start until all pending tasks in the store are assigned. */
 async function withStore(): Promise<{
   readonly ms: number;
   readonly cpu: number;
@@ -164,7 +164,7 @@ async function inParts(
 ): Promise<void> {
   for (let at = 0; at < objects.length; at += 400) {
     const part = objects.slice(at, at + 400);
-    // Kind and objects belong together, as the callers see to.
+    // Callers ensure that the objects match `kind`.
     await store.update((tx) => part.forEach((each) => tx.create(kind, each)));
   }
 }

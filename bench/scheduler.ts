@@ -1,19 +1,19 @@
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
-// Where tasks go: deciding only, and with the store. Each case runs in a process of its own, so that
-// none inherits another's heap. Shapes as in SwarmKit's DecideOnly and Grouped benchmarks: one
-// service with reservations, nodes of 64 CPUs and 256 GiB.
+// Benchmarks the scheduler alone and with the store. Each case runs in a new process to get a clean
+// heap. The cases follow SwarmKit's DecideOnly and Grouped benchmarks: one service with
+// reservations, and nodes with 64 CPUs and 256 GiB.
 
 export interface SchedulerCase {
   readonly nodes: number;
   readonly tasks: number;
   readonly services?: number;
-  /** A constraint that two nodes of three satisfy. */
+  /** Add a constraint that two thirds of the nodes satisfy. */
   readonly constrained?: boolean;
-  /** Preferences over zones and, within them, racks. */
+  /** Spread over zones, then over racks. */
   readonly nested?: boolean;
-  /** SwarmKit's own figures for the same, on two cores of an AMD EPYC. */
+  /** SwarmKit's results for the same case, on two cores of an AMD EPYC. */
   readonly swarmkitDecideMs?: number;
   readonly swarmkitStoreMs?: number;
 }

@@ -1,4 +1,4 @@
-/** Writes docs/openapi.json from the API's own forms and routes. A test says when it is stale. */
+/** Generates docs/openapi.json from the API's codecs and routes. A test fails if it is stale. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { apiDocument } from "../src/api/description/document.ts";
 

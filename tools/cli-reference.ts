@@ -1,4 +1,4 @@
-/** Writes docs/cli.md from the commands themselves. A test says when it is stale. */
+/** Generates docs/cli.md from the command definitions. A test fails if it is stale. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { cliReference } from "./cli-reference/render.ts";
 

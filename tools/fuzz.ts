@@ -1,6 +1,6 @@
 /**
- * Checks every property of the tests with new inputs for a while, one test file after the other:
- * `npm run fuzz`, `npm run fuzz -- --seconds 60 build/test/cli`. What follows is for ava, such as `--match`.
+ * Runs each property test with new random inputs for a fixed time, one file at a time: `npm run
+ * fuzz`, `npm run fuzz -- --seconds 60 build/test/cli`. `--match` is passed to ava.
  */
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
@@ -17,7 +17,7 @@ const { values, positionals } = parseArgs({
   },
 });
 const { seconds, seed, match } = values;
-/** What tests with properties import. */
+/** Property test files are recognized by these imports. */
 const HELPERS = /support\/properties\.js|\/text-parser\.js/;
 const folders = positionals.length > 0 ? positionals : ["build/test"];
 const files = folders
@@ -34,9 +34,9 @@ const { status } = spawnSync(
   "node_modules/.bin/ava",
   [
     "--concurrency=1",
-    // Each property has its time for itself.
+    // Properties must not compete for their time budget.
     "--serial",
-    // Without an end: a test reports only when all its properties are checked.
+    // Generous, because a test reports only after all its properties have been checked.
     `--timeout=${10 * Number(seconds) + 600}s`,
     ...(match === undefined ? [] : [`--match=${match}`]),
     ...files,

@@ -1,6 +1,6 @@
 /**
- * Shows what Skein does, on one machine with nothing but Node.js: three managers and two workers as
- * daemons of their own, a service that is scaled, and a cluster that heals. Cleans up after itself.
+ * Single-machine demo that needs only Node.js. Starts three managers and two workers, scales a
+ * service, kills nodes to show recovery, and cleans up.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -153,7 +153,7 @@ async function killAWorker(leader: Daemon): Promise<void> {
   await skein(asked.socket, ["service", "ls"]);
 }
 
-/** Waits until `count` replicas run on machines that are alive, and shows how it gets there. */
+/** Shows progress until `count` replicas run on live nodes. */
 async function allRun(count: number, dead: readonly Daemon[]): Promise<void> {
   const asked = daemons.find((one) => one.name.startsWith("manager") && !dead.includes(one));
   let shown = -1;

@@ -1,11 +1,11 @@
-// Hosts with real Docker Engines, by hand:
-//   node build/tools/rig.js up 3          three hosts; add "newer" for one more with Docker Engine 26.1
+// Manages test hosts with real Docker Engines from the command line:
+//   node build/tools/rig.js up 3    three hosts; "newer" adds one with Docker Engine 26.1
 //   node build/tools/rig.js list
 //   node build/tools/rig.js exec h1 ip addr
 //   node build/tools/rig.js docker h1 ps
 //   node build/tools/rig.js cut|heal|kill|start|crash h1
 //   node build/tools/rig.js down
-// With several rigs up, RIG=<number> says which; the newest is meant otherwise.
+// RIG=<number> selects a rig. The default is the newest.
 import { spawnSync } from "node:child_process";
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
 import { environment } from "../test/e2e/rig/shell.ts";

@@ -1,7 +1,7 @@
 /**
- * Kills managers with SIGKILL for as long as it is told to, while clients write, and then shows that
- * every acknowledged write is there, that every manager came back, and that all of their stores are
- * equal. Real daemons on loopback addresses of their own, tasks as plain processes.
+ * Repeatedly kills managers with SIGKILL while clients write. Then verifies that no acknowledged
+ * write was lost, that every manager recovered, and that all stores are equal. Uses real daemons on
+ * separate loopback addresses, with tasks as plain processes.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -146,7 +146,7 @@ async function soak(): Promise<void> {
   await Promise.all([killing, ...writers]);
 }
 
-/** Everyone is back and agrees, and says so over the API. */
+/** Waits for the cluster to recover, then checks each manager's API against the ledger. */
 async function settle(): Promise<void> {
   say("no more kills: waiting until every manager is ready");
   for (const name of names) {

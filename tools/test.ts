@@ -1,8 +1,7 @@
 /**
- * The whole check of the project: compiler, linter, layers, format, unit tests and simulations, and
- * the end-to-end tests on real engines. What failed is told once more at the end, where people
- * look; its last line is `N passed, N failed, N skipped`. A static check counts as one test.
- * `npm test -- unit` leaves out the end-to-end tests.
+ * Runs all checks: types, lint, layers, format, unit tests, simulations, and end-to-end tests on
+ * real engines. Failures are repeated at the end, and the last line is `N passed, N failed, N
+ * skipped`. A static check counts as one test. `npm test -- unit` skips the end-to-end tests.
  */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -11,7 +10,7 @@ import { Failures, NONE, add, closingLine, readTapLine, type Counts } from "./te
 interface Check {
   readonly name: string;
   readonly command: readonly string[];
-  /** Its output is TAP: each test counts by itself. */
+  /** The output is TAP, and each test is counted separately. */
   readonly tap?: true;
 }
 
@@ -28,11 +27,10 @@ const END_TO_END: Check = {
   tap: true,
 };
 
-/** Where a check runs, and who hears of it. */
 interface Place {
   readonly say: (line: string) => void;
   readonly failures: Failures;
-  /** What comes before its command. */
+  /** Wrapper command, such as `nice`. */
   readonly before: readonly string[];
 }
 
@@ -44,7 +42,7 @@ if (process.argv.includes("unit")) {
   failed = front.failures.told();
 } else {
   total = await runAll([UNIT], front);
-  // The end-to-end tests wait a lot, and leave enough of the processors to look at the sources meanwhile.
+  // The end-to-end tests mostly wait, which leaves enough CPU to run the static checks in parallel.
   const lines: string[] = [];
   const beside: Place = {
     say: (line) => lines.push(line),
@@ -60,7 +58,7 @@ for (const line of failed) console.log(line);
 console.log(`\n${closingLine(total)}`);
 process.exitCode = total.failed > 0 ? 1 : 0;
 
-/** One after the other. */
+/** Runs the checks sequentially. */
 async function runAll(checks: readonly Check[], place: Place): Promise<Counts> {
   let all = NONE;
   for (const check of checks) {
@@ -100,7 +98,7 @@ async function run(
   const code = await exited;
   failures.end(name, code !== 0);
   if (!tap) return code === 0 ? { ...NONE, passed: 1 } : { ...NONE, failed: 1 };
-  // A run that died, or found nothing to run, has failed even where no test of it did.
+  // A run that crashed or found no tests counts as a failure.
   const silent = counts.passed + counts.failed + counts.skipped === 0;
   return counts.failed === 0 && (code !== 0 || silent)
     ? add(counts, { ...NONE, failed: 1 })

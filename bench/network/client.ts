@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 
-// A program: `client requests|bulk HOST PORT MS` prints `Requests` or `Bulk`. Requests come from so many
-// callers, each with a connection of its own for each, one after the other.
+// Usage: `client requests|bulk HOST PORT MS`. Prints `Requests` or `Bulk` as JSON. Each caller
+// sends requests sequentially, on a new connection each time.
 
 export interface Requests {
   readonly perSecond: number;

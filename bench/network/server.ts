@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import { createServer as createTcpServer } from "node:net";
 
-// A program: short answers over HTTP on one port, and on another bytes without end to whoever connects.
+// Serves short HTTP responses on one port and an endless byte stream on another.
 
 export const HTTP_PORT = 8080;
 export const BULK_PORT = 9000;

@@ -7,11 +7,11 @@ type Say = (text: string) => void;
 export interface CatchUp {
   readonly how: "log" | "snapshot";
   readonly tookMs: number;
-  /** With two members, with the third catching up, and with all three up to date. */
+  /** Throughput with two members, while the third catches up, and with all three up to date. */
   readonly beforePerSecond: number;
   readonly meanwhilePerSecond: number;
   readonly afterPerSecond: number;
-  /** What catching up left of the leader's throughput with three members. */
+  /** Throughput during catch-up as a fraction of the throughput afterwards. */
   readonly kept: number;
 }
 
@@ -31,7 +31,7 @@ const CASES: Readonly<Record<CatchUp["how"], ClusterOptions>> = {
   snapshot: { tasks: 100_000 },
 };
 
-/** A follower that was away for 100,000 entries comes back while the leader is under load. */
+/** Restarts a follower that is 100,000 entries behind while the leader is under load. */
 export async function measureCatchUp(how: CatchUp["how"], say: Say): Promise<CatchUp> {
   const cluster = await RaftProcesses.form(CASES[how]);
   try {
@@ -39,7 +39,7 @@ export async function measureCatchUp(how: CatchUp["how"], say: Say): Promise<Cat
     const away = (await cluster.leader()) === SIZE - 1 ? 0 : SIZE - 1;
     await cluster.child(away).kill();
     await leader.ask("propose", { count: BEHIND, inFlight: 512 });
-    const prepared = cluster.prepare(); // Starting a process costs more than catching up.
+    const prepared = cluster.prepare(); // Spawn early: process startup takes longer than catching up.
     await sleep(1500);
 
     const startMs = performance.now();

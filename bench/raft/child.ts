@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** What a child process can be asked, by name. */
+/** Commands that a child process serves over IPC. */
 export type Commands = Readonly<Record<string, (options: never) => Promise<unknown>>>;
 
 interface Question {
@@ -17,11 +17,11 @@ interface Answer {
   readonly error?: string;
 }
 
-/** In a child: answers its parent until that goes away. */
+/** Serves commands in the child process until the parent disconnects. */
 export function serveCommands(commands: Commands): void {
   const answer = (message: Answer): void => void process.send?.(message);
   process.on("message", ({ id, name, options }: Question) => {
-    const command = commands[name] as ((options: unknown) => Promise<unknown>) | undefined; // As asked.
+    const command = commands[name] as ((options: unknown) => Promise<unknown>) | undefined;
     if (!command) throw new Error(`No command ${name}`);
     command(options).then(
       (value) => answer({ id, value }),
@@ -31,13 +31,13 @@ export function serveCommands(commands: Commands): void {
   process.once("disconnect", () => process.exit(0));
 }
 
-/** In the parent: one process of a benchmark. */
+/** The parent's handle to a benchmark process. */
 export class Child<C extends Commands> {
   readonly #process: ChildProcess;
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   #lastId = 0;
 
-  /** `module` beside this file, such as `member.js`. */
+  /** `module` is relative to this file, such as `member.js`. */
   constructor(module: string) {
     const path = fileURLToPath(new URL(module, import.meta.url));
     this.#process = fork(path, { serialization: "advanced" });
@@ -65,7 +65,7 @@ export class Child<C extends Commands> {
     });
   }
 
-  /** SIGKILL, and waits for the end. */
+  /** Sends SIGKILL and waits for the process to exit. */
   async kill(): Promise<void> {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return;
     const ended = new Promise((resolve) => this.#process.once("exit", resolve));
@@ -79,7 +79,6 @@ export class Child<C extends Commands> {
   }
 }
 
-/** Resident memory of a process, in MB. */
 export function residentMb(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1024);

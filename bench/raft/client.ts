@@ -1,4 +1,4 @@
-/** Clients of their own process: puts over gRPC, on as little code as will do, to us or to etcd. */
+/** Minimal gRPC load generator for Skein and etcd. Runs in its own process. */
 import { connect, type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { serveCommands } from "./child.ts";
@@ -7,7 +7,7 @@ import { PUT_PATH, putRequest } from "./put.ts";
 
 export interface PutOptions extends LoadOptions {
   readonly address: string;
-  /** Absent: a server that asks for none, and is believed. */
+  /** Undefined if the server requires no client certificate. The server is never verified. */
   readonly credentials: NodeCredentials | undefined;
 }
 
@@ -19,7 +19,7 @@ const HEADERS = {
   te: "trailers",
 };
 
-/** A message as gRPC frames it: not compressed, its length, its bytes. */
+/** Adds the gRPC frame header: compression flag and length. */
 function framed(message: Uint8Array): Buffer {
   const frame = Buffer.alloc(5 + message.length);
   frame.writeUInt32BE(message.length, 1);

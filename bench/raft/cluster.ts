@@ -19,7 +19,7 @@ export interface ClusterOptions {
   readonly tasks?: number;
 }
 
-/** Three members, each in a process of its own, with TLS between them and a synced log. */
+/** A cluster of three member processes, with TLS and synced logs. */
 export class RaftProcesses {
   readonly directory: string;
   readonly credentials: readonly NodeCredentials[];
@@ -57,7 +57,7 @@ export class RaftProcesses {
     return cluster;
   }
 
-  /** Tries again where a busy machine made the leader lose its place meanwhile. */
+  /** Retries, because the leader may change on a busy machine. */
   async #admit(at: number): Promise<void> {
     for (;;) {
       const leader = this.child(await this.leader());
@@ -83,7 +83,7 @@ export class RaftProcesses {
     await this.begin(at, this.prepare(), how);
   }
 
-  /** A process that is not a member yet. */
+  /** Spawns a process without starting its Raft member. */
   prepare(): MemberChild {
     return new Child("member.js");
   }
@@ -102,7 +102,7 @@ export class RaftProcesses {
     });
   }
 
-  /** Which of `among` leads, waiting for one that does. */
+  /** Waits until one member in `among` is the leader, and returns its index. */
   async leader(among: readonly number[] = [...this.#children.keys()]): Promise<number> {
     for (;;) {
       for (const at of among) {
@@ -119,7 +119,7 @@ export class RaftProcesses {
   }
 }
 
-/** Ports that nobody listens on; somebody else may take them, which then says so. */
+/** Finds unused ports. If another process takes one first, the later bind fails. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports: number[] = [];

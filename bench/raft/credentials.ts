@@ -6,7 +6,7 @@ import { realClock } from "../../src/system/real/clock.ts";
 export const ORGANIZATION = "bench";
 const VALIDITY_MS = 24 * 3_600_000;
 
-/** So many managers of one cluster, certified by one root. */
+/** Issues `count` manager certificates from one root. */
 export async function managerCredentials(count: number): Promise<readonly NodeCredentials[]> {
   const certificates = x509Certificates(realClock);
   const root = await certificates.createRoot();

@@ -9,16 +9,16 @@ import { sleep } from "./load.ts";
 
 const ETCD = "/usr/bin/etcd";
 
-/** Where Debian's etcd-server is installed. */
+/** Checks for Debian's etcd-server package. */
 export function hasEtcd(): boolean {
   return existsSync(ETCD);
 }
 
-/** Three etcds with TLS between them and to their clients, as they come otherwise. */
+/** A three-member etcd cluster with peer and client TLS and otherwise default settings. */
 export class EtcdProcesses {
   readonly #directory: string;
   readonly #processes: readonly ChildProcess[];
-  /** Where clients reach the first one, which leads: it was there before the others. */
+  /** Client address of the first member, which wins the initial election. */
   readonly leaderAddress: string;
 
   private constructor(directory: string, processes: readonly ChildProcess[], address: string) {
@@ -38,7 +38,7 @@ export class EtcdProcesses {
     const peer = (at: number): string => `https://127.0.0.1:${ports[at] ?? 0}`;
     const client = (at: number): string => `https://127.0.0.1:${ports[SIZE + at] ?? 0}`;
     const cluster = names.map((name, at) => `${name}=${peer(at)}`).join(",");
-    // Only the first campaigns soon, so that it leads and clients can be sent to it.
+    // The first member has a shorter election timeout, so that the leader is known in advance.
     const processes = names.map((name, at) =>
       spawn(
         ETCD,

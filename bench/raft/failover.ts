@@ -10,7 +10,7 @@ export interface Outage {
   readonly timesMs: { readonly kill9: readonly number[]; readonly plannedLeave: readonly number[] };
 }
 
-/** How long nothing can be committed after a leader is killed, and after one hands over. */
+/** Measures the write outage after killing the leader and after a leadership transfer. */
 export async function measureFailover(rounds: number, say: Say): Promise<Outage> {
   const cluster = await RaftProcesses.form();
   try {
@@ -60,7 +60,7 @@ async function leave(cluster: RaftProcesses): Promise<number> {
   return tookMs;
 }
 
-/** Tries until one of them leads and has committed something new. */
+/** Retries until a member in `among` commits a new entry as leader. */
 async function firstCommit(cluster: RaftProcesses, among: readonly number[]): Promise<void> {
   for (;;) {
     const leader = await cluster.leader(among);
@@ -68,7 +68,7 @@ async function firstCommit(cluster: RaftProcesses, among: readonly number[]): Pr
       await cluster.child(leader).ask("propose", { count: 1, inFlight: 1 });
       return;
     } catch {
-      await sleep(1); // It has lost its place again: look for the next one.
+      await sleep(1); // Leadership changed again.
     }
   }
 }
@@ -82,5 +82,5 @@ async function caughtUp(cluster: RaftProcesses): Promise<void> {
     if (all.every(({ appliedIndex }) => appliedIndex === first?.appliedIndex)) break;
     await sleep(20);
   }
-  await sleep(300); // Connections to the one that came back are made anew.
+  await sleep(300); // Let peers reconnect to the restarted member.
 }

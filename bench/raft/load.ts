@@ -3,7 +3,7 @@ import { performance } from "node:perf_hooks";
 export const VALUE_BYTES = 256;
 export const CONCURRENCY = [1, 16, 128, 512] as const;
 
-/** What one closed loop gave. */
+/** Result of one `closedLoop` run. */
 export interface Figure {
   readonly inFlight: number;
   readonly perSecond: number;
@@ -17,7 +17,7 @@ export interface LoadOptions {
   readonly measureMs: number;
 }
 
-/** So many workers, each of whom starts the next piece of work when its last one is done. */
+/** Runs `inFlight` workers. Each starts its next operation when the previous one completes. */
 export async function closedLoop(
   { inFlight, warmUpMs, measureMs }: LoadOptions,
   work: (worker: number) => Promise<unknown>,
@@ -38,7 +38,7 @@ export async function closedLoop(
   return { inFlight, perSecond: Math.round((times.length / measureMs) * 1000), ...spread(times) };
 }
 
-/** Median and 99th percentile, in hundredths of a millisecond. */
+/** Returns the median and 99th percentile, rounded to 0.01 ms. */
 export function spread(times: readonly number[]): {
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -51,7 +51,6 @@ export function spread(times: readonly number[]): {
   return { p50Ms: at(0.5), p99Ms: at(0.99) };
 }
 
-/** Ends of a range are noise: the middle one of several rounds. */
 export function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 }

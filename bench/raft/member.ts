@@ -1,4 +1,4 @@
-/** One member of the benchmark's cluster, in a process of its own. */
+/** Entry point of a member process in the Raft benchmark. */
 import { RaftNode } from "../../src/raft/node.ts";
 import type { RaftLimits, RaftNodeOptions } from "../../src/raft/options.ts";
 import type { Member } from "../../src/raft/state-machine.ts";
@@ -20,12 +20,12 @@ import { Sink } from "./sink.ts";
 export interface StartOptions {
   readonly directory: string;
   readonly self: Member;
-  /** The first member begins the cluster, the others are told who is there. */
+  /** The first member bootstraps the cluster, and the others join with the member list. */
   readonly how: "bootstrap" | "join" | "restart";
   readonly members: readonly Member[];
   readonly credentials: NodeCredentials;
   readonly limits?: Partial<RaftLimits>;
-  /** Objects in the state machine from the beginning: what a snapshot carries. */
+  /** Initial number of tasks in the state machine. Determines the snapshot size. */
   readonly tasks?: number;
 }
 
@@ -44,7 +44,7 @@ let node: RaftNode | undefined;
 let sink = new Sink(0, []);
 let stopDriving = new AbortController();
 
-/** A new one each time: many who listen to one are a list to be walked. */
+/** Avoids a shared signal, because adding and removing a listener scans its listener list. */
 const unaborted = (): AbortSignal => new AbortController().signal;
 
 function running(): RaftNode {
@@ -114,7 +114,7 @@ export const commands = {
     return { ...status, members: members.length };
   },
 
-  /** Proposals made inside this process. */
+  /** Generates load in-process, without a gRPC client. */
   async load(options: LoadOptions): Promise<Figure> {
     const member = running();
     const signals = Array.from({ length: options.inFlight }, unaborted);
@@ -123,7 +123,6 @@ export const commands = {
     );
   },
 
-  /** So many proposals, as fast as so many in flight allow. */
   async propose({
     count,
     inFlight,
@@ -138,7 +137,7 @@ export const commands = {
     await Promise.all(Array.from({ length: inFlight }, work));
   },
 
-  /** Goes on proposing until told to stop; gives how many were committed in each tenth of a second. */
+  /** Proposes until `stopDriving` is called. Returns the number of commits per 100 ms interval. */
   async drive({ inFlight }: { readonly inFlight: number }): Promise<readonly number[]> {
     stopDriving = new AbortController();
     const startMs = performance.now();

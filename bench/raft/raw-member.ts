@@ -1,6 +1,6 @@
 /**
- * What the disk and the transport give without raft: a leader that can neither lose its place nor
- * its followers. Its figures are the limits that raft's are held against.
+ * Baseline without Raft: a fixed leader replicates over the same disk and transport. Its results
+ * are the upper bound for the Raft benchmark.
  */
 import {
   makeRaftFrame,
@@ -25,7 +25,6 @@ export interface RawOptions {
   readonly self: number;
   readonly addresses: readonly string[];
   readonly credentials: NodeCredentials;
-  /** Where batches are synced. */
   readonly directory: string;
 }
 
@@ -40,7 +39,7 @@ let batches = 0;
 const streams = new Map<number, Stream>();
 let onFrame: (from: number, frame: RaftFrame) => void = () => undefined;
 
-/** One batch as one value, durable when it resolves. */
+/** Writes a batch as one value and syncs it. */
 async function writeBatch(entries: number): Promise<void> {
   if (!usesDisk || !storage) return;
   const key = `log/${String(++batches).padStart(12, "0")}`;
@@ -48,13 +47,13 @@ async function writeBatch(entries: number): Promise<void> {
   await storage.batch([{ type: "put", key, value: packed }], { sync: true });
 }
 
-/** Does `work` for everything that has come, one time after the other. */
+/** Returns a function that queues items. `work` processes them in batches, one batch at a time. */
 function gathering<T>(work: (items: readonly T[]) => Promise<void>): (item: T) => void {
   let items: T[] = [];
   let working = false;
   const run = async (): Promise<void> => {
     working = true;
-    await new Promise((resolve) => setImmediate(resolve)); // What this turn still brings.
+    await new Promise((resolve) => setImmediate(resolve)); // Collect this event-loop turn's items.
     while (items.length > 0) {
       const taken = items;
       items = [];
@@ -79,7 +78,7 @@ function send(to: number, frame: RaftFrame): void {
   streams.get(to)?.send(frame).catch(console.error);
 }
 
-/** Answers with the last index once everything that came is durable. */
+/** Acknowledges the last index once all received entries are durable. */
 const follow = gathering<{ readonly last: number; readonly count: number }>(async (frames) => {
   await writeBatch(frames.reduce((sum, { count }) => sum + count, 0));
   send(0, frameOf(0, frames.at(-1)?.last ?? 0));
@@ -91,7 +90,7 @@ function followFrame(_from: number, { messages }: RaftFrame): void {
   }
 }
 
-/** Sends and writes all that waits at once; a proposal is committed when two of three have it. */
+/** Sends and writes pending proposals in batches. Commits when two of three members have them. */
 class Leader {
   #lastIndex = 0;
   #waiting: { readonly index: number; readonly resolve: () => void }[] = [];
@@ -138,7 +137,7 @@ export const commands = {
     });
   },
 
-  /** Once all have started: a stream to each of the others. */
+  /** Opens a stream to each peer. All members must have started. */
   async connect({ self, addresses, credentials }: Omit<RawOptions, "directory">): Promise<void> {
     const dialer = grpcDialer(() => credentials);
     addresses.forEach((address, to) => {
@@ -152,7 +151,7 @@ export const commands = {
     usesDisk = uses;
   },
 
-  /** Synced batches of so many entries, one after the other. */
+  /** Measures sequential synced writes of `inFlight` entries each. */
   async disk(options: LoadOptions): Promise<Figure> {
     const figure = await closedLoop({ ...options, inFlight: 1 }, () =>
       writeBatch(options.inFlight),

@@ -8,7 +8,7 @@ import type { commands } from "./raw-member.ts";
 
 type RawChild = Child<typeof commands>;
 
-/** Three processes that do raft's work without raft. */
+/** The three processes of the no-Raft baseline. */
 export class RawProcesses {
   readonly #directory: string;
   readonly #children: readonly RawChild[];

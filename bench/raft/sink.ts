@@ -4,7 +4,7 @@ import { StoreSnapshotCodec } from "../../src/wire/generated/codecs.ts";
 
 const PIECE_BYTES = 64 << 10;
 
-/** A state machine that keeps nothing of what it applies, and so many tasks from the beginning. */
+/** A state machine that discards entries. Its snapshot contains a fixed number of tasks. */
 export class Sink implements StateMachine {
   readonly #members: readonly Member[];
   readonly #bytes: Uint8Array;
@@ -21,7 +21,7 @@ export class Sink implements StateMachine {
   }
 
   apply(): void {
-    // Nothing is kept.
+    // Entries are discarded.
   }
 
   *snapshot(): Generator<Uint8Array> {

@@ -1,6 +1,6 @@
 import { request } from "node:http";
 
-/** What both daemons answer alike. */
+/** Fields that Skein and Docker both return. */
 export interface TaskFacts {
   readonly ID: string;
   readonly NodeID?: string;
@@ -23,7 +23,9 @@ export interface Answer {
   readonly body: unknown;
 }
 
-/** Docker's HTTP API behind a socket; one connection a call, so that a daemon that dies blocks nobody. */
+/**
+ * Sends an API request on a new connection, so that a killed daemon cannot block later requests.
+ */
 export function call(
   socketPath: string,
   method: string,
@@ -59,7 +61,7 @@ function parse(text: string): unknown {
 
 export async function get<T>(socketPath: string, path: string): Promise<T | undefined> {
   const answer = await call(socketPath, "GET", path);
-  return answer?.status === 200 ? (answer.body as T) : undefined; // Both daemons' own shapes.
+  return answer?.status === 200 ? (answer.body as T) : undefined;
 }
 
 export async function createService(
@@ -88,7 +90,7 @@ export async function createService(
   if (answer?.status !== 201) throw new Error(`create: ${JSON.stringify(answer)}`);
 }
 
-/** Tries once to set the number of replicas; whether it was accepted. */
+/** Makes one attempt to scale a service. Returns true on success. */
 export async function tryScale(
   socketPath: string,
   name: string,
@@ -105,7 +107,7 @@ export async function removeService(socketPath: string, name: string): Promise<v
   await call(socketPath, "DELETE", `/services/${name}`, undefined, 20_000);
 }
 
-/** Tasks of a service that run on nodes that are ready; undefined where nobody answers. */
+/** Counts a service's running tasks on ready nodes. Returns undefined if a request fails. */
 export async function runningTasks(socketPath: string, name: string): Promise<number | undefined> {
   const filters = encodeURIComponent(
     JSON.stringify({ service: { [name]: true }, "desired-state": { running: true } }),
@@ -118,7 +120,9 @@ export async function runningTasks(socketPath: string, name: string): Promise<nu
     .length;
 }
 
-/** Milliseconds until `done`, looking as often as the peer's own tools would not. */
+/**
+ * Returns the milliseconds until `done` is true. Polls faster than the Docker CLI, for precision.
+ */
 export async function timeUntil(done: () => Promise<boolean>, withinMs: number): Promise<number> {
   const from = performance.now();
   while (!(await done())) {

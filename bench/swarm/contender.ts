@@ -2,10 +2,10 @@ import { Rig } from "../../test/e2e/rig/rig.ts";
 import { Daemon } from "../../test/e2e/skein/daemon.ts";
 import { get, timeUntil, type NodeFacts } from "./api.ts";
 
-/** One of the two that are measured: a cluster of five hosts, three of them managers. */
+/** A system under test: five hosts, three of them managers. */
 export interface Contender {
   readonly name: "skein" | "docker";
-  /** One member a host, in order; the first three are managers. */
+  /** One member per host. The first three are managers. */
   readonly members: readonly ClusterMember[];
   down(): Promise<void>;
 }
@@ -94,7 +94,7 @@ export async function untilReady(members: readonly ClusterMember[], count = HOST
   }, 90_000);
 }
 
-/** The nodes as any manager that answers knows them. */
+/** Lists the nodes, using the first manager that responds. */
 export async function anyAnswer(
   members: readonly ClusterMember[],
 ): Promise<readonly NodeFacts[] | undefined> {

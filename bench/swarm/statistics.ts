@@ -5,7 +5,7 @@ export function median(values: readonly number[]): number {
   return Math.round((low + high) / 2);
 }
 
-/** Both contenders' figures of one measure, and how many times longer Docker takes. */
+/** Summarizes both sets of timings, with the ratio of Docker's median to Skein's. */
 export function compare(skein: readonly number[], docker: readonly number[]): Comparison {
   const [ours, theirs] = [median(skein), median(docker)];
   return {

@@ -9,7 +9,7 @@ interface Ended {
   readonly stderr: string;
 }
 
-/** Runs the program as a user does: its own process, its own clock. */
+/** Runs the CLI as a child process with the real clock. */
 async function run(
   args: readonly string[],
   routes: Routes,
@@ -31,7 +31,7 @@ async function run(
   return { code, stdout, stderr };
 }
 
-test("build/bin/skein.js: prints, and ends by itself with the exit code", async (t) => {
+test("build/bin/skein.js: prints its output and exits with the command's exit code", async (t) => {
   const routes = { "GET /services": { json: [] } };
   const ls = await run(["service", "ls"], routes);
   const wrong = await run(["service", "lss"], {});
@@ -45,7 +45,7 @@ test("build/bin/skein.js: prints, and ends by itself with the exit code", async 
   t.regex(wrong.stderr, /Did you mean 'skein service ls'/);
 });
 
-test("build/bin/skein.js: SIGINT ends a request that gets no answer, with 130", async (t) => {
+test("build/bin/skein.js: SIGINT aborts a hanging request and exits with 130", async (t) => {
   const { code } = await run(
     ["service", "ls"],
     { "GET /services": { silent: true } },

@@ -8,7 +8,7 @@ const META = {
   UpdatedAt: "2026-11-21T03:26:00.000000001Z",
 };
 
-/** A node that is up, but for what is said. */
+/** Builds a node. The default is a ready worker. */
 export function node(id: string, overrides: Partial<Node> = {}): Node {
   return {
     ...META,
@@ -20,7 +20,7 @@ export function node(id: string, overrides: Partial<Node> = {}): Node {
   };
 }
 
-/** A replicated service of one task, but for what is said. */
+/** Builds a service. The default has one replica. */
 export function service(
   spec: Partial<ServiceSpec> = {},
   overrides: Partial<Service> = {},
@@ -39,7 +39,7 @@ export function service(
   };
 }
 
-/** A task in a slot (or, where `slot` is a text, of a global service on that node). */
+/** Builds a task. A string `slot` is the node ID of a global service's task. */
 export function task(slot: number | string, state: string, overrides: Partial<Task> = {}): Task {
   const isGlobal = typeof slot === "string";
   return {

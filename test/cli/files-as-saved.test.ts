@@ -4,7 +4,7 @@ import { decodeText } from "../../src/cli/decode-text.ts";
 import { readYaml } from "../../src/cli/stack/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 
-// Files as people, their editors and Windows save them.
+// Tests for encodings, line endings and common mistakes in user-edited files.
 
 const FILE = "CERT=\"-----BEGIN\nabc\n-----END\" # mine\nexport NAME='a\nb'\nLAST=é # c\n";
 const VARIABLES = new Map([
@@ -13,7 +13,7 @@ const VARIABLES = new Map([
   ["LAST", "é"],
 ]);
 
-test("decodeText: UTF-8 and UTF-16 with a byte order mark are the same text", (t) => {
+test("decodeText: decodes UTF-8, UTF-16 with a byte order mark, and CR line endings", (t) => {
   const utf16 = Buffer.from(`\uFEFF${FILE}`, "utf16le");
 
   t.is(decodeText(Buffer.from(FILE), "a"), FILE);
@@ -23,29 +23,29 @@ test("decodeText: UTF-8 and UTF-16 with a byte order mark are the same text", (t
   t.is(decodeText(Buffer.from(FILE.replaceAll("\n", "\r")), "a"), FILE);
 });
 
-test("decodeText: another encoding is rejected with the line, and not read as other letters", (t) => {
+test("decodeText: rejects other encodings and reports the line number", (t) => {
   const message = "vars.env: line 2 is not in UTF-8: save the file in this encoding";
   t.throws(() => decodeText(Buffer.from("A=1\nB=é\n", "latin1"), "vars.env"), { message });
 });
 
-test("parseDotEnv: a value in quotes may have several lines, whatever ends them", (t) => {
+test("parseDotEnv: quoted values can span lines, with LF or CRLF", (t) => {
   t.deepEqual(parseDotEnv(FILE), { ok: true, value: VARIABLES });
   t.deepEqual(parseDotEnv(FILE.replaceAll("\n", "\r\n")), { ok: true, value: VARIABLES });
 });
 
-test("parseDotEnv: a quote that is never closed is rejected with its line", (t) => {
+test("parseDotEnv: rejects an unclosed quote and reports the line number", (t) => {
   const error = 'line 2: the value begins with ", which is never closed';
   t.deepEqual(parseDotEnv('A=1\nB="x\nC=2\n'), { ok: false, error });
 });
 
-test("parseEnvironmentFile: a line whose name has blanks or is missing is rejected, and not shown", (t) => {
+test("parseEnvironmentFile: rejects an invalid name without quoting the line", (t) => {
   for (const line of ["export A=secret", "A =secret", "=secret", "A secret"]) {
     const message = "web.env: line 3 must be NAME=value, without blanks in or behind the name";
     t.throws(() => parseEnvironmentFile(`# a\nB=c d\n${line}\n`, "web.env", {}), { message }, line);
   }
 });
 
-test("readYaml: a key that is no text is rejected", (t) => {
+test("readYaml: rejects non-scalar and empty keys", (t) => {
   for (const key of ["? [a, b]\n", "? {a: b}\n", "", "? *a\n"]) {
     const read = readYaml(`x: &a b\n${key}: c\n`, "compose.yaml");
     t.regex(read.ok ? "" : read.error, /^compose\.yaml:2:\d+: a key must be a text$/, key);
@@ -53,7 +53,7 @@ test("readYaml: a key that is no text is rejected", (t) => {
   t.true(readYaml("NULL: a\n80: b\n", "compose.yaml").ok);
 });
 
-test("readYaml: mistakes that are hard to see have a remedy", (t) => {
+test("readYaml: errors explain no-break spaces and excessive nesting", (t) => {
   const error = (text: string): string => {
     const read = readYaml(text, "compose.yaml");
     return read.ok ? "" : read.error;

@@ -6,7 +6,7 @@ import { SKEIN_VERSION } from "../../src/base/version.ts";
 import { recorded } from "./recorded-daemon.ts";
 import { skein } from "./run-in-process.ts";
 
-test("skein: prints grouped help when nothing is asked", async (t) => {
+test("skein: prints grouped help when run without arguments", async (t) => {
   const { code, stdout, stderr, daemon } = await skein([]);
 
   t.is(code, 0);
@@ -31,14 +31,14 @@ test("skein: suggests the nearest command", async (t) => {
   t.false(far.stderr.includes("Did you mean"));
 });
 
-test("skein: refuses an unknown option with the docker command line's code", async (t) => {
+test("skein: an unknown option exits with 125, like Docker", async (t) => {
   const { code, stderr } = await skein(["--nope", "service", "ls"]);
 
   t.is(code, 125);
   t.regex(stderr, /^unknown option '--nope'/);
 });
 
-test("skein: an unknown flag of a command shows how the command is used", async (t) => {
+test("skein: an unknown flag prints the command's usage", async (t) => {
   const { code, stderr, stdout } = await skein(["service", "scale", "--detahc", "web=1"]);
 
   t.is(code, 125);
@@ -65,7 +65,7 @@ for (const [line, complaint] of [
   });
 }
 
-test("skein: says what to check when no daemon answers", async (t) => {
+test("skein: a connection error names the host and suggests checking skeind", async (t) => {
   const host = "unix:///nonexistent/skein.sock";
   const { code, stdout, stderr } = await skein(["-H", host, "node", "ls"]);
 
@@ -74,14 +74,14 @@ test("skein: says what to check when no daemon answers", async (t) => {
   t.is(stderr, `Cannot connect to the Skein daemon at ${host}. Is skeind running?\n`);
 });
 
-test("skein: refuses a host that is none", async (t) => {
+test("skein: rejects an invalid host", async (t) => {
   const { code, stderr } = await skein(["node", "ls"], { env: { SKEIN_HOST: "ssh://a" } });
 
   t.is(code, 1);
   t.regex(stderr, /^invalid host "ssh:\/\/a": use "unix:/);
 });
 
-test("skein: asks at the newest version that both sides know", async (t) => {
+test("skein: negotiates the newest API version that both sides support", async (t) => {
   const routes = { "GET /nodes": { json: [] }, "GET /info": { json: {} } };
   const older = await skein(["node", "ls"], { routes, apiVersion: "1.44" });
   const newer = await skein(["node", "ls"], { routes, apiVersion: "1.99" });
@@ -90,7 +90,7 @@ test("skein: asks at the newest version that both sides know", async (t) => {
   t.is(newer.daemon.asked[0]?.version, "1.51");
 });
 
-test("skein: shows a plain-text answer and one that is not JSON for what they are", async (t) => {
+test("skein: reports plain-text errors and non-JSON responses", async (t) => {
   const plain = await skein(["node", "ls"], {
     routes: { "GET /nodes": { status: 502, text: "bad gateway\n" } },
   });
@@ -100,7 +100,7 @@ test("skein: shows a plain-text answer and one that is not JSON for what they ar
   t.regex(strange.stderr, /^Cannot read the daemon's answer to GET \/nodes: it is not JSON/);
 });
 
-test("skein: an interrupted request ends with 130", async (t) => {
+test("skein: an interrupted request exits with 130", async (t) => {
   const { code } = await skein(["service", "ls"], {
     routes: { "GET /services": { json: [] } },
     isInterrupted: true,
@@ -109,7 +109,7 @@ test("skein: an interrupted request ends with 130", async (t) => {
   t.is(code, 130);
 });
 
-test("version: prints both sides, and its own when the daemon is away", async (t) => {
+test("version: prints both versions, or only the client's if the daemon is unreachable", async (t) => {
   const server = { Version: "1.2.3", ApiVersion: "1.51", Os: "linux", Arch: "amd64" };
   const both = await skein(["version"], { routes: { "GET /version": { json: server } } });
   const alone = await skein(["-H", "unix:///nonexistent", "version"]);
@@ -124,13 +124,13 @@ test("version: prints both sides, and its own when the daemon is away", async (t
   t.is(flag.stdout, `skein version ${SKEIN_VERSION}\n`);
 });
 
-test("version: is the package's", (t) => {
+test("version: matches package.json", (t) => {
   const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
 
   t.is(SKEIN_VERSION, version);
 });
 
-test("info: describes the node's part in the swarm", async (t) => {
+test("info: prints the node's swarm status", async (t) => {
   const routes = { "GET /info": { json: recorded("info") } };
   const pretty = await skein(["info"], { routes });
   const one = await skein(["info", "-f", "{{.Swarm.LocalNodeState}}"], { routes });
@@ -167,7 +167,7 @@ test("help: every command has a summary, examples and links to commands that exi
     t.true(stdout.includes(command.summary), path);
     t.true(command.examples.length > 0, path);
     for (const [line] of command.examples) {
-      // Some help shows the commands that one goes on with.
+      // An example may show a different, follow-up command.
       const [known, shown] = commands.findLast(([each]) => line.startsWith(`${each} `)) ?? [];
       t.true(known !== undefined || paths.includes(line), line);
       if (!shown || known === undefined || line.includes("'")) continue;
@@ -186,7 +186,7 @@ test("help: every command has a summary, examples and links to commands that exi
   }
 });
 
-test("help: can be asked for in three ways", async (t) => {
+test("help: --help, -h and the help command print the same text", async (t) => {
   const [first, second, third] = await Promise.all([
     skein(["service", "create", "--help"]),
     skein(["service", "create", "-h"]),

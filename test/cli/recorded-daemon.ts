@@ -8,7 +8,7 @@ import type { Swarm } from "../../src/cli/engine-api/swarm.ts";
 import type { Info } from "../../src/cli/engine-api/system.ts";
 import type { Task } from "../../src/cli/engine-api/task.ts";
 
-/** What a client asked, without the version in the path. */
+/** A received request. `path` excludes the API version. */
 export interface Asked {
   readonly method: string;
   readonly path: string;
@@ -18,18 +18,18 @@ export interface Asked {
   readonly registryAuth: string | undefined;
 }
 
-/** What the daemon answers: 200 with the JSON, or an error with a message. */
+/** A canned response. The status defaults to 200. */
 export type Answer =
   | { readonly json: unknown; readonly status?: number }
   | { readonly status: number; readonly message: string }
   | { readonly text: string; readonly status?: number }
-  /** Never answers. */
+  /** Leaves the request hanging. */
   | { readonly silent: true };
 
-/** Answers by "METHOD /path"; a function sees the request and can answer differently each time. */
+/** Responses keyed by "METHOD /path". A function computes the response for each request. */
 export type Routes = Readonly<Record<string, Answer | ((asked: Asked) => Answer)>>;
 
-/** A Docker Engine API on a unix socket that says what real engines said; not our own code. */
+/** Fake Docker Engine API on a Unix socket. Replays responses recorded from real engines. */
 export class RecordedDaemon implements AsyncDisposable {
   readonly asked: Asked[] = [];
   readonly host: string;
@@ -65,7 +65,7 @@ export class RecordedDaemon implements AsyncDisposable {
     return this;
   }
 
-  /** The calls that were made, in order: "GET /nodes". */
+  /** Received requests in order, formatted as "GET /nodes". */
   get calls(): readonly string[] {
     return this.asked.map(({ method, path }) => `${method} ${path}`);
   }
@@ -85,7 +85,7 @@ interface Recordings {
   readonly tasks: readonly Task[];
 }
 
-/** JSON that a real engine (20.10, API 1.41) answered. */
+/** Loads a response recorded from Docker Engine 20.10 (API 1.41). */
 export function recorded<Name extends keyof Recordings>(name: Name): Recordings[Name] {
   return JSON.parse(readFileSync(`test/fixtures/api/${name}.json`, "utf8")) as Recordings[Name];
 }

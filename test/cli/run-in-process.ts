@@ -3,7 +3,6 @@ import { runProgram } from "../../src/cli/client/run-program.ts";
 import type { TextOutput, CliClock, CliEnvironment } from "../../src/cli/cli-environment.ts";
 import { RecordedDaemon, type Routes } from "./recorded-daemon.ts";
 
-/** What a command printed and how it ended. */
 export interface Outcome {
   readonly code: number;
   readonly stdout: string;
@@ -13,25 +12,25 @@ export interface Outcome {
 
 export interface RunOptions {
   readonly routes?: Routes;
-  /** A daemon to talk to instead of one with recorded answers. */
+  /** Address of a real daemon to use instead of `RecordedDaemon`. */
   readonly host?: string;
   readonly apiVersion?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** Text files that exist, by path. */
+  /** File contents, keyed by path. */
   readonly files?: Readonly<Record<string, string>>;
-  /** The folder that the command is called in. */
+  /** Working directory. */
   readonly folder?: string;
-  /** What is piped into the command. */
+  /** Contents of stdin. */
   readonly input?: string;
   readonly isTerminal?: boolean;
   readonly clock?: InstantClock;
-  /** The user pressed Ctrl-C before anything was asked. */
+  /** Simulates Ctrl-C before the first request. */
   readonly isInterrupted?: boolean;
-  /** Interrupts the command, as Ctrl-C does, once this much time has passed on the clock. */
+  /** Simulates Ctrl-C at this time on the fake clock. */
   readonly interruptAfterMs?: number;
 }
 
-/** A clock on which waiting takes no real time. */
+/** Fake clock whose `sleep` advances the time and returns immediately. */
 export class InstantClock implements CliClock {
   #nowMs: number;
   readonly #startMs: number;
@@ -61,7 +60,7 @@ export class InstantClock implements CliClock {
   }
 }
 
-/** Runs one command line against a daemon with recorded answers, without another process. */
+/** Runs a command line in-process against a `RecordedDaemon`. */
 export async function skein(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
   await using daemon = await new RecordedDaemon(options.routes ?? {}, options.apiVersion).listen();
   const stdout = new CapturedOutput(options.isTerminal ?? false);

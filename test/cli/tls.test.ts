@@ -16,7 +16,7 @@ const worldWith = (
   readFile: (path) => readFile(path),
 });
 
-/** A daemon that lets in only whom its CA knows. */
+/** Starts a daemon that requires a client certificate from its CA. */
 async function daemonOf(party: Party): Promise<{ host: string; close: () => void }> {
   const server = createServer(
     {
@@ -31,7 +31,7 @@ async function daemonOf(party: Party): Promise<{ host: string; close: () => void
   );
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const { port } = server.address() as AddressInfo; // As it listens on a port.
+  const { port } = server.address() as AddressInfo; // Always an object for TCP servers.
   return { host: `tcp://127.0.0.1:${port}`, close: () => server.close() };
 }
 
@@ -46,7 +46,7 @@ async function nameOf(host: string, tls: ClientTls | undefined): Promise<string>
   }
 }
 
-test("tls: a daemon over TCP is reached by files that are named, or where docker keeps them", async (t) => {
+test("tls: connects with certificates from flags or from DOCKER_CERT_PATH", async (t) => {
   using ca = await TestCa.create();
   const { host, close } = await daemonOf(await ca.party("daemon"));
   const client = await ca.party("client");
@@ -63,7 +63,7 @@ test("tls: a daemon over TCP is reached by files that are named, or where docker
   close();
 });
 
-test("tls: a daemon that another CA vouches for is refused, and that is said", async (t) => {
+test("tls: rejects a daemon certificate from another CA with a clear error", async (t) => {
   using ca = await TestCa.create();
   using foreign = await TestCa.create();
   const { host, close } = await daemonOf(await ca.party("daemon"));
@@ -78,7 +78,7 @@ test("tls: a daemon that another CA vouches for is refused, and that is said", a
   close();
 });
 
-test("tls: nobody who did not ask for it gets it, and a file that is missing is named", async (t) => {
+test("tls: is off by default, and the error for a missing file includes its path", async (t) => {
   t.deepEqual(await clientTls({}, worldWith({ DOCKER_CERT_PATH: "/nowhere" })), {
     ok: true,
     value: undefined,
@@ -90,7 +90,7 @@ test("tls: nobody who did not ask for it gets it, and a file that is missing is 
   );
 });
 
-test("tls: its usual port is another one", (t) => {
+test("tls: the default port is 2376 instead of 2375", (t) => {
   const port = (overTls: boolean): number | undefined => {
     const host = parseHost("tcp://m1", overTls);
     return host.ok && host.value.kind === "tcp" ? host.value.port : undefined;

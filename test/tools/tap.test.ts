@@ -1,7 +1,7 @@
 import test from "ava";
 import { Failures, NONE, add, closingLine, readTapLine } from "../../tools/test/tap.ts";
 
-test("readTapLine: counts a pass, a failure and a skip, and shows what else is printed", (t) => {
+test("readTapLine: counts passes, failures and skips, and keeps diagnostic lines", (t) => {
   const lines = [
     "TAP version 13",
     "ok 1 - a › works",
@@ -23,7 +23,7 @@ test("readTapLine: counts a pass, a failure and a skip, and shows what else is p
   );
 });
 
-test("Failures: tells what failed once more, with what it printed and nothing else", (t) => {
+test("Failures: the summary contains only failed checks and tests, with their output", (t) => {
   const failures = new Failures();
   const tap = (line: string): void => {
     const { shown, counts } = readTapLine(line);
@@ -50,7 +50,7 @@ test("Failures: tells what failed once more, with what it printed and nothing el
   ]);
 });
 
-test("Failures: says nothing where nothing failed", (t) => {
+test("Failures: the summary is empty if nothing failed", (t) => {
   const failures = new Failures();
   failures.read("  ✔ a › works", { ...NONE, passed: 1 });
   failures.end("unit tests", false);

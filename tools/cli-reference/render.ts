@@ -13,7 +13,7 @@ const SILENT_TERMINAL = {
   columns: 100,
 };
 
-/** Every command's help, in the order that `skein --help` lists them. */
+/** Renders the help of all commands, in the order of `skein --help`. */
 export async function cliReference(): Promise<string> {
   const commands: (readonly [path: string, definition: CommandDefinition])[] = [];
   for (const { name, load } of ENTRIES) {

@@ -9,7 +9,7 @@ import type { Codec } from "../../system/rpc.ts";
 import * as rt from "../runtime.ts";
 `;
 
-/** One writer, one reader and one Codec a message, on protobufjs' own Reader and Writer. */
+/** Emits a writer, a reader and a Codec per message, using the Reader and Writer of protobufjs. */
 export function emitCodecs(definitions: readonly Definition[]): string {
   const messages = definitions.filter((definition) => definition.kind === "message");
   return [HEADER, ...messages.map(emitMessage)].join("\n");
@@ -133,7 +133,7 @@ function zero(message: string, field: Field): string {
   return isIdField(message, field) ? "0n" : "0";
 }
 
-/** The value of an entry that has none: of a message, what reading no bytes gives. */
+/** Default for a map entry without a value. For messages, this decodes zero bytes. */
 function mapZero(message: string, field: Field): string {
   if (field.typeKind === "message") return `read${typeName(field.type)}(r, r.pos, depth)`;
   return zero(message, field);
@@ -146,7 +146,7 @@ function readValue(message: string, field: Field): string {
   if (field.typeKind === "message") {
     return `read${typeName(field.type)}(r, rt.readEnd(r), depth + 1)`;
   }
-  // A newer peer's value is kept as the number it is.
+  // Unknown enum values from newer peers are preserved as numbers.
   if (field.typeKind === "enum") return `r.int32() as model.${typeName(field.type)}`;
   if (isIdField(message, field)) return "rt.readId(r)";
   if (isWideField(message, field)) return `rt.readInteger(r, ${field.type === "int64"})`;

@@ -13,7 +13,7 @@ const ROLES: Readonly<Record<string, string>> = {
   "swarm-manager": "NodeRole.MANAGER",
 };
 
-/** Every method with its path, codecs, streaming and the roles that may call it. */
+/** Emits each method's path, codecs, streaming kind and authorized roles. */
 export function emitServices(definitions: readonly Definition[]): string {
   const services = definitions.filter((definition) => definition.kind === "service");
   return [HEADER, ...services.map(emitService)].join("\n");

@@ -5,7 +5,7 @@ const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Ne
 import type { Integer } from "../../base/integer.ts";
 `;
 
-/** Interfaces, enums and makers: plain data, no codec, so that pure layers may use them. */
+/** Emits interfaces, enums and factories. They use no codecs, so pure layers can import them. */
 export function emitTypes(definitions: readonly Definition[]): string {
   const parts = definitions.map((definition) => {
     if (definition.kind === "enum") return emitEnum(definition);
@@ -50,7 +50,7 @@ export function make${type}(fields: Partial<${type}> = {}): ${type} {
   return {\n${rows.join("\n")}\n    ...fields,\n  };\n}\n`;
 }
 
-/** Messages and members of a oneof may be absent; everything else has a zero. */
+/** Messages and oneof members are optional. All other fields have a zero value. */
 export function isOptional(field: Field): boolean {
   if (field.repeated || field.mapKey !== undefined) return false;
   return field.typeKind === "message" || field.oneof !== undefined;
@@ -61,7 +61,7 @@ const WRAPPERS: Readonly<Record<string, string>> = {
   "google.protobuf.BoolValue": "boolean",
 };
 
-/** The scalar that a wrapper message stands for, if the field is of one. */
+/** Returns the scalar type of a wrapper field, or undefined for other fields. */
 export function wrappedScalar(field: Field): string | undefined {
   return WRAPPERS[field.type];
 }

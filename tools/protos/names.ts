@@ -14,7 +14,7 @@ export function typeName(fullName: string): string {
   for (const [prefix, replacement] of PACKAGES) {
     if (!fullName.startsWith(prefix)) continue;
     const name = `${replacement}${fullName.slice(prefix.length).replaceAll(".", "_")}`;
-    return name === "Object" ? "StoreObject" : name; // `Object` is JavaScript's.
+    return name === "Object" ? "StoreObject" : name; // Avoid shadowing the global `Object`.
   }
   throw new Error(`No TypeScript name for ${fullName}`);
 }
@@ -33,7 +33,7 @@ export function fieldName(field: Pick<Field, "name">): string {
   return camel.charAt(0).toLowerCase() + camel.slice(1);
 }
 
-/** 64-bit fields that hold ids, of any size: bigint. */
+/** ID fields that use the full 64-bit range, represented as bigint. */
 const ID_FIELDS = new Set([
   "docker.swarmkit.v1.ManagerStatus.raft_id",
   "docker.swarmkit.v1.RaftMember.raft_id",
@@ -60,7 +60,10 @@ export function isIdField(message: string, field: Field): boolean {
   return ID_FIELDS.has(`${message}.${field.name}`);
 }
 
-/** 64-bit fields that users set to anything, such as the largest value for "no limit": number or bigint. */
+/**
+ * User-set 64-bit fields that may exceed 2^53 (e.g. for "no limit"), represented as number or
+ * bigint.
+ */
 const WIDE_FIELDS = new Set([
   "docker.swarmkit.v1.ReplicatedService.replicas",
   "docker.swarmkit.v1.ReplicatedJob.max_concurrent",

@@ -2,12 +2,10 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import protobuf from "protobufjs";
 
-/** One field of a message, with all that a generator or a comparison needs. */
 export interface Field {
   readonly number: number;
   readonly name: string;
   readonly repeated: boolean;
-  /** Written packed. */
   readonly packed: boolean;
   readonly oneof: string | undefined;
   readonly deprecated: boolean;
@@ -48,7 +46,7 @@ export interface Service {
 
 export type Definition = Message | Enum | Service;
 
-/** Every definition under `proto/`, and the few of google.protobuf that it uses, in file order. */
+/** Loads all definitions in `folder`, plus the well-known types that they use, in file order. */
 export function loadSchema(folder: string): readonly Definition[] {
   const root = new protobuf.Root();
   root.resolvePath = (_origin, target) =>

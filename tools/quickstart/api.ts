@@ -1,6 +1,6 @@
 import { request } from "node:http";
 
-/** The parts of the API's answers that the quickstart looks at. */
+/** The response fields that the quickstart uses. */
 export interface TaskFacts {
   readonly ID: string;
   readonly NodeID?: string;
@@ -14,7 +14,7 @@ export interface NodeFacts {
   readonly ManagerStatus?: { readonly Leader?: boolean };
 }
 
-/** Asks a daemon's API; undefined when it does not answer with 200 within a second. */
+/** Returns undefined unless the daemon responds with 200 within a second. */
 export function get<T>(socketPath: string, path: string): Promise<T | undefined> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);
@@ -23,7 +23,6 @@ export function get<T>(socketPath: string, path: string): Promise<T | undefined>
       response.setEncoding("utf8").on("data", (part: string) => (text += part));
       response.on("error", fail);
       response.on("end", () => {
-        // The API's own answers, of the shapes above.
         resolve(response.statusCode === 200 ? (parse(text) as T) : undefined);
       });
     });
@@ -37,11 +36,11 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    return text; // _ping answers plain text.
+    return text; // /_ping returns plain text.
   }
 }
 
-/** Posts JSON, such as a new desired spec; whether it was accepted. */
+/** Posts JSON. Returns true if the status is 200. */
 export function post(socketPath: string, path: string, body: unknown): Promise<boolean> {
   const text = JSON.stringify(body);
   return new Promise((resolve) => {

@@ -4,7 +4,7 @@ import type { Daemon } from "./daemons.ts";
 const POLL_MS = 25;
 const LIMIT_MS = 60_000;
 
-/** Waits until `look` gives something; how long that took. */
+/** Waits until `poll` returns a value. Also returns the elapsed time. */
 export async function until<T>(
   what: string,
   look: () => Promise<T | undefined>,
@@ -19,14 +19,14 @@ export async function until<T>(
   }
 }
 
-/** The daemon that leads, as `asked` knows it. */
+/** Returns the leader according to `manager`. */
 export async function leaderOf(asked: Daemon, all: readonly Daemon[]): Promise<Daemon | undefined> {
   const nodes = await get<readonly NodeFacts[]>(asked.socket, "/nodes");
   const leader = nodes?.find((node) => node.ManagerStatus?.Leader === true);
   return all.find(({ name }) => name === leader?.Description.Hostname);
 }
 
-/** How many tasks of `service` run on machines that are alive. */
+/** Counts the running tasks of `service` on live nodes. */
 export async function running(
   asked: Daemon,
   service: string,
@@ -51,7 +51,7 @@ interface ServiceFacts {
   readonly Spec: { readonly Mode: { readonly Replicated: { readonly Replicas: number } } };
 }
 
-/** Tries once to write: the service's number of replicas. */
+/** Makes one attempt to scale a service. Returns true on success. */
 export async function tryScale(asked: Daemon, service: string, replicas: number): Promise<boolean> {
   const facts = await get<ServiceFacts>(asked.socket, `/services/${service}`);
   if (!facts) return false;

@@ -6,14 +6,14 @@ import { get } from "./api.ts";
 /** One skeind of the quickstart's cluster. */
 export interface Daemon {
   readonly name: string;
-  /** A loopback address of its own, so that all can use port 2377. */
+  /** Each daemon has its own loopback address, so that all can use port 2377. */
   readonly address: string;
   readonly directory: string;
   readonly socket: string;
   readonly process: ChildProcess;
 }
 
-/** Starts a daemon with a state directory of its own and waits until its API answers. */
+/** Starts a daemon with its own state directory and waits until its API responds. */
 export async function startDaemon(
   home: string,
   name: string,
@@ -52,7 +52,7 @@ export async function startDaemon(
   throw new Error(`${name} did not start:\n${readFileSync(join(directory, "skeind.log"), "utf8")}`);
 }
 
-/** Ends a daemon: in good order, or after three seconds by force. */
+/** Sends SIGTERM, then SIGKILL after three seconds. */
 export async function stopDaemon({ process: child }: Daemon): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const gone = new Promise<void>((done) => child.once("exit", () => done()));
@@ -62,7 +62,7 @@ export async function stopDaemon({ process: child }: Daemon): Promise<void> {
   clearTimeout(force);
 }
 
-/** Ends what a killed daemon left running: processes that carry `mark` in their environment. */
+/** Kills orphaned task processes, identified by `mark` in their environment. */
 export function killMarked(mark: string): void {
   for (const entry of readdirSync("/proc")) {
     const pid = Number(entry);
@@ -72,7 +72,7 @@ export function killMarked(mark: string): void {
         process.kill(pid, "SIGKILL");
       }
     } catch {
-      // Gone meanwhile, or not ours to look at.
+      // The process has exited or belongs to another user.
     }
   }
 }

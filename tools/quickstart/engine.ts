@@ -14,16 +14,15 @@ import { join } from "node:path";
 import { get } from "./api.ts";
 import { say } from "./show.ts";
 
-/** What runs the quickstart's tasks. */
 export interface ChosenEngine {
   readonly kind: "docker" | "process";
-  /** Options that make a daemon use it. */
+  /** skeind arguments that select this engine. */
   readonly options: readonly string[];
-  /** What the service is created from: an image and a command. */
+  /** Image of the demo service. */
   readonly image: string;
-  /** Ends what the quickstart itself started of it, and removes what it left behind. */
+  /** Removes the demo's containers, and stops the engine if the quickstart started it. */
   readonly release: (mark: string) => Promise<void>;
-  /** Lets it outlive the quickstart; gives the processes that must be ended some day. */
+  /** Leaves the engine running. Returns the PIDs that the user must kill later. */
   readonly keep: () => readonly number[];
 }
 
@@ -31,7 +30,9 @@ const SOCKET = "/var/run/docker.sock";
 const PACKAGES = ["docker.io", "iptables", "busybox-static"];
 const IMAGE = "skein/quickstart:1";
 
-/** Real containers where a Docker socket answers or `wanted` asks for them; processes elsewhere. */
+/**
+ * Uses the requested engine. The default is Docker if its socket responds, else plain processes.
+ */
 export async function chooseEngine(
   wanted: string | undefined,
   home: string,
@@ -59,7 +60,7 @@ export async function chooseEngine(
   try {
     importImage(socket);
   } catch (error) {
-    // Nobody else knows of it yet, and it would keep this program from ending.
+    // The caller cannot stop the engine yet, and it would keep this process from exiting.
     await own?.stop();
     throw error;
   }
@@ -81,7 +82,7 @@ interface PrivateEngine {
   readonly keep: () => readonly number[];
 }
 
-/** Installs Docker Engine from Debian's packages, after saying so, and runs it for this cluster only. */
+/** Starts a dedicated Docker Engine, first installing Debian's packages if necessary. */
 async function startPrivateEngine(home: string): Promise<PrivateEngine> {
   const missing = ["/usr/sbin/dockerd", "/usr/sbin/iptables", "/bin/busybox"].some(
     (path) => !existsSync(path),
@@ -143,7 +144,7 @@ const docker = (socket: string, args: readonly string[]): string =>
     stdio: ["ignore", "pipe", "pipe"],
   });
 
-/** A tiny image of this machine's own busybox, or, without that, one from a registry. */
+/** Builds a tiny image from the local busybox, or pulls one if busybox is not installed. */
 function importImage(socket: string): void {
   const busybox = ["/bin/busybox", "/usr/bin/busybox"].find((path) => existsSync(path));
   if (busybox === undefined) {

@@ -6,27 +6,25 @@ const colours = process.stdout.isTTY;
 const paint = (code: number, text: string): string =>
   colours ? `\u001b[${code}m${text}\u001b[0m` : text;
 
-/** Seconds since the quickstart began, as it stands before every line of ours. */
+/** Formats the elapsed time that prefixes each line. */
 function stamp(): string {
   return paint(2, `[${((performance.now() - started) / 1000).toFixed(1).padStart(5)} s]`);
 }
 
-/** Says what is going on. */
 export function say(text: string): void {
   console.log(`${stamp()} ${text}`);
 }
 
-/** Says what a step came to, with the time it took. */
+/** Prints a completed step and its duration. */
 export function report(text: string, milliseconds: number): void {
   console.log(
     `${stamp()} ${paint(32, "✔")} ${text} ${paint(1, `in ${(milliseconds / 1000).toFixed(2)} s`)}`,
   );
 }
 
-/** The compiled command line of this checkout. */
 const SKEIN = resolve("build/bin/skein.js");
 
-/** Runs a `skein` command against one daemon, for all to see. Throws when it fails. */
+/** Echoes and runs a `skein` command with visible output. Throws if it fails. */
 export async function skein(socket: string, args: readonly string[]): Promise<void> {
   console.log(`${stamp()} ${paint(36, `$ skein ${args.map(quote).join(" ")}`)}`);
   const child = spawn(process.execPath, [SKEIN, ...args], {
@@ -39,7 +37,7 @@ export async function skein(socket: string, args: readonly string[]): Promise<vo
   if (code !== 0) throw new Error(`skein ${args[0] ?? ""} failed with exit code ${code}`);
 }
 
-/** Runs a `skein` command out of sight; its output, or undefined when it failed. */
+/** Runs a `skein` command silently. Returns its output, or undefined if it fails. */
 export async function ask(socket: string, args: readonly string[]): Promise<string | undefined> {
   const child = spawn(process.execPath, [SKEIN, ...args], {
     env: { ...process.env, SKEIN_HOST: `unix://${socket}` },

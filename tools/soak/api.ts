@@ -1,14 +1,14 @@
 import { request } from "node:http";
 import type { Outcome } from "./ledger.ts";
 
-/** An answer, or why there is none: `unsent` when nobody was there to take the request. */
+/** Status 0 means no response. `sent` is false if the connection could not be opened. */
 export type Answer =
   | { readonly status: number; readonly text: string }
   | { readonly status: 0; readonly sent: boolean; readonly text: string };
 
 const TIMEOUT_MS = 10_000;
 
-/** Asks a daemon's API. Never throws. */
+/** Sends an API request. Never throws. */
 export function call(
   socketPath: string,
   method: "GET" | "POST" | "DELETE",
@@ -41,15 +41,14 @@ export function call(
   });
 }
 
-/** What an answer to a write says of its outcome. Only success is certain: a refusal may be a repetition's. */
+/** Classifies a write. An error is inconclusive: it may come from a retry of a successful write. */
 export function outcomeOf(answer: Answer): Outcome {
   if (answer.status >= 200 && answer.status < 300) return "acknowledged";
   return "sent" in answer && !answer.sent ? "unsent" : "unknown";
 }
 
-/** The JSON that a GET is answered with; undefined where its status is not 200. */
+/** Returns the parsed response, or undefined unless the status is 200. */
 export async function read<T>(socketPath: string, path: string): Promise<T | undefined> {
   const { status, text } = await call(socketPath, "GET", path);
-  // The API's own shapes, which the callers know.
   return status === 200 ? (JSON.parse(text) as T) : undefined;
 }

@@ -1,7 +1,7 @@
 import { startDaemon, type Daemon } from "../quickstart/daemons.ts";
 import { read } from "./api.ts";
 
-/** The daemons of the soak, by name; one that is down is missing. */
+/** The daemons under test. `alive` contains only the running ones. */
 export interface Fleet {
   readonly home: string;
   readonly names: readonly string[];
@@ -10,13 +10,12 @@ export interface Fleet {
   readonly alive: Map<string, Daemon>;
 }
 
-/** How often was what killed, and the longest that one took to be back. */
 export interface Kills {
   count: number;
   slowestStartMs: number;
 }
 
-/** A daemon that is started and no manager again within this is broken. */
+/** The soak fails if a restarted daemon is not an active manager within this time. */
 const BACK_MS = 60_000;
 const LOOK_MS = 100;
 
@@ -62,7 +61,7 @@ interface InfoFacts {
   };
 }
 
-/** Waits until the daemon is a manager that works. Throws when it says that it cannot. */
+/** Waits until the daemon is an active manager. Throws on its error state or on timeout. */
 async function untilManager(daemon: Daemon, fromMs: number): Promise<void> {
   for (;;) {
     const swarm = (await read<InfoFacts>(daemon.socket, "/info"))?.Swarm;

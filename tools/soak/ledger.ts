@@ -1,21 +1,21 @@
-/** What one service may look like: the number in its label, or that there is none. */
+/** Observed state of a service: the number in its label, or "absent". */
 export type Value = number | "absent";
 
-/** How a write ended: acknowledged, certainly not done, or nobody knows. */
+/** An "unsent" write definitely had no effect. An "unknown" write may have been applied. */
 export type Outcome = "acknowledged" | "unsent" | "unknown";
 
 interface Entry {
   acknowledged: Value;
-  /** Writes whose outcome is not known, any of which may be what is there now. */
+  /** Values of writes with an unknown outcome. A read may return any of them. */
   readonly maybe: Set<Value>;
-  /** Until when such a write may still take effect. */
+  /** Time until which a write with an unknown outcome may still take effect. */
   unsettledUntilMs: number;
 }
 
-/** The longest that a daemon goes on with a request whose caller has gone, with room to spare. */
+/** Upper bound on how long a daemon keeps processing a request after the client disconnects. */
 const REQUEST_MS = 25_000;
 
-/** What the writers were told, name by name; each name has one writer. */
+/** Records write outcomes by service name. Each name has a single writer. */
 export class Ledger {
   readonly #entries = new Map<string, Entry>();
   acknowledgedCount = 0;
@@ -25,13 +25,13 @@ export class Ledger {
     return [...this.#entries.keys()];
   }
 
-  /** Whether the name may be written: no write of unknown outcome can still overtake the next one. */
+  /** True once no write with an unknown outcome can overtake a new write. */
   isSettled(name: string): boolean {
     const entry = this.#entries.get(name);
     return entry === undefined || performance.now() >= entry.unsettledUntilMs;
   }
 
-  /** A read is due before the next write: only it tells which value is there. */
+  /** True if the current value is uncertain and must be read before the next write. */
   needsRead(name: string): boolean {
     return (this.#entries.get(name)?.maybe.size ?? 0) > 0;
   }
@@ -54,7 +54,7 @@ export class Ledger {
     }
   }
 
-  /** Compares what is there with what was promised; a sentence where they differ. */
+  /** Returns a violation message if `found` contradicts the recorded writes. */
   check(name: string, found: Value): string | undefined {
     const { acknowledged, maybe } = this.#entry(name);
     if (found === acknowledged || maybe.has(found)) return undefined;
@@ -62,7 +62,7 @@ export class Ledger {
     return `${name} is ${found}, but ${acknowledged} was acknowledged${others}`;
   }
 
-  /** Takes what a read found for the truth, once nothing unknown can change it any more. */
+  /** Accepts `found` as the current value. Call only when `isSettled` is true. */
   settle(name: string, found: Value): void {
     const entry = this.#entry(name);
     entry.acknowledged = found;

@@ -8,12 +8,12 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import type { Value } from "./ledger.ts";
 import { valueOf } from "./writers.ts";
 
-/** What a stopped manager's disk holds. */
+/** State recovered from a stopped manager's disk. */
 export interface StoredState {
   readonly index: number;
-  /** A fingerprint of every object. */
+  /** Hash of all objects. */
   readonly digest: string;
-  /** The services of the load. */
+  /** Values of the writers' services, by name. */
   readonly values: ReadonlyMap<string, Value>;
 }
 
@@ -26,8 +26,8 @@ const silent: Log = {
 };
 
 /**
- * Replays the logs of managers that have stopped, as far as all of them reach, and gives what each
- * store then holds. What one of them knows to be committed is committed for all.
+ * Replays the logs of stopped managers up to the last committed entry that all of them have. An
+ * entry counts as committed if any manager recorded it as committed.
  */
 export async function readStores(
   stateDirectories: readonly string[],

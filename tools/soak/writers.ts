@@ -1,12 +1,12 @@
 import { call, outcomeOf } from "./api.ts";
 import type { Ledger, Value } from "./ledger.ts";
 
-/** Where the load goes and what it finds. */
+/** Context shared by all writers. */
 export interface Load {
   readonly ledger: Ledger;
-  /** The API's socket of some daemon that should be up. */
+  /** Returns the API socket of a random live daemon. */
   readonly someSocket: () => string;
-  /** Told of everything that must not be. */
+  /** Reports a consistency violation. */
   readonly violation: (sentence: string) => void;
 }
 
@@ -19,7 +19,7 @@ interface ServiceFacts {
 const LABEL = "soak.value";
 const PAUSE_MS = 100;
 
-/** Writes to names of its own, one request at a time, until `signal` aborts. */
+/** Writes to `names`, one request at a time, until `signal` aborts. */
 export async function runWriter(
   load: Load,
   names: readonly string[],
@@ -39,7 +39,7 @@ export async function runWriter(
   }
 }
 
-/** Reads the name, checks what is there, and changes it. False when nothing came of it. */
+/** Reads a service, checks it against the ledger, and changes it. Returns false on failure. */
 async function writeOnce(
   load: Load,
   name: string,
@@ -72,7 +72,7 @@ async function writeOnce(
   return answer.status === 200;
 }
 
-/** What is there under a name; undefined when nobody could tell. */
+/** Returns undefined if the request fails. */
 export async function look(
   socket: string,
   name: string,
@@ -80,11 +80,10 @@ export async function look(
   const answer = await call(socket, "GET", `/services/${name}`);
   if (answer.status === 404) return { value: "absent" };
   if (answer.status !== 200) return undefined;
-  const facts = JSON.parse(answer.text) as ServiceFacts; // The API's own shape.
+  const facts = JSON.parse(answer.text) as ServiceFacts;
   return { value: Number(facts.Spec.Labels?.[LABEL] ?? Number.NaN), facts };
 }
 
-/** The value that a service of the load stands for. */
 export function valueOf(labels: Readonly<Record<string, string>>): Value {
   return Number(labels[LABEL] ?? Number.NaN);
 }

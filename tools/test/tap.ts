@@ -1,4 +1,3 @@
-/** What a run of tests came to. */
 export interface Counts {
   readonly passed: number;
   readonly failed: number;
@@ -15,14 +14,14 @@ export function add(a: Counts, b: Counts): Counts {
   };
 }
 
-/** The closing line that every test run of this project ends with. */
+/** Formats the last line of a test run. */
 export function closingLine({ passed, failed, skipped }: Counts): string {
   return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }
 
 const RESULT = /^(not )?ok \d+ - (.*?)( # SKIP.*)?$/;
 
-/** Reads one line of the Test Anything Protocol; gives how it shows to a person, and what it counts. */
+/** Parses one TAP line into display text and test counts. */
 export function readTapLine(line: string): {
   readonly shown: string | undefined;
   readonly counts: Counts;
@@ -39,21 +38,21 @@ export function readTapLine(line: string): {
   return { shown: `  ✔ ${title}`, counts: { ...NONE, passed: 1 } };
 }
 
-/** What each failed check or test printed, kept short, to be told again when all has run. */
+/** Collects the truncated output of failed checks and tests for the final summary. */
 export class Failures {
   static readonly #LINES_EACH = 40;
-  /** Of the test that failed last, or of the check while nothing of it has passed or failed. */
+  /** Output of the last failed test, or of the check itself before its first test result. */
   #current: string[] | undefined = [];
   readonly #failed: string[][] = [];
 
-  /** A line that was shown, and what it counted. */
+  /** Records one output line. */
   read(shown: string, { passed, failed, skipped }: Counts): void {
     if (passed + skipped > 0) this.#current = undefined;
     if (failed > 0) this.#failed.push((this.#current = []));
     if ((this.#current?.length ?? Infinity) < Failures.#LINES_EACH) this.#current?.push(shown);
   }
 
-  /** A check has ended; what follows belongs to the next one. */
+  /** Marks the end of a check's output. */
   end(check: string, failed: boolean): void {
     const inside = this.#current;
     if (failed && inside !== undefined && !this.#failed.includes(inside))

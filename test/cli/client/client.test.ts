@@ -5,7 +5,7 @@ import { join } from "node:path";
 import test from "ava";
 import { EngineClient } from "../../../src/cli/client/client.ts";
 
-/** A daemon that answers each connection's first request and breaks off at the second. */
+/** Starts a daemon that drops each connection on its second request. */
 async function forgetfulDaemon(): Promise<
   AsyncDisposable & { readonly path: string; readonly asked: readonly string[] }
 > {
@@ -35,7 +35,7 @@ async function forgetfulDaemon(): Promise<
   };
 }
 
-test("EngineClient: a connection that the daemon had closed does not fail a call", async (t) => {
+test("EngineClient: requests succeed when the daemon closes reused connections", async (t) => {
   await using daemon = await forgetfulDaemon();
   const client = new EngineClient(
     { kind: "unix", path: daemon.path, text: `unix://${daemon.path}` },

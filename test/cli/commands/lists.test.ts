@@ -57,7 +57,7 @@ test("node ls: prints docker's JSON fields, sorted", async (t) => {
   );
 });
 
-test("node ls: sorts hostnames as people count", async (t) => {
+test("node ls: sorts hostnames in natural order", async (t) => {
   const named = ["n10", "n2", "n1"].map((Hostname) => ({
     ...nodes[0],
     ID: `id-${Hostname}`,
@@ -70,7 +70,7 @@ test("node ls: sorts hostnames as people count", async (t) => {
   t.is(stdout, "n1\nn2\nn10\n");
 });
 
-test("node ls: refuses a filter key it does not know, and names the flag", async (t) => {
+test("node ls: rejects an unknown filter key and names the flag", async (t) => {
   const { code, stderr, daemon } = await skein(["node", "ls", "-f", "colour=red"]);
 
   t.is(code, 125);
@@ -99,14 +99,14 @@ test("service ls: prints the table that docker prints", async (t) => {
   t.is(daemon.asked[0]?.query["status"], "true");
 });
 
-test("service ls: prints short IDs alone, without asking for counts", async (t) => {
+test("service ls -q: prints only short IDs and does not request task counts", async (t) => {
   const { stdout, daemon } = await skein(["service", "ls", "-q"], { routes: ROUTES });
 
   t.is(stdout, "r674xqns3mb0\ns8ih5ondzhkr\njhl8sxhjyaej\ni8w07lok1nod\n");
   t.is(daemon.asked[0]?.query["status"], undefined);
 });
 
-test("service ls: refuses a template's field that is not there, and names those that are", async (t) => {
+test("service ls: rejects an unknown template field and lists the valid fields", async (t) => {
   const { code, stderr } = await skein(["service", "ls", "--format", "{{.Nope}}"], {
     routes: ROUTES,
   });
@@ -118,7 +118,7 @@ test("service ls: refuses a template's field that is not there, and names those 
   );
 });
 
-test("service ps: puts the tasks of a slot together, the newest first", async (t) => {
+test("service ps: groups tasks by slot, newest first", async (t) => {
   const { code, stdout } = await skein(["service", "ps", "min"], { routes: ROUTES });
 
   t.is(code, 0);
@@ -133,7 +133,7 @@ test("service ps: puts the tasks of a slot together, the newest first", async (t
   );
 });
 
-test("service ps: prints what it found, names what it did not, and fails", async (t) => {
+test("service ps: lists tasks of existing services, reports unknown services and exits with 1", async (t) => {
   const { code, stdout, stderr } = await skein(
     ["service", "ps", "-q", "nope", MIN.ID.slice(0, 5)],
     {

@@ -3,8 +3,7 @@ import test from "ava";
 import type { Service } from "../../../src/cli/engine-api/service.ts";
 import { skein } from "../run-in-process.ts";
 
-// What docker's command line 28.2 posted to an engine for these arguments, one request a line, and
-// the service that the updates began with.
+// A request recorded from Docker CLI 28.2. Updates start from docker-update-service.json.
 interface Posted {
   readonly args: readonly string[];
   readonly body: unknown;

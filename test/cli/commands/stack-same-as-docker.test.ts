@@ -8,14 +8,14 @@ interface Post {
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** What docker's command line 28.2 posted to deploy these files as the stack "zz". */
+/** Requests recorded from Docker CLI 28.2 deploying `files` as the stack "zz". */
 interface Recorded {
   readonly files: readonly string[];
   readonly posts: readonly Post[];
 }
 
 const FOLDER = "test/cli/compose/stacks";
-/** Where the files were when docker was recorded: paths of bind mounts begin there. */
+/** Working directory during the recording. Bind mount paths are resolved against it. */
 const THERE = "/srv/stacks";
 const recorded = readFileSync("test/fixtures/cli/docker-stacks.ndjson", "utf8")
   .trim()
@@ -34,11 +34,11 @@ const files = Object.fromEntries(
 );
 
 const created = ({ body }: Asked): { json: object; status: number } => {
-  const { Name: name } = body as { Name: string }; // Everything that is created has one.
+  const { Name: name } = body as { Name: string }; // Every create request has a name.
   return { json: { ID: `id-${name}`, Id: `id-${name}` }, status: 201 };
 };
 
-/** External secrets are there, by their names. */
+/** Reports every requested external secret or config as existing. */
 const named = ({ query }: Asked): { json: object } => {
   const { name = {} } = JSON.parse(query["filters"] ?? "{}") as { name?: object };
   return { json: Object.keys(name).map((each) => ({ ID: `id-${each}`, Spec: { Name: each } })) };
@@ -81,12 +81,12 @@ function comparable(posts: readonly Post[]): readonly unknown[] {
     .sort((a, b) => (a.path + a.name < b.path + b.name ? -1 : 1));
 }
 
-/** A value without what is empty, which means the same as what is not there. */
+/** Removes empty values, which the API treats as absent. */
 function withoutEmpty(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutEmpty);
   if (typeof value !== "object" || value === null) return value;
   const kept = Object.entries(value)
-    // How a later deployment knows that a secret has not changed.
+    // Only Skein adds this label, to detect changed secrets.
     .filter(([key]) => key !== "skein.stack.digest")
     .map(([key, each]) => [key, withoutEmpty(each)] as const)
     .filter(([, each]) => !isNothing(each));

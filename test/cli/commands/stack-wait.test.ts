@@ -7,7 +7,7 @@ import { skein } from "../run-in-process.ts";
 const FILES = { "compose.yaml": "services: {web: {image: 'x:1'}, db: {image: 'y:1'}}" };
 const LINE = ["stack", "deploy", "--resolve-image", "never", "shop"];
 
-/** A daemon that has the two services of a stack, whose tasks are in these states. */
+/** Returns routes for a stack of two services with the specified task states. */
 function daemonWith(states: {
   readonly web: string;
   readonly db: string;
@@ -41,7 +41,7 @@ function daemonWith(states: {
   };
 }
 
-test("stack deploy: waits for all services, and says which is how far", async (t) => {
+test("stack deploy: waits for all services and prints the progress of each", async (t) => {
   const { code, stdout } = await skein(LINE, {
     files: FILES,
     routes: daemonWith({ web: "running", db: "running" }),
@@ -53,7 +53,7 @@ test("stack deploy: waits for all services, and says which is how far", async (t
   t.regex(stdout, /^shop_db: verify: Service db converged$/m);
 });
 
-test("stack deploy: exits with 1 when an update is paused, having waited for the others", async (t) => {
+test("stack deploy: waits for the other services, then exits with 1 if an update is paused", async (t) => {
   const update = { State: "paused", Message: "update paused due to failure of task x" };
   const { code, stdout, stderr } = await skein(LINE, {
     files: FILES,
@@ -65,7 +65,7 @@ test("stack deploy: exits with 1 when an update is paused, having waited for the
   t.regex(stdout, /^shop_db: verify: Service db converged$/m);
 });
 
-test("stack deploy --timeout: exits with 1 and the reason of each service that is late", async (t) => {
+test("stack deploy --timeout: exits with 1 and reports why each service has not converged", async (t) => {
   const { code, stderr } = await skein([...LINE, "--timeout", "20s", "--quiet"], {
     files: FILES,
     routes: daemonWith({ web: "failed", db: "failed" }),
@@ -76,7 +76,7 @@ test("stack deploy --timeout: exits with 1 and the reason of each service that i
   t.regex(stderr, /service shop_db has not converged after 20s: .*no such file: db/);
 });
 
-test("stack deploy: interrupted, it says how to go on watching", async (t) => {
+test("stack deploy: Ctrl-C exits with 130 and suggests stack ps", async (t) => {
   const { code, stderr } = await skein(LINE, {
     files: FILES,
     routes: daemonWith({ web: "running", db: "pending" }),
@@ -90,7 +90,7 @@ test("stack deploy: interrupted, it says how to go on watching", async (t) => {
   );
 });
 
-test("stack deploy: a daemon that knows no networks gets services without them, and a word", async (t) => {
+test("stack deploy: skips networks with a warning if the daemon has no network API", async (t) => {
   const { "POST /networks/create": _create, ...routes } = daemonWith({
     web: "running",
     db: "running",
@@ -104,7 +104,7 @@ test("stack deploy: a daemon that knows no networks gets services without them, 
   t.notRegex(JSON.stringify(created), /shop_default/);
 });
 
-test("stack deploy: a service on networks that the daemon keeps by id is up to date", async (t) => {
+test("stack deploy: a service is up to date even if the daemon stores its networks by ID", async (t) => {
   const routes = daemonWith({ web: "running", db: "running" });
   const created = await skein([...LINE, "-d"], { files: FILES, routes });
   const services = created.daemon.asked
@@ -124,7 +124,7 @@ test("stack deploy: a service on networks that the daemon keeps by id is up to d
   t.is(stdout, "Service shop_web is up to date\nService shop_db is up to date\n");
 });
 
-test("stack rm: waits until the tasks have ended before it removes what they use", async (t) => {
+test("stack rm: waits for tasks to stop before removing secrets and networks", async (t) => {
   const running = task(1, "running");
   let asked = 0;
   const { code, stdout, daemon } = await skein(["stack", "rm", "shop"], {
@@ -159,7 +159,7 @@ test("stack rm: waits until the tasks have ended before it removes what they use
   );
 });
 
-test("stack rm --timeout: leaves what tasks use that do not stop, and exits with 1", async (t) => {
+test("stack rm --timeout: keeps the secrets and exits with 1 if tasks are still running", async (t) => {
   const running = task(1, "running");
   const { code, stderr, daemon } = await skein(["stack", "rm", "--timeout", "5s", "shop"], {
     routes: {

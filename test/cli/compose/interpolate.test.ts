@@ -67,7 +67,7 @@ for (const [text, expected] of Object.entries(REFUSED)) {
   });
 }
 
-test("interpolate: refuses defaults within defaults without end", (t) => {
+test("interpolate: rejects defaults nested more than 100 levels deep", (t) => {
   const { ok, error } = interpolate("${A:-".repeat(100_000), lookup) as {
     ok: boolean;
     error: string;
@@ -76,14 +76,14 @@ test("interpolate: refuses defaults within defaults without end", (t) => {
   t.regex(error, /nested too deep: at most 100 levels/);
 });
 
-test("interpolate: tells which variables have neither value nor default", (t) => {
+test("interpolate: reports unset variables that have no default", (t) => {
   t.deepEqual(interpolate("$NONE ${NOR} ${NONE} ${A:-$UNUSED}", lookup), {
     ok: true,
     value: { text: "   one", unset: ["NONE", "NOR"] },
   });
 });
 
-test("interpolate: a text whose dollars are doubled comes out as it was", (t) => {
+test("interpolate: text with escaped dollar signs round-trips", (t) => {
   holds(
     t,
     fc.property(fc.string(), (text) => {
@@ -93,7 +93,7 @@ test("interpolate: a text whose dollars are doubled comes out as it was", (t) =>
   );
 });
 
-test("interpolate: a default stands for any text in it, however deep", (t) => {
+test("interpolate: nested defaults expand to the innermost text", (t) => {
   holds(
     t,
     fc.property(fc.stringMatching(/^[^${}]*$/), fc.nat(20), (text, depth) => {
@@ -104,7 +104,7 @@ test("interpolate: a default stands for any text in it, however deep", (t) => {
   );
 });
 
-test("interpolate: no text makes it throw or hang", (t) => {
+test("interpolate: never throws or hangs on arbitrary input", (t) => {
   const piece = fc.constantFrom("$", "{", "}", ":", "-", "?", "+", "A", "NONE", " ");
   holds(
     t,

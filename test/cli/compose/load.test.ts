@@ -3,7 +3,7 @@ import type { ComposeService } from "../../../src/cli/compose/read-service.ts";
 import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
 import { load, told } from "./support.ts";
 
-/** A service with an image and what else is said, on the third line. */
+/** Builds a Compose file with one service. `body` is on line 3. */
 function serviceText(body: string): string {
   return `services:\n  web: {image: nginx,\n    ${body}}\nvolumes: {vv: }\nsecrets: {s: {file: f}}\nnetworks: {n: }`;
 }
@@ -15,7 +15,6 @@ function serviceOf(body: string): ComposeService {
   return web;
 }
 
-/** A value without the places it was read from. */
 function bare(value: unknown): unknown {
   if (value instanceof Map) {
     return Object.fromEntries([...value].map(([key, each]) => [String(key), bare(each)]));
@@ -26,7 +25,7 @@ function bare(value: unknown): unknown {
   return Object.fromEntries(kept.map(([key, each]) => [key, bare(each)]));
 }
 
-// Each: what is written of a service, and what is read, under the same keys.
+// Service keys in YAML, and their expected parsed values.
 const FORMS: readonly (readonly [
   written: string,
   read: Partial<Record<keyof ComposeService, unknown>>,
@@ -190,7 +189,6 @@ for (const [written, read] of FORMS) {
   });
 }
 
-// Each: what is written of a service, and what is said of it.
 const WRONG: readonly (readonly [written: string, message: RegExp])[] = [
   [
     "imag: x",
@@ -278,7 +276,6 @@ for (const [written, message] of WRONG) {
   });
 }
 
-// Each: a whole file, and what is said of it.
 const FILES: readonly (readonly [written: string, message: RegExp])[] = [
   ["- a", /^compose.yaml:1:1: is no Compose file/],
   ["version: '3'", /services: has none/],
@@ -313,7 +310,7 @@ for (const [written, message] of FILES) {
   });
 }
 
-test("loadCompose: what a swarm does not do is told, with what to do instead", (t) => {
+test("loadCompose: unsupported keys produce a warning with an alternative", (t) => {
   t.deepEqual(told(serviceText("build: ., container_name: x, depends_on: [y], privileged: true")), [
     "compose.yaml:3:5: services.web.build: is left out: build and push the image first: nodes pull it",
     "compose.yaml:3:15: services.web.container_name: is left out: tasks are named by the swarm, such as web.1.x",
@@ -322,7 +319,7 @@ test("loadCompose: what a swarm does not do is told, with what to do instead", (
   ]);
 });
 
-test("loadCompose: everything that is wrong is told at once, each at its place", (t) => {
+test("loadCompose: reports all errors at once, each with its position", (t) => {
   const said = told(
     "services:\n  a:\n    image: x\n    prt: 1\n  b:\n    image: y\n    tty: maybe",
   );
@@ -333,13 +330,13 @@ test("loadCompose: everything that is wrong is told at once, each at its place",
   );
 });
 
-test("loadCompose: a variable that is not set is a blank, and a warning", (t) => {
+test("loadCompose: warns about an unset variable", (t) => {
   t.deepEqual(told(serviceText("user: $NOBODY")), [
     "compose.yaml:3:11: services.web.user: variable NOBODY is not set: a blank stands in its place",
   ]);
 });
 
-test("loadCompose: a number or a switch may come from a variable", (t) => {
+test("loadCompose: numbers and booleans can come from variables", (t) => {
   const text = serviceText("tty: $TTY, deploy: {replicas: '${N}'}");
   const { model, errors } = load([text], { env: { TTY: "true", N: "4" } });
 
@@ -354,7 +351,7 @@ test("loadCompose: keys and extensions are not interpolated", (t) => {
   t.deepEqual(said, []);
 });
 
-test("loadCompose: a service of a profile is there when it is chosen", (t) => {
+test("loadCompose: includes a service with profiles only if one of them is active", (t) => {
   const text = "services: {a: {image: x}, b: {image: y, profiles: [p, q]}}";
   const names = (profiles: readonly string[]): readonly string[] => [
     ...load([text], { profiles }).model.services.keys(),
@@ -366,7 +363,7 @@ test("loadCompose: a service of a profile is there when it is chosen", (t) => {
   t.regex(told(text)[0] ?? "", /services.b: is left out: none of its profiles \(p, q\)/);
 });
 
-test("readYaml: anchors, aliases and merge keys, the nearest of each key", (t) => {
+test("readYaml: with merge keys, explicit keys win, then the first alias", (t) => {
   const { model, errors } = load([
     [
       "x-a: &a {image: one, user: one}",
@@ -401,7 +398,7 @@ for (const [text, message] of UNREADABLE) {
   });
 }
 
-test("readYaml: aliases that repeat each other without end are refused", (t) => {
+test("readYaml: rejects exponential alias expansion", (t) => {
   const lines = ["a0: &a0 [x, x, x, x, x, x, x, x, x, x]"];
   for (let level = 1; level < 10; level++) {
     const before = `*a${level - 1}`;

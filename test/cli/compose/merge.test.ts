@@ -5,7 +5,7 @@ import { mergeFiles } from "../../../src/cli/compose/merge.ts";
 import { load, yaml } from "./support.ts";
 import { holds } from "../../support/properties.ts";
 
-/** The service "web" of two files in one. */
+/** Merges two definitions of the service "web". */
 function merged(earlier: string, later: string): unknown {
   const files = [earlier, later].map((body) => yaml(`services: {web: {${body}}}`));
   const [first, second] = files;
@@ -93,19 +93,19 @@ for (const [title, earlier, later, one] of CASES) {
   });
 }
 
-test("mergeFiles: every service of both files is there", (t) => {
+test("mergeFiles: keeps the services of both files", (t) => {
   const { model } = load(["services: {a: {image: x}}", "services: {b: {image: y}}"]);
 
   t.deepEqual([...model.services.keys()], ["a", "b"]);
 });
 
-test("mergeFiles: what is wrong is told of the file it stands in", (t) => {
+test("mergeFiles: an error points to the file that contains the invalid key", (t) => {
   const { errors } = load(["services: {a: {image: x}}", "services:\n  a:\n    replicas: 3"]);
 
   t.deepEqual(errors[0]?.at, { file: "over-1.yaml", line: 3, column: 5 });
 });
 
-// Documents where a key has the same kind of value everywhere, as a field of Compose has.
+// Generates documents in which each key always has the same type, as in Compose.
 const tree = fc.letrec<{ map: Record<string, unknown> }>((tie) => ({
   map: fc
     .tuple(
@@ -128,14 +128,14 @@ function mergedTrees(...trees: readonly unknown[]): unknown {
   );
 }
 
-test("mergeFiles: a file over itself is itself", (t) => {
+test("mergeFiles: is idempotent for maps and scalars", (t) => {
   holds(
     t,
     fc.property(tree, (a) => t.deepEqual(mergedTrees(a, a), a)),
   );
 });
 
-test("mergeFiles: a file over nothing, and nothing over a file, are that file", (t) => {
+test("mergeFiles: merging with an empty file changes nothing", (t) => {
   holds(
     t,
     fc.property(tree, (a) => {
@@ -145,7 +145,7 @@ test("mergeFiles: a file over nothing, and nothing over a file, are that file", 
   );
 });
 
-test("mergeFiles: it does not matter which two of three files are merged first", (t) => {
+test("mergeFiles: is associative", (t) => {
   holds(
     t,
     fc.property(tree, tree, tree, (a, b, c) =>

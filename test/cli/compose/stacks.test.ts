@@ -10,7 +10,6 @@ const STACKS = [
   "../../../../deploy/stack.example.yaml",
 ];
 const ENV: Readonly<Record<string, string>> = { GRAFANA_URL: "https://grafana.example.com" };
-/** What is said of stacks that ask for something that a swarm does not do. */
 const TOLD: Readonly<Record<string, readonly string[]>> = {
   "voting.yaml": ["services.vote.depends_on"],
   "profiles.yaml": ["services.debugger", "services.seed"],

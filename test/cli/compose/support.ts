@@ -6,18 +6,16 @@ import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
 interface Given {
   readonly env?: Readonly<Record<string, string>>;
   readonly profiles?: readonly string[];
-  /** False leaves variables as they are written. */
   readonly interpolate?: boolean;
 }
 
-/** A text of YAML as a document; throws when it is none. */
+/** Throws on invalid YAML. */
 export function yaml(text: string, file = "compose.yaml"): Located {
   const read = readYaml(text, file);
   if (!read.ok) throw new Error(read.error);
   return read.value;
 }
 
-/** Compose files as one model. */
 export function load(texts: readonly string[], given: Given = {}): LoadResult {
   const { env = {}, profiles = [], interpolate = true } = given;
   const lookup = (name: string): string | undefined => env[name];
@@ -27,7 +25,7 @@ export function load(texts: readonly string[], given: Given = {}): LoadResult {
   );
 }
 
-/** What is said about a file: first errors, then warnings. */
+/** Returns a file's formatted errors, followed by its warnings. */
 export function told(text: string, given: Given = {}): readonly string[] {
   const { errors, warnings } = load([text], given);
   return [...errors, ...warnings].map(findingText);

@@ -69,7 +69,7 @@ for (const [line, expected] of LINES) {
   });
 }
 
-test("parseFlags: after the first operand all is operands where flags may not follow them", (t) => {
+test("parseFlags: stops at the first operand if interspersed is false", (t) => {
   const line = ["--name", "x", "image", "sh", "--name", "y", "--", "-q"];
   const parsed = parseFlags(TABLE, line, { interspersed: false });
 

@@ -27,11 +27,11 @@ for (const [text, seconds] of SINCE) {
   });
 }
 
-test("since: a moment just before a full second has nine digits", (t) => {
+test("sinceQuery: a fraction just below one second has nine digits", (t) => {
   t.deepEqual(sinceQuery("0s", 1999.9999999), { ok: true, value: "1.999999999" });
 });
 
-test("since: a date, or a time without a zone, is a local one", (t) => {
+test("sinceQuery: dates and times without a zone use local time", (t) => {
   const at = (iso: string): string => String(Date.parse(iso) / 1000);
 
   t.deepEqual(sinceQuery("2026-01-02", NOW_MS), { ok: true, value: at("2026-01-02T00:00:00") });
@@ -42,7 +42,7 @@ test("since: a date, or a time without a zone, is a local one", (t) => {
   t.deepEqual(sinceQuery("2026-01-02T03", NOW_MS), { ok: true, value: at("2026-01-02T03:00:00") });
 });
 
-test("frames: are the same however the stream is cut", async (t) => {
+test("framesOf: the result does not depend on chunk boundaries", async (t) => {
   const stream = Buffer.from(
     "\u0001\0\0\0\0\0\0\u0003hi\n\u0002\0\0\0\0\0\0\u0000\u0003\0\0\0\0\0\0\u0002no",
   );
@@ -55,7 +55,7 @@ test("frames: are the same however the stream is cut", async (t) => {
   }
 });
 
-test("frames: a stream that is garbled or breaks off is an error", async (t) => {
+test("framesOf: rejects a malformed or truncated stream", async (t) => {
   const read = async (text: string): Promise<void> => {
     for await (const frame of framesOf(cut(Buffer.from(text), 100))) t.truthy(frame);
   };

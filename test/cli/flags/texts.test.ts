@@ -19,7 +19,7 @@ import { parseShellWords } from "../../../src/cli/notation/shell-words.ts";
 import { parseUlimit } from "../../../src/cli/flags/ulimit.ts";
 import { holds } from "../../support/properties.ts";
 
-/** What a text stands for; a pattern is the complaint about a text that is refused. */
+/** Inputs and expected values. A RegExp matches the expected error instead. */
 type Rows = readonly (readonly [text: string, expected: unknown])[];
 
 const port = (published: number, target: number, protocol = "tcp", mode = "ingress"): object => ({
@@ -311,12 +311,12 @@ for (const [name, parse, rows] of TABLES) {
   });
 }
 
-test("parseNetworkWish: fields are fields in every alphabet", (t) => {
+test("parseNetworkFlag: accepts non-ASCII values", (t) => {
   const expected = { name: "é", aliases: ["ü"], driverOptions: {} };
   t.deepEqual(parseNetworkFlag("name=é,alias=ü"), { ok: true, value: expected });
 });
 
-test("parseMount, parseNetworkWish: a key that objects inherit is kept", (t) => {
+test("parseMount, parseNetworkFlag: preserve a __proto__ key", (t) => {
   const mount = parseMount("target=/a,volume-label=__proto__=b");
   const network = parseNetworkFlag("name=a,driver-opt=__proto__=b");
 
@@ -324,7 +324,7 @@ test("parseMount, parseNetworkWish: a key that objects inherit is kept", (t) => 
   t.is(JSON.stringify(network.ok && network.value.driverOptions), '{"__proto__":"b"}');
 });
 
-test("parsePublish, parseNetworkWish, parseCpus: a text of a million characters takes no time", (t) => {
+test("parsePublish, parseNetworkFlag, parseCpus: do not hang on a million characters", (t) => {
   const digits = "1".repeat(1_000_000);
 
   t.false(parsePublish(digits).ok);
@@ -333,7 +333,7 @@ test("parsePublish, parseNetworkWish, parseCpus: a text of a million characters 
   t.false(parseCpus(`0.${digits.replaceAll("1", "0")}1`).ok);
 });
 
-test("parseCsvRecord: reads back any fields that are written with quotes", (t) => {
+test("parseCsvRecord: quoted fields round-trip", (t) => {
   holds(
     t,
     fc.property(fc.array(fc.string(), { minLength: 1 }), (fields) => {
@@ -343,7 +343,7 @@ test("parseCsvRecord: reads back any fields that are written with quotes", (t) =
   );
 });
 
-test("parseShellWords: reads back any words that are written in single quotes", (t) => {
+test("parseShellWords: single-quoted words round-trip", (t) => {
   holds(
     t,
     fc.property(fc.array(fc.string()), (words) => {
@@ -353,14 +353,14 @@ test("parseShellWords: reads back any words that are written in single quotes", 
   );
 });
 
-test("chooseHost: the flag comes before SKEIN_HOST, that before DOCKER_HOST, that before the default", (t) => {
+test("chooseHost: precedence is flag, SKEIN_HOST, DOCKER_HOST, default", (t) => {
   t.is(chooseHost("a", { SKEIN_HOST: "b", DOCKER_HOST: "c" }), "a");
   t.is(chooseHost(undefined, { SKEIN_HOST: "b", DOCKER_HOST: "c" }), "b");
   t.is(chooseHost(undefined, { SKEIN_HOST: "", DOCKER_HOST: "c" }), "c");
   t.is(chooseHost(undefined, {}), DEFAULT_HOST);
 });
 
-test("nearest: finds what was meant, and nothing when nothing is near", (t) => {
+test("nearest: corrects typos and returns undefined without a close match", (t) => {
   const commands = ["service", "node", "join", "join-token", "leave", "init", "info"];
 
   t.is(nearest("servcie", commands), "service");

@@ -18,7 +18,7 @@ function output(isTerminal: boolean): TextOutput & { readonly written: string[] 
   };
 }
 
-test("escapeControls: what moves the cursor, clears or reverses can only be read", (t) => {
+test("escapeControls: escapes control characters and bidirectional overrides", (t) => {
   t.is(
     escapeControls("a\u001B[2Kb\rc\u0007\u009B1A\u202Ed\n\te"),
     "a\\x1b[2Kb\\rc\\x07\\x9b1A\\u202ed\n\te",
@@ -26,7 +26,7 @@ test("escapeControls: what moves the cursor, clears or reverses can only be read
   t.is(escapeControls("Grüße, 東京 👍"), "Grüße, 東京 👍");
 });
 
-test("escapeLogLine: colours stay, cursor movements do not", (t) => {
+test("escapeLogLine: keeps colours and escapes cursor movements", (t) => {
   t.is(
     escapeLogLine("\u001B[1;31mred\u001B[0m\u001B[1A\r\n"),
     "\u001B[1;31mred\u001B[0m\\x1b[1A\n",
@@ -34,7 +34,7 @@ test("escapeLogLine: colours stay, cursor movements do not", (t) => {
   t.is(escapeLogLine("50 %\r100 %\n"), "50 %\\r100 %\n");
 });
 
-test("linesFor: on a terminal each text stays on its line, certificates as they are", (t) => {
+test("escapeForTerminal: escapes line breaks on a terminal, except in PEM blocks", (t) => {
   const pem = "-----BEGIN CERTIFICATE-----\nAB+/=\n-----END CERTIFICATE-----\n";
   const value = { name: "web\nforged  1/1", labels: { "a\nb": ["c\td"] }, count: 3, pem };
   t.deepEqual(escapeForTerminal(output(true), value), {
@@ -43,7 +43,7 @@ test("linesFor: on a terminal each text stays on its line, certificates as they 
   t.is(escapeForTerminal(output(false), value), value);
 });
 
-test("safeOutput: texts are escaped on a terminal alone, bytes never", async (t) => {
+test("safeOutput: escapes text only on a terminal, and never escapes raw bytes", async (t) => {
   const [terminal, pipe] = [output(true), output(false)];
   for (const each of [terminal, pipe]) {
     const safe = safeOutput(each);

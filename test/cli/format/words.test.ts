@@ -13,7 +13,7 @@ const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
-test("humanDuration: says what docker says", (t) => {
+test("humanDuration: output matches Docker's", (t) => {
   const said: readonly (readonly [number, string])[] = [
     [0, "Less than a second"],
     [-5000, "Less than a second"],
@@ -38,7 +38,7 @@ test("humanDuration: says what docker says", (t) => {
   for (const [ms, words] of said) t.is(humanDuration(ms), words);
 });
 
-test("ago: is empty for a time that never was", (t) => {
+test("ago: returns an empty string for a missing or zero time", (t) => {
   const now = Date.parse("2026-01-01T00:00:10Z");
 
   t.is(ago("2026-01-01T00:00:05.123456789Z", now), "4 seconds ago");
@@ -46,13 +46,13 @@ test("ago: is empty for a time that never was", (t) => {
   t.is(ago(undefined, now), "");
 });
 
-test("timeOrder: tells times apart to the nanosecond", (t) => {
+test("timeOrder: compares with nanosecond precision", (t) => {
   t.true(timeOrder("2026-01-01T00:00:00.98Z", "2026-01-01T00:00:00.980000001Z") < 0);
   t.true(timeOrder("2026-01-01T00:00:01Z", "2026-01-01T00:00:00.9Z") > 0);
   t.is(timeOrder("2026-01-01T00:00:01Z", "2026-01-01T00:00:01Z"), 0);
 });
 
-test("familiarImage: leaves out what is the default, and the digest of a tagged image", (t) => {
+test("familiarImage: omits the default registry and the digest of a tagged image", (t) => {
   const names: Readonly<Record<string, string>> = {
     "nginx:1": "nginx:1",
     "docker.io/library/nginx:1@sha256:0": "nginx:1",
@@ -65,12 +65,12 @@ test("familiarImage: leaves out what is the default, and the digest of a tagged 
   for (const [image, familiar] of Object.entries(names)) t.is(familiarImage(image), familiar);
 });
 
-test("naturalOrder: counts the numbers in names", (t) => {
+test("naturalOrder: compares digits numerically", (t) => {
   const sorted = ["a", "a1", "a1b", "a2", "a10", "a010", "b"];
   t.deepEqual([...sorted].reverse().sort(naturalOrder), sorted);
 });
 
-test("naturalOrder: is an order", (t) => {
+test("naturalOrder: is a total order", (t) => {
   const name = fc.stringMatching(/^[ab01]{0,5}$/);
   holds(
     t,
@@ -82,7 +82,7 @@ test("naturalOrder: is an order", (t) => {
   );
 });
 
-test("quantities: are printed as docker prints them", (t) => {
+test("formatBytes, formatCpus, formatDuration: output matches Docker's", (t) => {
   t.is(formatBytes(0), "0B");
   t.is(formatBytes(67108864), "64MiB");
   t.is(formatBytes(25276510208), "23.54GiB");
@@ -95,7 +95,7 @@ test("quantities: are printed as docker prints them", (t) => {
   t.is(formatDuration(-5e9), "-5s");
 });
 
-test("portsText: joins neighbours into a range and leaves out what a host publishes", (t) => {
+test("portsText: merges consecutive ports into ranges and omits host-mode ports", (t) => {
   const port = (published: number, target: number, protocol = "tcp", mode = "ingress"): object => ({
     Protocol: protocol,
     TargetPort: target,
@@ -111,21 +111,21 @@ test("portsText: joins neighbours into a range and leaves out what a host publis
   t.is(portsText([port(80, 80, "tcp", "host")]), "");
 });
 
-test("alignColumns: pads to the longest cell and three blanks, ten at least", (t) => {
+test("alignColumns: pads to the longest cell plus three, with a minimum width of ten", (t) => {
   t.is(
     alignColumns("ID\tNAME\tX\nabcdefghijkl\tä\t\n"),
     "ID             NAME      X\nabcdefghijkl   ä         \n",
   );
 });
 
-test("alignColumns: a line without tabs stands apart", (t) => {
+test("alignColumns: a line without tabs starts a new alignment block", (t) => {
   t.is(
     alignColumns("a\tb\nplain\nlonger than ten\tb\n"),
     "a         b\nplain\nlonger than ten   b\n",
   );
 });
 
-test("renderListing: tables, templates and JSON", (t) => {
+test("renderListing: renders tables, templates and JSON", (t) => {
   const style = { table: "{{.ID}}\t{{.Name}}", headings: { ID: "ID", Name: "NAME" } };
   const rows = [{ Name: "web", ID: "1" }];
   const render = (format?: string): string => {

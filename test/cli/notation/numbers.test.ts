@@ -12,7 +12,7 @@ import type { Result } from "../../../src/base/result.ts";
 import { formatDuration } from "../../../src/cli/format/quantity.ts";
 import { holds } from "../../support/properties.ts";
 
-/** Texts with the values they stand for; undefined for those that are refused. */
+/** Inputs and expected values. Undefined marks an invalid input. */
 type Table = Readonly<Record<string, number | undefined>>;
 
 const TABLES: readonly (readonly [string, (text: string) => Result<number, string>, Table])[] = [
@@ -117,7 +117,7 @@ for (const [name, parse, table] of TABLES) {
   });
 }
 
-test("parseDuration: reads back every duration that formatDuration prints", (t) => {
+test("parseDuration: round-trips with formatDuration", (t) => {
   holds(
     t,
     fc.property(fc.maxSafeNat(), (nanoseconds) => {

@@ -14,7 +14,7 @@ test("assess: a replicated service has converged when all its slots run", (t) =>
   t.like(whole, { done: 2, wanted: 2, converged: true });
 });
 
-test("assess: a service of no tasks has converged when none is wanted", (t) => {
+test("assess: a service scaled to zero has converged while its tasks are stopping", (t) => {
   const stopping = task(1, "running", { DesiredState: "shutdown" });
 
   t.like(assess(replicas(0), [stopping], NODES), {
@@ -25,7 +25,7 @@ test("assess: a service of no tasks has converged when none is wanted", (t) => {
   });
 });
 
-test("assess: of a slot's tasks the one that is wanted to run counts", (t) => {
+test("assess: uses the slot's task whose desired state is running", (t) => {
   const old = task(1, "running", { DesiredState: "shutdown", ID: "old" });
   const young = task(1, "preparing", { ID: "young" });
 
@@ -39,7 +39,7 @@ test("assess: of a slot's tasks the one that is wanted to run counts", (t) => {
   }
 });
 
-test("assess: with two tasks wanted in a slot the less advanced one counts", (t) => {
+test("assess: uses the less advanced task if two in a slot should run", (t) => {
   const { done } = assess(replicas(1), [task(1, "running"), task(1, "starting")], NODES);
 
   t.is(done, 0);
@@ -51,7 +51,7 @@ test("assess: a task on a node that is down does not count", (t) => {
   t.like(assess(replicas(1), [task(1, "running")], nodes), { done: 0, slots: [] });
 });
 
-test("assess: a slot tells its task's error, or that of the task before it", (t) => {
+test("assess: a slot reports the error of its current or previous task", (t) => {
   const pending = task(1, "pending", {
     Status: { State: "pending", Err: "no suitable node (1 node not available)" },
   });
@@ -70,7 +70,7 @@ test("assess: a slot tells its task's error, or that of the task before it", (t)
   );
 });
 
-test("assess: a slot that runs has no error, whatever happened before", (t) => {
+test("assess: a running slot does not report earlier errors", (t) => {
   const failed = task(1, "failed", {
     DesiredState: "shutdown",
     Status: { State: "failed", Err: "task: non-zero exit (3)" },
@@ -80,7 +80,7 @@ test("assess: a slot that runs has no error, whatever happened before", (t) => {
   t.is(slotProblem(slots[0]!), undefined);
 });
 
-test("assess: a global service wants one task for each node that has one", (t) => {
+test("assess: a global service's target count is the number of nodes with a task", (t) => {
   const everywhere = service({ Mode: { Global: {} } });
 
   t.like(assess(everywhere, [], NODES), { wanted: undefined, converged: false });
@@ -108,7 +108,7 @@ test("assess: a global service does not wait for a drained node", (t) => {
   );
 });
 
-test("assess: a job is done when the tasks of its last run are complete", (t) => {
+test("assess: a job converges when the tasks of its latest iteration are complete", (t) => {
   const job = service(
     { Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 2 } } },
     { JobStatus: { JobIteration: { Index: 5 } } },

@@ -23,7 +23,7 @@ function draining(
   });
 }
 
-test("node update --wait: ends when the drained node is empty, and says how far it is", async (t) => {
+test("node update --wait: prints progress until the drained node is empty", async (t) => {
   const { code, stdout, stderr } = await draining("--availability drain --wait", (ms) =>
     ms < 1000
       ? [task(1, "running"), task(2, "running")]
@@ -37,7 +37,7 @@ test("node update --wait: ends when the drained node is empty, and says how far 
   t.is(stdout, "n1\nn1: 2 tasks left\nn1: 1 task left\nn1 is empty\n");
 });
 
-test("node update --wait: sits out an election", async (t) => {
+test("node update --wait: keeps waiting during a leader election", async (t) => {
   const leaderless = { status: 500, message: "rpc error: The swarm does not have a leader." };
   const { code } = await draining("--availability drain --wait", (ms) =>
     ms < 5000 ? leaderless : [],
@@ -46,7 +46,7 @@ test("node update --wait: sits out an election", async (t) => {
   t.is(code, 0);
 });
 
-test("node update --wait: stops at the deadline and names what is left", async (t) => {
+test("node update --wait: lists the remaining tasks on timeout", async (t) => {
   const { code, stderr } = await draining("--availability drain --wait --timeout 10s", () => [
     task(1, "running"),
   ]);
@@ -59,7 +59,7 @@ test("node update --wait: stops at the deadline and names what is left", async (
   );
 });
 
-test("node update: does not wait unless it is asked to, and only for a drain", async (t) => {
+test("node update: waits only with --wait, which requires --availability drain", async (t) => {
   const plain = await draining("--availability drain", () => [task(1, "running")]);
   const active = await draining("--availability active --wait", () => []);
   const timeout = await draining("--availability drain --timeout 1s", () => []);

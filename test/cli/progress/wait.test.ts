@@ -5,7 +5,7 @@ import { node, service, task } from "../cluster.ts";
 import type { Answer, Routes } from "../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome, type RunOptions } from "../run-in-process.ts";
 
-/** What the daemon says of the service from a moment on. */
+/** State that the daemon reports from `fromMs` on. */
 interface Moment {
   readonly fromMs: number;
   readonly service?: Service;
@@ -42,7 +42,7 @@ const status = (State: string, Message: string): Service => ({
   UpdateStatus: { State, Message },
 });
 
-test("waiting: prints a line for what changed, and ends once stable for five seconds", async (t) => {
+test("waitForService: prints each change and returns after five stable seconds", async (t) => {
   const { code, stdout, stderr, daemon } = await waiting([
     { fromMs: 0, tasks: [] },
     { fromMs: 1000, tasks: [task(1, "running"), task(2, "preparing")] },
@@ -74,7 +74,7 @@ test("waiting: prints a line for what changed, and ends once stable for five sec
   );
 });
 
-test("waiting: the monitor period of the update policy replaces the five seconds", async (t) => {
+test("waitForService: uses the update policy's monitor period", async (t) => {
   const policy = { Parallelism: 1, MaxFailureRatio: 0, Order: "stop-first", Monitor: 1e9 };
   const quick = service({ Mode: WEB.Spec.Mode!, UpdateConfig: policy });
   const { daemon } = await waiting([{ fromMs: 0, service: quick, tasks: RUNNING }]);
@@ -82,7 +82,7 @@ test("waiting: the monitor period of the update policy replaces the five seconds
   t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 1000 / 200 + 1);
 });
 
-test("waiting: begins again when a task fails while it is watched", async (t) => {
+test("waitForService: a task failure restarts the monitor period", async (t) => {
   const { code, stdout, daemon } = await waiting([
     { fromMs: 0, tasks: RUNNING },
     { fromMs: 3000, tasks: [task(1, "running"), task(2, "starting")] },
@@ -94,7 +94,7 @@ test("waiting: begins again when a task fails while it is watched", async (t) =>
   t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 9000 / 200 + 1);
 });
 
-test("waiting: tells why a task does not run", async (t) => {
+test("waitForService: prints why a task is pending", async (t) => {
   const pending = task(1, "pending", {
     Status: {
       State: "pending",
@@ -113,7 +113,7 @@ test("waiting: tells why a task does not run", async (t) => {
   );
 });
 
-test("waiting: --timeout ends it with 1 and says what is missing", async (t) => {
+test("waitForService: on timeout, exits with 1 and reports the pending tasks", async (t) => {
   const pending = task(2, "pending", { Status: { State: "pending", Err: "no suitable node (A)" } });
   const { code, stderr } = await waiting([{ fromMs: 0, tasks: [task(1, "running"), pending] }], {
     line: "service scale --timeout 30s web=2",
@@ -127,7 +127,7 @@ test("waiting: --timeout ends it with 1 and says what is missing", async (t) => 
   );
 });
 
-test("waiting: --detach does not wait", async (t) => {
+test("service scale: --detach does not wait", async (t) => {
   const { code, stdout, daemon } = await waiting([{ fromMs: 0, tasks: [] }], {
     line: "service scale -d web=2",
   });
@@ -137,7 +137,7 @@ test("waiting: --detach does not wait", async (t) => {
   t.false(daemon.calls.includes("GET /tasks"));
 });
 
-test("waiting: --quiet waits without a word", async (t) => {
+test("waitForService: --quiet waits without printing progress", async (t) => {
   const { stdout, daemon } = await waiting([{ fromMs: 0, tasks: RUNNING }], {
     line: "service create --quiet --no-resolve-image nginx",
   });
@@ -171,7 +171,7 @@ const ROLLED_BACK: readonly Moment[] = [
   },
 ];
 
-test("waiting: an update that the swarm rolled back has failed", async (t) => {
+test("waitForService: an automatic rollback exits with 1", async (t) => {
   const { code, stdout, stderr } = await waiting(ROLLED_BACK, {
     line: "service update --force web",
   });
@@ -181,7 +181,7 @@ test("waiting: an update that the swarm rolled back has failed", async (t) => {
   t.true(stdout.includes("overall progress: rolling back update: 0 out of 2 tasks\n"));
 });
 
-test("waiting: a rollback that was asked for has not", async (t) => {
+test("waitForService: a requested rollback exits with 0", async (t) => {
   const { code, stderr, daemon } = await waiting(ROLLED_BACK, { line: "service rollback web" });
 
   t.is(stderr, "");
@@ -189,7 +189,7 @@ test("waiting: a rollback that was asked for has not", async (t) => {
   t.is(daemon.asked.find(({ method }) => method === "POST")?.query["rollback"], "previous");
 });
 
-test("waiting: an update that completed out of sight is done", async (t) => {
+test("waitForService: returns when the update is completed, even with no visible tasks", async (t) => {
   const { code, stdout } = await waiting([
     { fromMs: 0, tasks: [] },
     { fromMs: 1000, service: status("completed", "update completed"), tasks: [] },
@@ -199,7 +199,7 @@ test("waiting: an update that completed out of sight is done", async (t) => {
   t.false(stdout.includes("converged"));
 });
 
-test("waiting: an interruption leaves the operation to the swarm and exits with 130", async (t) => {
+test("waitForService: Ctrl-C exits with 130 and leaves the operation running", async (t) => {
   const { code, stderr } = await waiting([{ fromMs: 0, tasks: [] }], { interruptAfterMs: 1000 });
 
   t.is(code, 130);
@@ -209,7 +209,7 @@ test("waiting: an interruption leaves the operation to the swarm and exits with 
   );
 });
 
-test("waiting: sits out an election, but not a daemon that stays away", async (t) => {
+test("waitForService: tolerates a leader election but fails after a long outage", async (t) => {
   const leaderless = { status: 500, message: "rpc error: The swarm does not have a leader." };
   const lostUntil = async (endMs: number): Promise<Outcome> => {
     const clock = new InstantClock();
@@ -226,7 +226,7 @@ test("waiting: sits out an election, but not a daemon that stays away", async (t
   t.regex(long.stderr, /does not have a leader/);
 });
 
-test("waiting: a job ends when it is complete, without a period of watching", async (t) => {
+test("waitForService: a completed job returns without a monitor period", async (t) => {
   const job = service(
     { Mode: { ReplicatedJob: { TotalCompletions: 1 } } },
     { JobStatus: { JobIteration: {} } },
@@ -240,7 +240,7 @@ test("waiting: a job ends when it is complete, without a period of watching", as
   t.is(stdout, "service1\njob progress: 1 out of 1 complete\n1/1: complete\njob complete\n");
 });
 
-test("waiting: a job of which no task is under way any more has failed", async (t) => {
+test("waitForService: an incomplete job with no active tasks fails", async (t) => {
   const job = service(
     { Mode: { ReplicatedJob: { TotalCompletions: 2 } } },
     { JobStatus: { JobIteration: {} } },
@@ -268,7 +268,7 @@ test("waiting: a job of which no task is under way any more has failed", async (
   t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 11_000 / 200 + 1);
 });
 
-test("waiting: a terminal shows a bar for each replica and redraws them in place", async (t) => {
+test("waitForService: on a terminal, redraws one bar per replica in place", async (t) => {
   const { stdout } = await waiting(
     [
       { fromMs: 0, tasks: [task(1, "running"), task(2, "preparing")] },
@@ -287,7 +287,7 @@ test("waiting: a terminal shows a bar for each replica and redraws them in place
   }
 });
 
-test("waiting: more than twenty replicas are one number", async (t) => {
+test("waitForService: shows only the total for more than 20 replicas", async (t) => {
   const many = service({ Mode: { Replicated: { Replicas: 21 } } });
   const tasks = Array.from({ length: 21 }, (_, index) => task(index + 1, "running"));
   const { stdout } = await waiting([{ fromMs: 0, service: many, tasks }], {
@@ -298,7 +298,7 @@ test("waiting: more than twenty replicas are one number", async (t) => {
   t.false(stdout.includes("1/21"));
 });
 
-test("scale: waits for all services that were scaled, and names those that were not", async (t) => {
+test("service scale: waits for the scaled services and reports the failed ones", async (t) => {
   const { code, stdout, stderr } = await waiting([{ fromMs: 0, tasks: RUNNING }], {
     line: "service scale nope=1 web=2",
     more: { "GET /services/nope": { status: 404, message: "service nope not found" } },

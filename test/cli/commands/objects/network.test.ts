@@ -12,7 +12,7 @@ const NETWORK = {
   Labels: { tier: "db" },
 };
 
-test("network create: sends subnets with what belongs to each, options and labels", async (t) => {
+test("network create: sends subnets with their gateways, options and labels", async (t) => {
   const line = ["network", "create", "--subnet", "10.9.0.0/24", "--gateway", "10.9.0.254"];
   const more = ["--subnet", "2001:db8::/64", "--ipv6", "-o", "encrypted", "--label", "a=b", "back"];
   const { code, stdout, daemon } = await skein([...line, ...more], {
@@ -33,7 +33,7 @@ test("network create: sends subnets with what belongs to each, options and label
   });
 });
 
-test("network create: what is no subnet or address is refused before anything is asked", async (t) => {
+test("network create: rejects an invalid subnet or gateway without contacting the daemon", async (t) => {
   for (const wrong of [
     ["--subnet", "10.9.0.0"],
     ["--subnet", "10.9.0.0/33"],
@@ -46,7 +46,7 @@ test("network create: what is no subnet or address is refused before anything is
   }
 });
 
-test("network ls: one line a network, cut short unless told otherwise", async (t) => {
+test("network ls: truncates IDs unless --no-trunc is set", async (t) => {
   const routes = { "GET /networks": { json: [NETWORK, { ...NETWORK, Name: "a", Id: "x1" }] } };
   const short = await skein(["network", "ls"], { routes });
   t.deepEqual(
@@ -62,7 +62,7 @@ test("network ls: one line a network, cut short unless told otherwise", async (t
   t.is(full.stdout, `x1\n${NETWORK.Id}\n`);
 });
 
-test("network inspect and rm: ask for each and go on after a failure", async (t) => {
+test("network inspect, rm: inspect applies the template, and rm continues after a failure", async (t) => {
   const routes = {
     "GET /networks/back": { json: NETWORK },
     "DELETE /networks/back": { status: 400, message: "network back is in use by service web" },
@@ -79,7 +79,7 @@ test("network inspect and rm: ask for each and go on after a failure", async (t)
   t.regex(removed.stderr, /in use by service web/);
 });
 
-test("network check: what each node finds, and a failure where something is wrong", async (t) => {
+test("network check: prints each node's results and exits with 1 on a problem", async (t) => {
   const finding = (kind: string, subject: string, isFine: boolean, detail: string): unknown => ({
     ...{ Kind: kind, Subject: subject, OK: isFine, Detail: detail },
   });

@@ -16,7 +16,7 @@ const ROUTES: Routes = {
   "POST /nodes/n2/update": { json: undefined },
 };
 
-test("node update: changes what the flags name and keeps the rest", async (t) => {
+test("node update: changes only the fields set by flags", async (t) => {
   const line = "node update --availability drain --label-add c=d --label-rm a worker";
   const { code, stdout, daemon } = await skein(line.split(" "), { routes: ROUTES });
 
@@ -34,7 +34,7 @@ test("node update: changes what the flags name and keeps the rest", async (t) =>
   });
 });
 
-test("node update: refuses to remove a label that is not there", async (t) => {
+test("node update: rejects removing a nonexistent label", async (t) => {
   const { code, stderr, daemon } = await skein(["node", "update", "--label-rm", "x", "n1"], {
     routes: ROUTES,
   });
@@ -44,7 +44,7 @@ test("node update: refuses to remove a label that is not there", async (t) => {
   t.deepEqual(daemon.calls, ["GET /nodes/n1"]);
 });
 
-test("node update: refuses an availability that is none, and names the flag", async (t) => {
+test("node update: rejects an invalid availability and names the flag", async (t) => {
   const { code, stderr } = await skein(["node", "update", "--availability", "off", "n1"]);
 
   t.is(code, 125);
@@ -54,7 +54,7 @@ test("node update: refuses an availability that is none, and names the flag", as
   );
 });
 
-test("node promote: goes on after a node that is not there, and leaves managers alone", async (t) => {
+test("node promote: continues after an unknown node and skips managers", async (t) => {
   const { code, stdout, stderr, daemon } = await skein(["node", "promote", "nope", "n2", "n1"], {
     routes: ROUTES,
   });
@@ -65,7 +65,7 @@ test("node promote: goes on after a node that is not there, and leaves managers 
   t.like(daemon.asked.at(-1)?.body, { Role: "manager" });
 });
 
-test("node promote: tries again where the node has reported meanwhile", async (t) => {
+test("node promote: retries on a version conflict", async (t) => {
   let tries = 0;
   const conflict = {
     status: 500,
@@ -91,7 +91,7 @@ test("node demote: makes a manager a worker", async (t) => {
   t.like(daemon.asked.at(-1)?.body, { Role: "worker" });
 });
 
-test("node rm: removes, by force when asked, and joins what went wrong", async (t) => {
+test("node rm: sends --force and continues after a failure", async (t) => {
   const down = { status: 400, message: "node n2 is not down" };
   const { code, stdout, stderr, daemon } = await skein(["node", "rm", "-f", "n1", "n2", "n3"], {
     routes: {
@@ -107,7 +107,7 @@ test("node rm: removes, by force when asked, and joins what went wrong", async (
   t.deepEqual(daemon.asked[0]?.query, { force: "1" });
 });
 
-test("node ps: lists the tasks of the node that answers", async (t) => {
+test("node ps: defaults to the daemon's own node", async (t) => {
   const { code, stdout, daemon } = await skein(["node", "ps", "--format", "{{.Name}} {{.Node}}"], {
     routes: {
       ...ROUTES,
@@ -125,7 +125,7 @@ test("node ps: lists the tasks of the node that answers", async (t) => {
   );
 });
 
-test("node inspect: prints what docker prints", async (t) => {
+test("node inspect: output matches Docker's", async (t) => {
   const [self] = JSON.parse(readFileSync("test/fixtures/cli/node-inspect.json", "utf8")) as [Node];
   const routes = {
     "GET /info": { json: { Swarm: { NodeID: self.ID } } },
@@ -138,7 +138,7 @@ test("node inspect: prints what docker prints", async (t) => {
   t.is(pretty.stdout, readFileSync("test/fixtures/cli/node-pretty.txt", "utf8"));
 });
 
-test("node inspect: prints what it found before it fails", async (t) => {
+test("node inspect: prints the existing nodes, then fails for an unknown node", async (t) => {
   const line = ["node", "inspect", "--format", "{{.ID}}", "nope", "n1"];
   const { code, stdout, stderr } = await skein(line, { routes: ROUTES });
 
@@ -147,7 +147,7 @@ test("node inspect: prints what it found before it fails", async (t) => {
   t.is(stderr, "Error response from daemon: node nope not found\n");
 });
 
-test("node ls: on a terminal a hostname can neither forge a line nor clear one; a pipe gets it as it is", async (t) => {
+test("node ls: escapes control characters in hostnames on a terminal, but not in a pipe", async (t) => {
   const Hostname = "evil\nn9  ready\u001B[2K";
   const routes: Routes = {
     "GET /nodes": { json: [{ ...WORKER, Description: { ...WORKER.Description, Hostname } }] },

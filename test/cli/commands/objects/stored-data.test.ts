@@ -49,7 +49,7 @@ for (const kind of ["secret", "config"] as const) {
   });
 }
 
-test("secret create: a driver takes the place of a file", async (t) => {
+test("secret create: requires either a driver or a file", async (t) => {
   const routes = { "POST /secrets/create": CREATED };
 
   const driven = await skein(["secret", "create", "-d", "vault", "k"], { routes });
@@ -61,7 +61,7 @@ test("secret create: a driver takes the place of a file", async (t) => {
   t.regex(neither.stderr, /^secret file is required/);
 });
 
-test("config ls: a template may ask for one label", async (t) => {
+test("config ls: templates can select a label with .Label", async (t) => {
   const config = (name: string, labels: object): object => ({
     ...{ ID: name, CreatedAt: "2026-11-21T03:26:29Z", UpdatedAt: "2026-11-21T03:26:29Z" },
     Spec: { Name: name, Labels: labels },

@@ -21,7 +21,7 @@ const DESCRIBED: Routes = {
   [`GET /networks/${network}`]: { json: { Id: network, Name: "ov" } },
 };
 
-test("service inspect: prints what docker prints", async (t) => {
+test("service inspect: output matches Docker's", async (t) => {
   const json = await skein(["service", "inspect", "zz"], { routes: DESCRIBED });
   const pretty = await skein(["service", "inspect", "--pretty", "zz"], {
     routes: DESCRIBED,
@@ -34,7 +34,7 @@ test("service inspect: prints what docker prints", async (t) => {
   t.is(json.daemon.asked[0]?.query["insertDefaults"], "true");
 });
 
-test("service inspect: fills a template, and says what is not there", async (t) => {
+test("service inspect: renders a template and reports unknown services", async (t) => {
   const line = ["service", "inspect", "-f", "{{.Spec.Mode.Replicated.Replicas}}", "nope", "zz"];
   const { code, stdout, stderr } = await skein(line, { routes: DESCRIBED });
 
@@ -50,7 +50,7 @@ test("service inspect: refuses --pretty with --format", async (t) => {
   t.regex(stderr, /^--format is incompatible with human friendly format/);
 });
 
-test("service create: pins the image to what the registry has", async (t) => {
+test("service create: pins the image to the registry's digest", async (t) => {
   const { code, stderr, daemon } = await skein([...CREATE, "reg.example/app:1"], {
     routes: {
       ...CREATED,
@@ -76,7 +76,7 @@ test("service create: pins the image to what the registry has", async (t) => {
   });
 });
 
-test("service create: warns and goes on when the registry cannot be asked", async (t) => {
+test("service create: warns and continues if the registry is unreachable", async (t) => {
   const { code, stderr, stdout, daemon } = await skein([...CREATE, "app"], { routes: CREATED });
 
   t.is(code, 0);
@@ -122,7 +122,7 @@ test("service create: looks up networks, secrets and configs by name", async (t)
   ]);
 });
 
-test("service: --credential-spec refers to a config that the engine reads, and is replaced", async (t) => {
+test("service --credential-spec: create adds a runtime config, and update replaces it", async (t) => {
   const routes: Routes = {
     ...CREATED,
     "GET /configs": { json: [{ ID: "c1", Spec: { Name: "spec" } }] },
@@ -151,7 +151,7 @@ test("service: --credential-spec refers to a config that the engine reads, and i
   });
 });
 
-test("service create: does not take a secret whose name only begins alike", async (t) => {
+test("service create: does not match a secret by name prefix", async (t) => {
   const { code, stderr, daemon } = await skein([...CREATE, "--secret", "key", "app"], {
     routes: { ...CREATED, "GET /secrets": { json: [{ ID: "s2", Spec: { Name: "key2" } }] } },
   });
@@ -180,7 +180,7 @@ test("service update: adds and removes networks and secrets", async (t) => {
   t.deepEqual(spec.ContainerSpec?.Configs, described.Spec.TaskTemplate.ContainerSpec?.Configs);
 });
 
-test("service update: refuses a network that the service is on", async (t) => {
+test("service update: rejects adding a network that is already attached", async (t) => {
   const { code, stderr } = await skein("service update -d --network-add ov zz".split(" "), {
     routes: { ...DESCRIBED, "GET /networks/ov": { json: { Id: network, Name: "ov" } } },
   });
@@ -189,7 +189,7 @@ test("service update: refuses a network that the service is on", async (t) => {
   t.is(stderr, "service is already attached to network ov\n");
 });
 
-test("service update: keeps fields of the spec that it does not know", async (t) => {
+test("service update: preserves unknown spec fields", async (t) => {
   const strange = service({}, { ID: "service1" });
   const spec = {
     ...strange.Spec,
@@ -224,7 +224,7 @@ test("service update: refuses other flags with --rollback", async (t) => {
   t.deepEqual(daemon.calls, []);
 });
 
-test("service update: prints the daemon's reason when the service changed meanwhile", async (t) => {
+test("service update: prints the daemon's error on a version conflict", async (t) => {
   const message = "rpc error: code = Unknown desc = update out of sequence";
   const { code, stderr } = await skein("service update -d --force web".split(" "), {
     routes: {
@@ -237,7 +237,7 @@ test("service update: prints the daemon's reason when the service changed meanwh
   t.is(stderr, `Error response from daemon: ${message}\n`);
 });
 
-test("service create: --with-registry-auth sends what docker login stored", async (t) => {
+test("service create: --with-registry-auth sends the credentials from config.json", async (t) => {
   const auth = Buffer.from("me:pass:word").toString("base64");
   const line = [...CREATE, "--with-registry-auth", "--no-resolve-image", "reg.example:5000/app"];
   const { code, daemon } = await skein(line, {
@@ -259,13 +259,13 @@ test("service create: --with-registry-auth sends what docker login stored", asyn
   );
 });
 
-/** What the daemon was sent as credentials with the last request; undefined without the header. */
+/** Decodes the X-Registry-Auth header of the last request, if present. */
 function sentCredentials({ daemon }: Outcome): unknown {
   const header = daemon.asked.at(-1)?.registryAuth;
   return header && JSON.parse(Buffer.from(header, "base64url").toString());
 }
 
-/** Creates a service of `image` as a user with this config.json and these variables. */
+/** Runs `service create --with-registry-auth` with `config` as config.json. */
 function createWithAuth(
   image: string,
   config: unknown,
@@ -319,7 +319,7 @@ for (const [form, image, auths, sent] of STORED_FORMS) {
   });
 }
 
-/** Installs `docker-credential-NAME` programs, which know one registry each, in a folder for PATH. */
+/** Puts fake `docker-credential-NAME` programs on PATH, each with credentials for one registry. */
 async function withHelpers(
   helpers: Readonly<Record<string, readonly [registry: string, answer: object]>>,
   body: (env: { readonly PATH: string }) => Promise<void>,
@@ -339,7 +339,7 @@ echo "credentials not found in native keychain"; exit 1
   }
 }
 
-test("service create: --with-registry-auth asks credential helpers", async (t) => {
+test("service create: --with-registry-auth uses credential helpers", async (t) => {
   const store = ["https://old.example", { Username: "me", Secret: "pass" }] as const;
   const cloud = ["reg.example", { Username: "<token>", Secret: "t" }] as const;
   await withHelpers({ store, cloud }, async (env) => {
@@ -364,7 +364,7 @@ test("service create: --with-registry-auth asks credential helpers", async (t) =
   });
 });
 
-test("service create: asks for the digest again after the registry's rate limit", async (t) => {
+test("service create: retries the digest lookup after a registry rate limit", async (t) => {
   const clock = new InstantClock();
   let limited = 3;
   const message = "toomanyrequests: You have reached your pull rate limit";
@@ -386,7 +386,7 @@ test("service create: asks for the digest again after the registry's rate limit"
   t.regex(stderr, /^The registry of app:1 limits requests: retrying in 1 s\n/);
 });
 
-test("service create: reads variables from files, and refuses a file that is not there", async (t) => {
+test("service create: reads --env-file and rejects a missing file", async (t) => {
   const line = [...CREATE, "--no-resolve-image", "--env-file", "vars", "--env", "B=3", "app"];
   const files = { vars: "# comment\nA=1\n\nB=2\nFROM_SHELL\nNOT_THERE\n" };
   const read = await skein(line, { routes: CREATED, files, env: { FROM_SHELL: "yes" } });
@@ -417,7 +417,7 @@ for (const [line, message] of [
   });
 }
 
-test("service create: refuses what the daemon is too old to do", async (t) => {
+test("service create: rejects a flag that needs a newer API version", async (t) => {
   const { code, stderr } = await skein([...CREATE, "--oom-score-adj", "5", "app"], {
     apiVersion: "1.41",
   });
@@ -429,7 +429,7 @@ test("service create: refuses what the daemon is too old to do", async (t) => {
   );
 });
 
-test("service rm: goes on after a failure and joins the messages", async (t) => {
+test("service rm: continues after a failure and reports all errors", async (t) => {
   const gone = (name: string): Answer => ({ status: 404, message: `service ${name} not found` });
   const { code, stdout, stderr } = await skein(["service", "rm", "a", "web", "b"], {
     routes: {
@@ -447,7 +447,7 @@ test("service rm: goes on after a failure and joins the messages", async (t) => 
   );
 });
 
-test("service ls: counts by itself where the daemon is too old to", async (t) => {
+test("service ls: counts tasks on the client for daemons before API 1.41", async (t) => {
   const services = [
     service({ Mode: { Replicated: { Replicas: 3 } } }),
     service({ Name: "all", Mode: { Global: {} } }, { ID: "service2" }),

@@ -16,7 +16,7 @@ secrets: {password: {file: ./password}}
 configs: {site: {content: "hello \${WHO:-world}"}}
 `;
 
-/** A daemon of a cluster of one without tasks, and a command line with a few files. */
+/** A single-node cluster that runs no tasks, and a CLI with in-memory files. */
 class Desk implements AsyncDisposable {
   files: Record<string, string> = { "compose.yaml": COMPOSE, "/srv/password": "one" };
   env: Record<string, string> = {};
@@ -35,12 +35,12 @@ class Desk implements AsyncDisposable {
     return skein(args, { host: `unix://${this.#scene.socket}`, files, env, folder: "/srv" });
   }
 
-  /** Deploys without waiting; the lines that it printed. */
+  /** Deploys with --detach and returns the output lines. */
   async deploy(t: ExecutionContext, ...flags: readonly string[]): Promise<readonly string[]> {
     const line = ["stack", "deploy", "-d", "--resolve-image", "never", ...flags, "shop"];
     const { code, stdout, stderr } = await this.run(...line);
     t.is(code, 0, stderr);
-    // Networks are somebody else's.
+    // Other tests cover networks.
     return stdout.split("\n").filter((each) => each !== "" && !each.includes("network"));
   }
 
@@ -63,7 +63,7 @@ class Desk implements AsyncDisposable {
   }
 }
 
-test("stack deploy: makes what the file names, and what is there again nothing", async (t) => {
+test("stack deploy: creates all objects, and a second deployment changes nothing", async (t) => {
   await using desk = await Desk.open();
 
   t.deepEqual(await desk.deploy(t), [
@@ -83,7 +83,7 @@ test("stack deploy: makes what the file names, and what is there again nothing",
   t.is(services.stdout, "shop_web nginx:1\nshop_worker busybox:1\n");
 });
 
-test("stack deploy: a service that says everything is known again", async (t) => {
+test("stack deploy: services with many options are up to date on a second deployment", async (t) => {
   await using desk = await Desk.open();
   desk.files["compose.yaml"] = `
 services:
@@ -142,7 +142,7 @@ test("stack deploy: updates only the service that changed", async (t) => {
   t.regex(worker ?? "", /^Updating service shop_worker \(id: \w{25}\)$/);
 });
 
-test("stack deploy: a secret that changed has another name, and its service follows", async (t) => {
+test("stack deploy: a changed secret gets a new name, and its service is updated", async (t) => {
   await using desk = await Desk.open();
   await desk.deploy(t);
   desk.files["/srv/password"] = "two";
@@ -164,7 +164,7 @@ test("stack deploy: a secret that changed has another name, and its service foll
   t.deepEqual([...(await desk.names("secret"))].sort(), [second, third].sort());
 });
 
-test("stack deploy: a secret that changed back is the one from before", async (t) => {
+test("stack deploy: reverting a secret reuses the earlier version", async (t) => {
   await using desk = await Desk.open();
   await desk.deploy(t);
   desk.files["/srv/password"] = "two";
@@ -175,7 +175,7 @@ test("stack deploy: a secret that changed back is the one from before", async (t
   t.is(await desk.secretOf("shop_web"), "shop_password");
 });
 
-test("stack deploy: a config that changed has another name", async (t) => {
+test("stack deploy: a changed config gets a new name", async (t) => {
   await using desk = await Desk.open();
   await desk.deploy(t);
   desk.env["WHO"] = "moon";
@@ -185,14 +185,14 @@ test("stack deploy: a config that changed has another name", async (t) => {
   t.regex(lines[1] ?? "", /^Updating service shop_web/);
 });
 
-test("stack deploy: what a secret is known by again does not give it away", async (t) => {
+test("stack deploy: a secret's digest label is not its plain SHA-256", async (t) => {
   await using desk = await Desk.open();
   await desk.deploy(t);
   const [secret] = await desk.get<readonly Secret[]>("/secrets");
   const { Labels: labels = {} } = secret?.Spec ?? {};
 
   t.regex(labels["skein.stack.digest"] ?? "", /^[0-9a-f]{32}$/);
-  // SHA-256 of "one": what a list of common passwords would be looked up by.
+  // SHA-256 of "one", which a precomputed password table would contain.
   t.false((labels["skein.stack.digest"] ?? "").startsWith("7692c3ad"));
 });
 
@@ -207,7 +207,7 @@ test("stack deploy: labels of a secret change in place", async (t) => {
   t.is(secret?.Spec.Labels?.["tier"], "front");
 });
 
-test("stack deploy --prune: removes what the file no longer names", async (t) => {
+test("stack deploy --prune: removes objects that are no longer in the file", async (t) => {
   await using desk = await Desk.open();
   await desk.deploy(t);
   desk.files["compose.yaml"] = "services: {worker: {image: 'busybox:1'}}";
@@ -223,7 +223,7 @@ test("stack deploy --prune: removes what the file no longer names", async (t) =>
   t.deepEqual(await desk.names("service"), ["shop_worker"]);
 });
 
-test("stack deploy: a later file goes over an earlier one, and a file may be piped in", async (t) => {
+test("stack deploy: a later file overrides an earlier file", async (t) => {
   await using desk = await Desk.open();
   desk.files["over.yaml"] = "services: {web: {image: 'nginx:2'}}";
   await desk.deploy(t, "-c", "compose.yaml", "-c", "over.yaml");
@@ -232,7 +232,7 @@ test("stack deploy: a later file goes over an earlier one, and a file may be pip
   t.is(stdout, "shop_web nginx:2\nshop_worker busybox:1\n");
 });
 
-test("stack deploy: .env beside the file gives variables, below those of the environment", async (t) => {
+test("stack deploy: reads variables from .env, and the environment overrides them", async (t) => {
   await using desk = await Desk.open();
   desk.files["/srv/.env"] = 'export WHO="the moon" # far\nTAG=3\n';
   desk.files["compose.yaml"] = "services: {web: {image: 'nginx:${TAG}', hostname: '${WHO}'}}";
@@ -244,7 +244,6 @@ test("stack deploy: .env beside the file gives variables, below those of the env
   t.is(spec.TaskTemplate.ContainerSpec?.Hostname, "the moon");
 });
 
-// Each: the Compose file, and what deploying says.
 const REFUSED: readonly (readonly [title: string, text: string, message: RegExp])[] = [
   [
     "a key that is wrong",
@@ -291,7 +290,7 @@ for (const [title, text, message] of REFUSED) {
   });
 }
 
-test("stack rm: removes everything of a stack, and nothing of another", async (t) => {
+test("stack rm: removes the stack's objects and keeps other services", async (t) => {
   await using desk = await Desk.open();
   await desk.deploy(t);
   await desk.run("service", "create", "-d", "--no-resolve-image", "--name", "other", "nginx");
@@ -307,7 +306,7 @@ test("stack rm: removes everything of a stack, and nothing of another", async (t
   t.is(again.stderr, "Nothing found in stack: shop\n");
 });
 
-test("stack services, ps: say when there is nothing, as docker does", async (t) => {
+test("stack services, ps: report an empty stack like Docker", async (t) => {
   await using desk = await Desk.open();
   const services = await desk.run("stack", "services", "shop");
   const ps = await desk.run("stack", "ps", "shop");
@@ -316,7 +315,7 @@ test("stack services, ps: say when there is nothing, as docker does", async (t) 
   t.deepEqual([ps.code, ps.stderr], [1, "nothing found in stack: shop\n"]);
 });
 
-test("stack config: prints the files as one, variables replaced, without a daemon", async (t) => {
+test("stack config: prints the merged, interpolated files without contacting the daemon", async (t) => {
   const files = {
     "a.yaml": "services:\n  web:\n    image: nginx:${TAG:-1}\n    environment: [A=1]\n",
     "b.yaml": "services: {web: {environment: {B: $TAG}}}\n",
@@ -336,7 +335,7 @@ test("stack config: prints the files as one, variables replaced, without a daemo
   t.deepEqual(daemon.asked, []);
 });
 
-test("stack config: refuses a wrong file, a missing one, and no file at all", async (t) => {
+test("stack config: fails if the file is invalid, missing or not specified", async (t) => {
   const wrong = await skein(["stack", "config", "-c", "-"], { input: "services: [" });
   const missing = await skein(["stack", "config", "-c", "nowhere.yaml"]);
   const none = await skein(["stack", "config"]);

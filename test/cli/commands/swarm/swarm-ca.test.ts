@@ -7,7 +7,7 @@ import { InstantClock, skein, type Outcome } from "../../run-in-process.ts";
 const swarm = recorded("swarm");
 const [OLD, NEW] = ["old root\n", "new root\n"];
 
-/** What a node says of itself: whose certificate it has, and in whom it believes. */
+/** Builds a node that reports the specified certificate issuer and trust root. */
 function nodeWith(name: string, issuer: string, trusts: string, state = "ready"): Node {
   const plain = node(name);
   const TLSInfo = { CertIssuerPublicKey: issuer, CertIssuerSubject: "s", TrustRoot: trusts };
@@ -58,7 +58,7 @@ function rotating(
   });
 }
 
-test("swarm ca: prints the root certificate, as a file may hold it", async (t) => {
+test("swarm ca: prints only the root certificate", async (t) => {
   const { code, stdout, stderr } = await rotating("", () => ({ ...BEFORE, nodes: [] }));
 
   t.is(stderr, "");
@@ -66,7 +66,7 @@ test("swarm ca: prints the root certificate, as a file may hold it", async (t) =
   t.is(stdout, OLD);
 });
 
-test("swarm ca --rotate: asks for another root and waits until all nodes believe in it", async (t) => {
+test("swarm ca --rotate: requests a new root and waits until all nodes trust it", async (t) => {
   const { code, stdout, stderr, daemon } = await rotating("--rotate --cert-expiry 48h", (ms) => {
     if (ms < 1000) {
       return { ...DURING, nodes: [nodeWith("n1", "new", OLD), nodeWith("n2", "old", OLD, "down")] };
@@ -88,7 +88,7 @@ test("swarm ca --rotate: asks for another root and waits until all nodes believe
   t.like(asked?.body, { Name: "default", CAConfig: { ForceRotate: 1, NodeCertExpiry: 172_800e9 } });
 });
 
-test("swarm ca --rotate: takes a root and its key from files, and does not wait when told so", async (t) => {
+test("swarm ca --rotate: reads the root and key from files, and does not wait with --detach", async (t) => {
   const { code, stdout, daemon } = await rotating(
     "--rotate -d --ca-cert ca.pem --ca-key ca.key",
     () => ({ ...BEFORE, nodes: [] }),

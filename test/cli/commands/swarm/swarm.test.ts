@@ -13,7 +13,7 @@ const MANAGER = {
 };
 const JOIN_AS_WORKER = `skein join --token ${swarm.JoinTokens.Worker} 10.88.3.1:2377`;
 
-test("init: starts a swarm and prints how workers join it", async (t) => {
+test("init: creates a swarm and prints the worker join command", async (t) => {
   const { code, stdout, stderr, daemon } = await skein(["init", "--advertise-addr", "10.88.3.1"], {
     routes: { ...MANAGER, "POST /swarm/init": { json: manager.ID } },
   });
@@ -36,7 +36,7 @@ test("init: starts a swarm and prints how workers join it", async (t) => {
   });
 });
 
-test("init: sends only the settings that were given", async (t) => {
+test("init: sends only the settings specified by flags", async (t) => {
   const line =
     "init --listen-addr 127.0.0.1 --cert-expiry 24h --task-history-limit 3 --dispatcher-heartbeat 7s --availability drain";
   const { daemon } = await skein(line.split(" "), {
@@ -70,7 +70,7 @@ for (const [path, words] of [
   });
 }
 
-test("init --force-new-cluster: says what is left of the swarm and what to do next", async (t) => {
+test("init --force-new-cluster: prints the result and the next steps", async (t) => {
   const { code, stdout, daemon } = await skein(["init", "--force-new-cluster"], {
     routes: { "GET /info": { json: info }, "POST /swarm/init": { json: manager.ID } },
   });
@@ -81,7 +81,7 @@ test("init --force-new-cluster: says what is left of the swarm and what to do ne
   t.regex(stdout, /run 'skein node ls'[^]*'skein node promote NODE NODE'[^]*'skein node rm NODE'/);
 });
 
-test("init --force-new-cluster: begins no empty swarm on a node that was in none", async (t) => {
+test("init --force-new-cluster: fails on a node that is not in a swarm", async (t) => {
   const { code, stderr, daemon } = await skein(["init", "--force-new-cluster"], {
     routes: { "GET /info": { json: { Swarm: { LocalNodeState: "inactive" } } } },
   });
@@ -100,7 +100,7 @@ const ADVICE =
   "Remember to store this key in a password manager, since without it you\n" +
   "will not be able to restart the manager.\n";
 
-test("init: with --autolock it says the key", async (t) => {
+test("init --autolock: prints the unlock key", async (t) => {
   const routes = { ...MANAGER, ...SHOWS_KEY, "POST /swarm/init": { json: manager.ID } };
   const { code, stdout, daemon } = await skein(["init", "--autolock"], { routes });
 
@@ -112,7 +112,7 @@ test("init: with --autolock it says the key", async (t) => {
   });
 });
 
-test("swarm update: says the key when managers begin to be locked, and only then", async (t) => {
+test("swarm update: prints the unlock key only when autolock is newly enabled", async (t) => {
   const said = async (answer: object, ...words: string[]): Promise<string> => {
     const routes = {
       ...SHOWS_KEY,
@@ -126,7 +126,7 @@ test("swarm update: says the key when managers begin to be locked, and only then
   t.is(await said(LOCKING, "--autolock=false"), "Swarm updated.\n");
 });
 
-test("swarm unlock-key: prints the key, rotates it, and says where there is none", async (t) => {
+test("swarm unlock-key: prints and rotates the key, and fails if autolock is off", async (t) => {
   const routes = {
     ...SHOWS_KEY,
     ...{ "GET /swarm": { json: LOCKING }, "POST /swarm/update": { json: undefined } },
@@ -150,7 +150,7 @@ test("swarm unlock-key: prints the key, rotates it, and says where there is none
   t.is(vain.code, 1);
 });
 
-test("swarm unlock: gives the key that is typed or piped in, where there is something to unlock", async (t) => {
+test("swarm unlock: sends the key from stdin, and fails unless the swarm is locked", async (t) => {
   const at = (state: string): Promise<Awaited<ReturnType<typeof skein>>> =>
     skein(["swarm", "unlock"], {
       input: `${KEY}\n`,
@@ -191,7 +191,7 @@ for (const [role, words] of [
   });
 }
 
-test("join: says how to get a token where none is given", async (t) => {
+test("join: without --token, the error explains how to get a token", async (t) => {
   const { code, stderr, daemon } = await skein(["join", "10.0.0.1:2377"]);
 
   t.is(code, 1);
@@ -209,7 +209,7 @@ test("join-token: prints the join command of the role", async (t) => {
   );
 });
 
-test("join-token: rotates with the swarm's own spec, and prints the token alone when quiet", async (t) => {
+test("join-token -q --rotate: keeps the swarm spec and prints only the token", async (t) => {
   const { code, stdout, daemon } = await skein(
     ["swarm", "join-token", "-q", "--rotate", "manager"],
     {
@@ -228,7 +228,7 @@ test("join-token: rotates with the swarm's own spec, and prints the token alone 
   });
 });
 
-test("join-token: refuses an unknown role without asking the daemon", async (t) => {
+test("join-token: rejects an unknown role without contacting the daemon", async (t) => {
   const { code, stderr, daemon } = await skein(["join-token", "boss"]);
 
   t.is(code, 1);
@@ -236,7 +236,7 @@ test("join-token: refuses an unknown role without asking the daemon", async (t) 
   t.deepEqual(daemon.calls, []);
 });
 
-test("leave: leaves, by force when asked", async (t) => {
+test("leave: sends the force parameter only with --force", async (t) => {
   const routes = { "POST /swarm/leave": { json: undefined } };
   const plain = await skein(["leave"], { routes });
   const forced = await skein(["leave", "-f"], { routes });
@@ -246,7 +246,7 @@ test("leave: leaves, by force when asked", async (t) => {
   t.deepEqual(forced.daemon.asked[0]?.query, { force: "1" });
 });
 
-test("leave: prints the daemon's reason and fails", async (t) => {
+test("leave: prints the daemon's error and exits with 1", async (t) => {
   const { code, stdout, stderr } = await skein(["leave"], {
     routes: { "POST /swarm/leave": { status: 503, message: "This node is not part of a swarm" } },
   });
@@ -256,7 +256,7 @@ test("leave: prints the daemon's reason and fails", async (t) => {
   t.is(stderr, "Error response from daemon: This node is not part of a swarm\n");
 });
 
-test("swarm update: containers of other nodes are forbidden by a label, and allowed without it", async (t) => {
+test("swarm update --remote-containers: off sets the label, and on removes it", async (t) => {
   const other = { team: "web" };
   const asked = async (setting: string, labels: object): Promise<unknown> => {
     const answer = { ...swarm, Spec: { ...swarm.Spec, Labels: labels } };
