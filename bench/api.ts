@@ -10,27 +10,27 @@ const CREATES_MS = 5_000;
 /** Real daemons are long-running, so both contenders warm up before the measurement. */
 const WARM_UP = { clients: 16, ms: 10_000 };
 const SERVICES = 1_000;
-const TASKS_EACH = 20;
+const TASKS_PER_SERVICE = 20;
 /** Requests per listing and round. The first `UNMEASURED` requests are warm-up. */
-const LISTS_EACH = 15;
+const LISTS_PER_ROUND = 15;
 const UNMEASURED = 5;
 const STREAM_BYTES = 2 ** 30;
 
-type Say = (text: string) => void;
+type Print = (text: string) => void;
 
 /** Compares the HTTP API with Docker's (three managers each) and measures the proxy overhead. */
-export async function benchApi(rounds: number, say: Say): Promise<unknown> {
+export async function benchApi(rounds: number, print: Print): Promise<unknown> {
   const results: Record<string, unknown> = {};
   for (const up of [upSkein, upDocker]) {
     const contender = await up();
-    say(`${contender.name}: up`);
+    print(`${contender.name}: up`);
     try {
       results[contender.name] = {
-        createsPerSecond: await creates(contender, say),
-        lists: await lists(contender, rounds, say),
+        createsPerSecond: await measureCreates(contender, print),
+        lists: await measureLists(contender, rounds, print),
       };
       if (contender.name === "skein")
-        results["passThrough"] = await passThrough(contender, rounds, say);
+        results["passThrough"] = await passThrough(contender, rounds, print);
     } finally {
       await contender.down();
     }
@@ -38,7 +38,7 @@ export async function benchApi(rounds: number, say: Say): Promise<unknown> {
   return results;
 }
 
-function ask(
+function send(
   agent: Agent,
   socketPath: string,
   method: string,
@@ -61,7 +61,10 @@ function ask(
   });
 }
 
-async function creates({ members, name }: Contender, say: Say): Promise<Record<string, number>> {
+async function measureCreates(
+  { members, name }: Contender,
+  print: Print,
+): Promise<Record<string, number>> {
   const socket = members[0]?.socket ?? "";
   const result: Record<string, number> = {};
   await createRate(socket, "warm", WARM_UP.clients, WARM_UP.ms);
@@ -69,7 +72,7 @@ async function creates({ members, name }: Contender, say: Say): Promise<Record<s
   for (const clients of CLIENTS) {
     const rate = await createRate(socket, `c${clients}`, clients, CREATES_MS);
     result[String(clients)] = rate;
-    say(`${name}: ${rate} creates a second with ${clients} clients`);
+    print(`${name}: ${rate} creates a second with ${clients} clients`);
   }
   await clear(socket);
   return result;
@@ -92,7 +95,7 @@ async function createRate(
         TaskTemplate: { ContainerSpec: { Image: IMAGE } },
         Mode: { Replicated: { Replicas: 0 } },
       };
-      const { status } = await ask(agent, socket, "POST", "/services/create", spec);
+      const { status } = await send(agent, socket, "POST", "/services/create", spec);
       if (status === 201) done++;
     }
   };
@@ -101,20 +104,24 @@ async function createRate(
   return Math.round((done * 1000) / (performance.now() - from));
 }
 
-function middle(times: readonly number[]): number {
+function exactMedian(times: readonly number[]): number {
   return times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? NaN;
 }
 
 /** Removes all services, so that each measurement starts from the same state. */
 async function clear(socket: string): Promise<void> {
   const agent = new Agent({ keepAlive: true, maxSockets: 32 });
-  const { text } = await ask(agent, socket, "GET", "/services");
+  const { text } = await send(agent, socket, "GET", "/services");
   const services = JSON.parse(text) as readonly { readonly ID: string }[];
-  await Promise.all(services.map(({ ID }) => ask(agent, socket, "DELETE", `/services/${ID}`)));
+  await Promise.all(services.map(({ ID }) => send(agent, socket, "DELETE", `/services/${ID}`)));
   agent.destroy();
 }
 
-async function lists({ members, name }: Contender, rounds: number, say: Say): Promise<unknown> {
+async function measureLists(
+  { members, name }: Contender,
+  rounds: number,
+  print: Print,
+): Promise<unknown> {
   const socket = members[0]?.socket ?? "";
   const agent = new Agent({ keepAlive: true, maxSockets: 16 });
   const spec = (at: number): object => ({
@@ -124,39 +131,39 @@ async function lists({ members, name }: Contender, rounds: number, say: Say): Pr
       ContainerSpec: { Image: IMAGE },
       Placement: { Constraints: ["node.labels.nowhere==here"] },
     },
-    Mode: { Replicated: { Replicas: TASKS_EACH } },
+    Mode: { Replicated: { Replicas: TASKS_PER_SERVICE } },
   });
   for (let at = 0; at < SERVICES; at += 16) {
     const numbers = Array.from({ length: Math.min(16, SERVICES - at) }, (_, each) => at + each);
     await Promise.all(
-      numbers.map((each) => ask(agent, socket, "POST", "/services/create", spec(each))),
+      numbers.map((each) => send(agent, socket, "POST", "/services/create", spec(each))),
     );
   }
   const taskCount = async (): Promise<number> =>
-    (JSON.parse((await ask(agent, socket, "GET", "/tasks")).text) as readonly unknown[]).length;
-  await timeUntil(async () => (await taskCount()) >= SERVICES * TASKS_EACH, 300_000);
-  say(`${name}: ${SERVICES} services, ${SERVICES * TASKS_EACH} tasks`);
+    (JSON.parse((await send(agent, socket, "GET", "/tasks")).text) as readonly unknown[]).length;
+  await timeUntil(async () => (await taskCount()) >= SERVICES * TASKS_PER_SERVICE, 300_000);
+  print(`${name}: ${SERVICES} services, ${SERVICES * TASKS_PER_SERVICE} tasks`);
   const oneService = encodeURIComponent(JSON.stringify({ service: ["list-7"] }));
   const measured: Record<string, number> = {};
-  for (const [what, path] of [
+  for (const [metric, path] of [
     ["serviceLsMs", "/services?status=true"],
     ["allTasksMs", "/tasks"],
     ["servicePsMs", `/tasks?filters=${oneService}`],
   ] as const) {
     const times: number[] = [];
-    for (let round = 0; round < LISTS_EACH * rounds; round++) {
+    for (let round = 0; round < LISTS_PER_ROUND * rounds; round++) {
       const from = performance.now();
-      await ask(agent, socket, "GET", path);
+      await send(agent, socket, "GET", path);
       if (round >= UNMEASURED) times.push(performance.now() - from);
     }
-    measured[what] = Number(middle(times).toFixed(2));
-    say(`${name}: ${what} ${measured[what]}`);
+    measured[metric] = Number(exactMedian(times).toFixed(2));
+    print(`${name}: ${metric} ${measured[metric]}`);
   }
   agent.destroy();
   return measured;
 }
 
-async function passThrough({ members }: Contender, rounds: number, say: Say): Promise<unknown> {
+async function passThrough({ members }: Contender, rounds: number, print: Print): Promise<unknown> {
   const [member] = members.slice(-1);
   if (!member) throw new Error("no member");
   const through = member.socket;
@@ -166,24 +173,24 @@ async function passThrough({ members }: Contender, rounds: number, say: Say): Pr
     const times: number[] = [];
     for (let round = 0; round < 300 * rounds; round++) {
       const from = performance.now();
-      await ask(agent, socket, "GET", "/v1.41/containers/json");
+      await send(agent, socket, "GET", "/v1.41/containers/json");
       times.push(performance.now() - from);
     }
     agent.destroy();
-    return middle(times);
+    return exactMedian(times);
   };
   const [directMs, throughMs] = [await latency(direct), await latency(through)];
   const agent = new Agent();
   const spec = { Image: IMAGE, Cmd: ["sleep", "1000"] };
-  const created = await ask(agent, direct, "POST", "/containers/create?name=bench", spec);
+  const created = await send(agent, direct, "POST", "/containers/create?name=bench", spec);
   const { Id } = JSON.parse(created.text) as { readonly Id: string };
-  await ask(agent, direct, "POST", `/containers/${Id}/start`);
+  await send(agent, direct, "POST", `/containers/${Id}/start`);
   const rates: Record<"direct" | "through", number[]> = { direct: [], through: [] };
   for (let round = 0; round < rounds; round++) {
     rates.direct.push(await streamRate(agent, direct, Id));
     rates.through.push(await streamRate(agent, through, Id));
   }
-  await ask(agent, direct, "DELETE", `/containers/${Id}?force=1`);
+  await send(agent, direct, "DELETE", `/containers/${Id}?force=1`);
   const result = {
     addedLatencyMs: Number((throughMs - directMs).toFixed(3)),
     directMs: Number(directMs.toFixed(3)),
@@ -192,14 +199,14 @@ async function passThrough({ members }: Contender, rounds: number, say: Say): Pr
       through: Math.round(median(rates.through)),
     },
   };
-  say(JSON.stringify(result));
+  print(JSON.stringify(result));
   return result;
 }
 
 /** Measures the throughput of exec output over an upgraded connection, in MB/s. */
 async function streamRate(agent: Agent, socketPath: string, container: string): Promise<number> {
   const megabytes = STREAM_BYTES / 2 ** 20;
-  const exec = await ask(agent, socketPath, "POST", `/containers/${container}/exec`, {
+  const exec = await send(agent, socketPath, "POST", `/containers/${container}/exec`, {
     AttachStdout: true,
     Cmd: ["dd", "if=/dev/zero", "bs=1M", `count=${megabytes}`],
   });

@@ -16,9 +16,12 @@ interface Times {
 }
 
 /** Times deploying 40 replicas and scaling to 80 on five real engines, until all tasks run. */
-export async function benchConverge(rounds: number, say: (text: string) => void): Promise<unknown> {
-  const docker = await measure(upDocker, rounds, say);
-  const skein = await measure(upSkein, rounds, say);
+export async function benchConverge(
+  rounds: number,
+  print: (text: string) => void,
+): Promise<unknown> {
+  const docker = await measure(upDocker, rounds, print);
+  const skein = await measure(upSkein, rounds, print);
   return {
     bench: "converge",
     hosts: 5,
@@ -31,7 +34,7 @@ export async function benchConverge(rounds: number, say: (text: string) => void)
 async function measure(
   up: () => Promise<Contender>,
   rounds: number,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<Times> {
   const contender = await up();
   const times: Times = { create40: [], scaleTo80: [] };
@@ -49,7 +52,7 @@ async function measure(
       await timeUntil(() => tryScale(socket, name, 80), 20_000);
       await timeUntil(running(80), 120_000);
       times.scaleTo80.push(performance.now() - scale);
-      say(
+      print(
         `${contender.name}: create 40 in ${Math.round(times.create40.at(-1) ?? 0)} ms, to 80 in ${Math.round(times.scaleTo80.at(-1) ?? 0)} ms`,
       );
       await removeService(socket, name);

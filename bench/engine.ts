@@ -15,7 +15,7 @@ import { until } from "../test/e2e/rig/shell.ts";
 //
 //   npm run build && node build/bench/engine.js [containers] [rounds]
 
-interface Measured {
+interface Timings {
   readonly upMs: number;
   readonly downMs: number;
 }
@@ -23,7 +23,7 @@ interface Measured {
 const NEVER = new AbortController().signal;
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
-async function ours(host: Host, count: number): Promise<Measured> {
+async function measureSkein(host: Host, count: number): Promise<Timings> {
   const connection = {
     ...{ socketPath: host.socketPath, owner: "bench" },
     memoryDirectory: "/dev/shm/skein-bench",
@@ -31,8 +31,8 @@ async function ours(host: Host, count: number): Promise<Measured> {
   const engine = new DockerEngine({ ...connection, clock: realClock, log: silent });
   const spec = { image: IMAGE, args: ["sleep", "1000"], stopGracePeriod: durationOf(0) };
   const tasks = Array.from({ length: count }, () => engineTask(spec));
-  const upMs = await timed(() => together(tasks, (task) => bringUp(engine, task)));
-  const downMs = await timed(() => together(tasks, ({ id }) => engine.remove(id, NEVER)));
+  const upMs = await timed(() => forAllTasks(tasks, (task) => bringUp(engine, task)));
+  const downMs = await timed(() => forAllTasks(tasks, ({ id }) => engine.remove(id, NEVER)));
   await engine.close();
   return { upMs, downMs };
 }
@@ -42,7 +42,7 @@ async function bringUp(engine: DockerEngine, task: Task): Promise<void> {
   await engine.start(task, NEVER);
 }
 
-async function together(
+async function forAllTasks(
   tasks: readonly Task[],
   each: (task: Task) => Promise<void>,
 ): Promise<void> {
@@ -50,14 +50,14 @@ async function together(
 }
 
 /** Runs the containers as a Docker service. The orchestration overhead is negligible. */
-async function docker(host: Host, count: number): Promise<Measured> {
+async function measureDocker(host: Host, count: number): Promise<Timings> {
   const options = ["--detach", "--no-resolve-image", "--stop-grace-period", "0s", "--name", "peer"];
   const containers = async (all: "--all" | "--no-trunc"): Promise<number> => {
     const label = "label=com.docker.swarm.service.name=peer";
     return (await host.docker("ps", "--quiet", all, "--filter", label)).split("\n").filter(Boolean)
       .length;
   };
-  const patience = { withinMs: 300_000, everyMs: 50 };
+  const waitOptions = { withinMs: 300_000, everyMs: 50 };
   const upMs = await timed(async () => {
     await host.docker(
       "service",
@@ -69,11 +69,11 @@ async function docker(host: Host, count: number): Promise<Measured> {
       "sleep",
       "1000",
     );
-    await until("all run", async () => (await containers("--no-trunc")) === count, patience);
+    await until("all run", async () => (await containers("--no-trunc")) === count, waitOptions);
   });
   const downMs = await timed(async () => {
     await host.docker("service", "rm", "peer");
-    await until("all are gone", async () => (await containers("--all")) === 0, patience);
+    await until("all are gone", async () => (await containers("--all")) === 0, waitOptions);
   });
   return { upMs, downMs };
 }
@@ -85,7 +85,7 @@ async function timed(work: () => Promise<void>): Promise<number> {
 }
 
 /** Returns the run with the median `upMs`. */
-function median(measured: readonly Measured[]): Measured | undefined {
+function median(measured: readonly Timings[]): Timings | undefined {
   return measured.toSorted((a, b) => a.upMs - b.upMs)[Math.floor(measured.length / 2)];
 }
 
@@ -96,12 +96,12 @@ const rounds = Number(process.argv[3] ?? 3);
 await using rig = await Rig.up({ hosts: 1 });
 const host = rig.host(1);
 await host.docker("swarm", "init", "--advertise-addr", host.address);
-await ours(host, 4); // Warm-up: an engine's first containers are slower.
+await measureSkein(host, 4); // Warm-up: an engine's first containers are slower.
 
-const results = { skein: [] as Measured[], docker: [] as Measured[] };
+const results = { skein: [] as Timings[], docker: [] as Timings[] };
 for (let round = 0; round < rounds; round++) {
-  results.skein.push(await ours(host, containers));
-  results.docker.push(await docker(host, containers));
+  results.skein.push(await measureSkein(host, containers));
+  results.docker.push(await measureDocker(host, containers));
 }
 const [skein, peer] = [median(results.skein), median(results.docker)];
 console.log(

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { IMAGE } from "../test/e2e/rig/engine-image.ts";
 import { createService, runningTasks, timeUntil, tryScale } from "./swarm/api.ts";
 import {
-  anyAnswer,
+  listNodes,
   leaderOf,
   managersWithout,
   untilReady,
@@ -24,9 +24,12 @@ const REPLICAS = 20;
  * Times recovery after kill -9: of the leader, until the next write succeeds, and of a worker,
  * until all replicas run again. Also checks Skein for flapping under CPU overload.
  */
-export async function benchFailover(rounds: number, say: (text: string) => void): Promise<unknown> {
-  const docker = await measure(upDocker, rounds, say);
-  const skein = await measure(upSkein, rounds, say, underLoad);
+export async function benchFailover(
+  rounds: number,
+  print: (text: string) => void,
+): Promise<unknown> {
+  const docker = await measure(upDocker, rounds, print);
+  const skein = await measure(upSkein, rounds, print, underLoad);
   return {
     bench: "failover",
     hosts: 5,
@@ -40,29 +43,29 @@ export async function benchFailover(rounds: number, say: (text: string) => void)
 async function measure(
   up: () => Promise<Contender>,
   rounds: number,
-  say: (text: string) => void,
-  after?: (contender: Contender, say: (text: string) => void) => Promise<unknown>,
+  print: (text: string) => void,
+  after?: (contender: Contender, print: (text: string) => void) => Promise<unknown>,
 ): Promise<Times & { readonly extra: unknown }> {
   const contender = await up();
   const times: Times = { leaderKilled: [], workerKilled: [] };
   try {
     const { members } = contender;
     await createService(members[0]?.socket ?? "", SERVICE, IMAGE, REPLICAS);
-    await allRun(contender, REPLICAS);
+    await waitForReplicas(contender, REPLICAS);
     let replicas = REPLICAS;
     for (let round = 0; round < rounds; round++) {
       replicas = round % 2 === 0 ? REPLICAS + 1 : REPLICAS;
       times.leaderKilled.push(await killLeader(contender, replicas));
-      say(
+      print(
         `${contender.name}: leader killed, next write after ${Math.round(times.leaderKilled.at(-1) ?? 0)} ms`,
       );
-      await allRun(contender, replicas);
+      await waitForReplicas(contender, replicas);
       times.workerKilled.push(await killWorker(contender, replicas));
-      say(
+      print(
         `${contender.name}: worker killed, all run after ${Math.round(times.workerKilled.at(-1) ?? 0)} ms`,
       );
     }
-    return { ...times, extra: await after?.(contender, say) };
+    return { ...times, extra: await after?.(contender, print) };
   } finally {
     await contender.down();
   }
@@ -89,7 +92,7 @@ async function killWorker({ members }: Contender, replicas: number): Promise<num
   if (!worker) throw new Error("no worker");
   const killed = worker.kill();
   const ms = await timeUntil(async () => {
-    const nodes = await anyAnswer(members);
+    const nodes = await listNodes(members);
     const state = nodes?.find(({ Description }) => Description.Hostname === worker.host)?.Status
       .State;
     return state === "down" && (await runningTasks(members[0]?.socket ?? "", SERVICE)) === replicas;
@@ -100,7 +103,7 @@ async function killWorker({ members }: Contender, replicas: number): Promise<num
   return ms;
 }
 
-async function allRun({ members }: Contender, count: number): Promise<void> {
+async function waitForReplicas({ members }: Contender, count: number): Promise<void> {
   await timeUntil(
     async () => (await runningTasks(members[0]?.socket ?? "", SERVICE)) === count,
     120_000,
@@ -113,19 +116,19 @@ const BURNERS = 4;
 /**
  * Overloads the CPU for a minute. No node should be marked down, and the leader should not change.
  */
-async function underLoad({ members }: Contender, say: (text: string) => void): Promise<unknown> {
+async function underLoad({ members }: Contender, print: (text: string) => void): Promise<unknown> {
   const burners: ChildProcess[] = Array.from({ length: BURNERS }, () =>
     spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }),
   );
-  let looks = 0;
+  let polls = 0;
   let notReady = 0;
   const leaders: string[] = [];
   try {
     const from = performance.now();
     while (performance.now() - from < LOAD_MS) {
-      const nodes = await anyAnswer(members);
+      const nodes = await listNodes(members);
       if (nodes) {
-        looks++;
+        polls++;
         notReady += nodes.filter(({ Status }) => Status.State !== "ready").length;
         const leader = nodes.find((node) => node.ManagerStatus?.Leader === true)?.Description
           .Hostname;
@@ -136,13 +139,13 @@ async function underLoad({ members }: Contender, say: (text: string) => void): P
   } finally {
     for (const burner of burners) burner.kill("SIGKILL");
   }
-  say(
+  print(
     `skein under load: ${leaders.length - 1} changes of leader, ${notReady} sightings of a node not ready`,
   );
   return {
     seconds: LOAD_MS / 1000,
     busyPrograms: BURNERS,
-    looks,
+    looks: polls,
     leaderChanges: leaders.length - 1,
     nodesSeenNotReady: notReady,
   };

@@ -7,17 +7,17 @@ const MEASURE_MS = 30_000;
 const TICKS_PER_SECOND = 100;
 
 /** Measures the memory and CPU use of an idle manager and an idle worker. */
-export async function benchIdle(_rounds: number, say: (text: string) => void): Promise<unknown> {
+export async function benchIdle(_rounds: number, print: (text: string) => void): Promise<unknown> {
   return {
     bench: "idle",
-    docker: await measure(upDocker, say),
-    skein: await measure(upSkein, say),
+    docker: await measure(upDocker, print),
+    skein: await measure(upSkein, print),
   };
 }
 
 async function measure(
   up: () => Promise<Contender>,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<unknown> {
   const contender = await up();
   try {
@@ -25,7 +25,7 @@ async function measure(
     const [manager, worker] = [contender.members[1], contender.members[4]];
     if (!manager || !worker) throw new Error("no members");
     const costs = await Promise.all([cost(manager), cost(worker)]);
-    say(`${contender.name}: ${JSON.stringify(costs)}`);
+    print(`${contender.name}: ${JSON.stringify(costs)}`);
     return { manager: costs[0], worker: costs[1] };
   } finally {
     await contender.down();

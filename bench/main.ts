@@ -8,7 +8,7 @@ import { benchOrchestrate } from "./orchestrate.ts";
 import { benchRaft, benchRaftSoak } from "./raft.ts";
 import { benchScheduler } from "./scheduler.ts";
 
-type Bench = (rounds: number, say: (text: string) => void) => Promise<unknown>;
+type Bench = (rounds: number, print: (text: string) => void) => Promise<unknown>;
 const BENCHES: Readonly<Record<string, Bench>> = {
   api: benchApi,
   converge: benchConverge,

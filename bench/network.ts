@@ -13,15 +13,15 @@ const BULK_PORT = 9000;
 /** Differs from HTTP_PORT, so that the mesh does not capture traffic to the host's own server. */
 const PUBLISHED = 8000;
 const PROGRAMS = resolve("build/bench/network");
-const FOR_MS = 3_000;
+const DURATION_MS = 3_000;
 const SERVER = ["/node/node", "/programs/server.js"];
-const ANSWER_ROUNDS = 5;
+const RESPONSE_ROUNDS = 5;
 
-type Say = (text: string) => void;
+type Print = (text: string) => void;
 /**
  * Source and destination of traffic. With `pid`, the source is that process's network namespace.
  */
-interface Way {
+interface TrafficPath {
   readonly from: Host;
   readonly pid?: number | undefined;
   readonly to: string;
@@ -32,15 +32,15 @@ interface Way {
  * Compares connection rates through virtual IPs and the mesh with direct connections to a task or
  * host. Also compares overlay throughput with Docker's.
  */
-export async function benchNetwork(rounds: number, say: Say): Promise<unknown> {
-  const ours = await measureSkein(rounds, say);
-  const docker = await measureDocker(rounds, say).catch((error: unknown) => String(error));
-  const megabits = ours.throughput;
+export async function benchNetwork(rounds: number, print: Print): Promise<unknown> {
+  const skein = await measureSkein(rounds, print);
+  const docker = await measureDocker(rounds, print).catch((error: unknown) => String(error));
+  const megabits = skein.throughput;
   return {
     bench: "network",
     rounds,
-    requests: ours.requests,
-    ofDirect: ours.ofDirect,
+    requests: skein.requests,
+    ofDirect: skein.ofDirect,
     throughput: {
       directMegabits: median(megabits.direct),
       skeinMegabits: median(megabits.overlay),
@@ -57,11 +57,11 @@ export async function benchNetwork(rounds: number, say: Say): Promise<unknown> {
             ),
           }),
     },
-    runningToAnsweringMs: { median: median(ours.answeringMs), runs: ours.answeringMs },
+    runningToAnsweringMs: { median: median(skein.answeringMs), runs: skein.answeringMs },
   };
 }
 
-interface Ours {
+interface SkeinResults {
   readonly requests: Readonly<Record<string, unknown>>;
   readonly ofDirect: Readonly<Record<string, number>>;
   readonly throughput: Megabits;
@@ -73,7 +73,7 @@ interface Megabits {
   readonly overlay: number[];
 }
 
-async function measureSkein(rounds: number, say: Say): Promise<Ours> {
+async function measureSkein(rounds: number, print: Print): Promise<SkeinResults> {
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 3 });
   const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
   await first.must("network", "create", "backend");
@@ -90,33 +90,37 @@ async function measureSkein(rounds: number, say: Say): Promise<Ours> {
   const virtual = await virtualAddress(first.socket, task);
   await serveOn(second.host);
 
-  const ways: Readonly<Record<string, Way>> = {
+  const paths: Readonly<Record<string, TrafficPath>> = {
     direct: { from: first.host, to: second.host.address, port: HTTP_PORT },
     task: { from: first.host, pid, to: task, port: HTTP_PORT },
     virtual: { from: first.host, pid, to: virtual, port: HTTP_PORT },
     mesh: { from: first.host, to: first.host.address, port: PUBLISHED },
   };
-  const found: Record<string, Requests[]> = {};
+  const results: Record<string, Requests[]> = {};
   const throughput: Megabits = { direct: [], overlay: [] };
   for (let round = 0; round < rounds; round++) {
-    for (const [name, way] of Object.entries(ways)) {
-      const got = await client<Requests>("requests", way);
-      (found[name] ??= []).push(got);
-      say(`${name}: ${got.perSecond}/s, median ${got.medianMs} ms, ${got.failures} failed`);
+    for (const [name, path] of Object.entries(paths)) {
+      const result = await client<Requests>("requests", path);
+      (results[name] ??= []).push(result);
+      print(
+        `${name}: ${result.perSecond}/s, median ${result.medianMs} ms, ${result.failures} failed`,
+      );
     }
-    for (const [name, way] of [
-      ["direct", ways["direct"]!],
-      ["overlay", ways["task"]!],
+    for (const [name, path] of [
+      ["direct", paths["direct"]!],
+      ["overlay", paths["task"]!],
     ] as const) {
-      const got = await client<Bulk>("bulk", { ...way, port: BULK_PORT });
-      throughput[name].push(got.megabitsPerSecond);
-      say(`skein, ${name}: ${got.megabitsPerSecond} Mbit/s`);
+      const result = await client<Bulk>("bulk", { ...path, port: BULK_PORT });
+      throughput[name].push(result.megabitsPerSecond);
+      print(`skein, ${name}: ${result.megabitsPerSecond} Mbit/s`);
     }
   }
-  const perSecond = (name: string): number[] => found[name]?.map((each) => each.perSecond) ?? [];
-  const answeringMs = await timeAnswering(cluster, say);
+  const perSecond = (name: string): number[] => results[name]?.map((each) => each.perSecond) ?? [];
+  const answeringMs = await timeFirstResponse(cluster, print);
   return {
-    requests: Object.fromEntries(Object.entries(found).map(([name, all]) => [name, middle(all)])),
+    requests: Object.fromEntries(
+      Object.entries(results).map(([name, all]) => [name, medianRun(all)]),
+    ),
     ofDirect: Object.fromEntries(
       ["task", "virtual", "mesh"].map((name) => [
         name,
@@ -129,7 +133,7 @@ async function measureSkein(rounds: number, say: Say): Promise<Ours> {
 }
 
 /** Measures Docker's overlay using container addresses, which does not require ip_vs. */
-async function measureDocker(rounds: number, say: Say): Promise<Megabits> {
+async function measureDocker(rounds: number, print: Print): Promise<Megabits> {
   await using rig = await Rig.up({ hosts: 2 });
   const [first, second] = [rig.host(1), rig.host(2)];
   await first.docker("swarm", "init", "--advertise-addr", first.address);
@@ -149,29 +153,29 @@ async function measureDocker(rounds: number, say: Say): Promise<Megabits> {
   await serveOn(second);
   const throughput: Megabits = { direct: [], overlay: [] };
   for (let round = 0; round < rounds; round++) {
-    for (const [name, way] of [
+    for (const [name, path] of [
       ["direct", { from: first, to: second.address, port: BULK_PORT }],
       ["overlay", { from: first, pid, to: task, port: BULK_PORT }],
     ] as const) {
-      const got = await client<Bulk>("bulk", way);
-      throughput[name].push(got.megabitsPerSecond);
-      say(`docker, ${name}: ${got.megabitsPerSecond} Mbit/s`);
+      const result = await client<Bulk>("bulk", path);
+      throughput[name].push(result.megabitsPerSecond);
+      print(`docker, ${name}: ${result.megabitsPerSecond} Mbit/s`);
     }
   }
   return throughput;
 }
 
 /** Times the delay from a task being reported as running until its port responds on every host. */
-async function timeAnswering(cluster: Cluster, say: Say): Promise<number[]> {
+async function timeFirstResponse(cluster: Cluster, print: Print): Promise<number[]> {
   const first = cluster.daemon(1);
   const times: number[] = [];
-  for (let round = 0; round < ANSWER_ROUNDS; round++) {
+  for (let round = 0; round < RESPONSE_ROUNDS; round++) {
     await first.must("service", "scale", "--detach", "web=0");
     await until("nobody serves", async () => (await cluster.wanted(first, "web"))?.length === 0);
-    await until("the port is closed", async () => !(await answers(first.host.address)));
+    await until("the port is closed", async () => !(await isResponding(first.host.address)));
     await first.must("service", "scale", "--detach", "web=1");
     const each = cluster.daemons.map(async ({ host }) => {
-      await until("it answers", () => answers(host.address), { everyMs: 5 });
+      await until("it answers", () => isResponding(host.address), { everyMs: 5 });
       return Date.now();
     });
     const answeredMs = Math.max(...(await Promise.all(each)));
@@ -180,12 +184,12 @@ async function timeAnswering(cluster: Cluster, say: Say): Promise<number[]> {
     // The API returns Timestamp, but the test type omits it.
     const { Timestamp } = task?.Status as unknown as { Timestamp: string };
     times.push(answeredMs - Date.parse(Timestamp));
-    say(`answers on all nodes ${times.at(-1)} ms after it runs`);
+    print(`answers on all nodes ${times.at(-1)} ms after it runs`);
   }
   return times;
 }
 
-async function answers(host: string): Promise<boolean> {
+async function isResponding(host: string): Promise<boolean> {
   try {
     const signal = AbortSignal.timeout(300);
     return (await fetch(`http://${host}:${PUBLISHED}/`, { signal })).ok;
@@ -199,14 +203,17 @@ async function serveOn(host: Host): Promise<void> {
   await host.spawn([process.execPath, `${PROGRAMS}/server.js`]);
 }
 
-async function client<T>(mode: "requests" | "bulk", { from, pid, to, port }: Way): Promise<T> {
+async function client<T>(
+  mode: "requests" | "bulk",
+  { from, pid, to, port }: TrafficPath,
+): Promise<T> {
   const program = [process.execPath, `${PROGRAMS}/client.js`, mode, to, String(port)];
-  const argv = [...program, String(FOR_MS)];
-  const said =
+  const argv = [...program, String(DURATION_MS)];
+  const output =
     pid === undefined
       ? await from.exec(argv)
       : await run(["nsenter", `--net=/proc/${pid}/ns/net`, ...argv]);
-  return JSON.parse(said) as T;
+  return JSON.parse(output) as T;
 }
 
 async function containerOf(host: Host, service: string): Promise<string> {
@@ -228,19 +235,19 @@ async function addressIn(host: Host, service: string): Promise<string> {
 async function virtualAddress(socket: string, task: string): Promise<string> {
   const format = "{{range .Endpoint.VirtualIPs}}{{.Addr}} {{end}}";
   const inspect = ["service", "inspect", "--format", format, "web"];
-  const said = await run(["docker", "--host", `unix://${socket}`, ...inspect]);
+  const output = await run(["docker", "--host", `unix://${socket}`, ...inspect]);
   const prefix = task.slice(0, task.lastIndexOf(".") + 1);
-  const found = said.split(" ").find((each) => each.startsWith(prefix));
-  return found?.split("/")[0] ?? "";
+  const results = output.split(" ").find((each) => each.startsWith(prefix));
+  return results?.split("/")[0] ?? "";
 }
 
-function middle(all: readonly Requests[]): Requests | undefined {
+function medianRun(all: readonly Requests[]): Requests | undefined {
   const sorted = all.toSorted((left, right) => left.perSecond - right.perSecond);
   return sorted[sorted.length >> 1];
 }
 
 /** Median of the per-round ratios, so that background load affects both sides equally. */
-function ratio(these: readonly number[], those: readonly number[]): number {
-  const each = these.map((value, at) => value / (those[at] ?? value)).sort((a, b) => a - b);
+function ratio(values: readonly number[], baseline: readonly number[]): number {
+  const each = values.map((value, at) => value / (baseline[at] ?? value)).sort((a, b) => a - b);
   return Number((each[each.length >> 1] ?? 0).toFixed(2));
 }

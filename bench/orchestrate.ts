@@ -38,14 +38,14 @@ const SIZES = [1000, 10_000];
 
 export async function benchOrchestrate(
   rounds: number,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<readonly unknown[]> {
   const results: unknown[] = [];
   for (const replicas of SIZES) {
-    const times: Figures[] = [];
+    const times: Timings[] = [];
     for (let at = 0; at < rounds; at++) {
       times.push(await measure(replicas));
-      say(JSON.stringify({ replicas, ...times.at(-1) }));
+      print(JSON.stringify({ replicas, ...times.at(-1) }));
     }
     times.sort((left, right) => left.allMs - right.allMs);
     const swarmkitMs = SWARMKIT[replicas];
@@ -54,7 +54,7 @@ export async function benchOrchestrate(
   return results;
 }
 
-interface Figures {
+interface Timings {
   readonly firstMs: number;
   readonly allMs: number;
   /** CPU time of all three managers. Unlike wall time, it is insensitive to machine load. */
@@ -64,20 +64,20 @@ interface Figures {
   readonly p99LoopDelayMs: number;
 }
 
-async function measure(replicas: number): Promise<Figures> {
+async function measure(replicas: number): Promise<Timings> {
   const directory = await mkdtemp(join(tmpdir(), "skein-bench-orchestrate-"));
-  const life = new AbortController();
-  const { store, ended } = await formManagers(3, directory, life.signal);
-  const reign = new AbortController();
+  const managersLifetime = new AbortController();
+  const { store, ended } = await formManagers(3, directory, managersLifetime.signal);
+  const leadership = new AbortController();
   const deps = { store, clock: realClock, entropy: realEntropy, log: silent };
-  const leading = runLeader(deps, reign.signal);
+  const leading = runLeader(deps, leadership.signal);
   try {
     await prepare(store);
     return await deploy(store, replicas);
   } finally {
-    reign.abort();
+    leadership.abort();
     await leading;
-    life.abort();
+    managersLifetime.abort();
     await ended;
     await rm(directory, { recursive: true });
   }
@@ -103,7 +103,7 @@ async function prepare(store: ReplicatedStore): Promise<void> {
   });
 }
 
-async function deploy(store: ReplicatedStore, replicas: number): Promise<Figures> {
+async function deploy(store: ReplicatedStore, replicas: number): Promise<Timings> {
   const loopDelay = monitorEventLoopDelay({ resolution: 1 });
   loopDelay.enable();
   const startMs = performance.now();

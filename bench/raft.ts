@@ -4,13 +4,13 @@ import type { commands as clientCommands } from "./raft/client.ts";
 import { RaftProcesses } from "./raft/cluster.ts";
 import { EtcdProcesses, hasEtcd } from "./raft/etcd.ts";
 import { measureFailover } from "./raft/failover.ts";
-import { CONCURRENCY, median, sleep, type Figure } from "./raft/load.ts";
+import { CONCURRENCY, median, sleep, type LoadResult } from "./raft/load.ts";
 import { RawProcesses } from "./raft/raw.ts";
 
-type Say = (text: string) => void;
+type Print = (text: string) => void;
 
 /** Results of each round, keyed by the number of requests in flight. */
-type Series = Map<number, Figure[]>;
+type Series = Map<number, LoadResult[]>;
 
 const TIMES = { warmUpMs: 1000, measureMs: 3000 };
 /** Lets V8 optimize the hot paths, as it would in a long-running daemon. */
@@ -21,35 +21,35 @@ const MILLION = 1_000_000;
  * Three processes with TLS over loopback, synced logs and 256-byte values. Measures throughput
  * `rounds` times and failover ten times as often.
  */
-export async function benchRaft(rounds: number, say: Say): Promise<unknown> {
-  const throughput = await measureThroughput(rounds, say);
+export async function benchRaft(rounds: number, print: Print): Promise<unknown> {
+  const throughput = await measureThroughput(rounds, print);
   return {
     bench: "raft",
     ...throughput,
-    failover: await measureFailover(10 * rounds, say),
-    catchUp: await measureCatchingUp(rounds, say),
+    failover: await measureFailover(10 * rounds, print),
+    catchUp: await measureCatchingUp(rounds, print),
   };
 }
 
-async function measureCatchingUp(rounds: number, say: Say): Promise<object> {
+async function measureCatchingUp(rounds: number, print: Print): Promise<object> {
   const [log, snapshot]: [CatchUp[], CatchUp[]] = [[], []];
   for (let round = 0; round < rounds; round++) {
-    log.push(await measureCatchUp("log", say));
-    snapshot.push(await measureCatchUp("snapshot", say));
+    log.push(await measureCatchUp("log", print));
+    snapshot.push(await measureCatchUp("snapshot", print));
   }
-  const summed = (runs: readonly CatchUp[]): object => ({
+  const summarize = (runs: readonly CatchUp[]): object => ({
     kept: median(runs.map(({ kept }) => kept)),
     runs,
   });
-  return { log: summed(log), snapshot: summed(snapshot) };
+  return { log: summarize(log), snapshot: summarize(snapshot) };
 }
 
 /** Interleaves Raft, the no-Raft baseline and etcd, so that machine noise affects all equally. */
-async function measureThroughput(rounds: number, say: Say): Promise<object> {
+async function measureThroughput(rounds: number, print: Print): Promise<object> {
   const raw = await RawProcesses.form();
   const cluster = await RaftProcesses.form();
   const etcd = hasEtcd() ? await EtcdProcesses.form() : undefined;
-  if (!etcd) say("etcd is not installed (Debian: etcd-server): no ratios");
+  if (!etcd) print("etcd is not installed (Debian: etcd-server): no ratios");
   const client = new Child<typeof clientCommands>("client.js");
   try {
     const all = new Map<string, Series>();
@@ -59,30 +59,30 @@ async function measureThroughput(rounds: number, say: Say): Promise<object> {
       address: cluster.member(leader).address,
       credentials: cluster.credentials[leader],
     };
-    await raw.leader.ask("load", WARM_UP);
-    await member.ask("load", WARM_UP);
-    await client.ask("load", { ...WARM_UP, ...ours });
+    await raw.leader.call("load", WARM_UP);
+    await member.call("load", WARM_UP);
+    await client.call("load", { ...WARM_UP, ...ours });
     for (let round = 0; round < rounds; round++) {
       for (const inFlight of CONCURRENCY) {
         const options = { inFlight, ...TIMES };
-        const note = (what: string, figure: Figure): void => {
-          const series: Series = all.get(what) ?? new Map<number, Figure[]>();
-          all.set(what, series.set(inFlight, [...(series.get(inFlight) ?? []), figure]));
-          say(`${what} ${JSON.stringify(figure)}`);
+        const record = (metric: string, figure: LoadResult): void => {
+          const series: Series = all.get(metric) ?? new Map<number, LoadResult[]>();
+          all.set(metric, series.set(inFlight, [...(series.get(inFlight) ?? []), figure]));
+          print(`${metric} ${JSON.stringify(figure)}`);
         };
-        note("disk", await raw.leader.ask("disk", options));
+        record("disk", await raw.leader.call("disk", options));
         await raw.useDisk(false);
-        note("transport", await raw.leader.ask("load", options));
+        record("transport", await raw.leader.call("load", options));
         await raw.useDisk(true);
-        note("joined", await raw.leader.ask("load", options));
-        note("raft", await member.ask("load", options));
-        note("raftGrpc", await client.ask("load", { ...options, ...ours }));
+        record("joined", await raw.leader.call("load", options));
+        record("raft", await member.call("load", options));
+        record("raftGrpc", await client.call("load", { ...options, ...ours }));
         if (!etcd) continue;
         const theirs = { address: etcd.leaderAddress, credentials: undefined };
-        note("etcdGrpc", await client.ask("load", { ...options, ...theirs }));
+        record("etcdGrpc", await client.call("load", { ...options, ...theirs }));
       }
     }
-    await member.ask("propose", { count: MILLION, inFlight: 512 });
+    await member.call("propose", { count: MILLION, inFlight: 512 });
     return { leaderMbAfterAMillion: residentMb(member.pid), ...summary(all) };
   } finally {
     await client.kill();
@@ -94,9 +94,9 @@ async function measureThroughput(rounds: number, say: Say): Promise<object> {
 
 /** Computes medians across rounds, and the medians of per-round ratios. */
 function summary(all: ReadonlyMap<string, Series>): object {
-  const figures: Record<string, Figure[]> = {};
-  for (const [what, series] of all) {
-    figures[what] = [...series].map(([inFlight, rounds]) => ({
+  const figures: Record<string, LoadResult[]> = {};
+  for (const [metric, series] of all) {
+    figures[metric] = [...series].map(([inFlight, rounds]) => ({
       inFlight,
       perSecond: median(rounds.map(({ perSecond }) => perSecond)),
       p50Ms: median(rounds.map(({ p50Ms }) => p50Ms)),
@@ -125,22 +125,22 @@ const SOAK_MS = 15 * 60_000;
 const SAMPLE_MS = 15_000;
 
 /** Runs 15 minutes of load to detect memory growth and spurious elections. */
-export async function benchRaftSoak(_rounds: number, say: Say): Promise<unknown> {
+export async function benchRaftSoak(_rounds: number, print: Print): Promise<unknown> {
   const cluster = await RaftProcesses.form();
   try {
     const leader = await cluster.leader();
     const member = cluster.child(leader);
-    const before = await member.ask("status", undefined);
-    const driving = member.ask("drive", { inFlight: 128 });
+    const before = await member.call("status", undefined);
+    const driving = member.call("drive", { inFlight: 128 });
     const residentMbs: number[] = [];
     for (let ms = 0; ms < SOAK_MS; ms += SAMPLE_MS) {
       await sleep(SAMPLE_MS);
       residentMbs.push(residentMb(member.pid));
-      say(`${(ms + SAMPLE_MS) / 1000} s: ${residentMbs.at(-1) ?? 0} MB`);
+      print(`${(ms + SAMPLE_MS) / 1000} s: ${residentMbs.at(-1) ?? 0} MB`);
     }
-    await member.ask("stopDriving", undefined);
+    await member.call("stopDriving", undefined);
     const proposals = (await driving).reduce((sum, count) => sum + count, 0);
-    const after = await member.ask("status", undefined);
+    const after = await member.call("status", undefined);
     return { bench: "raft-soak", proposals, elections: after.term - before.term, residentMbs };
   } finally {
     await cluster.end();

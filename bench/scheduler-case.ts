@@ -31,11 +31,11 @@ import type { SchedulerCase } from "./scheduler.ts";
 stopFreezing(); // The daemon does not freeze objects either.
 
 /** One case of the scheduler's benchmark: `scheduler-case CASE ROUNDS`, JSON out. */
-const one = JSON.parse(process.argv[2] ?? "{}") as SchedulerCase; // Written by bench/scheduler.ts.
+const benchCase = JSON.parse(process.argv[2] ?? "{}") as SchedulerCase; // Written by bench/scheduler.ts.
 const rounds = Number(process.argv[3] ?? 1);
 
 function nodes(): readonly Node[] {
-  return Array.from({ length: one.nodes }, (_, at) =>
+  return Array.from({ length: benchCase.nodes }, (_, at) =>
     makeNode({
       id: `n${at}`,
       spec: makeNodeSpec({
@@ -51,10 +51,10 @@ function nodes(): readonly Node[] {
   );
 }
 
-const keys = one.nested ? ["node.labels.az", "node.labels.rack"] : [];
+const keys = benchCase.nested ? ["node.labels.az", "node.labels.rack"] : [];
 const spec = makeTaskSpec({
   placement: makePlacement({
-    constraints: one.constrained ? ["node.labels.disk==ssd"] : [],
+    constraints: benchCase.constrained ? ["node.labels.disk==ssd"] : [],
     preferences: keys.map((spreadDescriptor) =>
       makePlacementPreference({ spread: makeSpreadOver({ spreadDescriptor }) }),
     ),
@@ -69,7 +69,7 @@ const version = makeVersion({ index: 1 });
 function task(at: number): Task {
   return makeTask({
     id: `t${at}`,
-    serviceId: `s${at % (one.services ?? 1)}`,
+    serviceId: `s${at % (benchCase.services ?? 1)}`,
     specVersion: version,
     slot: at + 1,
     desiredState: TaskState.RUNNING,
@@ -97,7 +97,7 @@ function decide(): {
 } {
   const scheduler = new Scheduler();
   for (const node of nodes()) scheduler.putNode(node);
-  const tasks = Array.from({ length: one.tasks }, (_, at) => task(at));
+  const tasks = Array.from({ length: benchCase.tasks }, (_, at) => task(at));
   const before = heapBytes();
   for (const each of tasks) scheduler.putTask(each, 0);
   const cpuBefore = process.cpuUsage();
@@ -105,11 +105,11 @@ function decide(): {
   const { placements } = scheduler.schedule(0, Infinity);
   const ms = performance.now() - startMs;
   const cpu = cpuMs(cpuBefore);
-  if (placements.length !== one.tasks) throw new Error("not every task was placed");
+  if (placements.length !== benchCase.tasks) throw new Error("not every task was placed");
   const bytes = heapBytes() - before;
   const moreMs = [1, 2, 3, 4, 5].map((more) => {
     const fromMs = performance.now();
-    scheduler.putTask(task(one.tasks + more), 0);
+    scheduler.putTask(task(benchCase.tasks + more), 0);
     scheduler.schedule(0, Infinity);
     return performance.now() - fromMs;
   });
@@ -125,11 +125,11 @@ async function withStore(): Promise<{
   const clock = realClock;
   const { store, raft } = testStore({ clock });
   raft.commit = () => new Promise((resolve) => setImmediate(resolve));
-  await inParts(store, nodes(), "node");
+  await createInBatches(store, nodes(), "node");
   const before = heapBytes();
-  await inParts(
+  await createInBatches(
     store,
-    Array.from({ length: one.tasks }, (_, at) => task(at)),
+    Array.from({ length: benchCase.tasks }, (_, at) => task(at)),
     "task",
   );
   raft.entries.length = 0;
@@ -142,7 +142,7 @@ async function withStore(): Promise<{
       for (const { kind, object } of changes) {
         if (kind === "task" && object.status?.state === TaskState.ASSIGNED) assigned++;
       }
-      if (assigned === one.tasks) resolve();
+      if (assigned === benchCase.tasks) resolve();
     });
   });
   const cpuBefore = process.cpuUsage();
@@ -157,7 +157,7 @@ async function withStore(): Promise<{
   return { ms, cpu, bytes };
 }
 
-async function inParts(
+async function createInBatches(
   store: ReplicatedStore,
   objects: readonly (Node | Task)[],
   kind: "node" | "task",
@@ -181,15 +181,15 @@ const decideMs = median(decided.map(({ ms }) => ms));
 const storeMs = median(stored.map(({ ms }) => ms));
 console.log(
   JSON.stringify({
-    ...one,
+    ...benchCase,
     decideMs: round(decideMs),
     decideCpuMs: round(median(decided.map(({ cpu }) => cpu))),
-    decidedPerSecond: Math.round((one.tasks / decideMs) * 1000),
+    decidedPerSecond: Math.round((benchCase.tasks / decideMs) * 1000),
     oneMoreTaskMs: round(median(decided.map((each) => each.oneMoreMs))),
     storeMs: round(storeMs),
     storeCpuMs: round(median(stored.map(({ cpu }) => cpu))),
-    storedPerSecond: Math.round((one.tasks / storeMs) * 1000),
-    schedulerBytesATask: Math.round(median(decided.map(({ bytes }) => bytes)) / one.tasks),
-    storeBytesATask: Math.round(median(stored.map(({ bytes }) => bytes)) / one.tasks),
+    storedPerSecond: Math.round((benchCase.tasks / storeMs) * 1000),
+    schedulerBytesATask: Math.round(median(decided.map(({ bytes }) => bytes)) / benchCase.tasks),
+    storeBytesATask: Math.round(median(stored.map(({ bytes }) => bytes)) / benchCase.tasks),
   }),
 );

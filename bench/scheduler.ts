@@ -33,30 +33,34 @@ const CASES: readonly SchedulerCase[] = [
 
 export async function benchScheduler(
   rounds: number,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<readonly unknown[]> {
   const results: unknown[] = [];
-  for (const one of CASES) {
-    const result = await inItsOwnProcess(one, one.tasks > 100_000 ? 1 : rounds);
-    say(JSON.stringify(result));
+  for (const benchCase of CASES) {
+    const result = await runInChildProcess(benchCase, benchCase.tasks > 100_000 ? 1 : rounds);
+    print(JSON.stringify(result));
     results.push(result);
   }
   return results;
 }
 
-function inItsOwnProcess(one: SchedulerCase, rounds: number): Promise<unknown> {
+function runInChildProcess(benchCase: SchedulerCase, rounds: number): Promise<unknown> {
   const script = fileURLToPath(new URL("scheduler-case.js", import.meta.url));
   const flags = ["--expose-gc", "--max-old-space-size=12288"];
-  const child = spawn(process.execPath, [...flags, script, JSON.stringify(one), String(rounds)], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
+  const child = spawn(
+    process.execPath,
+    [...flags, script, JSON.stringify(benchCase), String(rounds)],
+    {
+      stdio: ["ignore", "pipe", "inherit"],
+    },
+  );
   let output = "";
   child.stdout.on("data", (data: Buffer) => (output += data.toString()));
   return new Promise((resolve, reject) => {
     child.on("error", reject);
     child.on("close", (code) => {
       if (code === 0) resolve(JSON.parse(output));
-      else reject(new Error(`scheduler case ${JSON.stringify(one)} ended with ${code}`));
+      else reject(new Error(`scheduler case ${JSON.stringify(benchCase)} ended with ${code}`));
     });
   });
 }

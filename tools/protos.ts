@@ -13,7 +13,7 @@ const outputs: readonly (readonly [path: string, text: string])[] = [
   ["src/wire/generated/services.ts", emitServices(definitions)],
 ];
 
-const stale = outputs.filter(([path, text]) => readIfThere(path) !== text).map(([path]) => path);
+const stale = outputs.filter(([path, text]) => readIfExists(path) !== text).map(([path]) => path);
 if (process.argv.includes("--check")) {
   if (stale.length > 0) {
     console.error(`Not what proto/ says: ${stale.join(", ")}. Run: npm run protos`);
@@ -27,7 +27,7 @@ if (process.argv.includes("--check")) {
   console.log(stale.length === 0 ? "protos: nothing changed" : `protos: wrote ${stale.join(", ")}`);
 }
 
-function readIfThere(path: string): string | undefined {
+function readIfExists(path: string): string | undefined {
   try {
     return readFileSync(path, "utf8");
   } catch {

@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command, Option } from "commander";
-import { leaderOf, running, tryScale, until } from "./quickstart/cluster.ts";
+import { leaderOf, countRunning, tryScale, until } from "./quickstart/cluster.ts";
 import { killMarked, startDaemon, stopDaemon, type Daemon } from "./quickstart/daemons.ts";
 import { chooseEngine, type ChosenEngine } from "./quickstart/engine.ts";
-import { ask, report, say, skein } from "./quickstart/show.ts";
+import { skeinOutput, report, print, skein } from "./quickstart/show.ts";
 
 const SERVICE = "hello";
 const COMMAND = ["sh", "-c", "while :; do echo hello; sleep 5; done"];
@@ -37,15 +37,15 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
 
 try {
   engine = await chooseEngine(options.engine, home);
-  await form(engine);
+  await formCluster(engine);
   await deploy(engine);
-  const dead = await killTheLeader();
-  await killAWorker(dead);
-  if (options.keep) explain(engine);
+  const dead = await killLeader();
+  await killWorker(dead);
+  if (options.keep) printUsage(engine);
   else await cleanUp();
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
-  say(`The daemons' logs: ${home}/*/skeind.log`);
+  print(`The daemons' logs: ${home}/*/skeind.log`);
   await cleanUp({ keepLogs: true });
   process.exitCode = 1;
 }
@@ -56,7 +56,7 @@ function daemon(name: string): Daemon {
   return found;
 }
 
-async function form({ options: engineOptions }: ChosenEngine): Promise<void> {
+async function formCluster({ options: engineOptions }: ChosenEngine): Promise<void> {
   const from = performance.now();
   const names = ["manager1", "manager2", "manager3", "worker1", "worker2"];
   daemons.push(
@@ -77,12 +77,12 @@ async function form({ options: engineOptions }: ChosenEngine): Promise<void> {
   ]);
   for (const one of daemons.slice(1)) {
     const role = one.name.startsWith("manager") ? "manager" : "worker";
-    const token = (await ask(first.socket, ["join-token", "-q", role]))?.trim() ?? "";
+    const token = (await skeinOutput(first.socket, ["join-token", "-q", role]))?.trim() ?? "";
     const addresses = ["--advertise-addr", one.address, "--listen-addr", `${one.address}:2377`];
     await skein(one.socket, ["join", ...addresses, "--token", token, `${first.address}:2377`]);
   }
   await until("every node is ready", async () => {
-    const table = await ask(first.socket, ["node", "ls", "--format", "{{.Status}}"]);
+    const table = await skeinOutput(first.socket, ["node", "ls", "--format", "{{.Status}}"]);
     return (
       table
         ?.trim()
@@ -113,21 +113,21 @@ async function deploy({ image }: ChosenEngine): Promise<void> {
     ],
     ...[...marks, image, ...COMMAND],
   ]);
-  await allRun(6, []);
+  await waitForReplicas(6, []);
   report("6 of 6 replicas run", performance.now() - create);
   await skein(socket, ["service", "ps", SERVICE]);
 
   const scale = performance.now();
   await skein(socket, ["service", "scale", "--detach", `${SERVICE}=10`]);
-  await allRun(10, []);
+  await waitForReplicas(10, []);
   report("10 of 10 replicas run", performance.now() - scale);
 }
 
-async function killTheLeader(): Promise<Daemon> {
+async function killLeader(): Promise<Daemon> {
   const leader = await leaderOf(daemon("manager1"), daemons);
   if (!leader) throw new Error("No manager says that it leads");
   const others = daemons.filter((one) => one !== leader && one.name.startsWith("manager"));
-  say(`Killing the leader, ${leader.name}, with SIGKILL`);
+  print(`Killing the leader, ${leader.name}, with SIGKILL`);
   const from = performance.now();
   leader.process.kill("SIGKILL");
   const write = await until("another leader accepts a write", async () => {
@@ -135,44 +135,44 @@ async function killTheLeader(): Promise<Daemon> {
     return accepted.includes(true) || undefined;
   });
   report("another manager leads, and the next write was accepted", write.ms);
-  await allRun(11, [leader]);
+  await waitForReplicas(11, [leader]);
   report("11 of 11 replicas run, none of them on the dead manager", performance.now() - from);
   return leader;
 }
 
-async function killAWorker(leader: Daemon): Promise<void> {
+async function killWorker(leader: Daemon): Promise<void> {
   const worker = daemon("worker2");
-  const asked = daemons.find((one) => one !== leader && one.name.startsWith("manager"));
-  if (!asked) throw new Error("No manager is left");
-  say(`Killing ${worker.name} with SIGKILL`);
+  const manager = daemons.find((one) => one !== leader && one.name.startsWith("manager"));
+  if (!manager) throw new Error("No manager is left");
+  print(`Killing ${worker.name} with SIGKILL`);
   const from = performance.now();
   worker.process.kill("SIGKILL");
-  await allRun(11, [leader, worker]);
+  await waitForReplicas(11, [leader, worker]);
   report("11 of 11 replicas run again, none of them on the dead worker", performance.now() - from);
-  await skein(asked.socket, ["node", "ls"]);
-  await skein(asked.socket, ["service", "ls"]);
+  await skein(manager.socket, ["node", "ls"]);
+  await skein(manager.socket, ["service", "ls"]);
 }
 
 /** Shows progress until `count` replicas run on live nodes. */
-async function allRun(count: number, dead: readonly Daemon[]): Promise<void> {
-  const asked = daemons.find((one) => one.name.startsWith("manager") && !dead.includes(one));
-  let shown = -1;
+async function waitForReplicas(count: number, dead: readonly Daemon[]): Promise<void> {
+  const manager = daemons.find((one) => one.name.startsWith("manager") && !dead.includes(one));
+  let lastCount = -1;
   await until(`${count} replicas run`, async () => {
-    const now = asked && (await running(asked, SERVICE, dead));
-    if (now !== undefined && now !== shown) {
-      shown = now;
-      say(`  ${"▮".repeat(now)}${"▯".repeat(Math.max(0, count - now))} ${now} of ${count} run`);
+    const now = manager && (await countRunning(manager, SERVICE, dead));
+    if (now !== undefined && now !== lastCount) {
+      lastCount = now;
+      print(`  ${"▮".repeat(now)}${"▯".repeat(Math.max(0, count - now))} ${now} of ${count} run`);
     }
     return now === count || undefined;
   });
 }
 
-function explain({ keep }: ChosenEngine): void {
+function printUsage({ keep }: ChosenEngine): void {
   const { socket } =
     daemons.find((one) => one.process.exitCode === null && one.process.signalCode === null) ??
     daemon("worker1");
   const pids = [...daemons.flatMap(({ process: { pid } }) => pid ?? []), ...keep()];
-  say("The cluster keeps running. To use it:");
+  print("The cluster keeps running. To use it:");
   console.log(`
     export SKEIN_HOST=unix://${socket}
     alias skein='node ${process.cwd()}/build/bin/skein.js'
@@ -187,14 +187,14 @@ function explain({ keep }: ChosenEngine): void {
 }
 
 async function cleanUp({ keepLogs = false } = {}): Promise<void> {
-  say("Cleaning up");
+  print("Cleaning up");
   const alive = daemons.find(
     (one) =>
       one.name.startsWith("manager") &&
       one.process.exitCode === null &&
       one.process.signalCode === null,
   );
-  if (alive) await ask(alive.socket, ["service", "rm", SERVICE]);
+  if (alive) await skeinOutput(alive.socket, ["service", "rm", SERVICE]);
   await Promise.all(daemons.map(stopDaemon));
   killMarked(environmentMark);
   await engine?.release(mark);

@@ -16,7 +16,7 @@ process.exitCode = await main(verb, args);
 
 async function main(verb: string, args: readonly string[]): Promise<number> {
   const reason = await prerequisites();
-  if (reason !== undefined) return complain(`This machine ${reason}`);
+  if (reason !== undefined) return fail(`This machine ${reason}`);
   switch (verb) {
     case "up":
       return up(args);
@@ -24,7 +24,7 @@ async function main(verb: string, args: readonly string[]): Promise<number> {
       for (const slot of await Rig.taken()) describe(await Rig.attach(slot));
       return 0;
     case "down":
-      await (await chosen()).down();
+      await (await selectedRig()).down();
       return 0;
     case "exec": {
       const [name = "", ...command] = args;
@@ -37,23 +37,23 @@ async function main(verb: string, args: readonly string[]): Promise<number> {
       return passThrough(["docker", "--host", `unix://${host.socketPath}`, ...command]);
     }
     default:
-      return disturb(verb, args[0] ?? "");
+      return injectFault(verb, args[0] ?? "");
   }
 }
 
 async function up(args: readonly string[]): Promise<number> {
-  const wishes: HostWish[] = args.flatMap((arg): HostWish[] =>
+  const specs: HostWish[] = args.flatMap((arg): HostWish[] =>
     arg === "newer" ? [{ engine: "newer" }] : Array.from({ length: Number(arg) }, () => ({})),
   );
   const started = performance.now();
-  const rig = await Rig.up({ hosts: wishes.length > 0 ? wishes : 1, kept: true });
+  const rig = await Rig.up({ hosts: specs.length > 0 ? specs : 1, kept: true });
   describe(rig);
   console.log(`up in ${((performance.now() - started) / 1000).toFixed(1)} s`);
   return 0;
 }
 
-async function disturb(verb: string, name: string): Promise<number> {
-  const rig = await chosen();
+async function injectFault(verb: string, name: string): Promise<number> {
+  const rig = await selectedRig();
   const host = await hostNamed(name);
   switch (verb) {
     case "cut":
@@ -72,11 +72,11 @@ async function disturb(verb: string, name: string): Promise<number> {
       await host.crash();
       return 0;
     default:
-      return complain("Say one of: up list exec docker cut heal kill start crash down");
+      return fail("Say one of: up list exec docker cut heal kill start crash down");
   }
 }
 
-async function chosen(): Promise<Rig> {
+async function selectedRig(): Promise<Rig> {
   const named = process.env["RIG"];
   const slot = named === undefined ? (await Rig.taken()).at(-1) : Number(named);
   if (slot === undefined) throw new Error("There is no rig: node build/tools/rig.js up 3");
@@ -84,7 +84,7 @@ async function chosen(): Promise<Rig> {
 }
 
 async function hostNamed(name: string): Promise<Rig["hosts"][number]> {
-  const host = (await chosen()).hosts.find((each) => each.name === name);
+  const host = (await selectedRig()).hosts.find((each) => each.name === name);
   if (host === undefined) throw new Error(`There is no host "${name}" in this rig`);
   return host;
 }
@@ -100,7 +100,7 @@ function passThrough(argv: readonly string[]): number {
   return spawnSync(program, rest, { stdio: "inherit", env: environment() }).status ?? 1;
 }
 
-function complain(text: string): number {
+function fail(text: string): number {
   console.error(text);
   return 1;
 }

@@ -10,12 +10,12 @@ import { Command, InvalidArgumentError } from "commander";
 import { Prng } from "../src/base/prng.ts";
 import { until } from "./quickstart/cluster.ts";
 import { killMarked, startDaemon } from "./quickstart/daemons.ts";
-import { ask } from "./quickstart/show.ts";
+import { skeinOutput } from "./quickstart/show.ts";
 import { call, read } from "./soak/api.ts";
-import { runKiller, type Fleet, type Kills } from "./soak/killer.ts";
+import { runKiller, type Fleet, type KillStats } from "./soak/killer.ts";
 import { Ledger } from "./soak/ledger.ts";
 import { readStores } from "./soak/stores.ts";
-import { look, runWriter, type Load } from "./soak/writers.ts";
+import { readService, runWriter, type Load } from "./soak/writers.ts";
 
 const options = new Command("soak")
   .description("kill -9 of managers under load: nothing acknowledged is lost, everyone comes back.")
@@ -33,10 +33,10 @@ const options = new Command("soak")
     readonly seed: number;
   }>();
 
-interface TaskFacts {
+interface TaskSummary {
   readonly Status: { readonly State: string };
 }
-interface NodeFacts {
+interface NodeSummary {
   readonly Status: { readonly State: string };
   readonly ManagerStatus?: { readonly Reachability: string };
 }
@@ -60,7 +60,7 @@ const ledger = new Ledger();
 const violations: string[] = [];
 const prng = new Prng(options.seed);
 const random = (): number => prng.unit();
-const kills: Kills = { count: 0, slowestStartMs: 0 };
+const kills: KillStats = { count: 0, slowestStartMs: 0 };
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.once(signal, () => {
     cleanUp({ keepFiles: false });
@@ -69,8 +69,8 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
 }
 
 try {
-  say(`seed ${options.seed}, ${options.managers} managers, in ${home}`);
-  await form();
+  print(`seed ${options.seed}, ${options.managers} managers, in ${home}`);
+  await formCluster();
   await soak();
   await settle();
   await compareStores();
@@ -78,7 +78,7 @@ try {
   violations.push(error instanceof Error ? error.message : String(error));
 }
 for (const violation of violations) console.error(`VIOLATION ${violation}`);
-if (violations.length > 0) say(`the daemons' logs and disks: ${home}`);
+if (violations.length > 0) print(`the daemons' logs and disks: ${home}`);
 cleanUp({ keepFiles: violations.length > 0 });
 console.log(
   JSON.stringify({
@@ -93,16 +93,23 @@ console.log(
 );
 process.exitCode = violations.length > 0 ? 1 : 0;
 
-async function form(): Promise<void> {
+async function formCluster(): Promise<void> {
   for (const name of names) {
     const address = fleet.addressOf(name);
     fleet.alive.set(name, await startDaemon(home, name, address, fleet.options));
-    const own = ["--advertise-addr", address, "--listen-addr", `${address}:2377`];
+    const addressFlags = ["--advertise-addr", address, "--listen-addr", `${address}:2377`];
     const first = fleet.addressOf("manager1");
-    const token = (await ask(socketOf("manager1"), ["join-token", "-q", "manager"]))?.trim() ?? "";
-    const how = name === "manager1" ? ["init"] : ["join", "--token", token, `${first}:2377`];
-    if ((await ask(socketOf(name), [how[0] ?? "", ...own, ...how.slice(1)])) === undefined) {
-      throw new Error(`${name} could not ${how[0] ?? ""}`);
+    const token =
+      (await skeinOutput(socketOf("manager1"), ["join-token", "-q", "manager"]))?.trim() ?? "";
+    const command = name === "manager1" ? ["init"] : ["join", "--token", token, `${first}:2377`];
+    if (
+      (await skeinOutput(socketOf(name), [
+        command[0] ?? "",
+        ...addressFlags,
+        ...command.slice(1),
+      ])) === undefined
+    ) {
+      throw new Error(`${name} could not ${command[0] ?? ""}`);
     }
   }
   const spec = {
@@ -121,8 +128,8 @@ async function soak(): Promise<void> {
   const { signal } = ending;
   const load: Load = {
     ledger,
-    someSocket: () => socketOf([...fleet.alive.keys()][prng.below(fleet.alive.size || 1)]),
-    violation: (sentence) => violations.push(sentence),
+    randomSocket: () => socketOf([...fleet.alive.keys()][prng.below(fleet.alive.size || 1)]),
+    violation: (message) => violations.push(message),
   };
   const writers = Array.from({ length: options.writers }, (_, writer) =>
     runWriter(load, namesOf(writer), random, signal),
@@ -131,7 +138,7 @@ async function soak(): Promise<void> {
   const from = performance.now();
   const progress = setInterval(() => {
     const seconds = Math.round((performance.now() - from) / 1000);
-    say(
+    print(
       `${seconds} s: ${kills.count} killed, ${ledger.acknowledgedCount} writes acknowledged, ` +
         `${ledger.unknownCount} with unknown outcome, ${violations.length} violations`,
     );
@@ -148,57 +155,57 @@ async function soak(): Promise<void> {
 
 /** Waits for the cluster to recover, then checks each manager's API against the ledger. */
 async function settle(): Promise<void> {
-  say("no more kills: waiting until every manager is ready");
+  print("no more kills: waiting until every manager is ready");
   for (const name of names) {
-    await until(`${name} sees every manager ready and reachable`, () => seesAll(name));
+    await until(`${name} sees every manager ready and reachable`, () => allManagersReady(name));
   }
   await until("every task runs", async () => {
     const filters = encodeURIComponent(
       JSON.stringify({ service: { [TASKS]: true }, "desired-state": { running: true } }),
     );
     const path = `/tasks?filters=${filters}`;
-    const tasks = (await read<readonly TaskFacts[]>(socketOf("manager1"), path)) ?? [];
+    const tasks = (await read<readonly TaskSummary[]>(socketOf("manager1"), path)) ?? [];
     const running = tasks.filter(({ Status }) => Status.State === "running");
     return (running.length === REPLICAS && tasks.length === REPLICAS) || undefined;
   });
   for (const name of ledger.names()) {
     for (const manager of names) {
       const { value } = await until(`${manager} tells of ${name}`, () =>
-        look(socketOf(manager), name),
+        readService(socketOf(manager), name),
       );
-      const complaint = ledger.check(name, value.value);
-      if (complaint !== undefined) violations.push(`${manager} says: ${complaint}`);
+      const problem = ledger.check(name, value.value);
+      if (problem !== undefined) violations.push(`${manager} says: ${problem}`);
     }
   }
 }
 
-async function seesAll(name: string): Promise<true | undefined> {
-  const nodes = (await read<readonly NodeFacts[]>(socketOf(name), "/nodes")) ?? [];
-  const well = nodes.filter(
+async function allManagersReady(name: string): Promise<true | undefined> {
+  const nodes = (await read<readonly NodeSummary[]>(socketOf(name), "/nodes")) ?? [];
+  const healthy = nodes.filter(
     ({ Status, ManagerStatus }) =>
       Status.State === "ready" && ManagerStatus?.Reachability === "reachable",
   );
-  return (well.length === names.length && nodes.length === names.length) || undefined;
+  return (healthy.length === names.length && nodes.length === names.length) || undefined;
 }
 
 async function compareStores(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, QUIET_MS));
-  const gone = [...fleet.alive.values()].map(
+  const exits = [...fleet.alive.values()].map(
     ({ process: child }) =>
       new Promise<void>((resolve) => {
         child.once("exit", () => resolve());
         child.kill("SIGKILL");
       }),
   );
-  await Promise.all(gone);
+  await Promise.all(exits);
   const states = await readStores(names.map((name) => join(home, name, "state")));
   for (const [at, { index, digest, values }] of states.entries()) {
     const name = names[at] ?? "";
-    say(`${name}: entry ${index}, ${values.size} services of the load, state ${digest}`);
+    print(`${name}: entry ${index}, ${values.size} services of the load, state ${digest}`);
     if (digest !== states[0]?.digest) violations.push(`${name}'s store differs from manager1's`);
     for (const key of ledger.names()) {
-      const complaint = ledger.check(key, values.get(key) ?? "absent");
-      if (complaint !== undefined) violations.push(`on ${name}'s disk: ${complaint}`);
+      const problem = ledger.check(key, values.get(key) ?? "absent");
+      if (problem !== undefined) violations.push(`on ${name}'s disk: ${problem}`);
     }
   }
 }
@@ -217,7 +224,7 @@ function socketOf(name = "manager1"): string {
   return join(home, name, "skein.sock");
 }
 
-function say(text: string): void {
+function print(text: string): void {
   console.log(`▸ ${text}`);
 }
 

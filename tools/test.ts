@@ -27,57 +27,61 @@ const END_TO_END: Check = {
   tap: true,
 };
 
-interface Place {
-  readonly say: (line: string) => void;
+interface RunContext {
+  readonly print: (line: string) => void;
   readonly failures: Failures;
   /** Wrapper command, such as `nice`. */
-  readonly before: readonly string[];
+  readonly wrapper: readonly string[];
 }
 
-const front: Place = { say: (line) => console.log(line), failures: new Failures(), before: [] };
+const foreground: RunContext = {
+  print: (line) => console.log(line),
+  failures: new Failures(),
+  wrapper: [],
+};
 let total = NONE;
 let failed: readonly string[];
 if (process.argv.includes("unit")) {
-  total = await runAll([...STATIC, UNIT], front);
-  failed = front.failures.told();
+  total = await runAll([...STATIC, UNIT], foreground);
+  failed = foreground.failures.summary();
 } else {
-  total = await runAll([UNIT], front);
+  total = await runAll([UNIT], foreground);
   // The end-to-end tests mostly wait, which leaves enough CPU to run the static checks in parallel.
   const lines: string[] = [];
-  const beside: Place = {
-    say: (line) => lines.push(line),
+  const background: RunContext = {
+    print: (line) => lines.push(line),
     failures: new Failures(),
-    before: ["nice", "-n", "19"],
+    wrapper: ["nice", "-n", "19"],
   };
-  const counts = await Promise.all([runAll(STATIC, beside), runAll([END_TO_END], front)]);
+  const counts = await Promise.all([runAll(STATIC, background), runAll([END_TO_END], foreground)]);
   total = counts.reduce(add, total);
   for (const line of lines) console.log(line);
-  failed = [...front.failures.told(), ...beside.failures.told()];
+  failed = [...foreground.failures.summary(), ...background.failures.summary()];
 }
 for (const line of failed) console.log(line);
 console.log(`\n${closingLine(total)}`);
 process.exitCode = total.failed > 0 ? 1 : 0;
 
 /** Runs the checks sequentially. */
-async function runAll(checks: readonly Check[], place: Place): Promise<Counts> {
+async function runAll(checks: readonly Check[], context: RunContext): Promise<Counts> {
   let all = NONE;
   for (const check of checks) {
     const started = performance.now();
-    place.say(`\n${check.name}`);
-    const counts = await run(check, place);
+    context.print(`\n${check.name}`);
+    const counts = await run(check, context);
     all = add(all, counts);
     const seconds = ((performance.now() - started) / 1000).toFixed(1);
-    place.say(`  ${closingLine(counts)} in ${seconds} s`);
+    context.print(`  ${closingLine(counts)} in ${seconds} s`);
   }
   return all;
 }
 
 async function run(
   { name, command, tap }: Check,
-  { say, failures, before }: Place,
+  { print, failures, wrapper }: RunContext,
 ): Promise<Counts> {
   const [program = "", ...args] = command;
-  const [first = "", ...rest] = [...before, `node_modules/.bin/${program}`, ...args];
+  const [first = "", ...rest] = [...wrapper, `node_modules/.bin/${program}`, ...args];
   const child = spawn(first, rest, { stdio: ["ignore", "pipe", "inherit"] });
   const exited = new Promise<number>((resolve) => {
     child.on("error", (error) => {
@@ -89,10 +93,10 @@ async function run(
 
   let counts = NONE;
   for await (const line of createInterface({ input: child.stdout })) {
-    const { shown, counts: more } = tap ? readTapLine(line) : { shown: `  ${line}`, counts: NONE };
-    if (shown === undefined) continue;
-    say(shown);
-    failures.read(shown, more);
+    const { text, counts: more } = tap ? readTapLine(line) : { text: `  ${line}`, counts: NONE };
+    if (text === undefined) continue;
+    print(text);
+    failures.read(text, more);
     counts = add(counts, more);
   }
   const code = await exited;

@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { RaftProcesses, SIZE, type ClusterOptions } from "./cluster.ts";
 import { sleep } from "./load.ts";
 
-type Say = (text: string) => void;
+type Print = (text: string) => void;
 
 export interface CatchUp {
   readonly how: "log" | "snapshot";
@@ -32,44 +32,44 @@ const CASES: Readonly<Record<CatchUp["how"], ClusterOptions>> = {
 };
 
 /** Restarts a follower that is 100,000 entries behind while the leader is under load. */
-export async function measureCatchUp(how: CatchUp["how"], say: Say): Promise<CatchUp> {
+export async function measureCatchUp(how: CatchUp["how"], print: Print): Promise<CatchUp> {
   const cluster = await RaftProcesses.form(CASES[how]);
   try {
     const leader = cluster.child(await cluster.leader());
-    const away = (await cluster.leader()) === SIZE - 1 ? 0 : SIZE - 1;
-    await cluster.child(away).kill();
-    await leader.ask("propose", { count: BEHIND, inFlight: 512 });
+    const follower = (await cluster.leader()) === SIZE - 1 ? 0 : SIZE - 1;
+    await cluster.child(follower).kill();
+    await leader.call("propose", { count: BEHIND, inFlight: 512 });
     const prepared = cluster.prepare(); // Spawn early: process startup takes longer than catching up.
     await sleep(1500);
 
     const startMs = performance.now();
-    const driving = leader.ask("drive", { inFlight: IN_FLIGHT });
+    const driving = leader.call("drive", { inFlight: IN_FLIGHT });
     await sleep(BASELINE_MS);
-    const backMs = performance.now() - startMs;
-    const { appliedIndex: goal } = await leader.ask("status", undefined);
-    await cluster.begin(away, prepared, "restart");
+    const restartMs = performance.now() - startMs;
+    const { appliedIndex: targetIndex } = await leader.call("status", undefined);
+    await cluster.begin(follower, prepared, "restart");
     for (;;) {
-      const { appliedIndex } = await prepared.ask("status", undefined);
-      if (appliedIndex >= goal) break;
+      const { appliedIndex } = await prepared.call("status", undefined);
+      if (appliedIndex >= targetIndex) break;
       await sleep(20);
     }
     const doneMs = performance.now() - startMs;
     await sleep(BASELINE_MS);
-    await leader.ask("stopDriving", undefined);
+    await leader.call("stopDriving", undefined);
     const perTenth = await driving;
     const rate = (fromMs: number, untilMs: number): number =>
       perSecond(perTenth.slice(Math.ceil(fromMs / 100), Math.ceil(untilMs / 100)));
-    const meanwhile = rate(backMs, doneMs);
+    const during = rate(restartMs, doneMs);
     const after = rate(doneMs + 500, doneMs + BASELINE_MS);
     const result: CatchUp = {
       how,
-      tookMs: Math.round(doneMs - backMs),
-      beforePerSecond: rate(1000, backMs),
-      meanwhilePerSecond: meanwhile,
+      tookMs: Math.round(doneMs - restartMs),
+      beforePerSecond: rate(1000, restartMs),
+      meanwhilePerSecond: during,
       afterPerSecond: after,
-      kept: Math.round((meanwhile / after) * 100) / 100,
+      kept: Math.round((during / after) * 100) / 100,
     };
-    say(`catch-up ${JSON.stringify(result)}`);
+    print(`catch-up ${JSON.stringify(result)}`);
     return result;
   } finally {
     await cluster.end();

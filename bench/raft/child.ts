@@ -5,13 +5,13 @@ import { fileURLToPath } from "node:url";
 /** Commands that a child process serves over IPC. */
 export type Commands = Readonly<Record<string, (options: never) => Promise<unknown>>>;
 
-interface Question {
+interface IpcRequest {
   readonly id: number;
   readonly name: string;
   readonly options: unknown;
 }
 
-interface Answer {
+interface IpcResponse {
   readonly id: number;
   readonly value?: unknown;
   readonly error?: string;
@@ -19,13 +19,13 @@ interface Answer {
 
 /** Serves commands in the child process until the parent disconnects. */
 export function serveCommands(commands: Commands): void {
-  const answer = (message: Answer): void => void process.send?.(message);
-  process.on("message", ({ id, name, options }: Question) => {
+  const reply = (message: IpcResponse): void => void process.send?.(message);
+  process.on("message", ({ id, name, options }: IpcRequest) => {
     const command = commands[name] as ((options: unknown) => Promise<unknown>) | undefined;
     if (!command) throw new Error(`No command ${name}`);
     command(options).then(
-      (value) => answer({ id, value }),
-      (error: unknown) => answer({ id, error: String(error) }),
+      (value) => reply({ id, value }),
+      (error: unknown) => reply({ id, error: String(error) }),
     );
   });
   process.once("disconnect", () => process.exit(0));
@@ -34,14 +34,14 @@ export function serveCommands(commands: Commands): void {
 /** The parent's handle to a benchmark process. */
 export class Child<C extends Commands> {
   readonly #process: ChildProcess;
-  readonly #waiting = new Map<number, (answer: Answer) => void>();
+  readonly #waiting = new Map<number, (response: IpcResponse) => void>();
   #lastId = 0;
 
   /** `module` is relative to this file, such as `member.js`. */
   constructor(module: string) {
     const path = fileURLToPath(new URL(module, import.meta.url));
     this.#process = fork(path, { serialization: "advanced" });
-    this.#process.on("message", (answer: Answer) => this.#settle(answer));
+    this.#process.on("message", (response: IpcResponse) => this.#settle(response));
     this.#process.once("exit", () => {
       for (const id of [...this.#waiting.keys()]) this.#settle({ id, error: `${module} ended` });
     });
@@ -51,7 +51,7 @@ export class Child<C extends Commands> {
     return this.#process.pid ?? 0;
   }
 
-  ask<N extends keyof C & string>(
+  call<N extends keyof C & string>(
     name: N,
     options: Parameters<C[N]>[0],
   ): Promise<Awaited<ReturnType<C[N]>>> {
@@ -73,9 +73,9 @@ export class Child<C extends Commands> {
     await ended;
   }
 
-  #settle(answer: Answer): void {
-    this.#waiting.get(answer.id)?.(answer);
-    this.#waiting.delete(answer.id);
+  #settle(response: IpcResponse): void {
+    this.#waiting.get(response.id)?.(response);
+    this.#waiting.delete(response.id);
   }
 }
 

@@ -2,7 +2,7 @@
 import { connect, type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { serveCommands } from "./child.ts";
-import { closedLoop, VALUE_BYTES, type Figure, type LoadOptions } from "./load.ts";
+import { closedLoop, VALUE_BYTES, type LoadResult, type LoadOptions } from "./load.ts";
 import { PUT_PATH, putRequest } from "./put.ts";
 
 export interface PutOptions extends LoadOptions {
@@ -63,7 +63,7 @@ async function open({ address, credentials }: PutOptions): Promise<ClientHttp2Se
 }
 
 export const commands = {
-  async load(options: PutOptions): Promise<Figure> {
+  async load(options: PutOptions): Promise<LoadResult> {
     const count = Math.min(CONNECTIONS, options.inFlight);
     const sessions = await Promise.all(Array.from({ length: count }, () => open(options)));
     const value = new Uint8Array(VALUE_BYTES).fill(7);

@@ -61,9 +61,9 @@ export class RaftProcesses {
   async #admit(at: number): Promise<void> {
     for (;;) {
       const leader = this.child(await this.leader());
-      const { members } = await leader.ask("status", undefined);
+      const { members } = await leader.call("status", undefined);
       if (members > at) return;
-      await leader.ask("addMember", this.member(at)).catch(() => sleep(100));
+      await leader.call("addMember", this.member(at)).catch(() => sleep(100));
     }
   }
 
@@ -79,8 +79,8 @@ export class RaftProcesses {
     return member;
   }
 
-  async start(at: number, how: StartOptions["how"]): Promise<void> {
-    await this.begin(at, this.prepare(), how);
+  async start(at: number, mode: StartOptions["mode"]): Promise<void> {
+    await this.begin(at, this.prepare(), mode);
   }
 
   /** Spawns a process without starting its Raft member. */
@@ -88,14 +88,14 @@ export class RaftProcesses {
     return new Child("member.js");
   }
 
-  async begin(at: number, child: MemberChild, how: StartOptions["how"]): Promise<void> {
+  async begin(at: number, child: MemberChild, mode: StartOptions["mode"]): Promise<void> {
     const credentials = this.credentials[at];
     if (!credentials) throw new Error(`No credentials for member ${at + 1}`);
     this.#children[at] = child;
-    await child.ask("start", {
+    await child.call("start", {
       directory: join(this.directory, `n${at + 1}`),
       self: this.member(at),
-      how,
+      mode,
       members: this.members,
       credentials,
       ...this.#options,
@@ -106,7 +106,7 @@ export class RaftProcesses {
   async leader(among: readonly number[] = [...this.#children.keys()]): Promise<number> {
     for (;;) {
       for (const at of among) {
-        const { leading } = await this.child(at).ask("status", undefined);
+        const { leading } = await this.child(at).call("status", undefined);
         if (leading) return at;
       }
       await sleep(1);

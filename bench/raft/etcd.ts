@@ -60,7 +60,7 @@ export class EtcdProcesses {
       ),
     );
     const address = `127.0.0.1:${ports[SIZE] ?? 0}`;
-    for (let at = 0; at < SIZE; at++) await answers(ports[SIZE + at] ?? 0);
+    for (let at = 0; at < SIZE; at++) await waitForPort(ports[SIZE + at] ?? 0);
     await sleep(3000);
     return new EtcdProcesses(directory, processes, address);
   }
@@ -72,7 +72,7 @@ export class EtcdProcesses {
   }
 }
 
-async function answers(port: number): Promise<void> {
+async function waitForPort(port: number): Promise<void> {
   for (;;) {
     const reached = await new Promise<boolean>((resolve) => {
       const socket = connect(port, "127.0.0.1");

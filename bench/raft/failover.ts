@@ -1,8 +1,8 @@
 import { performance } from "node:perf_hooks";
 import { RaftProcesses, SIZE } from "./cluster.ts";
-import { sleep, spread } from "./load.ts";
+import { sleep, percentiles } from "./load.ts";
 
-type Say = (text: string) => void;
+type Print = (text: string) => void;
 
 export interface Outage {
   readonly kill9: { readonly p50Ms: number; readonly p99Ms: number };
@@ -11,7 +11,7 @@ export interface Outage {
 }
 
 /** Measures the write outage after killing the leader and after a leadership transfer. */
-export async function measureFailover(rounds: number, say: Say): Promise<Outage> {
+export async function measureFailover(rounds: number, print: Print): Promise<Outage> {
   const cluster = await RaftProcesses.form();
   try {
     const kills: number[] = [];
@@ -19,13 +19,13 @@ export async function measureFailover(rounds: number, say: Say): Promise<Outage>
     for (let round = 0; round < rounds; round++) {
       leaves.push(await leave(cluster));
       kills.push(await kill(cluster));
-      say(
+      print(
         `failover: leave ${leaves.at(-1)?.toFixed(1)} ms, kill -9 ${kills.at(-1)?.toFixed(1)} ms`,
       );
     }
     return {
-      kill9: spread(kills),
-      plannedLeave: spread(leaves),
+      kill9: percentiles(kills),
+      plannedLeave: percentiles(leaves),
       timesMs: { kill9: kills.map(Math.round), plannedLeave: leaves.map(Math.round) },
     };
   } finally {
@@ -33,8 +33,8 @@ export async function measureFailover(rounds: number, say: Say): Promise<Outage>
   }
 }
 
-function others(than: number): readonly number[] {
-  return Array.from({ length: SIZE }, (_, at) => at).filter((at) => at !== than);
+function others(excluded: number): readonly number[] {
+  return Array.from({ length: SIZE }, (_, at) => at).filter((at) => at !== excluded);
 }
 
 async function kill(cluster: RaftProcesses): Promise<number> {
@@ -53,7 +53,7 @@ async function leave(cluster: RaftProcesses): Promise<number> {
   await caughtUp(cluster);
   const leader = await cluster.leader();
   const startMs = performance.now();
-  const handedOver = cluster.child(leader).ask("transfer", undefined);
+  const handedOver = cluster.child(leader).call("transfer", undefined);
   await firstCommit(cluster, others(leader));
   const tookMs = performance.now() - startMs;
   await handedOver;
@@ -65,7 +65,7 @@ async function firstCommit(cluster: RaftProcesses, among: readonly number[]): Pr
   for (;;) {
     const leader = await cluster.leader(among);
     try {
-      await cluster.child(leader).ask("propose", { count: 1, inFlight: 1 });
+      await cluster.child(leader).call("propose", { count: 1, inFlight: 1 });
       return;
     } catch {
       await sleep(1); // Leadership changed again.
@@ -76,7 +76,7 @@ async function firstCommit(cluster: RaftProcesses, among: readonly number[]): Pr
 async function caughtUp(cluster: RaftProcesses): Promise<void> {
   for (;;) {
     const all = await Promise.all(
-      cluster.members.map((_, at) => cluster.child(at).ask("status", undefined)),
+      cluster.members.map((_, at) => cluster.child(at).call("status", undefined)),
     );
     const [first] = all;
     if (all.every(({ appliedIndex }) => appliedIndex === first?.appliedIndex)) break;

@@ -4,7 +4,7 @@ export const VALUE_BYTES = 256;
 export const CONCURRENCY = [1, 16, 128, 512] as const;
 
 /** Result of one `closedLoop` run. */
-export interface Figure {
+export interface LoadResult {
   readonly inFlight: number;
   readonly perSecond: number;
   readonly p50Ms: number;
@@ -21,7 +21,7 @@ export interface LoadOptions {
 export async function closedLoop(
   { inFlight, warmUpMs, measureMs }: LoadOptions,
   work: (worker: number) => Promise<unknown>,
-): Promise<Figure> {
+): Promise<LoadResult> {
   const fromMs = performance.now() + warmUpMs;
   const untilMs = fromMs + measureMs;
   const times: number[] = [];
@@ -35,11 +35,15 @@ export async function closedLoop(
     }
   };
   await Promise.all(Array.from({ length: inFlight }, (_, worker) => run(worker)));
-  return { inFlight, perSecond: Math.round((times.length / measureMs) * 1000), ...spread(times) };
+  return {
+    inFlight,
+    perSecond: Math.round((times.length / measureMs) * 1000),
+    ...percentiles(times),
+  };
 }
 
 /** Returns the median and 99th percentile, rounded to 0.01 ms. */
-export function spread(times: readonly number[]): {
+export function percentiles(times: readonly number[]): {
   readonly p50Ms: number;
   readonly p99Ms: number;
 } {

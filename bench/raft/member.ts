@@ -13,7 +13,7 @@ import { openLevelStorage } from "../../src/system/real/storage.ts";
 import { serve } from "../../src/system/rpc.ts";
 import { serveCommands } from "./child.ts";
 import { ORGANIZATION } from "./credentials.ts";
-import { closedLoop, VALUE_BYTES, type Figure, type LoadOptions } from "./load.ts";
+import { closedLoop, VALUE_BYTES, type LoadResult, type LoadOptions } from "./load.ts";
 import { PUT, putResponse } from "./put.ts";
 import { Sink } from "./sink.ts";
 
@@ -21,7 +21,7 @@ export interface StartOptions {
   readonly directory: string;
   readonly self: Member;
   /** The first member bootstraps the cluster, and the others join with the member list. */
-  readonly how: "bootstrap" | "join" | "restart";
+  readonly mode: "bootstrap" | "join" | "restart";
   readonly members: readonly Member[];
   readonly credentials: NodeCredentials;
   readonly limits?: Partial<RaftLimits>;
@@ -45,7 +45,7 @@ let sink = new Sink(0, []);
 let stopDriving = new AbortController();
 
 /** Avoids a shared signal, because adding and removing a listener scans its listener list. */
-const unaborted = (): AbortSignal => new AbortController().signal;
+const newSignal = (): AbortSignal => new AbortController().signal;
 
 function running(): RaftNode {
   if (!node) throw new Error("This member was not started");
@@ -56,14 +56,17 @@ export const commands = {
   async start({
     directory,
     self,
-    how,
+    mode,
     members,
     credentials,
     limits = {},
     tasks = 0,
   }: StartOptions): Promise<void> {
     const log = realLog({ level: process.env["LOG"] ?? "error" });
-    const storage = await openLevelStorage(directory, { create: how !== "restart", reserve: true });
+    const storage = await openLevelStorage(directory, {
+      create: mode !== "restart",
+      reserve: true,
+    });
     sink = new Sink(tasks, members);
     const options: RaftNodeOptions = {
       storage,
@@ -74,29 +77,29 @@ export const commands = {
       stateMachine: sink,
       limits,
     };
-    const begun =
-      how === "bootstrap"
+    const raftNode =
+      mode === "bootstrap"
         ? await RaftNode.bootstrap(options, self)
-        : how === "join"
+        : mode === "join"
           ? await RaftNode.join(options, {
               raftId: self.raftId,
               members: members.map(memberToWire),
             })
           : await RaftNode.restart(options);
-    node = begun;
+    node = raftNode;
     const put = serve(PUT, async (request) =>
-      putResponse(await begun.propose(request, undefined, unaborted())),
+      putResponse(await raftNode.propose(request, undefined, newSignal())),
     );
     await RpcServer.listen(self.address, {
       credentials,
-      routes: [...begun.routes(), put],
+      routes: [...raftNode.routes(), put],
       log,
       clock: realClock,
       organization: ORGANIZATION,
       isRemoved: () => false,
       isDemoted: () => false,
     });
-    begun.run(never).then(
+    raftNode.run(never).then(
       (outcome) => console.error(`member ${self.raftId}: ${outcome}`),
       (error: unknown) => {
         console.error(error);
@@ -109,15 +112,15 @@ export const commands = {
     await running().addMember(member, never);
   },
 
-  async status(_nothing: undefined): Promise<MemberStatus> {
+  async status(_options: undefined): Promise<MemberStatus> {
     const { members, ...status } = running().status();
     return { ...status, members: members.length };
   },
 
   /** Generates load in-process, without a gRPC client. */
-  async load(options: LoadOptions): Promise<Figure> {
+  async load(options: LoadOptions): Promise<LoadResult> {
     const member = running();
-    const signals = Array.from({ length: options.inFlight }, unaborted);
+    const signals = Array.from({ length: options.inFlight }, newSignal);
     return closedLoop(options, (worker) =>
       member.propose(value, undefined, signals[worker] ?? never),
     );
@@ -132,7 +135,7 @@ export const commands = {
   }): Promise<void> {
     let left = count;
     const work = async (): Promise<void> => {
-      while (left-- > 0) await running().propose(value, undefined, unaborted());
+      while (left-- > 0) await running().propose(value, undefined, newSignal());
     };
     await Promise.all(Array.from({ length: inFlight }, work));
   },
@@ -144,7 +147,7 @@ export const commands = {
     const perTenth: number[] = [];
     const work = async (): Promise<void> => {
       while (!stopDriving.signal.aborted) {
-        await running().propose(value, undefined, unaborted());
+        await running().propose(value, undefined, newSignal());
         const tenth = Math.floor((performance.now() - startMs) / 100);
         perTenth[tenth] = (perTenth[tenth] ?? 0) + 1;
       }
@@ -153,11 +156,11 @@ export const commands = {
     return Array.from(perTenth, (count) => count ?? 0);
   },
 
-  async stopDriving(_nothing: undefined): Promise<void> {
+  async stopDriving(_options: undefined): Promise<void> {
     stopDriving.abort();
   },
 
-  async transfer(_nothing: undefined): Promise<void> {
+  async transfer(_options: undefined): Promise<void> {
     await running().transferLeadership(never);
   },
 };

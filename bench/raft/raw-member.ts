@@ -19,7 +19,7 @@ import type { Storage } from "../../src/system/storage/storage.ts";
 import { CARRY } from "../../src/raft/wire/transport-codec.ts";
 import { serveCommands } from "./child.ts";
 import { ORGANIZATION } from "./credentials.ts";
-import { closedLoop, VALUE_BYTES, type Figure, type LoadOptions } from "./load.ts";
+import { closedLoop, VALUE_BYTES, type LoadResult, type LoadOptions } from "./load.ts";
 
 export interface RawOptions {
   readonly self: number;
@@ -48,16 +48,16 @@ async function writeBatch(entries: number): Promise<void> {
 }
 
 /** Returns a function that queues items. `work` processes them in batches, one batch at a time. */
-function gathering<T>(work: (items: readonly T[]) => Promise<void>): (item: T) => void {
+function batching<T>(work: (items: readonly T[]) => Promise<void>): (item: T) => void {
   let items: T[] = [];
   let working = false;
   const run = async (): Promise<void> => {
     working = true;
     await new Promise((resolve) => setImmediate(resolve)); // Collect this event-loop turn's items.
     while (items.length > 0) {
-      const taken = items;
+      const batch = items;
       items = [];
-      await work(taken);
+      await work(batch);
     }
     working = false;
   };
@@ -79,7 +79,7 @@ function send(to: number, frame: RaftFrame): void {
 }
 
 /** Acknowledges the last index once all received entries are durable. */
-const follow = gathering<{ readonly last: number; readonly count: number }>(async (frames) => {
+const follow = batching<{ readonly last: number; readonly count: number }>(async (frames) => {
   await writeBatch(frames.reduce((sum, { count }) => sum + count, 0));
   send(0, frameOf(0, frames.at(-1)?.last ?? 0));
 });
@@ -94,19 +94,19 @@ function followFrame(_from: number, { messages }: RaftFrame): void {
 class Leader {
   #lastIndex = 0;
   #waiting: { readonly index: number; readonly resolve: () => void }[] = [];
-  readonly #held: [number, number, number] = [0, 0, 0];
-  readonly #append = gathering<() => void>(async (resolves) => {
+  readonly #matchIndex: [number, number, number] = [0, 0, 0];
+  readonly #append = batching<() => void>(async (resolves) => {
     const first = this.#lastIndex + 1;
     for (const resolve of resolves) this.#waiting.push({ index: ++this.#lastIndex, resolve });
     for (const to of [1, 2]) send(to, frameOf(resolves.length, first));
     const last = this.#lastIndex;
     await writeBatch(resolves.length);
-    this.hold(0, last);
+    this.acknowledge(0, last);
   });
 
-  hold(member: 0 | 1 | 2, index: number): void {
-    this.#held[member] = index;
-    const [, committed = 0] = [...this.#held].sort((a, b) => a - b);
+  acknowledge(member: 0 | 1 | 2, index: number): void {
+    this.#matchIndex[member] = index;
+    const [, committed = 0] = [...this.#matchIndex].sort((a, b) => a - b);
     const rest = this.#waiting.findIndex((waiting) => waiting.index > committed);
     const done = this.#waiting.splice(0, rest < 0 ? this.#waiting.length : rest);
     for (const { resolve } of done) resolve();
@@ -152,7 +152,7 @@ export const commands = {
   },
 
   /** Measures sequential synced writes of `inFlight` entries each. */
-  async disk(options: LoadOptions): Promise<Figure> {
+  async disk(options: LoadOptions): Promise<LoadResult> {
     const figure = await closedLoop({ ...options, inFlight: 1 }, () =>
       writeBatch(options.inFlight),
     );
@@ -163,10 +163,11 @@ export const commands = {
     };
   },
 
-  async load(options: LoadOptions): Promise<Figure> {
+  async load(options: LoadOptions): Promise<LoadResult> {
     const leader = new Leader();
     onFrame = (from, { messages }) => {
-      for (const { index } of messages) if (from === 1 || from === 2) leader.hold(from, index);
+      for (const { index } of messages)
+        if (from === 1 || from === 2) leader.acknowledge(from, index);
     };
     return closedLoop(options, () => leader.propose());
   },

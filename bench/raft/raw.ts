@@ -29,9 +29,9 @@ export class RawProcesses {
       return { child, options: { self, addresses, credentials } };
     });
     for (const { child, options } of each) {
-      await child.ask("start", { ...options, directory: join(directory, `n${options.self}`) });
+      await child.call("start", { ...options, directory: join(directory, `n${options.self}`) });
     }
-    for (const { child, options } of each) await child.ask("connect", options);
+    for (const { child, options } of each) await child.call("connect", options);
     return new RawProcesses(directory, children);
   }
 
@@ -42,7 +42,7 @@ export class RawProcesses {
   }
 
   async useDisk(uses: boolean): Promise<void> {
-    for (const child of this.#children) await child.ask("useDisk", uses);
+    for (const child of this.#children) await child.call("useDisk", uses);
   }
 
   async end(): Promise<void> {

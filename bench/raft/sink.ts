@@ -2,7 +2,7 @@ import { makeStoreSnapshot, makeTask } from "../../src/model/generated/types.ts"
 import type { Member, Membership, StateMachine } from "../../src/raft/state-machine.ts";
 import { StoreSnapshotCodec } from "../../src/wire/generated/codecs.ts";
 
-const PIECE_BYTES = 64 << 10;
+const CHUNK_BYTES = 64 << 10;
 
 /** A state machine that discards entries. Its snapshot contains a fixed number of tasks. */
 export class Sink implements StateMachine {
@@ -25,13 +25,13 @@ export class Sink implements StateMachine {
   }
 
   *snapshot(): Generator<Uint8Array> {
-    for (let at = 0; at < this.#bytes.length; at += PIECE_BYTES) {
-      yield this.#bytes.subarray(at, at + PIECE_BYTES);
+    for (let at = 0; at < this.#bytes.length; at += CHUNK_BYTES) {
+      yield this.#bytes.subarray(at, at + CHUNK_BYTES);
     }
   }
 
-  async restore(_index: number, pieces: AsyncIterable<Uint8Array>): Promise<Membership> {
-    for await (const piece of pieces) this.restoredBytes += piece.length;
+  async restore(_index: number, chunks: AsyncIterable<Uint8Array>): Promise<Membership> {
+    for await (const chunk of chunks) this.restoredBytes += chunk.length;
     return { members: this.#members, removed: [] };
   }
 }

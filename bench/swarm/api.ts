@@ -1,24 +1,24 @@
 import { request } from "node:http";
 
 /** Fields that Skein and Docker both return. */
-export interface TaskFacts {
+export interface TaskSummary {
   readonly ID: string;
   readonly NodeID?: string;
   readonly Status: { readonly State: string };
 }
-export interface NodeFacts {
+export interface NodeSummary {
   readonly ID: string;
   readonly Description: { readonly Hostname: string };
   readonly Status: { readonly State: string };
   readonly ManagerStatus?: { readonly Leader?: boolean };
 }
-interface ServiceFacts {
+interface ServiceSummary {
   readonly ID: string;
   readonly Version: { readonly Index: number };
   readonly Spec: Readonly<Record<string, unknown>>;
 }
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly body: unknown;
 }
@@ -32,22 +32,22 @@ export function call(
   path: string,
   body?: unknown,
   timeoutMs = 1000,
-): Promise<Answer | undefined> {
+): Promise<ApiResponse | undefined> {
   const text = body === undefined ? "" : JSON.stringify(body);
   return new Promise((resolve) => {
     const headers = {
       "content-type": "application/json",
       "content-length": Buffer.byteLength(text),
     };
-    const sent = request({ socketPath, method, path, headers, agent: false }, (response) => {
+    const outgoing = request({ socketPath, method, path, headers, agent: false }, (response) => {
       let answer = "";
       response.setEncoding("utf8").on("data", (part: string) => (answer += part));
       response.on("error", () => resolve(undefined));
       response.on("end", () => resolve({ status: response.statusCode ?? 0, body: parse(answer) }));
     });
-    sent.setTimeout(timeoutMs, () => sent.destroy());
-    sent.on("error", () => resolve(undefined));
-    sent.end(text);
+    outgoing.setTimeout(timeoutMs, () => outgoing.destroy());
+    outgoing.on("error", () => resolve(undefined));
+    outgoing.end(text);
   });
 }
 
@@ -96,7 +96,7 @@ export async function tryScale(
   name: string,
   replicas: number,
 ): Promise<boolean> {
-  const service = await get<ServiceFacts>(socketPath, `/services/${name}`);
+  const service = await get<ServiceSummary>(socketPath, `/services/${name}`);
   if (!service) return false;
   const spec = { ...service.Spec, Mode: { Replicated: { Replicas: replicas } } };
   const path = `/services/${service.ID}/update?version=${service.Version.Index}`;
@@ -112,8 +112,8 @@ export async function runningTasks(socketPath: string, name: string): Promise<nu
   const filters = encodeURIComponent(
     JSON.stringify({ service: { [name]: true }, "desired-state": { running: true } }),
   );
-  const tasks = await get<readonly TaskFacts[]>(socketPath, `/tasks?filters=${filters}`);
-  const nodes = await get<readonly NodeFacts[]>(socketPath, "/nodes");
+  const tasks = await get<readonly TaskSummary[]>(socketPath, `/tasks?filters=${filters}`);
+  const nodes = await get<readonly NodeSummary[]>(socketPath, "/nodes");
   if (!tasks || !nodes) return undefined;
   const ready = new Set(nodes.filter(({ Status }) => Status.State === "ready").map(({ ID }) => ID));
   return tasks.filter(({ NodeID = "", Status }) => Status.State === "running" && ready.has(NodeID))

@@ -1,6 +1,6 @@
 import { Rig } from "../../test/e2e/rig/rig.ts";
 import { Daemon } from "../../test/e2e/skein/daemon.ts";
-import { get, timeUntil, type NodeFacts } from "./api.ts";
+import { get, timeUntil, type NodeSummary } from "./api.ts";
 
 /** A system under test: five hosts, three of them managers. */
 export interface Contender {
@@ -89,24 +89,24 @@ export async function upSkein(): Promise<Contender> {
 
 export async function untilReady(members: readonly ClusterMember[], count = HOSTS): Promise<void> {
   await timeUntil(async () => {
-    const nodes = await anyAnswer(members);
+    const nodes = await listNodes(members);
     return nodes?.filter(({ Status }) => Status.State === "ready").length === count;
   }, 90_000);
 }
 
 /** Lists the nodes, using the first manager that responds. */
-export async function anyAnswer(
+export async function listNodes(
   members: readonly ClusterMember[],
-): Promise<readonly NodeFacts[] | undefined> {
+): Promise<readonly NodeSummary[] | undefined> {
   for (const { socket } of members.slice(0, MANAGERS)) {
-    const nodes = await get<readonly NodeFacts[]>(socket, "/nodes");
+    const nodes = await get<readonly NodeSummary[]>(socket, "/nodes");
     if (nodes) return nodes;
   }
   return undefined;
 }
 
 export async function leaderOf(members: readonly ClusterMember[]): Promise<ClusterMember> {
-  const leader = (await anyAnswer(members))?.find((node) => node.ManagerStatus?.Leader === true);
+  const leader = (await listNodes(members))?.find((node) => node.ManagerStatus?.Leader === true);
   const member = members.find(({ host }) => host === leader?.Description.Hostname);
   if (!member) throw new Error("nobody leads");
   return member;

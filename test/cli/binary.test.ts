@@ -3,7 +3,7 @@ import { text } from "node:stream/consumers";
 import test from "ava";
 import { RecordedDaemon, type Routes } from "./recorded-daemon.ts";
 
-interface Ended {
+interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -14,13 +14,13 @@ async function run(
   args: readonly string[],
   routes: Routes,
   onRequest?: () => "interrupt",
-): Promise<Ended> {
+): Promise<ProcessResult> {
   await using daemon = await new RecordedDaemon(routes).listen();
   const child = spawn(process.execPath, ["build/bin/skein.js", ...args], {
     env: { ...process.env, SKEIN_HOST: daemon.host },
     stdio: ["ignore", "pipe", "pipe"],
   });
-  daemon.onAsked = () => {
+  daemon.onRequest = () => {
     if (onRequest?.() === "interrupt") child.kill("SIGINT");
   };
   const [stdout, stderr, code] = await Promise.all([

@@ -51,7 +51,7 @@ test("skein: an unknown flag prints the command's usage", async (t) => {
   );
 });
 
-for (const [line, complaint] of [
+for (const [line, message] of [
   ["join-token", "skein: 'skein join-token' requires 1 argument"],
   ["service rm", "skein: 'skein service rm' requires at least 1 argument"],
   ["service ls web", "skein: 'skein service ls' accepts no arguments"],
@@ -61,7 +61,7 @@ for (const [line, complaint] of [
     const { code, stderr } = await skein(line.split(" "));
 
     t.is(code, 1);
-    t.is(stderr.split("\n")[0], complaint);
+    t.is(stderr.split("\n")[0], message);
   });
 }
 
@@ -86,18 +86,18 @@ test("skein: negotiates the newest API version that both sides support", async (
   const older = await skein(["node", "ls"], { routes, apiVersion: "1.44" });
   const newer = await skein(["node", "ls"], { routes, apiVersion: "1.99" });
 
-  t.is(older.daemon.asked[0]?.version, "1.44");
-  t.is(newer.daemon.asked[0]?.version, "1.51");
+  t.is(older.daemon.requests[0]?.version, "1.44");
+  t.is(newer.daemon.requests[0]?.version, "1.51");
 });
 
 test("skein: reports plain-text errors and non-JSON responses", async (t) => {
   const plain = await skein(["node", "ls"], {
     routes: { "GET /nodes": { status: 502, text: "bad gateway\n" } },
   });
-  const strange = await skein(["node", "ls"], { routes: { "GET /nodes": { text: "<html>" } } });
+  const html = await skein(["node", "ls"], { routes: { "GET /nodes": { text: "<html>" } } });
 
   t.is(plain.stderr, "Error response from daemon: bad gateway\n");
-  t.regex(strange.stderr, /^Cannot read the daemon's answer to GET \/nodes: it is not JSON/);
+  t.regex(html.stderr, /^Cannot read the daemon's answer to GET \/nodes: it is not JSON/);
 });
 
 test("skein: an interrupted request exits with 130", async (t) => {
@@ -168,15 +168,16 @@ test("help: every command has a summary, examples and links to commands that exi
     t.true(command.examples.length > 0, path);
     for (const [line] of command.examples) {
       // An example may show a different, follow-up command.
-      const [known, shown] = commands.findLast(([each]) => line.startsWith(`${each} `)) ?? [];
-      t.true(known !== undefined || paths.includes(line), line);
-      if (!shown || known === undefined || line.includes("'")) continue;
-      const words = line.slice(known.length).split(" ");
-      t.true(shown.prepare(words.filter((word) => word !== "")).ok, line);
+      const [commandPath, exampleCommand] =
+        commands.findLast(([each]) => line.startsWith(`${each} `)) ?? [];
+      t.true(commandPath !== undefined || paths.includes(line), line);
+      if (!exampleCommand || commandPath === undefined || line.includes("'")) continue;
+      const words = line.slice(commandPath.length).split(" ");
+      t.true(exampleCommand.prepare(words.filter((word) => word !== "")).ok, line);
     }
     for (const link of command.seeAlso ?? []) {
       t.true(
-        paths.some((known) => link.startsWith(`${known} `)),
+        paths.some((commandPath) => link.startsWith(`${commandPath} `)),
         `${path}: ${link}`,
       );
     }

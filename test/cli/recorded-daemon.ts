@@ -9,7 +9,7 @@ import type { Info } from "../../src/cli/engine-api/system.ts";
 import type { Task } from "../../src/cli/engine-api/task.ts";
 
 /** A received request. `path` excludes the API version. */
-export interface Asked {
+export interface ReceivedRequest {
   readonly method: string;
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
@@ -19,7 +19,7 @@ export interface Asked {
 }
 
 /** A canned response. The status defaults to 200. */
-export type Answer =
+export type FakeResponse =
   | { readonly json: unknown; readonly status?: number }
   | { readonly status: number; readonly message: string }
   | { readonly text: string; readonly status?: number }
@@ -27,32 +27,34 @@ export type Answer =
   | { readonly silent: true };
 
 /** Responses keyed by "METHOD /path". A function computes the response for each request. */
-export type Routes = Readonly<Record<string, Answer | ((asked: Asked) => Answer)>>;
+export type Routes = Readonly<
+  Record<string, FakeResponse | ((request: ReceivedRequest) => FakeResponse)>
+>;
 
 /** Fake Docker Engine API on a Unix socket. Replays responses recorded from real engines. */
 export class RecordedDaemon implements AsyncDisposable {
-  readonly asked: Asked[] = [];
+  readonly requests: ReceivedRequest[] = [];
   readonly host: string;
   /** Called for each request before it is answered. */
-  onAsked: () => void = () => undefined;
+  onRequest: () => void = () => undefined;
   readonly #folder = mkdtempSync(join(tmpdir(), "skein-cli-"));
   readonly #server: Server;
 
   constructor(routes: Routes, apiVersion = "1.51") {
     this.#server = createServer((incoming, outgoing) => {
       void readText(incoming).then((text) => {
-        const asked = requestOf(incoming, text);
-        if (asked.path !== "/_ping") {
-          this.asked.push(asked);
-          this.onAsked();
+        const request = requestOf(incoming, text);
+        if (request.path !== "/_ping") {
+          this.requests.push(request);
+          this.onRequest();
         }
-        const answer = answerTo(routes, asked);
-        if (answer === undefined) return;
-        outgoing.writeHead(answer.status, {
+        const response = responseTo(routes, request);
+        if (response === undefined) return;
+        outgoing.writeHead(response.status, {
           "Content-Type": "application/json",
           "Api-Version": apiVersion,
         });
-        outgoing.end(asked.method === "HEAD" ? undefined : answer.text);
+        outgoing.end(request.method === "HEAD" ? undefined : response.text);
       });
     });
     this.host = `unix://${join(this.#folder, "daemon.sock")}`;
@@ -67,7 +69,7 @@ export class RecordedDaemon implements AsyncDisposable {
 
   /** Received requests in order, formatted as "GET /nodes". */
   get calls(): readonly string[] {
-    return this.asked.map(({ method, path }) => `${method} ${path}`);
+    return this.requests.map(({ method, path }) => `${method} ${path}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -96,7 +98,7 @@ async function readText(incoming: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString("utf8");
 }
 
-function requestOf(incoming: IncomingMessage, text: string): Asked {
+function requestOf(incoming: IncomingMessage, text: string): ReceivedRequest {
   const url = new URL(incoming.url ?? "/", "http://daemon");
   const [, version, path = url.pathname] = /^\/v(\d+\.\d+)(\/.*)$/.exec(url.pathname) ?? [];
   return {
@@ -109,16 +111,19 @@ function requestOf(incoming: IncomingMessage, text: string): Asked {
   };
 }
 
-function answerTo(routes: Routes, asked: Asked): { status: number; text: string } | undefined {
-  if (asked.path === "/_ping") return { status: 200, text: "OK" };
-  const route = routes[`${asked.method} ${asked.path}`];
+function responseTo(
+  routes: Routes,
+  request: ReceivedRequest,
+): { status: number; text: string } | undefined {
+  if (request.path === "/_ping") return { status: 200, text: "OK" };
+  const route = routes[`${request.method} ${request.path}`];
   if (route === undefined) return { status: 404, text: '{"message":"page not found"}\n' };
-  const answer = typeof route === "function" ? route(asked) : route;
-  if ("silent" in answer) return undefined;
-  if ("text" in answer) return { status: answer.status ?? 200, text: answer.text };
-  const body = "message" in answer ? { message: answer.message } : answer.json;
+  const response = typeof route === "function" ? route(request) : route;
+  if ("silent" in response) return undefined;
+  if ("text" in response) return { status: response.status ?? 200, text: response.text };
+  const body = "message" in response ? { message: response.message } : response.json;
   return {
-    status: answer.status ?? 200,
+    status: response.status ?? 200,
     text: body === undefined ? "" : `${JSON.stringify(body)}\n`,
   };
 }

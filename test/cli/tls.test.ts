@@ -9,7 +9,7 @@ import { parseHost } from "../../src/cli/client/host.ts";
 import { clientTls, type ClientTls } from "../../src/cli/client/tls.ts";
 import { TestCa, type Party } from "../api/support/tls-files.ts";
 
-const worldWith = (
+const environmentWith = (
   env: Record<string, string>,
 ): { env: Record<string, string>; readFile: (path: string) => Promise<Uint8Array> } => ({
   env,
@@ -52,12 +52,12 @@ test("tls: connects with certificates from flags or from DOCKER_CERT_PATH", asyn
   const client = await ca.party("client");
   const byFlags = await clientTls(
     { tlscacert: client.ca, tlscert: client.certificate, tlskey: client.key },
-    worldWith({}),
+    environmentWith({}),
   );
   t.is(await nameOf(host, byFlags.ok ? byFlags.value : undefined), "far");
   const byFolder = await clientTls(
     {},
-    worldWith({ DOCKER_TLS_VERIFY: "1", DOCKER_CERT_PATH: client.directory }),
+    environmentWith({ DOCKER_TLS_VERIFY: "1", DOCKER_CERT_PATH: client.directory }),
   );
   t.is(await nameOf(host, byFolder.ok ? byFolder.value : undefined), "far");
   close();
@@ -70,7 +70,7 @@ test("tls: rejects a daemon certificate from another CA with a clear error", asy
   const client = await foreign.party("client");
   const tls = await clientTls(
     { tlsverify: true },
-    worldWith({ DOCKER_CERT_PATH: client.directory }),
+    environmentWith({ DOCKER_CERT_PATH: client.directory }),
   );
   await t.throwsAsync(nameOf(host, tls.ok ? tls.value : undefined), {
     message: /do not trust each other: .*Look at --tlscacert/,
@@ -79,11 +79,11 @@ test("tls: rejects a daemon certificate from another CA with a clear error", asy
 });
 
 test("tls: is off by default, and the error for a missing file includes its path", async (t) => {
-  t.deepEqual(await clientTls({}, worldWith({ DOCKER_CERT_PATH: "/nowhere" })), {
+  t.deepEqual(await clientTls({}, environmentWith({ DOCKER_CERT_PATH: "/nowhere" })), {
     ok: true,
     value: undefined,
   });
-  const missing = await clientTls({ tlsverify: true }, worldWith({ HOME: "/nowhere" }));
+  const missing = await clientTls({ tlsverify: true }, environmentWith({ HOME: "/nowhere" }));
   t.regex(
     missing.ok ? "" : missing.error,
     /^--tlscacert \/nowhere\/\.docker\/ca\.pem: it cannot be read/,

@@ -14,7 +14,7 @@ test("readTapLine: counts passes, failures and skips, and keeps diagnostic lines
   ].map(readTapLine);
 
   t.deepEqual(
-    lines.map(({ shown }) => shown).filter((shown) => shown !== undefined),
+    lines.map(({ text }) => text).filter((text) => text !== undefined),
     ["  ✔ a › works", "  ✘ b › breaks", "  ---", "  message: why", "  - c › needs root (skipped)"],
   );
   t.is(
@@ -26,8 +26,8 @@ test("readTapLine: counts passes, failures and skips, and keeps diagnostic lines
 test("Failures: the summary contains only failed checks and tests, with their output", (t) => {
   const failures = new Failures();
   const tap = (line: string): void => {
-    const { shown, counts } = readTapLine(line);
-    if (shown !== undefined) failures.read(shown, counts);
+    const { text, counts } = readTapLine(line);
+    if (text !== undefined) failures.read(text, counts);
   };
   failures.read("  fine", NONE);
   failures.end("format", false);
@@ -40,7 +40,7 @@ test("Failures: the summary contains only failed checks and tests, with their ou
   tap("  a remark");
   failures.end("unit tests", true);
 
-  t.deepEqual(failures.told(), [
+  t.deepEqual(failures.summary(), [
     "",
     "what failed",
     "  ✘ lint",
@@ -54,5 +54,5 @@ test("Failures: the summary is empty if nothing failed", (t) => {
   const failures = new Failures();
   failures.read("  ✔ a › works", { ...NONE, passed: 1 });
   failures.end("unit tests", false);
-  t.deepEqual(failures.told(), []);
+  t.deepEqual(failures.summary(), []);
 });

@@ -1,13 +1,13 @@
 import { request } from "node:http";
 
 /** The response fields that the quickstart uses. */
-export interface TaskFacts {
+export interface TaskSummary {
   readonly ID: string;
   readonly NodeID?: string;
   readonly DesiredState: string;
   readonly Status: { readonly State: string };
 }
-export interface NodeFacts {
+export interface NodeSummary {
   readonly ID: string;
   readonly Description: { readonly Hostname: string };
   readonly Status: { readonly State: string };

@@ -55,10 +55,10 @@ export async function startDaemon(
 /** Sends SIGTERM, then SIGKILL after three seconds. */
 export async function stopDaemon({ process: child }: Daemon): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
-  const gone = new Promise<void>((done) => child.once("exit", () => done()));
+  const exited = new Promise<void>((done) => child.once("exit", () => done()));
   child.kill("SIGTERM");
   const force = setTimeout(() => child.kill("SIGKILL"), 3000);
-  await gone;
+  await exited;
   clearTimeout(force);
 }
 

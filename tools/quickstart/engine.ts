@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { get } from "./api.ts";
-import { say } from "./show.ts";
+import { print } from "./show.ts";
 
 export interface ChosenEngine {
   readonly kind: "docker" | "process";
@@ -34,16 +34,16 @@ const IMAGE = "skein/quickstart:1";
  * Uses the requested engine. The default is Docker if its socket responds, else plain processes.
  */
 export async function chooseEngine(
-  wanted: string | undefined,
+  requestedKind: string | undefined,
   home: string,
 ): Promise<ChosenEngine> {
-  const answers = (await get(SOCKET, "/_ping")) !== undefined;
-  if (wanted === "process" || (wanted === undefined && !answers)) {
-    if (!answers) {
-      say(
+  const hasDocker = (await get(SOCKET, "/_ping")) !== undefined;
+  if (requestedKind === "process" || (requestedKind === undefined && !hasDocker)) {
+    if (!hasDocker) {
+      print(
         "No Docker Engine answers here, so tasks run as plain processes of this machine: no image, no",
       );
-      say(
+      print(
         "isolation. For real containers: npm run quickstart -- --engine docker (as root, on Debian)",
       );
     }
@@ -55,13 +55,13 @@ export async function chooseEngine(
       keep: () => [],
     };
   }
-  const own = answers ? undefined : await startPrivateEngine(home);
-  const socket = own?.socket ?? SOCKET;
+  const privateEngine = hasDocker ? undefined : await startPrivateEngine(home);
+  const socket = privateEngine?.socket ?? SOCKET;
   try {
     importImage(socket);
   } catch (error) {
     // The caller cannot stop the engine yet, and it would keep this process from exiting.
-    await own?.stop();
+    await privateEngine?.stop();
     throw error;
   }
   return {
@@ -70,9 +70,9 @@ export async function chooseEngine(
     image: IMAGE,
     release: async (mark) => {
       removeContainers(socket, mark);
-      await own?.stop();
+      await privateEngine?.stop();
     },
-    keep: () => (own ? own.keep() : []),
+    keep: () => (privateEngine ? privateEngine.keep() : []),
   };
 }
 
@@ -94,7 +94,7 @@ async function startPrivateEngine(home: string): Promise<PrivateEngine> {
           "Run it as root on Debian or Ubuntu, or start a Docker Engine yourself, or leave the option away",
       );
     }
-    say(
+    print(
       `Installing from Debian's packages: ${PACKAGES.join(", ")}. They stay installed afterwards.`,
     );
     const environment = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };
@@ -107,7 +107,7 @@ async function startPrivateEngine(home: string): Promise<PrivateEngine> {
   const directory = join(home, "engine");
   mkdirSync(directory, { recursive: true });
   const socket = join(directory, "docker.sock");
-  say("Starting a Docker Engine of our own, apart from any other on this machine");
+  print("Starting a Docker Engine of our own, apart from any other on this machine");
   const log = openSync(join(directory, "dockerd.log"), "a");
   const engine = spawn(
     "dockerd",
@@ -133,9 +133,9 @@ async function startPrivateEngine(home: string): Promise<PrivateEngine> {
 }
 
 async function stopEngine(engine: ChildProcess): Promise<void> {
-  const gone = new Promise<void>((done) => engine.once("exit", () => done()));
+  const exited = new Promise<void>((done) => engine.once("exit", () => done()));
   engine.kill("SIGTERM");
-  await gone;
+  await exited;
 }
 
 const docker = (socket: string, args: readonly string[]): string =>
@@ -148,7 +148,7 @@ const docker = (socket: string, args: readonly string[]): string =>
 function importImage(socket: string): void {
   const busybox = ["/bin/busybox", "/usr/bin/busybox"].find((path) => existsSync(path));
   if (busybox === undefined) {
-    say("This machine has no busybox to make an image of; pulling one");
+    print("This machine has no busybox to make an image of; pulling one");
     docker(socket, ["pull", "-q", "busybox:latest"]);
     docker(socket, ["tag", "busybox:latest", IMAGE]);
     return;

@@ -11,7 +11,7 @@ function stamp(): string {
   return paint(2, `[${((performance.now() - started) / 1000).toFixed(1).padStart(5)} s]`);
 }
 
-export function say(text: string): void {
+export function print(text: string): void {
   console.log(`${stamp()} ${text}`);
 }
 
@@ -38,7 +38,10 @@ export async function skein(socket: string, args: readonly string[]): Promise<vo
 }
 
 /** Runs a `skein` command silently. Returns its output, or undefined if it fails. */
-export async function ask(socket: string, args: readonly string[]): Promise<string | undefined> {
+export async function skeinOutput(
+  socket: string,
+  args: readonly string[],
+): Promise<string | undefined> {
   const child = spawn(process.execPath, [SKEIN, ...args], {
     env: { ...process.env, SKEIN_HOST: `unix://${socket}` },
     stdio: ["ignore", "pipe", "ignore"],

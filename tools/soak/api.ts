@@ -2,7 +2,7 @@ import { request } from "node:http";
 import type { Outcome } from "./ledger.ts";
 
 /** Status 0 means no response. `sent` is false if the connection could not be opened. */
-export type Answer =
+export type ApiResponse =
   | { readonly status: number; readonly text: string }
   | { readonly status: 0; readonly sent: boolean; readonly text: string };
 
@@ -14,7 +14,7 @@ export function call(
   method: "GET" | "POST" | "DELETE",
   path: string,
   body?: unknown,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   const text = body === undefined ? undefined : JSON.stringify(body);
   return new Promise((resolve) => {
     const fail = (error: Error): void => {
@@ -42,7 +42,7 @@ export function call(
 }
 
 /** Classifies a write. An error is inconclusive: it may come from a retry of a successful write. */
-export function outcomeOf(answer: Answer): Outcome {
+export function outcomeOf(answer: ApiResponse): Outcome {
   if (answer.status >= 200 && answer.status < 300) return "acknowledged";
   return "sent" in answer && !answer.sent ? "unsent" : "unknown";
 }

@@ -10,19 +10,19 @@ export interface Fleet {
   readonly alive: Map<string, Daemon>;
 }
 
-export interface Kills {
+export interface KillStats {
   count: number;
   slowestStartMs: number;
 }
 
 /** The soak fails if a restarted daemon is not an active manager within this time. */
-const BACK_MS = 60_000;
-const LOOK_MS = 100;
+const RECOVERY_TIMEOUT_MS = 60_000;
+const POLL_MS = 100;
 
 /** Kills members, mostly one at a time, and starts them again, until `signal` aborts. */
 export async function runKiller(
   fleet: Fleet,
-  kills: Kills,
+  kills: KillStats,
   { everyMs, random }: { readonly everyMs: number; readonly random: () => number },
   signal: AbortSignal,
 ): Promise<void> {
@@ -35,7 +35,7 @@ export async function runKiller(
     for (const name of victims) killNow(fleet, name);
     kills.count += victims.length;
     await pause(random() * 1500);
-    await Promise.all(victims.map((name) => startAgain(fleet, name, kills)));
+    await Promise.all(victims.map((name) => restart(fleet, name, kills)));
   }
 }
 
@@ -44,7 +44,7 @@ function killNow({ alive }: Fleet, name: string): void {
   alive.delete(name);
 }
 
-async function startAgain(fleet: Fleet, name: string, kills: Kills): Promise<void> {
+async function restart(fleet: Fleet, name: string, kills: KillStats): Promise<void> {
   const from = performance.now();
   const { home, options, addressOf } = fleet;
   const daemon = await startDaemon(home, name, addressOf(name), options);
@@ -53,7 +53,7 @@ async function startAgain(fleet: Fleet, name: string, kills: Kills): Promise<voi
   kills.slowestStartMs = Math.max(kills.slowestStartMs, performance.now() - from);
 }
 
-interface InfoFacts {
+interface InfoResponse {
   readonly Swarm: {
     readonly LocalNodeState: string;
     readonly ControlAvailable: boolean;
@@ -64,13 +64,13 @@ interface InfoFacts {
 /** Waits until the daemon is an active manager. Throws on its error state or on timeout. */
 async function untilManager(daemon: Daemon, fromMs: number): Promise<void> {
   for (;;) {
-    const swarm = (await read<InfoFacts>(daemon.socket, "/info"))?.Swarm;
+    const swarm = (await read<InfoResponse>(daemon.socket, "/info"))?.Swarm;
     if (swarm?.LocalNodeState === "active" && swarm.ControlAvailable) return;
     const state = swarm ? `${swarm.LocalNodeState} ${swarm.Error}` : "does not answer";
-    if (swarm?.LocalNodeState === "error" || performance.now() - fromMs > BACK_MS) {
+    if (swarm?.LocalNodeState === "error" || performance.now() - fromMs > RECOVERY_TIMEOUT_MS) {
       throw new Error(`${daemon.name} was killed and is no manager again: ${state}`);
     }
-    await pause(LOOK_MS);
+    await pause(POLL_MS);
   }
 }
 

@@ -7,7 +7,7 @@ export type Outcome = "acknowledged" | "unsent" | "unknown";
 interface Entry {
   acknowledged: Value;
   /** Values of writes with an unknown outcome. A read may return any of them. */
-  readonly maybe: Set<Value>;
+  readonly candidates: Set<Value>;
   /** Time until which a write with an unknown outcome may still take effect. */
   unsettledUntilMs: number;
 }
@@ -33,22 +33,22 @@ export class Ledger {
 
   /** True if the current value is uncertain and must be read before the next write. */
   needsRead(name: string): boolean {
-    return (this.#entries.get(name)?.maybe.size ?? 0) > 0;
+    return (this.#entries.get(name)?.candidates.size ?? 0) > 0;
   }
 
   value(name: string): Value {
     return this.#entries.get(name)?.acknowledged ?? "absent";
   }
 
-  wrote(name: string, value: Value, outcome: Outcome): void {
+  recordWrite(name: string, value: Value, outcome: Outcome): void {
     if (outcome === "unsent") return;
     const entry = this.#entry(name);
     if (outcome === "acknowledged") {
       entry.acknowledged = value;
-      entry.maybe.clear();
+      entry.candidates.clear();
       this.acknowledgedCount++;
     } else {
-      entry.maybe.add(value);
+      entry.candidates.add(value);
       entry.unsettledUntilMs = performance.now() + REQUEST_MS;
       this.unknownCount++;
     }
@@ -56,9 +56,9 @@ export class Ledger {
 
   /** Returns a violation message if `found` contradicts the recorded writes. */
   check(name: string, found: Value): string | undefined {
-    const { acknowledged, maybe } = this.#entry(name);
-    if (found === acknowledged || maybe.has(found)) return undefined;
-    const others = maybe.size > 0 ? ` (or, unknown: ${[...maybe].join(", ")})` : "";
+    const { acknowledged, candidates } = this.#entry(name);
+    if (found === acknowledged || candidates.has(found)) return undefined;
+    const others = candidates.size > 0 ? ` (or, unknown: ${[...candidates].join(", ")})` : "";
     return `${name} is ${found}, but ${acknowledged} was acknowledged${others}`;
   }
 
@@ -66,13 +66,13 @@ export class Ledger {
   settle(name: string, found: Value): void {
     const entry = this.#entry(name);
     entry.acknowledged = found;
-    entry.maybe.clear();
+    entry.candidates.clear();
   }
 
   #entry(name: string): Entry {
     let entry = this.#entries.get(name);
     if (!entry) {
-      entry = { acknowledged: "absent", maybe: new Set(), unsettledUntilMs: 0 };
+      entry = { acknowledged: "absent", candidates: new Set(), unsettledUntilMs: 0 };
       this.#entries.set(name, entry);
     }
     return entry;

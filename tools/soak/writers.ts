@@ -5,12 +5,12 @@ import type { Ledger, Value } from "./ledger.ts";
 export interface Load {
   readonly ledger: Ledger;
   /** Returns the API socket of a random live daemon. */
-  readonly someSocket: () => string;
+  readonly randomSocket: () => string;
   /** Reports a consistency violation. */
-  readonly violation: (sentence: string) => void;
+  readonly violation: (message: string) => void;
 }
 
-interface ServiceFacts {
+interface ServiceSummary {
   readonly ID: string;
   readonly Version: { readonly Index: number };
   readonly Spec: { readonly Name: string; readonly Labels?: Readonly<Record<string, string>> };
@@ -47,41 +47,46 @@ async function writeOnce(
   random: () => number,
 ): Promise<boolean> {
   const { ledger } = load;
-  const socket = load.someSocket();
-  const found = await look(socket, name);
+  const socket = load.randomSocket();
+  const found = await readService(socket, name);
   if (found === undefined) return false;
-  const complaint = ledger.check(name, found.value);
-  if (complaint !== undefined) load.violation(complaint);
+  const problem = ledger.check(name, found.value);
+  if (problem !== undefined) load.violation(problem);
   if (ledger.needsRead(name)) ledger.settle(name, found.value);
 
-  const { facts } = found;
-  if (facts === undefined) {
-    const answer = await call(socket, "POST", "/services/create", specOf(name, number));
-    ledger.wrote(name, number, outcomeOf(answer));
-    return answer.status === 201;
+  const { service } = found;
+  if (service === undefined) {
+    const response = await call(socket, "POST", "/services/create", specOf(name, number));
+    ledger.recordWrite(name, number, outcomeOf(response));
+    return response.status === 201;
   }
-  const path = `/services/${facts.ID}`;
+  const path = `/services/${service.ID}`;
   if (random() < 0.1) {
-    const answer = await call(socket, "DELETE", path);
-    ledger.wrote(name, "absent", outcomeOf(answer));
-    return answer.status === 200;
+    const response = await call(socket, "DELETE", path);
+    ledger.recordWrite(name, "absent", outcomeOf(response));
+    return response.status === 200;
   }
   const body = specOf(name, number);
-  const answer = await call(socket, "POST", `${path}/update?version=${facts.Version.Index}`, body);
-  ledger.wrote(name, number, outcomeOf(answer));
-  return answer.status === 200;
+  const response = await call(
+    socket,
+    "POST",
+    `${path}/update?version=${service.Version.Index}`,
+    body,
+  );
+  ledger.recordWrite(name, number, outcomeOf(response));
+  return response.status === 200;
 }
 
 /** Returns undefined if the request fails. */
-export async function look(
+export async function readService(
   socket: string,
   name: string,
-): Promise<{ readonly value: Value; readonly facts?: ServiceFacts } | undefined> {
-  const answer = await call(socket, "GET", `/services/${name}`);
-  if (answer.status === 404) return { value: "absent" };
-  if (answer.status !== 200) return undefined;
-  const facts = JSON.parse(answer.text) as ServiceFacts;
-  return { value: Number(facts.Spec.Labels?.[LABEL] ?? Number.NaN), facts };
+): Promise<{ readonly value: Value; readonly service?: ServiceSummary } | undefined> {
+  const response = await call(socket, "GET", `/services/${name}`);
+  if (response.status === 404) return { value: "absent" };
+  if (response.status !== 200) return undefined;
+  const service = JSON.parse(response.text) as ServiceSummary;
+  return { value: Number(service.Spec.Labels?.[LABEL] ?? Number.NaN), service };
 }
 
 export function valueOf(labels: Readonly<Record<string, string>>): Value {

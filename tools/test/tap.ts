@@ -23,33 +23,33 @@ const RESULT = /^(not )?ok \d+ - (.*?)( # SKIP.*)?$/;
 
 /** Parses one TAP line into display text and test counts. */
 export function readTapLine(line: string): {
-  readonly shown: string | undefined;
+  readonly text: string | undefined;
   readonly counts: Counts;
 } {
   const result = RESULT.exec(line);
   if (!result) {
     const noise = line === "TAP version 13" || /^1\.\.\d+$/.test(line) || line.startsWith("# ");
-    return { shown: noise || line === "" ? undefined : line, counts: NONE };
+    return { text: noise || line === "" ? undefined : line, counts: NONE };
   }
   const [, failed, title = "", directive] = result;
   if (directive !== undefined)
-    return { shown: `  - ${title} (skipped)`, counts: { ...NONE, skipped: 1 } };
-  if (failed) return { shown: `  ✘ ${title}`, counts: { ...NONE, failed: 1 } };
-  return { shown: `  ✔ ${title}`, counts: { ...NONE, passed: 1 } };
+    return { text: `  - ${title} (skipped)`, counts: { ...NONE, skipped: 1 } };
+  if (failed) return { text: `  ✘ ${title}`, counts: { ...NONE, failed: 1 } };
+  return { text: `  ✔ ${title}`, counts: { ...NONE, passed: 1 } };
 }
 
 /** Collects the truncated output of failed checks and tests for the final summary. */
 export class Failures {
-  static readonly #LINES_EACH = 40;
+  static readonly #MAX_LINES = 40;
   /** Output of the last failed test, or of the check itself before its first test result. */
   #current: string[] | undefined = [];
   readonly #failed: string[][] = [];
 
   /** Records one output line. */
-  read(shown: string, { passed, failed, skipped }: Counts): void {
+  read(text: string, { passed, failed, skipped }: Counts): void {
     if (passed + skipped > 0) this.#current = undefined;
     if (failed > 0) this.#failed.push((this.#current = []));
-    if ((this.#current?.length ?? Infinity) < Failures.#LINES_EACH) this.#current?.push(shown);
+    if ((this.#current?.length ?? Infinity) < Failures.#MAX_LINES) this.#current?.push(text);
   }
 
   /** Marks the end of a check's output. */
@@ -60,7 +60,7 @@ export class Failures {
     this.#current = [];
   }
 
-  told(): readonly string[] {
+  summary(): readonly string[] {
     return this.#failed.length === 0 ? [] : ["", "what failed", ...this.#failed.flat()];
   }
 }

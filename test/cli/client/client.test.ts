@@ -6,27 +6,27 @@ import test from "ava";
 import { EngineClient } from "../../../src/cli/client/client.ts";
 
 /** Starts a daemon that drops each connection on its second request. */
-async function forgetfulDaemon(): Promise<
-  AsyncDisposable & { readonly path: string; readonly asked: readonly string[] }
+async function connectionDroppingDaemon(): Promise<
+  AsyncDisposable & { readonly path: string; readonly requests: readonly string[] }
 > {
   const folder = mkdtempSync(join(tmpdir(), "skein-client-"));
   const path = join(folder, "daemon.sock");
-  const known = new WeakSet();
-  const asked: string[] = [];
+  const usedSockets = new WeakSet();
+  const requests: string[] = [];
   const server = createServer((incoming, outgoing) => {
-    if (known.has(incoming.socket)) {
+    if (usedSockets.has(incoming.socket)) {
       incoming.socket.destroy();
       return;
     }
-    known.add(incoming.socket);
-    asked.push(`${incoming.method ?? ""} ${incoming.url ?? ""}`);
+    usedSockets.add(incoming.socket);
+    requests.push(`${incoming.method ?? ""} ${incoming.url ?? ""}`);
     incoming.resume();
     outgoing.writeHead(200, { "Api-Version": "1.51" }).end("{}");
   });
   await new Promise<void>((resolve) => server.listen(path, resolve));
   return {
     path,
-    asked,
+    requests,
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));
@@ -36,7 +36,7 @@ async function forgetfulDaemon(): Promise<
 }
 
 test("EngineClient: requests succeed when the daemon closes reused connections", async (t) => {
-  await using daemon = await forgetfulDaemon();
+  await using daemon = await connectionDroppingDaemon();
   const client = new EngineClient(
     { kind: "unix", path: daemon.path, text: `unix://${daemon.path}` },
     new AbortController().signal,
@@ -47,7 +47,7 @@ test("EngineClient: requests succeed when the daemon closes reused connections",
   await client.delete("/services/x");
   client.close();
 
-  t.deepEqual(daemon.asked, [
+  t.deepEqual(daemon.requests, [
     "HEAD /_ping",
     "GET /v1.51/services",
     "GET /v1.51/nodes",

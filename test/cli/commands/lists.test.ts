@@ -96,14 +96,14 @@ test("service ls: prints the table that docker prints", async (t) => {
       "",
     ].join("\n"),
   );
-  t.is(daemon.asked[0]?.query["status"], "true");
+  t.is(daemon.requests[0]?.query["status"], "true");
 });
 
 test("service ls -q: prints only short IDs and does not request task counts", async (t) => {
   const { stdout, daemon } = await skein(["service", "ls", "-q"], { routes: ROUTES });
 
   t.is(stdout, "r674xqns3mb0\ns8ih5ondzhkr\njhl8sxhjyaej\ni8w07lok1nod\n");
-  t.is(daemon.asked[0]?.query["status"], undefined);
+  t.is(daemon.requests[0]?.query["status"], undefined);
 });
 
 test("service ls: rejects an unknown template field and lists the valid fields", async (t) => {

@@ -4,7 +4,7 @@ import type { Service } from "../../../src/cli/engine-api/service.ts";
 import { skein } from "../run-in-process.ts";
 
 // A request recorded from Docker CLI 28.2. Updates start from docker-update-service.json.
-interface Posted {
+interface RecordedPost {
   readonly args: readonly string[];
   readonly body: unknown;
 }
@@ -14,7 +14,7 @@ const service = JSON.parse(
   readFileSync("test/fixtures/cli/docker-update-service.json", "utf8"),
 ) as Service;
 
-for (const { args, body } of posted("docker-create")) {
+for (const { args, body } of readPosts("docker-create")) {
   test(`service create: posts what docker posts for ${args.join(" ")}`, async (t) => {
     const line = ["service", "create", "-d", "--no-resolve-image", "--name", "zz", ...args];
     const { code, stdout, stderr, daemon } = await skein(line, {
@@ -25,11 +25,11 @@ for (const { args, body } of posted("docker-create")) {
     t.is(stderr, "");
     t.is(code, 0);
     t.is(stdout, "new\n");
-    t.deepEqual(daemon.asked.at(-1)?.body, body);
+    t.deepEqual(daemon.requests.at(-1)?.body, body);
   });
 }
 
-for (const { args, body } of posted("docker-update")) {
+for (const { args, body } of readPosts("docker-update")) {
   test(`service update: posts what docker posts for ${args.join(" ")}`, async (t) => {
     const { code, stdout, stderr, daemon } = await skein(
       ["service", "update", "-d", ...args, "zz"],
@@ -45,17 +45,17 @@ for (const { args, body } of posted("docker-update")) {
     t.is(stderr, "");
     t.is(code, 0);
     t.is(stdout, "zz\n");
-    t.deepEqual(daemon.asked.at(-1)?.body, body);
-    t.deepEqual(daemon.asked.at(-1)?.query, {
+    t.deepEqual(daemon.requests.at(-1)?.body, body);
+    t.deepEqual(daemon.requests.at(-1)?.query, {
       version: String(service.Version.Index),
       registryAuthFrom: "spec",
     });
   });
 }
 
-function posted(name: string): readonly Posted[] {
+function readPosts(name: string): readonly RecordedPost[] {
   return readFileSync(`test/fixtures/cli/${name}.ndjson`, "utf8")
     .trim()
     .split("\n")
-    .map((line) => JSON.parse(line) as Posted);
+    .map((line) => JSON.parse(line) as RecordedPost);
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import test from "ava";
-import type { Asked, Routes } from "../recorded-daemon.ts";
+import type { ReceivedRequest, Routes } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";
 
 interface Post {
@@ -9,18 +9,18 @@ interface Post {
 }
 
 /** Requests recorded from Docker CLI 28.2 deploying `files` as the stack "zz". */
-interface Recorded {
+interface Recording {
   readonly files: readonly string[];
   readonly posts: readonly Post[];
 }
 
 const FOLDER = "test/cli/compose/stacks";
 /** Working directory during the recording. Bind mount paths are resolved against it. */
-const THERE = "/srv/stacks";
+const RECORDING_FOLDER = "/srv/stacks";
 const recorded = readFileSync("test/fixtures/cli/docker-stacks.ndjson", "utf8")
   .trim()
   .split("\n")
-  .map((line) => JSON.parse(line) as Recorded);
+  .map((line) => JSON.parse(line) as Recording);
 
 const files = Object.fromEntries(
   ["", "files/"].flatMap((folder) =>
@@ -28,18 +28,21 @@ const files = Object.fromEntries(
       .filter((entry) => entry.isFile())
       .flatMap(({ name }) => {
         const text = readFileSync(`${FOLDER}/${folder}${name}`, "utf8");
-        return [[`${folder}${name}`, text] as const, [`${THERE}/${folder}${name}`, text] as const];
+        return [
+          [`${folder}${name}`, text] as const,
+          [`${RECORDING_FOLDER}/${folder}${name}`, text] as const,
+        ];
       }),
   ),
 );
 
-const created = ({ body }: Asked): { json: object; status: number } => {
+const created = ({ body }: ReceivedRequest): { json: object; status: number } => {
   const { Name: name } = body as { Name: string }; // Every create request has a name.
   return { json: { ID: `id-${name}`, Id: `id-${name}` }, status: 201 };
 };
 
 /** Reports every requested external secret or config as existing. */
-const named = ({ query }: Asked): { json: object } => {
+const listByName = ({ query }: ReceivedRequest): { json: object } => {
   const { name = {} } = JSON.parse(query["filters"] ?? "{}") as { name?: object };
   return { json: Object.keys(name).map((each) => ({ ID: `id-${each}`, Spec: { Name: each } })) };
 };
@@ -48,8 +51,8 @@ const ROUTES: Routes = {
   "GET /services": { json: [] },
   "GET /networks": { json: [] },
   "GET /networks/traefik-public": { json: { Id: "1", Name: "traefik-public", Scope: "swarm" } },
-  "GET /secrets": named,
-  "GET /configs": named,
+  "GET /secrets": listByName,
+  "GET /configs": listByName,
   "POST /networks/create": created,
   "POST /secrets/create": created,
   "POST /configs/create": created,
@@ -64,11 +67,11 @@ for (const { files: names, posts } of recorded) {
         ...names.flatMap((name) => ["-c", name]),
         "zz",
       ],
-      { routes: ROUTES, files, folder: THERE },
+      { routes: ROUTES, files, folder: RECORDING_FOLDER },
     );
 
     t.is(code, 0, stderr);
-    const ours = daemon.asked
+    const ours = daemon.requests
       .filter(({ method }) => method === "POST")
       .map(({ path, body }) => ({ path, body: body as Post["body"] }));
     t.deepEqual(comparable(ours), comparable(posts));
@@ -85,15 +88,15 @@ function comparable(posts: readonly Post[]): readonly unknown[] {
 function withoutEmpty(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutEmpty);
   if (typeof value !== "object" || value === null) return value;
-  const kept = Object.entries(value)
+  const entries = Object.entries(value)
     // Only Skein adds this label, to detect changed secrets.
     .filter(([key]) => key !== "skein.stack.digest")
     .map(([key, each]) => [key, withoutEmpty(each)] as const)
-    .filter(([, each]) => !isNothing(each));
-  return Object.fromEntries(kept);
+    .filter(([, each]) => !isEmpty(each));
+  return Object.fromEntries(entries);
 }
 
-function isNothing(value: unknown): boolean {
+function isEmpty(value: unknown): boolean {
   if (typeof value === "object" && value !== null) return Object.keys(value).length === 0;
   return value === null || value === "" || value === 0 || value === false;
 }

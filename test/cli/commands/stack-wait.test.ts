@@ -1,7 +1,7 @@
 import test from "ava";
 import type { Service } from "../../../src/cli/engine-api/service.ts";
 import { node, service, task } from "../cluster.ts";
-import type { Answer, Asked, Routes } from "../recorded-daemon.ts";
+import type { FakeResponse, ReceivedRequest, Routes } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";
 
 const FILES = { "compose.yaml": "services: {web: {image: 'x:1'}, db: {image: 'y:1'}}" };
@@ -13,15 +13,17 @@ function daemonWith(states: {
   readonly db: string;
   readonly update?: Service["UpdateStatus"];
 }): Routes {
-  const one = (name: "web" | "db"): Answer => ({
+  const one = (name: "web" | "db"): FakeResponse => ({
     json: service(
       { Name: `shop_${name}` },
       { ID: name, ...(name === "web" && states.update && { UpdateStatus: states.update }) },
     ),
   });
-  const tasks = ({ query }: Asked): Answer => {
-    const { service: asked = {} } = JSON.parse(query["filters"] ?? "{}") as { service?: object };
-    const name = "web" in asked ? "web" : "db";
+  const tasks = ({ query }: ReceivedRequest): FakeResponse => {
+    const { service: serviceFilter = {} } = JSON.parse(query["filters"] ?? "{}") as {
+      service?: object;
+    };
+    const name = "web" in serviceFilter ? "web" : "db";
     const state = states[name];
     const failed = state === "failed" ? { Err: `no such file: ${name}` } : {};
     const Status = { State: state, Timestamp: "2026-11-21T03:26:00Z", ...failed };
@@ -96,7 +98,7 @@ test("stack deploy: skips networks with a warning if the daemon has no network A
     db: "running",
   });
   const { code, stderr, daemon } = await skein([...LINE, "-d"], { files: FILES, routes });
-  const created = daemon.asked.filter(({ path }) => path === "/services/create");
+  const created = daemon.requests.filter(({ path }) => path === "/services/create");
 
   t.is(code, 0);
   t.regex(stderr, /this daemon does not make networks yet: shop_default is left out/);
@@ -107,7 +109,7 @@ test("stack deploy: skips networks with a warning if the daemon has no network A
 test("stack deploy: a service is up to date even if the daemon stores its networks by ID", async (t) => {
   const routes = daemonWith({ web: "running", db: "running" });
   const created = await skein([...LINE, "-d"], { files: FILES, routes });
-  const services = created.daemon.asked
+  const services = created.daemon.requests
     .filter(({ path }) => path === "/services/create")
     .map(({ body }) =>
       service(JSON.parse(JSON.stringify(body).replaceAll('"shop_default"', '"net1"')) as object),
@@ -126,7 +128,7 @@ test("stack deploy: a service is up to date even if the daemon stores its networ
 
 test("stack rm: waits for tasks to stop before removing secrets and networks", async (t) => {
   const running = task(1, "running");
-  let asked = 0;
+  let requests = 0;
   const { code, stdout, daemon } = await skein(["stack", "rm", "shop"], {
     routes: {
       "GET /services": { json: [service({ Name: "shop_web" })] },
@@ -135,7 +137,7 @@ test("stack rm: waits for tasks to stop before removing secrets and networks", a
       "GET /networks": { json: [{ Id: "n1", Name: "shop_default" }] },
       "GET /tasks": { json: [running] },
       [`GET /tasks/${running.ID}`]: () =>
-        ++asked < 3 ? { json: running } : { status: 404, message: "task not found" },
+        ++requests < 3 ? { json: running } : { status: 404, message: "task not found" },
       "DELETE /services/shop_web": { json: undefined, status: 204 },
       "DELETE /secrets/s1": { json: undefined, status: 204 },
       "DELETE /networks/n1": { json: undefined, status: 204 },

@@ -6,8 +6,8 @@ import { service } from "../../../src/cli/compose/read-service.ts";
 
 const tables = readFileSync("docs/stacks.md", "utf8");
 
-for (const [what, reader] of Object.entries({ service, deploy })) {
-  test(`docs/stacks.md: says what happens to every key of a ${what}`, (t) => {
+for (const [section, reader] of Object.entries({ service, deploy })) {
+  test(`docs/stacks.md: says what happens to every key of a ${section}`, (t) => {
     const keys = keysOf(reader);
     const missing = keys.filter((key) => !tables.includes(`\`${key}\``));
 

@@ -1,7 +1,7 @@
 import test from "ava";
 import type { ComposeService } from "../../../src/cli/compose/read-service.ts";
 import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
-import { load, told } from "./support.ts";
+import { load, findingsOf } from "./support.ts";
 
 /** Builds a Compose file with one service. `body` is on line 3. */
 function serviceText(body: string): string {
@@ -15,18 +15,20 @@ function serviceOf(body: string): ComposeService {
   return web;
 }
 
-function bare(value: unknown): unknown {
+function withoutPositions(value: unknown): unknown {
   if (value instanceof Map) {
-    return Object.fromEntries([...value].map(([key, each]) => [String(key), bare(each)]));
+    return Object.fromEntries(
+      [...value].map(([key, each]) => [String(key), withoutPositions(each)]),
+    );
   }
-  if (Array.isArray(value)) return value.map(bare);
+  if (Array.isArray(value)) return value.map(withoutPositions);
   if (typeof value !== "object" || value === null) return value;
-  const kept = Object.entries(value).filter(([key]) => key !== "at" && key !== "keysAt");
-  return Object.fromEntries(kept.map(([key, each]) => [key, bare(each)]));
+  const entries = Object.entries(value).filter(([key]) => key !== "at" && key !== "keysAt");
+  return Object.fromEntries(entries.map(([key, each]) => [key, withoutPositions(each)]));
 }
 
 // Service keys in YAML, and their expected parsed values.
-const FORMS: readonly (readonly [
+const VALID_SERVICES: readonly (readonly [
   written: string,
   read: Partial<Record<keyof ComposeService, unknown>>,
 ])[] = [
@@ -180,16 +182,16 @@ function port(target: number, published: number | undefined, protocol = "tcp"): 
   return { target, published, protocol, mode: "ingress" };
 }
 
-for (const [written, read] of FORMS) {
-  test(`loadCompose: ${written}`, (t) => {
-    const { image, ...rest } = bare(serviceOf(written)) as Record<string, unknown>;
+for (const [source, read] of VALID_SERVICES) {
+  test(`loadCompose: ${source}`, (t) => {
+    const { image, ...rest } = withoutPositions(serviceOf(source)) as Record<string, unknown>;
 
     t.is(image, "nginx");
     t.deepEqual(rest, read);
   });
 }
 
-const WRONG: readonly (readonly [written: string, message: RegExp])[] = [
+const INVALID_SERVICES: readonly (readonly [written: string, message: RegExp])[] = [
   [
     "imag: x",
     /^compose.yaml:3:5: services.web.imag: is not a key of Compose here: did you mean image\?$/,
@@ -267,16 +269,16 @@ const WRONG: readonly (readonly [written: string, message: RegExp])[] = [
   ["user: '${WHO'", /user: after "\$\{WHO" stands no "}"/],
 ];
 
-for (const [written, message] of WRONG) {
-  test(`loadCompose: refuses ${written}`, (t) => {
-    const said = told(serviceText(written));
+for (const [source, message] of INVALID_SERVICES) {
+  test(`loadCompose: refuses ${source}`, (t) => {
+    const messages = findingsOf(serviceText(source));
 
-    t.is(said.length, 1, said.join("\n"));
-    t.regex(said[0] ?? "", message);
+    t.is(messages.length, 1, messages.join("\n"));
+    t.regex(messages[0] ?? "", message);
   });
 }
 
-const FILES: readonly (readonly [written: string, message: RegExp])[] = [
+const INVALID_FILES: readonly (readonly [written: string, message: RegExp])[] = [
   ["- a", /^compose.yaml:1:1: is no Compose file/],
   ["version: '3'", /services: has none/],
   ["servces: {}", /servces: is not a key of Compose here: did you mean services\?/],
@@ -302,36 +304,39 @@ const FILES: readonly (readonly [written: string, message: RegExp])[] = [
   ["services: {web: {image: x}}\nnetworks: {n: {subnet: 1}}", /networks.n.subnet: is not a key/],
 ];
 
-for (const [written, message] of FILES) {
-  test(`loadCompose: refuses the file ${JSON.stringify(written)}`, (t) => {
-    const said = told(written);
+for (const [source, message] of INVALID_FILES) {
+  test(`loadCompose: refuses the file ${JSON.stringify(source)}`, (t) => {
+    const messages = findingsOf(source);
 
-    t.regex(said[0] ?? "", message, said.join("\n"));
+    t.regex(messages[0] ?? "", message, messages.join("\n"));
   });
 }
 
 test("loadCompose: unsupported keys produce a warning with an alternative", (t) => {
-  t.deepEqual(told(serviceText("build: ., container_name: x, depends_on: [y], privileged: true")), [
-    "compose.yaml:3:5: services.web.build: is left out: build and push the image first: nodes pull it",
-    "compose.yaml:3:15: services.web.container_name: is left out: tasks are named by the swarm, such as web.1.x",
-    "compose.yaml:3:34: services.web.depends_on: is left out: services start together: make each wait for what it needs",
-    "compose.yaml:3:51: services.web.privileged: is left out: use cap_add for what is needed",
-  ]);
+  t.deepEqual(
+    findingsOf(serviceText("build: ., container_name: x, depends_on: [y], privileged: true")),
+    [
+      "compose.yaml:3:5: services.web.build: is left out: build and push the image first: nodes pull it",
+      "compose.yaml:3:15: services.web.container_name: is left out: tasks are named by the swarm, such as web.1.x",
+      "compose.yaml:3:34: services.web.depends_on: is left out: services start together: make each wait for what it needs",
+      "compose.yaml:3:51: services.web.privileged: is left out: use cap_add for what is needed",
+    ],
+  );
 });
 
 test("loadCompose: reports all errors at once, each with its position", (t) => {
-  const said = told(
+  const messages = findingsOf(
     "services:\n  a:\n    image: x\n    prt: 1\n  b:\n    image: y\n    tty: maybe",
   );
 
   t.deepEqual(
-    said.map((line) => line.split(" ")[0]),
+    messages.map((line) => line.split(" ")[0]),
     ["compose.yaml:4:5:", "compose.yaml:7:10:"],
   );
 });
 
 test("loadCompose: warns about an unset variable", (t) => {
-  t.deepEqual(told(serviceText("user: $NOBODY")), [
+  t.deepEqual(findingsOf(serviceText("user: $NOBODY")), [
     "compose.yaml:3:11: services.web.user: variable NOBODY is not set: a blank stands in its place",
   ]);
 });
@@ -346,9 +351,9 @@ test("loadCompose: numbers and booleans can come from variables", (t) => {
 });
 
 test("loadCompose: keys and extensions are not interpolated", (t) => {
-  const said = told("x-a: ${!}\nservices:\n  web:\n    image: x\n    labels: {$A: b}");
+  const messages = findingsOf("x-a: ${!}\nservices:\n  web:\n    image: x\n    labels: {$A: b}");
 
-  t.deepEqual(said, []);
+  t.deepEqual(messages, []);
 });
 
 test("loadCompose: includes a service with profiles only if one of them is active", (t) => {
@@ -360,7 +365,7 @@ test("loadCompose: includes a service with profiles only if one of them is activ
   t.deepEqual(names([]), ["a"]);
   t.deepEqual(names(["q"]), ["a", "b"]);
   t.deepEqual(names(["*"]), ["a", "b"]);
-  t.regex(told(text)[0] ?? "", /services.b: is left out: none of its profiles \(p, q\)/);
+  t.regex(findingsOf(text)[0] ?? "", /services.b: is left out: none of its profiles \(p, q\)/);
 });
 
 test("readYaml: with merge keys, explicit keys win, then the first alias", (t) => {
@@ -378,7 +383,7 @@ test("readYaml: with merge keys, explicit keys win, then the first alias", (t) =
   t.deepEqual({ image, user, tty }, { image: "one", user: "three", tty: true });
 });
 
-const UNREADABLE: readonly (readonly [text: string, message: RegExp])[] = [
+const INVALID_YAML: readonly (readonly [text: string, message: RegExp])[] = [
   ["", /^f:1:1: .*empty/],
   ["a: [", /^f:1:5: /],
   ["a: 1\na: 2", /^f:2:1: "a" is already defined at line 1$/],
@@ -389,7 +394,7 @@ const UNREADABLE: readonly (readonly [text: string, message: RegExp])[] = [
   ["a: 1\n---\nb: 2", /second document/],
 ];
 
-for (const [text, message] of UNREADABLE) {
+for (const [text, message] of INVALID_YAML) {
   test(`readYaml: refuses ${JSON.stringify(text)} with its place`, (t) => {
     const read = readYaml(text, "f");
 

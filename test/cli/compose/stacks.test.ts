@@ -10,7 +10,7 @@ const STACKS = [
   "../../../../deploy/stack.example.yaml",
 ];
 const ENV: Readonly<Record<string, string>> = { GRAFANA_URL: "https://grafana.example.com" };
-const TOLD: Readonly<Record<string, readonly string[]>> = {
+const EXPECTED_WARNINGS: Readonly<Record<string, readonly string[]>> = {
   "voting.yaml": ["services.vote.depends_on"],
   "profiles.yaml": ["services.debugger", "services.seed"],
 };
@@ -23,7 +23,7 @@ for (const stack of STACKS) {
     t.deepEqual(loaded.errors.map(findingText), []);
     t.deepEqual(
       loaded.warnings.map(({ path }) => path),
-      TOLD[stack] ?? [],
+      EXPECTED_WARNINGS[stack] ?? [],
     );
     t.true(loaded.model.services.size > 0);
   });

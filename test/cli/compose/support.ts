@@ -3,7 +3,7 @@ import type { Located } from "../../../src/cli/compose/located.ts";
 import { findingText } from "../../../src/cli/compose/report.ts";
 import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
 
-interface Given {
+interface Options {
   readonly env?: Readonly<Record<string, string>>;
   readonly profiles?: readonly string[];
   readonly interpolate?: boolean;
@@ -16,8 +16,8 @@ export function yaml(text: string, file = "compose.yaml"): Located {
   return read.value;
 }
 
-export function load(texts: readonly string[], given: Given = {}): LoadResult {
-  const { env = {}, profiles = [], interpolate = true } = given;
+export function load(texts: readonly string[], options: Options = {}): LoadResult {
+  const { env = {}, profiles = [], interpolate = true } = options;
   const lookup = (name: string): string | undefined => env[name];
   return loadCompose(
     texts.map((text, index) => yaml(text, index === 0 ? "compose.yaml" : `over-${index}.yaml`)),
@@ -26,7 +26,7 @@ export function load(texts: readonly string[], given: Given = {}): LoadResult {
 }
 
 /** Returns a file's formatted errors, followed by its warnings. */
-export function told(text: string, given: Given = {}): readonly string[] {
-  const { errors, warnings } = load([text], given);
+export function findingsOf(text: string, options: Options = {}): readonly string[] {
+  const { errors, warnings } = load([text], options);
   return [...errors, ...warnings].map(findingText);
 }

@@ -194,7 +194,7 @@ const TABLES: readonly (readonly [string, (text: string) => Result<unknown, stri
     ],
   ],
   [
-    "parseNetworkWish",
+    "parseNetworkFlag",
     parseNetworkFlag,
     [
       ["ov", { name: "ov", aliases: [], driverOptions: {} }],
@@ -207,7 +207,7 @@ const TABLES: readonly (readonly [string, (text: string) => Result<unknown, stri
     ],
   ],
   [
-    "parseFileWish",
+    "parseFileFlag",
     parseFileFlag,
     [
       ["s", { source: "s", target: "s", uid: "0", gid: "0", mode: 0o444 }],

@@ -14,7 +14,7 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
 test("humanDuration: output matches Docker's", (t) => {
-  const said: readonly (readonly [number, string])[] = [
+  const cases: readonly (readonly [number, string])[] = [
     [0, "Less than a second"],
     [-5000, "Less than a second"],
     [999, "Less than a second"],
@@ -35,7 +35,7 @@ test("humanDuration: output matches Docker's", (t) => {
     [730 * DAY, "2 years"],
   ];
 
-  for (const [ms, words] of said) t.is(humanDuration(ms), words);
+  for (const [ms, words] of cases) t.is(humanDuration(ms), words);
 });
 
 test("ago: returns an empty string for a missing or zero time", (t) => {

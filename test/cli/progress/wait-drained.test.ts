@@ -1,12 +1,12 @@
 import test from "ava";
 import type { Task } from "../../../src/cli/engine-api/task.ts";
 import { node, service, task } from "../cluster.ts";
-import type { Answer } from "../recorded-daemon.ts";
+import type { FakeResponse } from "../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome } from "../run-in-process.ts";
 
 function draining(
   flags: string,
-  tasksAt: (elapsedMs: number) => readonly Task[] | Answer,
+  tasksAt: (elapsedMs: number) => readonly Task[] | FakeResponse,
 ): Promise<Outcome> {
   const clock = new InstantClock();
   return skein(["node", "update", ...flags.split(" "), "n1"], {

@@ -2,11 +2,11 @@ import test from "ava";
 import type { Service } from "../../../src/cli/engine-api/service.ts";
 import type { Task } from "../../../src/cli/engine-api/task.ts";
 import { node, service, task } from "../cluster.ts";
-import type { Answer, Routes } from "../recorded-daemon.ts";
+import type { FakeResponse, Routes } from "../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome, type RunOptions } from "../run-in-process.ts";
 
 /** State that the daemon reports from `fromMs` on. */
-interface Moment {
+interface Stage {
   readonly fromMs: number;
   readonly service?: Service;
   readonly tasks: readonly Task[];
@@ -15,14 +15,14 @@ interface Moment {
 const WEB = service({ Mode: { Replicated: { Replicas: 2 } } });
 const RUNNING = [task(1, "running"), task(2, "running")];
 
-async function waiting(
-  moments: readonly Moment[],
-  given: RunOptions & { readonly line?: string; readonly more?: Routes } = {},
+async function runStages(
+  stages: readonly Stage[],
+  options: RunOptions & { readonly line?: string; readonly more?: Routes } = {},
 ): Promise<Outcome> {
-  const clock = given.clock ?? new InstantClock();
-  const now = (): Moment => moments.findLast(({ fromMs }) => fromMs <= clock.elapsedMs)!;
+  const clock = options.clock ?? new InstantClock();
+  const now = (): Stage => stages.findLast(({ fromMs }) => fromMs <= clock.elapsedMs)!;
   const current = (): { json: Service } => ({ json: now().service ?? WEB });
-  return skein((given.line ?? "service scale web=2").split(" "), {
+  return skein((options.line ?? "service scale web=2").split(" "), {
     clock,
     routes: {
       "GET /services/web": current,
@@ -31,9 +31,9 @@ async function waiting(
       "POST /services/create": { json: { ID: WEB.ID }, status: 201 },
       "GET /tasks": () => ({ json: now().tasks }),
       "GET /nodes": { json: [node("n1")] },
-      ...given.more,
+      ...options.more,
     },
-    ...given,
+    ...options,
   });
 }
 
@@ -43,7 +43,7 @@ const status = (State: string, Message: string): Service => ({
 });
 
 test("waitForService: prints each change and returns after five stable seconds", async (t) => {
-  const { code, stdout, stderr, daemon } = await waiting([
+  const { code, stdout, stderr, daemon } = await runStages([
     { fromMs: 0, tasks: [] },
     { fromMs: 1000, tasks: [task(1, "running"), task(2, "preparing")] },
     { fromMs: 2000, tasks: RUNNING },
@@ -69,7 +69,7 @@ test("waitForService: prints each change and returns after five stable seconds",
   const polls = daemon.calls.filter((call) => call === "GET /tasks").length;
   t.is(polls, 7000 / 200 + 1);
   t.is(
-    daemon.asked.find(({ path }) => path === "/tasks")?.query["filters"],
+    daemon.requests.find(({ path }) => path === "/tasks")?.query["filters"],
     '{"service":{"service1":true},"_up-to-date":{"true":true}}',
   );
 });
@@ -77,13 +77,13 @@ test("waitForService: prints each change and returns after five stable seconds",
 test("waitForService: uses the update policy's monitor period", async (t) => {
   const policy = { Parallelism: 1, MaxFailureRatio: 0, Order: "stop-first", Monitor: 1e9 };
   const quick = service({ Mode: WEB.Spec.Mode!, UpdateConfig: policy });
-  const { daemon } = await waiting([{ fromMs: 0, service: quick, tasks: RUNNING }]);
+  const { daemon } = await runStages([{ fromMs: 0, service: quick, tasks: RUNNING }]);
 
   t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 1000 / 200 + 1);
 });
 
 test("waitForService: a task failure restarts the monitor period", async (t) => {
-  const { code, stdout, daemon } = await waiting([
+  const { code, stdout, daemon } = await runStages([
     { fromMs: 0, tasks: RUNNING },
     { fromMs: 3000, tasks: [task(1, "running"), task(2, "starting")] },
     { fromMs: 4000, tasks: RUNNING },
@@ -101,7 +101,7 @@ test("waitForService: prints why a task is pending", async (t) => {
       Err: "no suitable node (scheduling constraints not satisfied on 1 node)",
     },
   });
-  const { stdout } = await waiting([
+  const { stdout } = await runStages([
     { fromMs: 0, tasks: [pending] },
     { fromMs: 1000, tasks: RUNNING },
   ]);
@@ -115,7 +115,7 @@ test("waitForService: prints why a task is pending", async (t) => {
 
 test("waitForService: on timeout, exits with 1 and reports the pending tasks", async (t) => {
   const pending = task(2, "pending", { Status: { State: "pending", Err: "no suitable node (A)" } });
-  const { code, stderr } = await waiting([{ fromMs: 0, tasks: [task(1, "running"), pending] }], {
+  const { code, stderr } = await runStages([{ fromMs: 0, tasks: [task(1, "running"), pending] }], {
     line: "service scale --timeout 30s web=2",
   });
 
@@ -128,7 +128,7 @@ test("waitForService: on timeout, exits with 1 and reports the pending tasks", a
 });
 
 test("service scale: --detach does not wait", async (t) => {
-  const { code, stdout, daemon } = await waiting([{ fromMs: 0, tasks: [] }], {
+  const { code, stdout, daemon } = await runStages([{ fromMs: 0, tasks: [] }], {
     line: "service scale -d web=2",
   });
 
@@ -138,7 +138,7 @@ test("service scale: --detach does not wait", async (t) => {
 });
 
 test("waitForService: --quiet waits without printing progress", async (t) => {
-  const { stdout, daemon } = await waiting([{ fromMs: 0, tasks: RUNNING }], {
+  const { stdout, daemon } = await runStages([{ fromMs: 0, tasks: RUNNING }], {
     line: "service create --quiet --no-resolve-image nginx",
   });
 
@@ -151,7 +151,7 @@ for (const [state, message] of [
   ["rollback_paused", "service rollback paused: too many failures"],
 ] as const) {
   test(`waiting: an update that is ${state} ends it with 1`, async (t) => {
-    const { code, stderr } = await waiting([
+    const { code, stderr } = await runStages([
       { fromMs: 0, tasks: [] },
       { fromMs: 1000, service: status(state, "too many failures"), tasks: [] },
     ]);
@@ -161,7 +161,7 @@ for (const [state, message] of [
   });
 }
 
-const ROLLED_BACK: readonly Moment[] = [
+const ROLLED_BACK: readonly Stage[] = [
   { fromMs: 0, tasks: [] },
   { fromMs: 1000, service: status("rollback_started", "a task failed"), tasks: [] },
   {
@@ -172,7 +172,7 @@ const ROLLED_BACK: readonly Moment[] = [
 ];
 
 test("waitForService: an automatic rollback exits with 1", async (t) => {
-  const { code, stdout, stderr } = await waiting(ROLLED_BACK, {
+  const { code, stdout, stderr } = await runStages(ROLLED_BACK, {
     line: "service update --force web",
   });
 
@@ -182,15 +182,15 @@ test("waitForService: an automatic rollback exits with 1", async (t) => {
 });
 
 test("waitForService: a requested rollback exits with 0", async (t) => {
-  const { code, stderr, daemon } = await waiting(ROLLED_BACK, { line: "service rollback web" });
+  const { code, stderr, daemon } = await runStages(ROLLED_BACK, { line: "service rollback web" });
 
   t.is(stderr, "");
   t.is(code, 0);
-  t.is(daemon.asked.find(({ method }) => method === "POST")?.query["rollback"], "previous");
+  t.is(daemon.requests.find(({ method }) => method === "POST")?.query["rollback"], "previous");
 });
 
 test("waitForService: returns when the update is completed, even with no visible tasks", async (t) => {
-  const { code, stdout } = await waiting([
+  const { code, stdout } = await runStages([
     { fromMs: 0, tasks: [] },
     { fromMs: 1000, service: status("completed", "update completed"), tasks: [] },
   ]);
@@ -200,7 +200,7 @@ test("waitForService: returns when the update is completed, even with no visible
 });
 
 test("waitForService: Ctrl-C exits with 130 and leaves the operation running", async (t) => {
-  const { code, stderr } = await waiting([{ fromMs: 0, tasks: [] }], { interruptAfterMs: 1000 });
+  const { code, stderr } = await runStages([{ fromMs: 0, tasks: [] }], { interruptAfterMs: 1000 });
 
   t.is(code, 130);
   t.is(
@@ -213,11 +213,11 @@ test("waitForService: tolerates a leader election but fails after a long outage"
   const leaderless = { status: 500, message: "rpc error: The swarm does not have a leader." };
   const lostUntil = async (endMs: number): Promise<Outcome> => {
     const clock = new InstantClock();
-    const nodes = (): Answer => {
+    const nodes = (): FakeResponse => {
       const isLost = clock.elapsedMs >= 1000 && clock.elapsedMs < endMs;
       return isLost ? leaderless : { json: [node("n1")] };
     };
-    return waiting([{ fromMs: 0, tasks: RUNNING }], { clock, more: { "GET /nodes": nodes } });
+    return runStages([{ fromMs: 0, tasks: RUNNING }], { clock, more: { "GET /nodes": nodes } });
   };
   const [short, long] = [await lostUntil(8000), await lostUntil(60_000)];
 
@@ -232,7 +232,7 @@ test("waitForService: a completed job returns without a monitor period", async (
     { JobStatus: { JobIteration: {} } },
   );
   const complete = task(0, "complete", { DesiredState: "complete" });
-  const { code, stdout } = await waiting([{ fromMs: 0, service: job, tasks: [complete] }], {
+  const { code, stdout } = await runStages([{ fromMs: 0, service: job, tasks: [complete] }], {
     line: "service create --no-resolve-image --mode replicated-job nginx",
   });
 
@@ -251,7 +251,7 @@ test("waitForService: an incomplete job with no active tasks fails", async (t) =
   });
   const next = task(1, "ready", { DesiredState: "complete" });
   const line = "service create --no-resolve-image --mode replicated-job nginx";
-  const { code, stderr, daemon } = await waiting(
+  const { code, stderr, daemon } = await runStages(
     [
       { fromMs: 0, service: job, tasks: [complete, failed] },
       { fromMs: 4000, service: job, tasks: [complete, failed, next] },
@@ -269,7 +269,7 @@ test("waitForService: an incomplete job with no active tasks fails", async (t) =
 });
 
 test("waitForService: on a terminal, redraws one bar per replica in place", async (t) => {
-  const { stdout } = await waiting(
+  const { stdout } = await runStages(
     [
       { fromMs: 0, tasks: [task(1, "running"), task(2, "preparing")] },
       { fromMs: 200, tasks: RUNNING },
@@ -290,7 +290,7 @@ test("waitForService: on a terminal, redraws one bar per replica in place", asyn
 test("waitForService: shows only the total for more than 20 replicas", async (t) => {
   const many = service({ Mode: { Replicated: { Replicas: 21 } } });
   const tasks = Array.from({ length: 21 }, (_, index) => task(index + 1, "running"));
-  const { stdout } = await waiting([{ fromMs: 0, service: many, tasks }], {
+  const { stdout } = await runStages([{ fromMs: 0, service: many, tasks }], {
     line: "service scale web=21",
   });
 
@@ -299,7 +299,7 @@ test("waitForService: shows only the total for more than 20 replicas", async (t)
 });
 
 test("service scale: waits for the scaled services and reports the failed ones", async (t) => {
-  const { code, stdout, stderr } = await waiting([{ fromMs: 0, tasks: RUNNING }], {
+  const { code, stdout, stderr } = await runStages([{ fromMs: 0, tasks: RUNNING }], {
     line: "service scale nope=1 web=2",
     more: { "GET /services/nope": { status: 404, message: "service nope not found" } },
   });

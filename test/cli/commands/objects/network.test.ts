@@ -21,7 +21,7 @@ test("network create: sends subnets with their gateways, options and labels", as
 
   t.is(code, 0);
   t.is(stdout, "n1\n");
-  t.deepEqual(daemon.asked[0]?.body, {
+  t.deepEqual(daemon.requests[0]?.body, {
     ...{ Name: "back", Driver: "overlay", Scope: "swarm", EnableIPv6: true },
     ...{ Internal: false, Attachable: false, Ingress: false },
     IPAM: {
@@ -42,7 +42,7 @@ test("network create: rejects an invalid subnet or gateway without contacting th
   ]) {
     const { code, daemon } = await skein(["network", "create", ...wrong, "back"], { routes: {} });
     t.not(code, 0, wrong.join(" "));
-    t.deepEqual(daemon.asked, []);
+    t.deepEqual(daemon.requests, []);
   }
 });
 
@@ -68,42 +68,42 @@ test("network inspect, rm: inspect applies the template, and rm continues after 
     "DELETE /networks/back": { status: 400, message: "network back is in use by service web" },
     "DELETE /networks/old": { status: 204, text: "" },
   };
-  const shown = await skein(["network", "inspect", "-f", "{{.Name}} {{.Driver}}", "back"], {
+  const inspection = await skein(["network", "inspect", "-f", "{{.Name}} {{.Driver}}", "back"], {
     routes,
   });
   const removed = await skein(["network", "rm", "back", "old"], { routes });
 
-  t.is(shown.stdout, "back overlay\n");
+  t.is(inspection.stdout, "back overlay\n");
   t.is(removed.code, 1);
   t.is(removed.stdout, "old\n");
   t.regex(removed.stderr, /in use by service web/);
 });
 
 test("network check: prints each node's results and exits with 1 on a problem", async (t) => {
-  const finding = (kind: string, subject: string, isFine: boolean, detail: string): unknown => ({
-    ...{ Kind: kind, Subject: subject, OK: isFine, Detail: detail },
+  const finding = (kind: string, subject: string, isHealthy: boolean, detail: string): unknown => ({
+    ...{ Kind: kind, Subject: subject, OK: isHealthy, Detail: detail },
   });
   const nodes = ["n1", "n2"].map((id) => ({ ID: id, Description: { Hostname: `host-${id}` } }));
-  const findings = (isFine: boolean): unknown => [
+  const findings = (isHealthy: boolean): unknown => [
     { NodeID: "n2", Findings: [finding("network", "id", true, "MTU 1450")] },
     {
       NodeID: "n1",
       Findings: [
         finding("network", "id", true, "MTU 1450"),
-        finding("path", "n2", isFine, "10.0.1.4 answers or not"),
+        finding("path", "n2", isHealthy, "10.0.1.4 answers or not"),
       ],
     },
   ];
-  const routes = (isFine: boolean): NonNullable<RunOptions["routes"]> => ({
+  const routes = (isHealthy: boolean): NonNullable<RunOptions["routes"]> => ({
     "GET /nodes": { json: nodes },
     "GET /networks": { json: [NETWORK, { ...NETWORK, Name: "host", Driver: "host" }] },
-    "POST /networks/back/check": { json: findings(isFine) },
+    "POST /networks/back/check": { json: findings(isHealthy) },
   });
 
-  const fine = await skein(["network", "check"], { routes: routes(true) });
-  t.is(fine.code, 0);
+  const healthy = await skein(["network", "check"], { routes: routes(true) });
+  t.is(healthy.code, 0);
   t.deepEqual(
-    fine.stdout.split("\n").map((line) => line.trimEnd().split(/ {2,}/)),
+    healthy.stdout.split("\n").map((line) => line.trimEnd().split(/ {2,}/)),
     [
       ["NETWORK", "NODE", "WHAT", "OF", "STATE", "DETAIL"],
       ["back", "host-n1", "network", "back", "ok", "MTU 1450"],

@@ -22,12 +22,12 @@ test("node update: changes only the fields set by flags", async (t) => {
 
   t.is(code, 0);
   t.is(stdout, "worker\n");
-  t.like(daemon.asked.at(-1), {
+  t.like(daemon.requests.at(-1), {
     method: "POST",
     path: "/nodes/n1/update",
     query: { version: "7" },
   });
-  t.deepEqual(daemon.asked.at(-1)?.body, {
+  t.deepEqual(daemon.requests.at(-1)?.body, {
     Role: "worker",
     Availability: "drain",
     Labels: { c: "d" },
@@ -62,7 +62,7 @@ test("node promote: continues after an unknown node and skips managers", async (
   t.is(code, 1);
   t.is(stdout, "Node n2 is already a manager.\nNode n1 promoted to a manager in the swarm.\n");
   t.is(stderr, "Error response from daemon: node nope not found\n");
-  t.like(daemon.asked.at(-1)?.body, { Role: "manager" });
+  t.like(daemon.requests.at(-1)?.body, { Role: "manager" });
 });
 
 test("node promote: retries on a version conflict", async (t) => {
@@ -88,7 +88,7 @@ test("node demote: makes a manager a worker", async (t) => {
   const { stdout, daemon } = await skein(["node", "demote", "n2"], { routes: ROUTES });
 
   t.is(stdout, "Manager n2 demoted in the swarm.\n");
-  t.like(daemon.asked.at(-1)?.body, { Role: "worker" });
+  t.like(daemon.requests.at(-1)?.body, { Role: "worker" });
 });
 
 test("node rm: sends --force and continues after a failure", async (t) => {
@@ -104,7 +104,7 @@ test("node rm: sends --force and continues after a failure", async (t) => {
   t.is(code, 1);
   t.is(stdout, "n1\nn3\n");
   t.is(stderr, "Error response from daemon: node n2 is not down\n");
-  t.deepEqual(daemon.asked[0]?.query, { force: "1" });
+  t.deepEqual(daemon.requests[0]?.query, { force: "1" });
 });
 
 test("node ps: defaults to the daemon's own node", async (t) => {
@@ -120,7 +120,7 @@ test("node ps: defaults to the daemon's own node", async (t) => {
   t.is(code, 0);
   t.is(stdout, "service1.1 n1\nservice1.2 n1\n");
   t.is(
-    daemon.asked.find(({ path }) => path === "/tasks")?.query["filters"],
+    daemon.requests.find(({ path }) => path === "/tasks")?.query["filters"],
     '{"node":{"n1":true}}',
   );
 });

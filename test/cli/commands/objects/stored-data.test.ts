@@ -13,7 +13,7 @@ for (const kind of ["secret", "config"] as const) {
 
     t.is(code, 0);
     t.is(stdout, "new1\n");
-    t.deepEqual(daemon.asked[0]?.body, {
+    t.deepEqual(daemon.requests[0]?.body, {
       ...{ Name: "k", Labels: { a: "b", c: "" }, Data: "aGk=" },
       Templating: { Name: "golang" },
     });
@@ -26,12 +26,12 @@ for (const kind of ["secret", "config"] as const) {
     const empty = await skein([kind, "create", "k", "-"], { routes });
     const absent = await skein([kind, "create", "k", "/nope"], { routes });
 
-    t.like(piped.daemon.asked[0]?.body, { Data: "aGk=" });
+    t.like(piped.daemon.requests[0]?.body, { Data: "aGk=" });
     t.is(empty.code, 1);
     t.is(empty.stderr, "error reading from STDIN: data is empty\n");
     t.is(absent.code, 1);
     t.regex(absent.stderr, /^error reading from \/nope: is it there/);
-    t.deepEqual(empty.daemon.asked, []);
+    t.deepEqual(empty.daemon.requests, []);
   });
 
   test(`${kind} rm: goes on after a failure and exits with 1`, async (t) => {
@@ -52,11 +52,15 @@ for (const kind of ["secret", "config"] as const) {
 test("secret create: requires either a driver or a file", async (t) => {
   const routes = { "POST /secrets/create": CREATED };
 
-  const driven = await skein(["secret", "create", "-d", "vault", "k"], { routes });
+  const withDriver = await skein(["secret", "create", "-d", "vault", "k"], { routes });
   const both = await skein(["secret", "create", "-d", "vault", "k", "f"], { routes });
   const neither = await skein(["secret", "create", "k"], { routes });
 
-  t.deepEqual(driven.daemon.asked[0]?.body, { Name: "k", Labels: {}, Driver: { Name: "vault" } });
+  t.deepEqual(withDriver.daemon.requests[0]?.body, {
+    Name: "k",
+    Labels: {},
+    Driver: { Name: "vault" },
+  });
   t.regex(both.stderr, /^When using secret driver secret data must be empty/);
   t.regex(neither.stderr, /^secret file is required/);
 });
@@ -67,13 +71,13 @@ test("config ls: templates can select a label with .Label", async (t) => {
     Spec: { Name: name, Labels: labels },
   });
   const routes = { "GET /configs": { json: [config("a", { "org.tier": "db" }), config("b", {})] } };
-  const shown = async (format: string): Promise<string> =>
+  const render = async (format: string): Promise<string> =>
     (await skein(["config", "ls", "--format", format], { routes })).stdout;
 
-  t.is(await shown('{{.Name}}={{.Label "org.tier"}}'), "a=db\nb=\n");
+  t.is(await render('{{.Name}}={{.Label "org.tier"}}'), "a=db\nb=\n");
   t.is(
-    await shown('table {{.Name}}\t{{.Label "org.tier"}}'),
+    await render('table {{.Name}}\t{{.Label "org.tier"}}'),
     "NAME      tier\na         db\nb         \n",
   );
-  t.notRegex(await shown("json"), /"Label"/);
+  t.notRegex(await render("json"), /"Label"/);
 });

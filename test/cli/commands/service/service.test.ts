@@ -5,38 +5,38 @@ import { join } from "node:path";
 import test from "ava";
 import type { Service } from "../../../../src/cli/engine-api/service.ts";
 import { node, service, task } from "../../cluster.ts";
-import type { Answer, Routes } from "../../recorded-daemon.ts";
+import type { FakeResponse, Routes } from "../../recorded-daemon.ts";
 import { InstantClock, skein, type Outcome } from "../../run-in-process.ts";
 
 const CREATED: Routes = { "POST /services/create": { json: { ID: "new" }, status: 201 } };
 const CREATE = ["service", "create", "-d"];
 
-const [described] = JSON.parse(readFileSync("test/fixtures/cli/service-inspect.json", "utf8")) as [
-  Service,
-];
-const network = described.Spec.TaskTemplate.Networks?.[0]?.Target ?? "";
-const DESCRIBED: Routes = {
-  "GET /services/zz": { json: described },
+const [inspectedService] = JSON.parse(
+  readFileSync("test/fixtures/cli/service-inspect.json", "utf8"),
+) as [Service];
+const network = inspectedService.Spec.TaskTemplate.Networks?.[0]?.Target ?? "";
+const INSPECT_ROUTES: Routes = {
+  "GET /services/zz": { json: inspectedService },
   "GET /services/nope": { status: 404, message: "service nope not found" },
   [`GET /networks/${network}`]: { json: { Id: network, Name: "ov" } },
 };
 
 test("service inspect: output matches Docker's", async (t) => {
-  const json = await skein(["service", "inspect", "zz"], { routes: DESCRIBED });
+  const json = await skein(["service", "inspect", "zz"], { routes: INSPECT_ROUTES });
   const pretty = await skein(["service", "inspect", "--pretty", "zz"], {
-    routes: DESCRIBED,
+    routes: INSPECT_ROUTES,
     clock: new InstantClock(Date.parse("2026-11-21T05:44:40Z")),
   });
 
-  t.deepEqual(JSON.parse(json.stdout), [described]);
+  t.deepEqual(JSON.parse(json.stdout), [inspectedService]);
   t.true(json.stdout.startsWith('[\n    {\n        "ID":'));
   t.is(pretty.stdout, readFileSync("test/fixtures/cli/service-pretty.txt", "utf8"));
-  t.is(json.daemon.asked[0]?.query["insertDefaults"], "true");
+  t.is(json.daemon.requests[0]?.query["insertDefaults"], "true");
 });
 
 test("service inspect: renders a template and reports unknown services", async (t) => {
   const line = ["service", "inspect", "-f", "{{.Spec.Mode.Replicated.Replicas}}", "nope", "zz"];
-  const { code, stdout, stderr } = await skein(line, { routes: DESCRIBED });
+  const { code, stdout, stderr } = await skein(line, { routes: INSPECT_ROUTES });
 
   t.is(code, 1);
   t.is(stdout, "3\n");
@@ -68,7 +68,7 @@ test("service create: pins the image to the registry's digest", async (t) => {
 
   t.is(stderr, "");
   t.is(code, 0);
-  t.like(daemon.asked.at(-1)?.body, {
+  t.like(daemon.requests.at(-1)?.body, {
     TaskTemplate: {
       ContainerSpec: { Image: "reg.example/app:1@sha256:abc" },
       Placement: { Platforms: [{ Architecture: "amd64", OS: "linux" }, { OS: "linux" }] },
@@ -82,7 +82,9 @@ test("service create: warns and continues if the registry is unreachable", async
   t.is(code, 0);
   t.is(stdout, "new\n");
   t.regex(stderr, /^image app:latest could not be accessed on a registry to record\nits digest/);
-  t.like(daemon.asked.at(-1)?.body, { TaskTemplate: { ContainerSpec: { Image: "app:latest" } } });
+  t.like(daemon.requests.at(-1)?.body, {
+    TaskTemplate: { ContainerSpec: { Image: "app:latest" } },
+  });
 });
 
 test("service create: looks up networks, secrets and configs by name", async (t) => {
@@ -108,7 +110,7 @@ test("service create: looks up networks, secrets and configs by name", async (t)
 
   t.is(stderr, "");
   t.is(code, 0);
-  const { TaskTemplate: spec } = daemon.asked.at(-1)?.body as Service["Spec"];
+  const { TaskTemplate: spec } = daemon.requests.at(-1)?.body as Service["Spec"];
   t.deepEqual(spec.Networks, [{ Target: "net1", Aliases: ["www"] }, { Target: "net2" }]);
   t.deepEqual(spec.ContainerSpec?.Secrets, [
     { File: { Name: "key", UID: "0", GID: "0", Mode: 0o444 }, SecretID: "s1", SecretName: "key" },
@@ -130,7 +132,7 @@ test("service --credential-spec: create adds a runtime config, and update replac
   const line = ["--credential-spec", "config://spec", "--no-resolve-image", "app"];
   const created = await skein([...CREATE, ...line], { routes });
 
-  const spec = created.daemon.asked.at(-1)?.body as Service["Spec"];
+  const spec = created.daemon.requests.at(-1)?.body as Service["Spec"];
   t.deepEqual(spec.TaskTemplate.ContainerSpec?.Privileges, { CredentialSpec: { Config: "c1" } });
   t.deepEqual(spec.TaskTemplate.ContainerSpec?.Configs, [
     { Runtime: {}, ConfigID: "c1", ConfigName: "spec" },
@@ -144,7 +146,7 @@ test("service --credential-spec: create adds a runtime config, and update replac
       [`POST /services/${current.ID}/update`]: { json: {} },
     },
   });
-  t.like(updated.daemon.asked.at(-1)?.body, {
+  t.like(updated.daemon.requests.at(-1)?.body, {
     TaskTemplate: {
       ContainerSpec: { Privileges: { CredentialSpec: { File: "a.json" } }, Configs: [] },
     },
@@ -165,24 +167,27 @@ test("service update: adds and removes networks and secrets", async (t) => {
   const line = "service update -d --network-rm ov --network-add new --secret-rm s1 zz";
   const { code, stderr, daemon } = await skein(line.split(" "), {
     routes: {
-      ...DESCRIBED,
+      ...INSPECT_ROUTES,
       "GET /networks/ov": { json: { Id: network, Name: "ov" } },
       "GET /networks/new": { json: { Id: "net9", Name: "new" } },
-      [`POST /services/${described.ID}/update`]: { json: { Warnings: null } },
+      [`POST /services/${inspectedService.ID}/update`]: { json: { Warnings: null } },
     },
   });
 
   t.is(stderr, "");
   t.is(code, 0);
-  const { TaskTemplate: spec } = daemon.asked.at(-1)?.body as Service["Spec"];
+  const { TaskTemplate: spec } = daemon.requests.at(-1)?.body as Service["Spec"];
   t.deepEqual(spec.Networks, [{ Target: "net9" }]);
   t.is(spec.ContainerSpec?.Secrets, undefined);
-  t.deepEqual(spec.ContainerSpec?.Configs, described.Spec.TaskTemplate.ContainerSpec?.Configs);
+  t.deepEqual(
+    spec.ContainerSpec?.Configs,
+    inspectedService.Spec.TaskTemplate.ContainerSpec?.Configs,
+  );
 });
 
 test("service update: rejects adding a network that is already attached", async (t) => {
   const { code, stderr } = await skein("service update -d --network-add ov zz".split(" "), {
-    routes: { ...DESCRIBED, "GET /networks/ov": { json: { Id: network, Name: "ov" } } },
+    routes: { ...INSPECT_ROUTES, "GET /networks/ov": { json: { Id: network, Name: "ov" } } },
   });
 
   t.is(code, 1);
@@ -190,24 +195,24 @@ test("service update: rejects adding a network that is already attached", async 
 });
 
 test("service update: preserves unknown spec fields", async (t) => {
-  const strange = service({}, { ID: "service1" });
+  const baseService = service({}, { ID: "service1" });
   const spec = {
-    ...strange.Spec,
+    ...baseService.Spec,
     FromTheFuture: 1,
     TaskTemplate: {
-      ...strange.Spec.TaskTemplate,
+      ...baseService.Spec.TaskTemplate,
       FromTheFuture: 2,
       ContainerSpec: { Image: "nginx:1", FromTheFuture: 3, DNSConfig: {} },
     },
   };
   const { daemon } = await skein("service update -d --label-add a=b web".split(" "), {
     routes: {
-      "GET /services/web": { json: { ...strange, Spec: spec } },
+      "GET /services/web": { json: { ...baseService, Spec: spec } },
       "POST /services/service1/update": { json: { Warnings: ["mind the gap"] } },
     },
   });
 
-  t.deepEqual(daemon.asked.at(-1)?.body, {
+  t.deepEqual(daemon.requests.at(-1)?.body, {
     ...spec,
     Labels: { a: "b" },
     TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: 0 },
@@ -250,7 +255,7 @@ test("service create: --with-registry-auth sends the credentials from config.jso
 
   t.is(code, 0);
   t.deepEqual(
-    JSON.parse(Buffer.from(daemon.asked.at(-1)?.registryAuth ?? "", "base64url").toString()),
+    JSON.parse(Buffer.from(daemon.requests.at(-1)?.registryAuth ?? "", "base64url").toString()),
     {
       username: "me",
       password: "pass:word",
@@ -261,7 +266,7 @@ test("service create: --with-registry-auth sends the credentials from config.jso
 
 /** Decodes the X-Registry-Auth header of the last request, if present. */
 function sentCredentials({ daemon }: Outcome): unknown {
-  const header = daemon.asked.at(-1)?.registryAuth;
+  const header = daemon.requests.at(-1)?.registryAuth;
   return header && JSON.parse(Buffer.from(header, "base64url").toString());
 }
 
@@ -379,7 +384,7 @@ test("service create: retries the digest lookup after a registry rate limit", as
     },
   });
 
-  t.like(daemon.asked.at(-1)?.body, {
+  t.like(daemon.requests.at(-1)?.body, {
     TaskTemplate: { ContainerSpec: { Image: "app:1@sha256:abc" } },
   });
   t.is(clock.elapsedMs, 7000);
@@ -392,7 +397,7 @@ test("service create: reads --env-file and rejects a missing file", async (t) =>
   const read = await skein(line, { routes: CREATED, files, env: { FROM_SHELL: "yes" } });
   const missing = await skein(line, { routes: CREATED });
 
-  const { TaskTemplate: spec } = read.daemon.asked.at(-1)?.body as Service["Spec"];
+  const { TaskTemplate: spec } = read.daemon.requests.at(-1)?.body as Service["Spec"];
   t.deepEqual(spec.ContainerSpec?.Env, ["A=1", "FROM_SHELL=yes", "B=3"]);
   t.is(missing.code, 1);
   t.is(missing.stderr, "Cannot read --env-file vars: is it there?\n");
@@ -430,7 +435,10 @@ test("service create: rejects a flag that needs a newer API version", async (t) 
 });
 
 test("service rm: continues after a failure and reports all errors", async (t) => {
-  const gone = (name: string): Answer => ({ status: 404, message: `service ${name} not found` });
+  const gone = (name: string): FakeResponse => ({
+    status: 404,
+    message: `service ${name} not found`,
+  });
   const { code, stdout, stderr } = await skein(["service", "rm", "a", "web", "b"], {
     routes: {
       "DELETE /services/web": { json: undefined },
@@ -471,6 +479,6 @@ test("service ls: counts tasks on the client for daemons before API 1.41", async
   });
 
   t.is(stdout, "all 1/2\nweb 1/3\n");
-  t.is(daemon.asked[0]?.query["status"], undefined);
-  t.is(daemon.asked[0]?.version, "1.40");
+  t.is(daemon.requests[0]?.query["status"], undefined);
+  t.is(daemon.requests[0]?.version, "1.40");
 });

@@ -17,7 +17,7 @@ configs: {site: {content: "hello \${WHO:-world}"}}
 `;
 
 /** A single-node cluster that runs no tasks, and a CLI with in-memory files. */
-class Desk implements AsyncDisposable {
+class StackFixture implements AsyncDisposable {
   files: Record<string, string> = { "compose.yaml": COMPOSE, "/srv/password": "one" };
   env: Record<string, string> = {};
   readonly #scene: ApiScene;
@@ -26,8 +26,8 @@ class Desk implements AsyncDisposable {
     this.#scene = scene;
   }
 
-  static async open(): Promise<Desk> {
-    return new Desk(await ApiScene.managing());
+  static async open(): Promise<StackFixture> {
+    return new StackFixture(await ApiScene.managing());
   }
 
   run(...args: readonly string[]): Promise<Outcome> {
@@ -64,28 +64,34 @@ class Desk implements AsyncDisposable {
 }
 
 test("stack deploy: creates all objects, and a second deployment changes nothing", async (t) => {
-  await using desk = await Desk.open();
+  await using fixture = await StackFixture.open();
 
-  t.deepEqual(await desk.deploy(t), [
+  t.deepEqual(await fixture.deploy(t), [
     "Creating secret shop_password",
     "Creating config shop_site",
     "Creating service shop_web",
     "Creating service shop_worker",
   ]);
-  t.deepEqual(await desk.deploy(t), [
+  t.deepEqual(await fixture.deploy(t), [
     "Service shop_web is up to date",
     "Service shop_worker is up to date",
   ]);
-  const listed = await desk.run("stack", "ls");
-  const services = await desk.run("stack", "services", "--format", "{{.Name}} {{.Image}}", "shop");
+  const listed = await fixture.run("stack", "ls");
+  const services = await fixture.run(
+    "stack",
+    "services",
+    "--format",
+    "{{.Name}} {{.Image}}",
+    "shop",
+  );
 
   t.is(listed.stdout, "NAME      SERVICES\nshop      2\n");
   t.is(services.stdout, "shop_web nginx:1\nshop_worker busybox:1\n");
 });
 
 test("stack deploy: services with many options are up to date on a second deployment", async (t) => {
-  await using desk = await Desk.open();
-  desk.files["compose.yaml"] = `
+  await using fixture = await StackFixture.open();
+  fixture.files["compose.yaml"] = `
 services:
   web:
     image: nginx:1
@@ -123,9 +129,9 @@ services:
 volumes: {data: {driver: local, driver_opts: {type: nfs}}}
 secrets: {password: {file: ./password}}
 `;
-  await desk.deploy(t);
+  await fixture.deploy(t);
 
-  t.deepEqual(await desk.deploy(t), [
+  t.deepEqual(await fixture.deploy(t), [
     "Service shop_web is up to date",
     "Service shop_all is up to date",
     "Service shop_once is up to date",
@@ -133,62 +139,62 @@ secrets: {password: {file: ./password}}
 });
 
 test("stack deploy: updates only the service that changed", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  desk.files["compose.yaml"] = COMPOSE.replace("busybox:1", "busybox:2");
-  const [web, worker] = await desk.deploy(t);
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  fixture.files["compose.yaml"] = COMPOSE.replace("busybox:1", "busybox:2");
+  const [web, worker] = await fixture.deploy(t);
 
   t.is(web, "Service shop_web is up to date");
   t.regex(worker ?? "", /^Updating service shop_worker \(id: \w{25}\)$/);
 });
 
 test("stack deploy: a changed secret gets a new name, and its service is updated", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  desk.files["/srv/password"] = "two";
-  const lines = await desk.deploy(t);
-  const second = await desk.secretOf("shop_web");
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  fixture.files["/srv/password"] = "two";
+  const lines = await fixture.deploy(t);
+  const second = await fixture.secretOf("shop_web");
 
   t.regex(second ?? "", /^shop_password-[0-9a-f]{8}$/);
   t.is(lines[0], `Creating secret ${second ?? ""}`);
   t.regex(lines[1] ?? "", /^Updating service shop_web/);
   t.is(lines[2], "Service shop_worker is up to date");
-  t.deepEqual(await desk.names("secret"), ["shop_password", second]);
+  t.deepEqual(await fixture.names("secret"), ["shop_password", second]);
 
-  desk.files["/srv/password"] = "three";
-  const more = await desk.deploy(t);
-  const third = await desk.secretOf("shop_web");
+  fixture.files["/srv/password"] = "three";
+  const more = await fixture.deploy(t);
+  const third = await fixture.secretOf("shop_web");
 
   t.not(third, second);
   t.true(more.includes("Removing secret shop_password"), "nothing rolls back to the first one");
-  t.deepEqual([...(await desk.names("secret"))].sort(), [second, third].sort());
+  t.deepEqual([...(await fixture.names("secret"))].sort(), [second, third].sort());
 });
 
 test("stack deploy: reverting a secret reuses the earlier version", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  desk.files["/srv/password"] = "two";
-  await desk.deploy(t);
-  desk.files["/srv/password"] = "one";
-  await desk.deploy(t);
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  fixture.files["/srv/password"] = "two";
+  await fixture.deploy(t);
+  fixture.files["/srv/password"] = "one";
+  await fixture.deploy(t);
 
-  t.is(await desk.secretOf("shop_web"), "shop_password");
+  t.is(await fixture.secretOf("shop_web"), "shop_password");
 });
 
 test("stack deploy: a changed config gets a new name", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  desk.env["WHO"] = "moon";
-  const lines = await desk.deploy(t);
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  fixture.env["WHO"] = "moon";
+  const lines = await fixture.deploy(t);
 
   t.regex(lines[0] ?? "", /^Creating config shop_site-[0-9a-f]{8}$/);
   t.regex(lines[1] ?? "", /^Updating service shop_web/);
 });
 
 test("stack deploy: a secret's digest label is not its plain SHA-256", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  const [secret] = await desk.get<readonly Secret[]>("/secrets");
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  const [secret] = await fixture.get<readonly Secret[]>("/secrets");
   const { Labels: labels = {} } = secret?.Spec ?? {};
 
   t.regex(labels["skein.stack.digest"] ?? "", /^[0-9a-f]{32}$/);
@@ -197,48 +203,51 @@ test("stack deploy: a secret's digest label is not its plain SHA-256", async (t)
 });
 
 test("stack deploy: labels of a secret change in place", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  desk.files["compose.yaml"] = COMPOSE.replace("./password", "./password, labels: {tier: front}");
-  const lines = await desk.deploy(t);
-  const [secret] = await desk.get<readonly Secret[]>("/secrets");
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  fixture.files["compose.yaml"] = COMPOSE.replace(
+    "./password",
+    "./password, labels: {tier: front}",
+  );
+  const lines = await fixture.deploy(t);
+  const [secret] = await fixture.get<readonly Secret[]>("/secrets");
 
   t.deepEqual(lines, ["Service shop_web is up to date", "Service shop_worker is up to date"]);
   t.is(secret?.Spec.Labels?.["tier"], "front");
 });
 
 test("stack deploy --prune: removes objects that are no longer in the file", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  desk.files["compose.yaml"] = "services: {worker: {image: 'busybox:1'}}";
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  fixture.files["compose.yaml"] = "services: {worker: {image: 'busybox:1'}}";
 
-  t.deepEqual(await desk.deploy(t), ["Service shop_worker is up to date"]);
-  t.deepEqual(await desk.names("service"), ["shop_web", "shop_worker"]);
-  t.deepEqual(await desk.deploy(t, "--prune"), [
+  t.deepEqual(await fixture.deploy(t), ["Service shop_worker is up to date"]);
+  t.deepEqual(await fixture.names("service"), ["shop_web", "shop_worker"]);
+  t.deepEqual(await fixture.deploy(t, "--prune"), [
     "Removing service shop_web",
     "Service shop_worker is up to date",
     "Removing secret shop_password",
     "Removing config shop_site",
   ]);
-  t.deepEqual(await desk.names("service"), ["shop_worker"]);
+  t.deepEqual(await fixture.names("service"), ["shop_worker"]);
 });
 
 test("stack deploy: a later file overrides an earlier file", async (t) => {
-  await using desk = await Desk.open();
-  desk.files["over.yaml"] = "services: {web: {image: 'nginx:2'}}";
-  await desk.deploy(t, "-c", "compose.yaml", "-c", "over.yaml");
-  const { stdout } = await desk.run("service", "ls", "--format", "{{.Name}} {{.Image}}");
+  await using fixture = await StackFixture.open();
+  fixture.files["over.yaml"] = "services: {web: {image: 'nginx:2'}}";
+  await fixture.deploy(t, "-c", "compose.yaml", "-c", "over.yaml");
+  const { stdout } = await fixture.run("service", "ls", "--format", "{{.Name}} {{.Image}}");
 
   t.is(stdout, "shop_web nginx:2\nshop_worker busybox:1\n");
 });
 
 test("stack deploy: reads variables from .env, and the environment overrides them", async (t) => {
-  await using desk = await Desk.open();
-  desk.files["/srv/.env"] = 'export WHO="the moon" # far\nTAG=3\n';
-  desk.files["compose.yaml"] = "services: {web: {image: 'nginx:${TAG}', hostname: '${WHO}'}}";
-  desk.env["TAG"] = "4";
-  await desk.deploy(t);
-  const { Spec: spec } = await desk.get<Service>("/services/shop_web");
+  await using fixture = await StackFixture.open();
+  fixture.files["/srv/.env"] = 'export WHO="the moon" # far\nTAG=3\n';
+  fixture.files["compose.yaml"] = "services: {web: {image: 'nginx:${TAG}', hostname: '${WHO}'}}";
+  fixture.env["TAG"] = "4";
+  await fixture.deploy(t);
+  const { Spec: spec } = await fixture.get<Service>("/services/shop_web");
 
   t.is(spec.TaskTemplate.ContainerSpec?.Image, "nginx:4");
   t.is(spec.TaskTemplate.ContainerSpec?.Hostname, "the moon");
@@ -279,37 +288,37 @@ const REFUSED: readonly (readonly [title: string, text: string, message: RegExp]
 
 for (const [title, text, message] of REFUSED) {
   test(`stack deploy: refuses ${title}, and changes nothing`, async (t) => {
-    await using desk = await Desk.open();
-    desk.files["compose.yaml"] = text;
-    const { code, stderr } = await desk.run("stack", "deploy", "-d", "shop");
+    await using fixture = await StackFixture.open();
+    fixture.files["compose.yaml"] = text;
+    const { code, stderr } = await fixture.run("stack", "deploy", "-d", "shop");
 
     t.is(code, 1);
     t.regex(stderr, message);
-    t.deepEqual(await desk.names("service"), []);
-    t.deepEqual(await desk.names("secret"), []);
+    t.deepEqual(await fixture.names("service"), []);
+    t.deepEqual(await fixture.names("secret"), []);
   });
 }
 
 test("stack rm: removes the stack's objects and keeps other services", async (t) => {
-  await using desk = await Desk.open();
-  await desk.deploy(t);
-  await desk.run("service", "create", "-d", "--no-resolve-image", "--name", "other", "nginx");
-  const removed = await desk.run("stack", "rm", "shop");
-  const again = await desk.run("stack", "rm", "shop");
+  await using fixture = await StackFixture.open();
+  await fixture.deploy(t);
+  await fixture.run("service", "create", "-d", "--no-resolve-image", "--name", "other", "nginx");
+  const removed = await fixture.run("stack", "rm", "shop");
+  const again = await fixture.run("stack", "rm", "shop");
 
   t.is(removed.code, 0, removed.stderr);
   t.regex(removed.stdout, /Removing service shop_worker\nRemoving service shop_web\n/);
   t.regex(removed.stdout, /Removing config shop_site\nRemoving secret shop_password\n/);
-  t.deepEqual(await desk.names("service"), ["other"]);
-  t.deepEqual(await desk.names("secret"), []);
+  t.deepEqual(await fixture.names("service"), ["other"]);
+  t.deepEqual(await fixture.names("secret"), []);
   t.is(again.code, 0);
   t.is(again.stderr, "Nothing found in stack: shop\n");
 });
 
 test("stack services, ps: report an empty stack like Docker", async (t) => {
-  await using desk = await Desk.open();
-  const services = await desk.run("stack", "services", "shop");
-  const ps = await desk.run("stack", "ps", "shop");
+  await using fixture = await StackFixture.open();
+  const services = await fixture.run("stack", "services", "shop");
+  const ps = await fixture.run("stack", "ps", "shop");
 
   t.deepEqual([services.code, services.stderr], [0, "Nothing found in stack: shop\n"]);
   t.deepEqual([ps.code, ps.stderr], [1, "nothing found in stack: shop\n"]);
@@ -332,7 +341,7 @@ test("stack config: prints the merged, interpolated files without contacting the
   t.deepEqual(JSON.parse(raw.stdout), {
     services: { web: { image: "nginx:${TAG:-1}", environment: { A: "1", B: "$TAG" } } },
   });
-  t.deepEqual(daemon.asked, []);
+  t.deepEqual(daemon.requests, []);
 });
 
 test("stack config: fails if the file is invalid, missing or not specified", async (t) => {

@@ -18,37 +18,37 @@ function nodeWith(name: string, issuer: string, trusts: string, state = "ready")
   };
 }
 
-interface Moment {
+interface RotationState {
   readonly issuer: string;
   readonly root: string;
-  readonly isOnItsWay: boolean;
+  readonly isRotating: boolean;
   readonly nodes: readonly Node[];
 }
 
 const [BEFORE, DURING] = [
-  { issuer: "old", root: OLD, isOnItsWay: false },
-  { issuer: "new", root: OLD, isOnItsWay: true },
+  { issuer: "old", root: OLD, isRotating: false },
+  { issuer: "new", root: OLD, isRotating: true },
 ];
-const AFTER = { issuer: "new", root: NEW, isOnItsWay: false };
+const AFTER = { issuer: "new", root: NEW, isRotating: false };
 
-function rotating(
+function runCa(
   flags: string,
-  at: (elapsedMs: number) => Moment,
+  at: (elapsedMs: number) => RotationState,
   files: Readonly<Record<string, string>> = {},
 ): Promise<Outcome> {
   const clock = new InstantClock();
-  const now = (): Moment => at(clock.elapsedMs);
+  const now = (): RotationState => at(clock.elapsedMs);
   return skein(["swarm", "ca", ...flags.split(" ").filter((flag) => flag !== "")], {
     clock,
     files,
     routes: {
       "GET /swarm": () => {
-        const { issuer, root, isOnItsWay } = now();
+        const { issuer, root, isRotating } = now();
         return {
           json: {
             ...swarm,
             TLSInfo: { CertIssuerPublicKey: issuer, CertIssuerSubject: "s", TrustRoot: root },
-            RootRotationInProgress: isOnItsWay,
+            RootRotationInProgress: isRotating,
           },
         };
       },
@@ -59,7 +59,7 @@ function rotating(
 }
 
 test("swarm ca: prints only the root certificate", async (t) => {
-  const { code, stdout, stderr } = await rotating("", () => ({ ...BEFORE, nodes: [] }));
+  const { code, stdout, stderr } = await runCa("", () => ({ ...BEFORE, nodes: [] }));
 
   t.is(stderr, "");
   t.is(code, 0);
@@ -67,7 +67,7 @@ test("swarm ca: prints only the root certificate", async (t) => {
 });
 
 test("swarm ca --rotate: requests a new root and waits until all nodes trust it", async (t) => {
-  const { code, stdout, stderr, daemon } = await rotating("--rotate --cert-expiry 48h", (ms) => {
+  const { code, stdout, stderr, daemon } = await runCa("--rotate --cert-expiry 48h", (ms) => {
     if (ms < 1000) {
       return { ...DURING, nodes: [nodeWith("n1", "new", OLD), nodeWith("n2", "old", OLD, "down")] };
     }
@@ -84,12 +84,15 @@ test("swarm ca --rotate: requests a new root and waits until all nodes trust it"
       "The join tokens have changed: 'skein join-token' prints them.\n",
   );
   t.is(stdout, NEW);
-  const asked = daemon.asked.find(({ path }) => path === "/swarm/update");
-  t.like(asked?.body, { Name: "default", CAConfig: { ForceRotate: 1, NodeCertExpiry: 172_800e9 } });
+  const request = daemon.requests.find(({ path }) => path === "/swarm/update");
+  t.like(request?.body, {
+    Name: "default",
+    CAConfig: { ForceRotate: 1, NodeCertExpiry: 172_800e9 },
+  });
 });
 
 test("swarm ca --rotate: reads the root and key from files, and does not wait with --detach", async (t) => {
-  const { code, stdout, daemon } = await rotating(
+  const { code, stdout, daemon } = await runCa(
     "--rotate -d --ca-cert ca.pem --ca-key ca.key",
     () => ({ ...BEFORE, nodes: [] }),
     { "ca.pem": "certificate", "ca.key": "key" },
@@ -97,7 +100,7 @@ test("swarm ca --rotate: reads the root and key from files, and does not wait wi
 
   t.is(code, 0);
   t.is(stdout, "");
-  const { CAConfig: config } = daemon.asked.at(-1)?.body as {
+  const { CAConfig: config } = daemon.requests.at(-1)?.body as {
     readonly CAConfig: Readonly<Record<string, unknown>>;
   };
   t.like(config, { SigningCACert: "certificate", SigningCAKey: "key" });
@@ -112,10 +115,10 @@ const REFUSED: readonly (readonly [flags: string, message: RegExp])[] = [
 ];
 for (const [flags, message] of REFUSED) {
   test(`swarm ca: refuses ${flags}`, async (t) => {
-    const { code, stderr, daemon } = await rotating(flags, () => ({ ...BEFORE, nodes: [] }));
+    const { code, stderr, daemon } = await runCa(flags, () => ({ ...BEFORE, nodes: [] }));
 
     t.not(code, 0);
     t.regex(stderr, message);
-    t.false(daemon.asked.some(({ path }) => path === "/swarm/update"));
+    t.false(daemon.requests.some(({ path }) => path === "/swarm/update"));
   });
 }

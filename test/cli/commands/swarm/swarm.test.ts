@@ -27,7 +27,7 @@ test("init: creates a swarm and prints the worker join command", async (t) => {
       `    ${JOIN_AS_WORKER}\n\n` +
       "To add a manager to this swarm, run 'skein join-token manager' and follow the instructions.\n",
   );
-  t.like(daemon.asked[0]?.body, {
+  t.like(daemon.requests[0]?.body, {
     ListenAddr: "0.0.0.0:2377",
     AdvertiseAddr: "10.88.3.1",
     Availability: "",
@@ -43,7 +43,7 @@ test("init: sends only the settings specified by flags", async (t) => {
     routes: { ...MANAGER, "POST /swarm/init": { json: manager.ID } },
   });
 
-  t.like(daemon.asked[0]?.body, {
+  t.like(daemon.requests[0]?.body, {
     ListenAddr: "127.0.0.1:2377",
     Availability: "drain",
     Spec: {
@@ -76,7 +76,7 @@ test("init --force-new-cluster: prints the result and the next steps", async (t)
   });
 
   t.is(code, 0);
-  t.like(daemon.asked.at(-1)?.body, { ForceNewCluster: true, AdvertiseAddr: "" });
+  t.like(daemon.requests.at(-1)?.body, { ForceNewCluster: true, AdvertiseAddr: "" });
   t.true(stdout.startsWith(`This node (${manager.ID}) is now the only manager of its swarm.\n`));
   t.regex(stdout, /run 'skein node ls'[^]*'skein node promote NODE NODE'[^]*'skein node rm NODE'/);
 });
@@ -93,7 +93,7 @@ test("init --force-new-cluster: fails on a node that is not in a swarm", async (
 
 const KEY = `SWMKEY-1-${"k".repeat(43)}`;
 const LOCKING = { ...swarm, Spec: { ...swarm.Spec, EncryptionConfig: { AutoLockManagers: true } } };
-const SHOWS_KEY = { "GET /swarm/unlockkey": { json: { UnlockKey: KEY } } };
+const UNLOCK_KEY_ROUTE = { "GET /swarm/unlockkey": { json: { UnlockKey: KEY } } };
 const ADVICE =
   "To unlock a swarm manager after it restarts, run the `skein swarm unlock`\n" +
   `command and provide the following key:\n\n    ${KEY}\n\n` +
@@ -101,34 +101,34 @@ const ADVICE =
   "will not be able to restart the manager.\n";
 
 test("init --autolock: prints the unlock key", async (t) => {
-  const routes = { ...MANAGER, ...SHOWS_KEY, "POST /swarm/init": { json: manager.ID } };
+  const routes = { ...MANAGER, ...UNLOCK_KEY_ROUTE, "POST /swarm/init": { json: manager.ID } };
   const { code, stdout, daemon } = await skein(["init", "--autolock"], { routes });
 
   t.is(code, 0);
   t.true(stdout.endsWith(`follow the instructions.\n\n${ADVICE}`));
-  t.like(daemon.asked[0]?.body, {
+  t.like(daemon.requests[0]?.body, {
     AutoLockManagers: true,
     Spec: { EncryptionConfig: { AutoLockManagers: true } },
   });
 });
 
 test("swarm update: prints the unlock key only when autolock is newly enabled", async (t) => {
-  const said = async (answer: object, ...words: string[]): Promise<string> => {
+  const runUpdate = async (answer: object, ...words: string[]): Promise<string> => {
     const routes = {
-      ...SHOWS_KEY,
+      ...UNLOCK_KEY_ROUTE,
       ...{ "GET /swarm": { json: answer }, "POST /swarm/update": { json: undefined } },
     };
     return (await skein(["swarm", "update", ...words], { routes })).stdout;
   };
 
-  t.is(await said(swarm, "--autolock"), `Swarm updated.\n\n${ADVICE}`);
-  t.is(await said(LOCKING, "--autolock"), "Swarm updated.\n");
-  t.is(await said(LOCKING, "--autolock=false"), "Swarm updated.\n");
+  t.is(await runUpdate(swarm, "--autolock"), `Swarm updated.\n\n${ADVICE}`);
+  t.is(await runUpdate(LOCKING, "--autolock"), "Swarm updated.\n");
+  t.is(await runUpdate(LOCKING, "--autolock=false"), "Swarm updated.\n");
 });
 
 test("swarm unlock-key: prints and rotates the key, and fails if autolock is off", async (t) => {
   const routes = {
-    ...SHOWS_KEY,
+    ...UNLOCK_KEY_ROUTE,
     ...{ "GET /swarm": { json: LOCKING }, "POST /swarm/update": { json: undefined } },
   };
   const plain = await skein(["swarm", "unlock-key"], { routes });
@@ -137,7 +137,7 @@ test("swarm unlock-key: prints and rotates the key, and fails if autolock is off
   t.is(plain.stdout, ADVICE);
   t.is(rotated.stdout, `Successfully rotated manager unlock key.\n\n${ADVICE}`);
   t.is(quiet.stdout, `${KEY}\n`);
-  t.like(rotated.daemon.asked[1]?.query, { rotateManagerUnlockKey: "true" });
+  t.like(rotated.daemon.requests[1]?.query, { rotateManagerUnlockKey: "true" });
 
   const open = {
     "GET /swarm": { json: swarm },
@@ -145,9 +145,9 @@ test("swarm unlock-key: prints and rotates the key, and fails if autolock is off
   };
   const none = await skein(["swarm", "unlock-key"], { routes: open });
   t.is(none.stderr, "no unlock key is set\n");
-  const vain = await skein(["swarm", "unlock-key", "--rotate"], { routes: open });
-  t.is(vain.stderr, "cannot rotate because autolock is not turned on\n");
-  t.is(vain.code, 1);
+  const failedRotation = await skein(["swarm", "unlock-key", "--rotate"], { routes: open });
+  t.is(failedRotation.stderr, "cannot rotate because autolock is not turned on\n");
+  t.is(failedRotation.code, 1);
 });
 
 test("swarm unlock: sends the key from stdin, and fails unless the swarm is locked", async (t) => {
@@ -161,7 +161,7 @@ test("swarm unlock: sends the key from stdin, and fails unless the swarm is lock
     });
   const locked = await at("locked");
   t.is(locked.code, 0);
-  t.deepEqual(locked.daemon.asked[1]?.body, { UnlockKey: KEY });
+  t.deepEqual(locked.daemon.requests[1]?.body, { UnlockKey: KEY });
   t.is((await at("active")).stderr, "swarm is not locked\n");
   t.is((await at("inactive")).stderr, "This node is not part of a swarm\n");
 });
@@ -180,7 +180,7 @@ for (const [role, words] of [
 
     t.is(code, 0);
     t.is(stdout, `This node joined a swarm as a ${role}.\n`);
-    t.deepEqual(daemon.asked[0]?.body, {
+    t.deepEqual(daemon.requests[0]?.body, {
       ListenAddr: "0.0.0.0:2377",
       AdvertiseAddr: "",
       DataPathAddr: "",
@@ -220,8 +220,8 @@ test("join-token -q --rotate: keeps the swarm spec and prints only the token", a
   t.is(code, 0);
   t.is(stdout, `${swarm.JoinTokens.Manager}\n`);
   t.deepEqual(daemon.calls, ["GET /swarm", "POST /swarm/update", "GET /swarm"]);
-  t.deepEqual(daemon.asked[1]?.body, swarm.Spec);
-  t.like(daemon.asked[1]?.query, {
+  t.deepEqual(daemon.requests[1]?.body, swarm.Spec);
+  t.like(daemon.requests[1]?.query, {
     version: "10",
     rotateManagerToken: "true",
     rotateWorkerToken: "false",
@@ -242,8 +242,8 @@ test("leave: sends the force parameter only with --force", async (t) => {
   const forced = await skein(["leave", "-f"], { routes });
 
   t.is(plain.stdout, "Node left the swarm.\n");
-  t.deepEqual(plain.daemon.asked[0]?.query, {});
-  t.deepEqual(forced.daemon.asked[0]?.query, { force: "1" });
+  t.deepEqual(plain.daemon.requests[0]?.query, {});
+  t.deepEqual(forced.daemon.requests[0]?.query, { force: "1" });
 });
 
 test("leave: prints the daemon's error and exits with 1", async (t) => {
@@ -258,15 +258,15 @@ test("leave: prints the daemon's error and exits with 1", async (t) => {
 
 test("swarm update --remote-containers: off sets the label, and on removes it", async (t) => {
   const other = { team: "web" };
-  const asked = async (setting: string, labels: object): Promise<unknown> => {
+  const labelsAfter = async (setting: string, labels: object): Promise<unknown> => {
     const answer = { ...swarm, Spec: { ...swarm.Spec, Labels: labels } };
     const routes = { "GET /swarm": { json: answer }, "POST /swarm/update": { json: undefined } };
     const words = ["swarm", "update", "--remote-containers", setting];
     const { code, daemon } = await skein(words, { routes });
     t.is(code, 0);
-    return (daemon.asked.at(-1)?.body as { Labels: unknown }).Labels;
+    return (daemon.requests.at(-1)?.body as { Labels: unknown }).Labels;
   };
   const closed = { ...other, "skein.remote-containers": "off" };
-  t.deepEqual(await asked("off", other), closed);
-  t.deepEqual(await asked("on", closed), other);
+  t.deepEqual(await labelsAfter("off", other), closed);
+  t.deepEqual(await labelsAfter("on", closed), other);
 });
