@@ -22,10 +22,10 @@ const ROUNDS = 2;
 const RETRY_MS = 5000;
 
 /** How far a learner has come in its rounds. */
-interface Course {
+interface CatchUpRounds {
   /** What was committed when the round began. */
-  readonly goal: LogIndex;
-  readonly roundsWon: number;
+  readonly targetIndex: LogIndex;
+  readonly roundsPassed: number;
 }
 
 /**
@@ -40,7 +40,7 @@ export async function runLearnerPromotion(
   const { raft, clock } = deps;
   const wake = new Wake();
   const stopObserving = raft.observe(() => wake.set());
-  let courses: ReadonlyMap<RaftId, Course> = new Map();
+  let progress: ReadonlyMap<RaftId, CatchUpRounds> = new Map();
   try {
     while (!signal.aborted) {
       const status = raft.status();
@@ -49,16 +49,18 @@ export async function runLearnerPromotion(
         await wake.wait(signal);
         continue;
       }
-      const entitled = learners.filter(({ nodeId }) => deps.refusal?.(nodeId) === undefined);
-      courses = new Map(
-        entitled.map((learner) => [
+      const eligible = learners.filter(({ nodeId }) => deps.refusal?.(nodeId) === undefined);
+      progress = new Map(
+        eligible.map((learner) => [
           learner.raftId,
-          nextRound(courses.get(learner.raftId), learner, status.commitIndex),
+          nextRound(progress.get(learner.raftId), learner, status.commitIndex),
         ]),
       );
-      const ready = entitled.find(({ raftId }) => (courses.get(raftId)?.roundsWon ?? 0) >= ROUNDS);
-      const tried = ready && (await promote(deps, status, ready, signal));
-      await clock.sleep(tried === false ? RETRY_MS : ROUND_MS, signal);
+      const ready = eligible.find(
+        ({ raftId }) => (progress.get(raftId)?.roundsPassed ?? 0) >= ROUNDS,
+      );
+      const promoted = ready && (await promote(deps, status, ready, signal));
+      await clock.sleep(promoted === false ? RETRY_MS : ROUND_MS, signal);
     }
   } finally {
     stopObserving();
@@ -66,12 +68,12 @@ export async function runLearnerPromotion(
 }
 
 function nextRound(
-  course: Course | undefined,
+  rounds: CatchUpRounds | undefined,
   { matchIndex = 0, reachable }: MemberStatus,
   commitIndex: LogIndex,
-): Course {
-  const won = course !== undefined && reachable && matchIndex >= course.goal;
-  return { goal: commitIndex, roundsWon: won ? course.roundsWon + 1 : 0 };
+): CatchUpRounds {
+  const passed = rounds !== undefined && reachable && matchIndex >= rounds.targetIndex;
+  return { targetIndex: commitIndex, roundsPassed: passed ? rounds.roundsPassed + 1 : 0 };
 }
 
 /** One change at a time; false when it has to wait. */
@@ -82,7 +84,7 @@ async function promote(
   signal: AbortSignal,
 ): Promise<boolean> {
   const fields = { nodeId, peer: String(raftId), address };
-  const reason = whyNotPromote(status, raftId);
+  const reason = explainUnsafePromotion(status, raftId);
   if (reason !== undefined) {
     log.warn("manager gets no vote yet", { ...fields, reason });
     return false;
@@ -98,7 +100,7 @@ async function promote(
 }
 
 /** One more voter makes the majority larger: it must be there. */
-function whyNotPromote({ members }: RaftStatus, raftId: RaftId): string | undefined {
+function explainUnsafePromotion({ members }: RaftStatus, raftId: RaftId): string | undefined {
   const voters = members.filter((member) => !member.learner || member.raftId === raftId);
   const unreachable = voters.filter(({ reachable }) => !reachable);
   const needed = majorityOf(voters.length);

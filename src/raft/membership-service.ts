@@ -44,17 +44,17 @@ export const LEARNER_HEALTH = "Raft.Learner";
  * may carry the call. Source: swarmkit manager/state/raft/raft.go, Join and Leave.
  */
 export function membershipRoutes(options: MembershipServiceOptions): readonly Route[] {
-  const gate = new Gate(options);
+  const admission = new MemberAdmission(options);
   return [
-    serve(RaftMembershipService.Join, (request, context) => gate.join(request, context)),
-    serve(RaftMembershipService.Leave, (request, context) => gate.leave(request, context)),
+    serve(RaftMembershipService.Join, (request, context) => admission.join(request, context)),
+    serve(RaftMembershipService.Leave, (request, context) => admission.leave(request, context)),
   ];
 }
 
-class Gate {
+class MemberAdmission {
   readonly #options: MembershipServiceOptions;
   /** One at a time, or a node that asks twice would become two members. */
-  readonly #turns = new SerialQueue(MAX_QUEUED_CHANGES);
+  readonly #queue = new SerialQueue(MAX_QUEUED_CHANGES);
 
   constructor(options: MembershipServiceOptions) {
     this.#options = options;
@@ -71,12 +71,12 @@ class Gate {
     }
     node.checkLeader();
     const address = reachableAddress(addr, remoteAddress);
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       node.checkLeader();
       const refusal = this.#options.refusal?.(caller.nodeId);
       if (refusal !== undefined) throw new OperationalError("permissionDenied", refusal);
-      const known = node.membership().members.find(({ nodeId }) => nodeId === caller.nodeId);
-      if (known) return this.#readmit(known, address, signal);
+      const existing = node.membership().members.find(({ nodeId }) => nodeId === caller.nodeId);
+      if (existing) return this.#readmit(existing, address, signal);
       return this.#admit({ raftId: this.#freshId(), nodeId: caller.nodeId, address }, signal);
     }, signal);
   }
@@ -88,7 +88,7 @@ class Gate {
       throw new OperationalError("invalidArgument", "Leaving needs the member's raft id");
     }
     node.checkLeader();
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       node.checkLeader();
       if (node.isRemoved(raftId)) return {}; // Asked again after a lost answer.
       if (!node.memberOf(raftId)) {
@@ -102,7 +102,7 @@ class Gate {
   async #admit(member: Member, signal: AbortSignal): Promise<JoinResponse> {
     const { node, log } = this.#options;
     await this.#checkHealth(member.address, signal);
-    const asLearner = await this.#knowLearners(member.address, signal);
+    const asLearner = await this.#allSupportLearners(member.address, signal);
     if (asLearner) await node.addLearner(member, signal);
     else await node.addMember(member, signal);
     log.info("manager admitted", {
@@ -111,19 +111,19 @@ class Gate {
       address: member.address,
       role: asLearner ? "learner" : "voter",
     });
-    return this.#answer(member.raftId);
+    return this.#joinResponse(member.raftId);
   }
 
   /** A member that comes again keeps its id; it may have moved. */
-  async #readmit(known: Member, address: string, signal: AbortSignal): Promise<JoinResponse> {
-    if (address !== known.address) {
+  async #readmit(existing: Member, address: string, signal: AbortSignal): Promise<JoinResponse> {
+    if (address !== existing.address) {
       await this.#checkHealth(address, signal);
-      await this.#options.node.updateMember({ ...known, address }, signal);
+      await this.#options.node.updateMember({ ...existing, address }, signal);
     }
-    return this.#answer(known.raftId);
+    return this.#joinResponse(existing.raftId);
   }
 
-  #answer(raftId: bigint): JoinResponse {
+  #joinResponse(raftId: bigint): JoinResponse {
     const { members, removed } = this.#options.node.membership();
     return { raftId, members: members.map(memberToWire), removedMembers: removed };
   }
@@ -133,8 +133,8 @@ class Gate {
     const { clock, dialer } = this.#options;
     const channel = dialer.certified(address);
     try {
-      const { status } = await withDeadline(clock, HEALTH_TIMEOUT_MS, signal, (limited) =>
-        channel.unary(HealthService.Check, { service: RAFT_HEALTH }, { signal: limited }),
+      const { status } = await withDeadline(clock, HEALTH_TIMEOUT_MS, signal, (deadline) =>
+        channel.unary(HealthService.Check, { service: RAFT_HEALTH }, { signal: deadline }),
       );
       if (status !== ServingStatus.SERVING) throw new Error(`it answers ${status}, not SERVING`);
     } catch (error) {
@@ -149,27 +149,31 @@ class Gate {
   }
 
   /** Whether the newcomer can begin as a learner, and every member that answers would understand. */
-  async #knowLearners(newcomer: string, signal: AbortSignal): Promise<boolean> {
+  async #allSupportLearners(newAddress: string, signal: AbortSignal): Promise<boolean> {
     const { raftId: self, members } = this.#options.node.status();
     const others = members.filter(({ raftId, reachable }) => raftId !== self && reachable);
     const answers = await Promise.all([
-      this.#knowsLearners(newcomer, signal, false),
-      ...others.map(({ address }) => this.#knowsLearners(address, signal, true)),
+      this.#supportsLearners(newAddress, signal, false),
+      ...others.map(({ address }) => this.#supportsLearners(address, signal, true)),
     ]);
-    return answers.every((knows) => knows);
+    return answers.every((supported) => supported);
   }
 
-  async #knowsLearners(address: string, signal: AbortSignal, unheard: boolean): Promise<boolean> {
+  async #supportsLearners(
+    address: string,
+    signal: AbortSignal,
+    ifUnreachable: boolean,
+  ): Promise<boolean> {
     const { clock, dialer } = this.#options;
     const channel = dialer.certified(address);
     try {
-      const { status } = await withDeadline(clock, LEARNER_TIMEOUT_MS, signal, (limited) =>
-        channel.unary(HealthService.Check, { service: LEARNER_HEALTH }, { signal: limited }),
+      const { status } = await withDeadline(clock, LEARNER_TIMEOUT_MS, signal, (deadline) =>
+        channel.unary(HealthService.Check, { service: LEARNER_HEALTH }, { signal: deadline }),
       );
       return status === ServingStatus.SERVING;
     } catch (error) {
       // Docker's managers say that they know no such part; others did not get to say anything.
-      return errorCodeOf(error) === "notFound" ? false : unheard;
+      return errorCodeOf(error) === "notFound" ? false : ifUnreachable;
     } finally {
       channel.close();
     }

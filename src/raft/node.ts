@@ -9,16 +9,16 @@ import { isVoter } from "./core/membership.ts";
 import type { Inspection } from "./core/inspection.ts";
 import type { JointChange, MembershipChange } from "./core/reconfiguration.ts";
 import type { EpochOrder } from "./core/epoch.ts";
-import type { LogIndex, Message, RaftId, StoredPieces, Term } from "./core/messages.ts";
+import type { LogIndex, Message, RaftId, StoredChunks, Term } from "./core/messages.ts";
 import type { CompactionLimits } from "./disk/compaction.ts";
 import { Driver, type RunOutcome } from "./driver/driver.ts";
 import type { NewerCluster } from "./peers/epoch-watch.ts";
 import { forceNewCluster } from "./disk/force-new-cluster.ts";
-import { LogStore, type Beginning } from "./disk/log-store.ts";
-import { MemberBook } from "./driver/member-registry.ts";
+import { LogStore, type InitialLog } from "./disk/log-store.ts";
+import { MemberRegistry } from "./driver/member-registry.ts";
 import { memberFromWire, memberToWire } from "./wire/member-wire.ts";
 import { DEFAULT_LIMITS, FAST_TIMING, type RaftNodeOptions } from "./options.ts";
-import { Proposals, type WhyNot } from "./driver/proposals.ts";
+import { Proposals, type ChangeCheck } from "./driver/proposals.ts";
 import { raftRoutes } from "./peers/raft-service.ts";
 import { runRemovalInquiry } from "./peers/removal-inquiry.ts";
 import { explainUnsafeRemoval } from "./removal.ts";
@@ -29,19 +29,24 @@ import { Watchers } from "./watchers.ts";
 /** One member of the cluster: what the rest of a manager sees of raft. */
 export class RaftNode {
   readonly #clock: Clock;
-  readonly #book: MemberBook;
+  readonly #registry: MemberRegistry;
   readonly #proposals: Proposals;
   readonly #driver: Driver;
   readonly #managers: () => readonly string[];
   readonly #maxEntryBytes: number;
   readonly #watchers = new Watchers<RaftStatus>();
-  readonly #heardAtMs = new Map<RaftId, number>();
+  readonly #lastContactMs = new Map<RaftId, number>();
 
-  private constructor(options: RaftNodeOptions, store: LogStore, raftId: RaftId, book: MemberBook) {
+  private constructor(
+    options: RaftNodeOptions,
+    store: LogStore,
+    raftId: RaftId,
+    registry: MemberRegistry,
+  ) {
     const timing = options.timing ?? FAST_TIMING;
     const limits = { ...DEFAULT_LIMITS, ...options.limits };
     this.#clock = options.clock;
-    this.#book = book;
+    this.#registry = registry;
     this.#managers = options.managers ?? ((): readonly string[] => []);
     this.#maxEntryBytes = limits.maxEntryBytes;
     this.#proposals = new Proposals(limits.maxProposalBytes);
@@ -49,11 +54,11 @@ export class RaftNode {
       ...options,
       raftId,
       store,
-      book,
+      book: registry,
       proposals: this.#proposals,
       timing,
       limits,
-      onTurn: () => this.#watchers.notify(this.#essence(), () => this.status()),
+      onTurn: () => this.#watchers.notify(this.#statusKey(), () => this.status()),
     });
   }
 
@@ -61,7 +66,7 @@ export class RaftNode {
   static async bootstrap(options: RaftNodeOptions, self: Member): Promise<RaftNode> {
     const change: MembershipChange = { kind: "addVoter", raftId: self.raftId };
     const { data } = encodeMembershipChange(change, [memberToWire(self)]);
-    return RaftNode.#begin(options, {
+    return RaftNode.#create(options, {
       identity: { raftId: self.raftId, introduced: [memberToWire(self)] },
       hardState: { term: 1, vote: undefined, commitIndex: 1 },
       entries: [{ term: 1, index: 1, type: "confChange", data }],
@@ -74,7 +79,7 @@ export class RaftNode {
     admission: { readonly raftId: RaftId; readonly members: readonly RaftMember[] },
   ): Promise<RaftNode> {
     const { raftId, members } = admission;
-    return RaftNode.#begin(options, { identity: { raftId, introduced: members } });
+    return RaftNode.#create(options, { identity: { raftId, introduced: members } });
   }
 
   /** Takes up a member where it left off. Refused when the store was never initialised. */
@@ -101,28 +106,28 @@ export class RaftNode {
     return RaftNode.#resume(options, store);
   }
 
-  static async #begin(options: RaftNodeOptions, beginning: Beginning): Promise<RaftNode> {
+  static async #create(options: RaftNodeOptions, initial: InitialLog): Promise<RaftNode> {
     const store = await LogStore.open(options.storage);
-    await store.initialise(beginning);
+    await store.initialise(initial);
     return RaftNode.#resume(options, store);
   }
 
   static async #resume(options: RaftNodeOptions, store: LogStore): Promise<RaftNode> {
     if (!store.identity) throw neverInitialised();
     const { raftId, introduced } = store.identity;
-    const book = new MemberBook();
+    const registry = new MemberRegistry();
     const snapshot = store.openSnapshot();
     if (snapshot) {
       const { meta, reader } = snapshot;
       try {
-        book.restore(await options.stateMachine.restore(meta.index, reader));
+        registry.restore(await options.stateMachine.restore(meta.index, reader));
       } finally {
         await reader.close();
       }
     }
-    const node = new RaftNode(options, store, raftId, book);
-    const known = snapshot ? book.members.values() : introduced.map(memberFromWire);
-    node.#driver.peers.follow(known);
+    const node = new RaftNode(options, store, raftId, registry);
+    const known = snapshot ? registry.members.values() : introduced.map(memberFromWire);
+    node.#driver.peers.setMembers(known);
     return node;
   }
 
@@ -141,8 +146,8 @@ export class RaftNode {
         this.#driver.run(signal).finally(() => controller.abort()),
         runRemovalInquiry(
           this.#clock,
-          (withinMs) => this.#hearsLeader(withinMs),
-          () => this.#driver.peers.inquire(this.#managers()),
+          (withinMs) => this.#hasLeaderContact(withinMs),
+          () => this.#driver.peers.askIfRemoved(this.#managers()),
           controller.signal,
         ),
         this.#driver.epochs.run(controller.signal),
@@ -154,7 +159,7 @@ export class RaftNode {
       this.#proposals.failAll(stopped, "The raft member has stopped");
       this.#driver.reads.end(stopped);
       this.#watchers.end(stopped);
-      this.#watchers.notify(this.#essence(), () => this.status());
+      this.#watchers.notify(this.#statusKey(), () => this.status());
     }
   }
 
@@ -169,7 +174,7 @@ export class RaftNode {
       leading: this.leading,
       commitIndex,
       appliedIndex,
-      members: this.#book.membership().members.map((member) => ({
+      members: this.#registry.membership().members.map((member) => ({
         ...member,
         leader: member.raftId === leader,
         reachable: this.#isReachable(member.raftId),
@@ -187,7 +192,7 @@ export class RaftNode {
 
   /** Who takes part and who was removed, as applied here. */
   membership(): Membership {
-    return this.#book.membership();
+    return this.#registry.membership();
   }
 
   /**
@@ -236,10 +241,10 @@ export class RaftNode {
 
   /** Gives a learner its vote: one that has caught up, or it may cost the others their majority. */
   async promoteLearner(raftId: RaftId, signal: AbortSignal): Promise<void> {
-    const member = this.#book.members.get(raftId);
+    const member = this.#registry.members.get(raftId);
     // Its removal may be under way: whoever was removed would get a vote that it never casts.
     const whyNot = (): OperationalError | undefined =>
-      this.#book.members.has(raftId)
+      this.#registry.members.has(raftId)
         ? undefined
         : new OperationalError("notFound", `Cannot promote member ${raftId}: there is none`);
     await this.#change({ kind: "addVoter", raftId }, member ? [member] : [], signal, whyNot);
@@ -259,7 +264,7 @@ export class RaftNode {
   }
 
   #whyNotNew(members: readonly Member[]): OperationalError | undefined {
-    const gone = members.find(({ raftId }) => this.#book.isRemoved(raftId));
+    const gone = members.find(({ raftId }) => this.#registry.isRemoved(raftId));
     if (gone === undefined) return undefined;
     return new OperationalError(
       "failedPrecondition",
@@ -324,7 +329,7 @@ export class RaftNode {
    * it. Throws `cancelled`, or `unavailable` when this member stops. Source: Raft thesis §6.4.
    */
   readIndex(signal: AbortSignal): Promise<void> {
-    return this.#driver.reads.pass(signal);
+    return this.#driver.reads.wait(signal);
   }
 
   /** Holds an election now, if this member may. */
@@ -341,12 +346,12 @@ export class RaftNode {
 
   /** Takes a message from a peer; dropped when too many wait. */
   step(message: Message): void {
-    this.#heardAtMs.set(message.from, this.#clock.monotonicMs());
-    this.#driver.take(message);
+    this.#lastContactMs.set(message.from, this.#clock.monotonicMs());
+    this.#driver.enqueue(message);
   }
 
   /** Puts the data of a snapshot that is coming on the disk. */
-  stage(data: AsyncIterable<Uint8Array>): Promise<StoredPieces> {
+  stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks> {
     return this.#driver.stage(data);
   }
 
@@ -366,7 +371,7 @@ export class RaftNode {
 
   /** Whether `raftId` was a member and must be told that it no longer is. */
   isRemoved(raftId: RaftId): boolean {
-    return this.#book.isRemoved(raftId);
+    return this.#registry.isRemoved(raftId);
   }
 
   /** Whether it leads, as `status` says at more cost. */
@@ -387,7 +392,7 @@ export class RaftNode {
   /** Who leads, as far as is known here. */
   get leader(): Member | undefined {
     const { leader } = this.#driver.raft.view();
-    return leader === undefined ? undefined : this.#book.members.get(leader);
+    return leader === undefined ? undefined : this.#registry.members.get(leader);
   }
 
   get formerManagers(): readonly string[] {
@@ -395,7 +400,7 @@ export class RaftNode {
   }
 
   memberOf(raftId: RaftId): Member | undefined {
-    return this.#book.members.get(raftId);
+    return this.#registry.members.get(raftId);
   }
 
   /** What the other members call. */
@@ -407,7 +412,7 @@ export class RaftNode {
     change: MembershipChange | JointChange,
     members: readonly Member[],
     signal: AbortSignal,
-    whyNot: WhyNot = (): undefined => undefined,
+    whyNot: ChangeCheck = (): undefined => undefined,
   ): Promise<void> {
     this.checkLeader();
     const refusal = whyNot();
@@ -422,13 +427,13 @@ export class RaftNode {
   checkLeader(): void {
     const { role, leader } = this.#driver.raft.view();
     if (role === "leader" && this.#driver.running) return;
-    const where = leader === undefined ? undefined : this.#book.members.get(leader);
+    const member = leader === undefined ? undefined : this.#registry.members.get(leader);
     throw new OperationalError(
       "unavailable",
-      where
-        ? `This manager does not lead the swarm: ask the leader, node ${where.nodeId} at ${where.address}`
+      member
+        ? `This manager does not lead the swarm: ask the leader, node ${member.nodeId} at ${member.address}`
         : "The swarm has no leader at the moment, as seen from this manager",
-      { reason: where ? "notLeader" : undefined },
+      { reason: member ? "notLeader" : undefined },
     );
   }
 
@@ -449,23 +454,23 @@ export class RaftNode {
   #isReachable(raftId: RaftId): boolean {
     if (raftId === this.raftId) return true;
     if (this.#driver.raft.view().role !== "leader") return this.#driver.peers.isReachable(raftId);
-    const heardAtMs = this.#heardAtMs.get(raftId);
-    const patienceMs = 2 * this.#driver.pacer.electionMs;
-    return heardAtMs !== undefined && this.#clock.monotonicMs() - heardAtMs < patienceMs;
+    const lastContactMs = this.#lastContactMs.get(raftId);
+    const timeoutMs = 2 * this.#driver.ticker.electionMs;
+    return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < timeoutMs;
   }
 
-  #hearsLeader(withinMs: number): boolean {
+  #hasLeaderContact(withinMs: number): boolean {
     const { role, leader } = this.#driver.raft.view();
     if (role === "leader") return true;
-    const heardAtMs = leader === undefined ? undefined : this.#heardAtMs.get(leader);
-    return heardAtMs !== undefined && this.#clock.monotonicMs() - heardAtMs < withinMs;
+    const lastContactMs = leader === undefined ? undefined : this.#lastContactMs.get(leader);
+    return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < withinMs;
   }
 
   /** What listeners are told of when it changes. */
-  #essence(): string {
+  #statusKey(): string {
     const { role, leader } = this.#driver.raft.view();
     const { raft, running, removed } = this.#driver;
-    const parts = [role, leader, raft.leading, running, removed, this.#book.version];
+    const parts = [role, leader, raft.leading, running, removed, this.#registry.version];
     return parts.map(String).join();
   }
 }

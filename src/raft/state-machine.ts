@@ -31,5 +31,5 @@ export interface StateMachine {
    * Replaces the whole state by what `pieces` hold, however it is cut; gives back the membership that
    * `snapshot` was handed. Nothing is applied until it resolves.
    */
-  restore(index: number, pieces: AsyncIterable<Uint8Array>): Promise<Membership>;
+  restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<Membership>;
 }

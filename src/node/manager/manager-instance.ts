@@ -3,7 +3,7 @@ import { ReplicatedStore } from "../../manager/replicated-store/replicated-store
 import { makeJoinRequest } from "../../model/generated/types.ts";
 import type { RunOutcome } from "../../raft/driver/driver.ts";
 import { RaftNode } from "../../raft/node.ts";
-import { damaged } from "../../raft/disk/records.ts";
+import { corruptionError } from "../../raft/disk/records.ts";
 import type { EpochOptions, RaftLimits, RaftNodeOptions, RaftTiming } from "../../raft/options.ts";
 import type { RpcTransport, RpcListener } from "../../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
@@ -139,7 +139,10 @@ async function openMember(
     // Never begun: it is about to be. Anything else is the log's own trouble.
     if (errorCodeOf(error) !== "failedPrecondition" || deps.alone) throw error;
     if (state.raftId !== undefined) {
-      throw damaged("the member's identity", `it is missing, and this is member ${state.raftId}`);
+      throw corruptionError(
+        "the member's identity",
+        `it is missing, and this is member ${state.raftId}`,
+      );
     }
   }
   if (deps.seed) {
@@ -152,7 +155,7 @@ async function openMember(
 function checkOwner(state: NodeState, raftId: bigint): void {
   if (state.raftId === undefined || state.raftId === String(raftId)) return;
   const problem = `it is member ${raftId}'s, and this is member ${state.raftId}`;
-  throw damaged("the member's identity", problem);
+  throw corruptionError("the member's identity", problem);
 }
 
 /** Asks one manager after the other until one, or the leader through it, admits this one. */

@@ -13,7 +13,7 @@ export type EpochOrder = "older" | "same" | "newer";
 const TERMS_PER_EPOCH = 2 ** 32;
 const LAST_EPOCH = 2 ** 21 - 1;
 /** Share of the epochs left that one forced cluster may skip at most. */
-const SKIPPED_SHARE = 256;
+const MAX_SKIP_DIVISOR = 256;
 
 export function epochOf(term: Term): Epoch {
   return Math.floor(term / TERMS_PER_EPOCH);
@@ -32,6 +32,6 @@ export function compareEpochs(other: Epoch, own: Epoch): EpochOrder {
 export function firstTermAfter(newest: Epoch, prng: Prng): Term | undefined {
   const left = LAST_EPOCH - newest;
   if (left < 1) return undefined;
-  const skipped = prng.below(Math.max(1, Math.floor(left / SKIPPED_SHARE)));
+  const skipped = prng.below(Math.max(1, Math.floor(left / MAX_SKIP_DIVISOR)));
   return (newest + 1 + skipped) * TERMS_PER_EPOCH;
 }

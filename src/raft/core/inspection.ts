@@ -2,7 +2,7 @@ import { Leader } from "./roles/leader.ts";
 import { confStateOf } from "./membership.ts";
 import type { ConfState, LogIndex, RaftId, Term } from "./messages.ts";
 import type { ProgressMode } from "./progress.ts";
-import type { Role, RoleBehaviour, Shared } from "./role-context.ts";
+import type { Role, RoleBehaviour, RoleContext } from "./role-context.ts";
 
 /** How one follower is being fed. */
 export interface FollowerInspection {
@@ -54,8 +54,8 @@ export interface Inspection {
     | undefined;
 }
 
-export function inspect(shared: Shared, role: RoleBehaviour): Inspection {
-  const { id, term, vote, log, configuration, configurationIndex } = shared;
+export function inspect(ctx: RoleContext, role: RoleBehaviour): Inspection {
+  const { id, term, vote, log, configuration, configurationIndex } = ctx;
   return {
     raftId: id,
     role: role.role,
@@ -75,11 +75,11 @@ export function inspect(shared: Shared, role: RoleBehaviour): Inspection {
     },
     membership: confStateOf(configuration),
     membershipIndex: configurationIndex,
-    leadership: role instanceof Leader ? inspectLeader(shared, role) : undefined,
+    leadership: role instanceof Leader ? inspectLeader(ctx, role) : undefined,
   };
 }
 
-function inspectLeader({ configuration }: Shared, leader: Leader): Inspection["leadership"] {
+function inspectLeader({ configuration }: RoleContext, leader: Leader): Inspection["leadership"] {
   const { startIndex, transferee, uncommittedBytes, replicator } = leader;
   const followers = [...replicator.followers].map(([raftId, progress]) => ({
     raftId,

@@ -28,7 +28,7 @@ export const EMPTY_LOG: StoredLog = {
 };
 
 /** What must go to disk next. */
-export interface Unwritten {
+export interface Unstable {
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | undefined;
 }
@@ -48,12 +48,12 @@ export class RaftLog {
   #entries: Entry[];
   #snapshot: SnapshotMeta | undefined;
   #stable: LogIndex;
-  #handed: LogIndex;
+  #inProgress: LogIndex;
   #commit: LogIndex;
   #applying: LogIndex;
   #applied: LogIndex;
   /** A snapshot from the leader that is not yet durable and restored. */
-  #incoming: { readonly snapshot: Snapshot; handed: boolean } | undefined;
+  #incoming: { readonly snapshot: Snapshot; inProgress: boolean } | undefined;
 
   constructor(stored: StoredLog) {
     this.#compacted = stored.compacted;
@@ -61,7 +61,7 @@ export class RaftLog {
     this.#snapshot = stored.snapshot;
     const last = this.#compacted.index + this.#entries.length;
     this.#stable = last;
-    this.#handed = last;
+    this.#inProgress = last;
     this.#applied = stored.snapshot?.index ?? 0;
     this.#applying = this.#applied;
     // A snapshot holds only what was committed, even if the hard state did not reach the disk.
@@ -111,7 +111,7 @@ export class RaftLog {
     return this.#entries[index - this.firstIndex]?.term;
   }
 
-  holds(id: EntryId): boolean {
+  matches(id: EntryId): boolean {
     return this.termAt(id.index) === id.term;
   }
 
@@ -134,9 +134,9 @@ export class RaftLog {
    * undefined. Only a conflict truncates: a late duplicate must not shorten the log.
    * Source: Raft thesis §3.5.
    */
-  takeAppend(previous: EntryId, entries: readonly Entry[]): LogIndex | undefined {
-    if (!this.holds(previous)) return undefined;
-    const conflict = entries.findIndex((entry) => !this.holds(entry));
+  maybeAppend(previous: EntryId, entries: readonly Entry[]): LogIndex | undefined {
+    if (!this.matches(previous)) return undefined;
+    const conflict = entries.findIndex((entry) => !this.matches(entry));
     if (conflict >= 0) {
       const from = previous.index + 1 + conflict;
       this.#truncateFrom(from);
@@ -159,36 +159,36 @@ export class RaftLog {
    * The last entry at or before `index` whose term is at most `term`: the next place where two logs
    * may agree. Term 0 stands for a compacted entry, which may match anything.
    */
-  lastPossibleMatch(index: LogIndex, term: Term): EntryId {
+  findConflictByTerm(index: LogIndex, term: Term): EntryId {
     for (let at = index; at > 0; at--) {
-      const ours = this.termAt(at);
-      if (ours === undefined) return { index: at, term: 0 };
-      if (ours <= term) return { index: at, term: ours };
+      const ownTerm = this.termAt(at);
+      if (ownTerm === undefined) return { index: at, term: 0 };
+      if (ownTerm <= term) return { index: at, term: ownTerm };
     }
     return NO_ENTRY;
   }
 
   /** What was not yet handed to the disk; handing it is noted. */
-  takeUnwritten(): Unwritten {
-    const entries = this.#entries.slice(this.#handed - this.#compacted.index);
-    this.#handed = this.lastIndex;
-    const snapshot = this.#incoming?.handed === false ? this.#incoming.snapshot : undefined;
-    if (this.#incoming) this.#incoming.handed = true;
+  nextUnstable(): Unstable {
+    const entries = this.#entries.slice(this.#inProgress - this.#compacted.index);
+    this.#inProgress = this.lastIndex;
+    const snapshot = this.#incoming?.inProgress === false ? this.#incoming.snapshot : undefined;
+    if (this.#incoming) this.#incoming.inProgress = true;
     return { entries, snapshot };
   }
 
-  get hasUnwritten(): boolean {
-    return this.#handed < this.lastIndex || this.#incoming?.handed === false;
+  get hasNextUnstable(): boolean {
+    return this.#inProgress < this.lastIndex || this.#incoming?.inProgress === false;
   }
 
   /** Everything up to `id` that was handed to the disk is durable, if `id` still is in the log. */
   stableTo(id: EntryId): void {
-    if (id.index <= this.#stable || id.index > this.#handed || !this.holds(id)) return;
+    if (id.index <= this.#stable || id.index > this.#inProgress || !this.matches(id)) return;
     this.#stable = id.index;
   }
 
   /** Committed and durable entries that were not yet handed out; handing them out is noted. */
-  takeCommitted(maxBytes: number): readonly Entry[] {
+  nextCommitted(maxBytes: number): readonly Entry[] {
     if (!this.hasCommitted) return [];
     const from = this.#applying - this.#compacted.index;
     const until = Math.min(this.#commit, this.#stable) - this.#compacted.index;
@@ -228,9 +228,9 @@ export class RaftLog {
     this.#compacted = { index, term };
     this.#entries = [];
     this.#stable = index;
-    this.#handed = index;
+    this.#inProgress = index;
     this.#commit = index;
-    this.#incoming = { snapshot, handed: false };
+    this.#incoming = { snapshot, inProgress: false };
   }
 
   /** The leader's snapshot at `index` is durable and restored. */
@@ -263,7 +263,7 @@ export class RaftLog {
     );
     this.#entries.length = index - this.firstIndex;
     this.#stable = Math.min(this.#stable, index - 1);
-    this.#handed = Math.min(this.#handed, index - 1);
+    this.#inProgress = Math.min(this.#inProgress, index - 1);
   }
 }
 

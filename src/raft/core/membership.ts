@@ -17,16 +17,16 @@ export interface Configuration {
   readonly autoLeave: boolean;
 }
 
-const NOBODY: ReadonlySet<RaftId> = new Set();
+const NO_IDS: ReadonlySet<RaftId> = new Set();
 
-export const NO_MEMBERS: Configuration = simple(NOBODY);
+export const NO_MEMBERS: Configuration = simple(NO_IDS);
 
 /** Voters and nobody else. */
 export function simple(
   voters: ReadonlySet<RaftId>,
-  learners: ReadonlySet<RaftId> = NOBODY,
+  learners: ReadonlySet<RaftId> = NO_IDS,
 ): Configuration {
-  return { voters, learners, outgoing: NOBODY, learnersNext: NOBODY, autoLeave: false };
+  return { voters, learners, outgoing: NO_IDS, learnersNext: NO_IDS, autoLeave: false };
 }
 
 export function isJoint({ outgoing }: Configuration): boolean {

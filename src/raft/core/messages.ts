@@ -51,7 +51,7 @@ export interface SnapshotMeta extends EntryId {
 }
 
 /** The bytes of a snapshot that are on the disk already, in pieces. */
-export interface StoredPieces {
+export interface StoredChunks {
   /** Where, among other snapshots. */
   readonly place: number;
   readonly count: number;
@@ -63,7 +63,7 @@ export interface Snapshot extends SnapshotMeta {
   /** Empty where the bytes are on the disk. */
   readonly data: Uint8Array;
   /** Put in by the driver; opaque here. */
-  readonly stored?: StoredPieces | undefined;
+  readonly stored?: StoredChunks | undefined;
 }
 
 /** What every message carries. */

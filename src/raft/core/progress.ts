@@ -102,7 +102,7 @@ export class Progress {
   }
 
   /** An append was sent. */
-  sent(entryCount: number, bytes: number, commitIndex: LogIndex): void {
+  onAppendSent(entryCount: number, bytes: number, commitIndex: LogIndex): void {
     assert(this.#mode !== "snapshot", "Progress.sent: paused for a snapshot");
     if (entryCount > 0) {
       if (this.#mode === "replicate") {

@@ -45,9 +45,12 @@ export function tallyVotes(
 }
 
 /** Whether the voters for which `holds` is true are a majority. */
-export function isQuorum(voters: ReadonlySet<RaftId>, holds: (voter: RaftId) => boolean): boolean {
+export function isQuorum(
+  voters: ReadonlySet<RaftId>,
+  predicate: (voter: RaftId) => boolean,
+): boolean {
   let count = 0;
-  for (const voter of voters) if (holds(voter)) count++;
+  for (const voter of voters) if (predicate(voter)) count++;
   return count >= majorityOf(voters.size);
 }
 
@@ -75,7 +78,7 @@ export function tallyJointVotes(
 /** Whether `holds` is true for a majority of each set. */
 export function isJointQuorum(
   { voters, outgoing }: Voters,
-  holds: (voter: RaftId) => boolean,
+  predicate: (voter: RaftId) => boolean,
 ): boolean {
-  return isQuorum(voters, holds) && (outgoing.size === 0 || isQuorum(outgoing, holds));
+  return isQuorum(voters, predicate) && (outgoing.size === 0 || isQuorum(outgoing, predicate));
 }

@@ -26,7 +26,7 @@ import type { Ready, Write } from "./ready.ts";
 import { nextConfiguration, type JointChange, type MembershipChange } from "./reconfiguration.ts";
 import {
   isFromLeader,
-  Shared,
+  RoleContext,
   type CampaignReason,
   type RaftOptions,
   type Refusal,
@@ -54,7 +54,7 @@ export interface RaftView {
  */
 export class Raft {
   readonly #options: RaftOptions;
-  readonly #shared: Shared;
+  readonly #ctx: RoleContext;
   #role: RoleBehaviour;
   #handedHardState: HardState;
 
@@ -67,14 +67,14 @@ export class Raft {
     );
     assert(!options.leaseReads || options.checkQuorum, "Lease reads need check quorum");
     this.#options = options;
-    this.#shared = new Shared(options, stored, {
+    this.#ctx = new RoleContext(options, stored, {
       becomeFollower: (term, leader) => this.#becomeFollower(term, leader),
       campaign: (reason) => this.#campaign(reason),
       elect: (reason) => this.#elect(reason),
       becomeLeader: (reason) => this.#becomeLeader(reason),
     });
     this.#handedHardState = this.#hardState();
-    this.#role = new Follower(this.#shared, undefined, { restarted: true });
+    this.#role = new Follower(this.#ctx, undefined, { restarted: true });
   }
 
   get id(): RaftId {
@@ -82,7 +82,7 @@ export class Raft {
   }
 
   view(): RaftView {
-    const { term, log, configuration } = this.#shared;
+    const { term, log, configuration } = this.#ctx;
     return {
       role: this.#role.role,
       term,
@@ -96,13 +96,13 @@ export class Raft {
 
   /** All there is to know, for whoever looks for a fault. */
   inspect(): Inspection {
-    return inspect(this.#shared, this.#role);
+    return inspect(this.#ctx, this.#role);
   }
 
   /** Leader, and everything from before its leadership is applied: what it shows is current. */
   get leading(): boolean {
     const role = this.#role;
-    return role instanceof Leader && this.#shared.log.appliedIndex >= role.startIndex;
+    return role instanceof Leader && this.#ctx.log.appliedIndex >= role.startIndex;
   }
 
   /** The leader's view of its followers; empty on others. */
@@ -120,17 +120,17 @@ export class Raft {
   }
 
   get log(): Pick<RaftLog, "termAt" | "firstIndex" | "lastIndex" | "stableIndex" | "snapshot"> {
-    return this.#shared.log;
+    return this.#ctx.log;
   }
 
   /** A leader's snapshot is on its way to the disk: none can be made here. */
   get restoring(): boolean {
-    return this.#shared.log.restoring;
+    return this.#ctx.log.restoring;
   }
 
   /** The membership to store with a snapshot at the applied index. */
   get conf(): ConfState {
-    return confStateOf(this.#shared.configuration);
+    return confStateOf(this.#ctx.configuration);
   }
 
   /** One unit of logical time. */
@@ -144,8 +144,8 @@ export class Raft {
   }
 
   /** The driver slept through many ticks: a leader makes sure soon that it still is one. */
-  overslept(): void {
-    if (this.#role instanceof Leader) this.#role.doubt();
+  ticksMissed(): void {
+    if (this.#role instanceof Leader) this.#role.recheckQuorum();
   }
 
   /** Holds an election now, if this member may. */
@@ -161,10 +161,10 @@ export class Raft {
       return;
     }
     if (message.term <= 0) return;
-    if (message.term > this.#shared.term) {
+    if (message.term > this.#ctx.term) {
       if (!this.#enterTermOf(message)) return;
-    } else if (message.term < this.#shared.term) {
-      this.#answerLate(message);
+    } else if (message.term < this.#ctx.term) {
+      this.#answerStaleTerm(message);
       return;
     }
     this.#dispatch(message);
@@ -199,7 +199,7 @@ export class Raft {
       return err({ code: "notLeader" });
     }
     const { id: from } = this;
-    this.#shared.request({ from, to: leader, term: 0, type: "proposalRequest", payloads });
+    this.#ctx.send({ from, to: leader, term: 0, type: "proposalRequest", payloads });
     return ok(undefined);
   }
 
@@ -221,7 +221,7 @@ export class Raft {
     if (this.#role instanceof Leader) return this.#role.read({ context, from: undefined });
     const { leader } = this.#role;
     if (leader === undefined) return err({ code: "notLeader" });
-    this.#shared.request({ ...this.#shared.envelope(leader), type: "readIndexRequest", context });
+    this.#ctx.send({ ...this.#ctx.envelope(leader), type: "readIndexRequest", context });
     return ok(undefined);
   }
 
@@ -240,24 +240,24 @@ export class Raft {
   }
 
   /** Followers are told something a moment later, as nobody waits for it: call `feedHeld` then. */
-  get holdsBack(): boolean {
-    return this.#role instanceof Leader && this.#role.replicator.holdsBack;
+  get hasDeferred(): boolean {
+    return this.#role instanceof Leader && this.#role.replicator.hasDeferred;
   }
 
   /** The moment is over. */
-  feedHeld(): void {
-    if (this.#role instanceof Leader) this.#role.replicator.feedHeld();
+  flushDeferred(): void {
+    if (this.#role instanceof Leader) this.#role.replicator.flushDeferred();
   }
 
   /** Whether `ready` has anything to say. */
   get hasReady(): boolean {
-    const { requests, promises, reads, log } = this.#shared;
+    const { messages: requests, messagesAfterWrite: promises, reads, log } = this.#ctx;
     return (
       (this.#role instanceof Leader && (this.#role.replicator.hasDue || this.#role.hasDueReads)) ||
       requests.length > 0 ||
       reads.length > 0 ||
       promises.length > 0 ||
-      log.hasUnwritten ||
+      log.hasNextUnstable ||
       log.hasCommitted ||
       !sameHardState(this.#hardState(), this.#handedHardState)
     );
@@ -265,7 +265,7 @@ export class Raft {
 
   /** Whether there are entries to be applied. */
   get hasCommitted(): boolean {
-    return this.#shared.log.hasCommitted;
+    return this.#ctx.log.hasCommitted;
   }
 
   ready(): Ready {
@@ -273,25 +273,25 @@ export class Raft {
       this.#role.flush();
       this.#role.flushReads();
     }
-    const shared = this.#shared;
-    const { requests: messages, reads } = shared;
-    shared.requests = [];
-    shared.reads = [];
+    const ctx = this.#ctx;
+    const { messages: messages, reads } = ctx;
+    ctx.messages = [];
+    ctx.reads = [];
     return {
       reads,
       messages,
       write: this.#takeWrite(),
-      committed: shared.log.takeCommitted(this.#options.maxApplyBytes),
+      committed: ctx.log.nextCommitted(this.#options.maxApplyBytes),
     };
   }
 
   /** `write` is durable, and its snapshot, if any, is restored. Give writes back in their order. */
   written(write: Write): void {
-    const { log } = this.#shared;
+    const { log } = this.#ctx;
     if (write.snapshot) log.restored(write.snapshot);
     // Of an earlier term: what it wrote may have been overwritten by writes still on their way and
     // put back in this term. The next write speaks for it. Source: etcd raft, rawnode.go (ABA).
-    if (write.term === this.#shared.term) {
+    if (write.term === this.#ctx.term) {
       log.stableTo(write.last);
       if (this.#role instanceof Leader) this.#role.onStable();
     }
@@ -300,7 +300,7 @@ export class Raft {
 
   /** Everything up to `index` is applied. */
   applied(index: LogIndex, entries: readonly Entry[]): void {
-    this.#shared.log.appliedTo(index);
+    this.#ctx.log.appliedTo(index);
     if (this.#role instanceof Leader) this.#role.onApplied(payloadBytes(entries));
   }
 
@@ -310,37 +310,37 @@ export class Raft {
    * of ours appends such a change, and what another appended must not stop every member at once.
    */
   applyMembershipChange(index: LogIndex, change: MembershipChange | JointChange): boolean {
-    const shared = this.#shared;
-    if (index <= shared.configurationIndex) return false;
-    const next = nextConfiguration(shared.configuration, change);
+    const ctx = this.#ctx;
+    if (index <= ctx.configurationIndex) return false;
+    const next = nextConfiguration(ctx.configuration, change);
     if (!next.ok) {
       this.#options.trace?.({ kind: "changeRefused", index, reason: next.error });
       return false;
     }
-    shared.adopt(next.value, index);
+    ctx.setConfiguration(next.value, index);
     if (this.#role instanceof Leader) this.#role.onMembership();
     return true;
   }
 
   /** A snapshot made here is durable; entries up to `compactTo` are dropped. */
   compact(snapshot: SnapshotMeta, compactTo: LogIndex): void {
-    this.#shared.log.compact(snapshot, compactTo);
+    this.#ctx.log.compact(snapshot, compactTo);
   }
 
   #hardState(): HardState {
-    const { term, vote, log } = this.#shared;
+    const { term, vote, log } = this.#ctx;
     return { term, vote, commitIndex: log.commitIndex };
   }
 
   #takeWrite(): Write | undefined {
-    const shared = this.#shared;
-    const { entries, snapshot } = shared.log.takeUnwritten();
+    const ctx = this.#ctx;
+    const { entries, snapshot } = ctx.log.nextUnstable();
     const hardState = this.#hardState();
     const handed = this.#handedHardState;
     const changed = !sameHardState(hardState, handed);
-    const promises = shared.promises;
+    const promises = ctx.messagesAfterWrite;
     if (!changed && entries.length === 0 && !snapshot && promises.length === 0) return undefined;
-    shared.promises = [];
+    ctx.messagesAfterWrite = [];
     this.#handedHardState = hardState;
     const votedAnew = hardState.term !== handed.term || hardState.vote !== handed.vote;
     return {
@@ -352,17 +352,17 @@ export class Raft {
         entries.length > 0 ||
         snapshot !== undefined ||
         votedAnew ||
-        shared.log.hasMembershipChangeAfter(handed.commitIndex),
+        ctx.log.hasMembershipChangeAfter(handed.commitIndex),
       promises: promises.filter(({ to }) => to !== this.id),
       ownVotes: promises.filter(({ to }) => to === this.id),
-      term: shared.term,
-      last: shared.log.last,
+      term: ctx.term,
+      last: ctx.log.last,
     };
   }
 
   #isCurrent(vote: Message): boolean {
     // A pre-vote's term is the one after.
-    return vote.term === this.#shared.term + (vote.type === "preVoteResponse" ? 1 : 0);
+    return vote.term === this.#ctx.term + (vote.type === "preVoteResponse" ? 1 : 0);
   }
 
   /** Takes on a higher term. False when the message is to be ignored. */
@@ -372,7 +372,7 @@ export class Raft {
       const forced = type === "voteRequest" && message.transfer;
       if (!forced && this.#options.checkQuorum && this.#role.holdsLease) {
         // A leader is alive: not even its term may be disturbed. Source: Raft thesis §6.4.
-        this.#options.trace?.({ kind: "leaseKept", term: this.#shared.term, candidate: from });
+        this.#options.trace?.({ kind: "leaseKept", term: this.#ctx.term, candidate: from });
         return false;
       }
     }
@@ -383,16 +383,16 @@ export class Raft {
   }
 
   /** Answers a message of an earlier term, where silence could last for ever. */
-  #answerLate(message: Message): void {
-    const shared = this.#shared;
+  #answerStaleTerm(message: Message): void {
+    const ctx = this.#ctx;
     const from = message.from;
     if (message.type === "appendRequest" || message.type === "heartbeatRequest") {
       // Our votes are ignored under its followers' lease and its messages here; and without
       // knowing the membership we cannot even campaign. Unless it learns the term, we are stuck.
-      shared.promise({ ...shared.envelope(from), type: "appendResponse", index: 0 });
+      ctx.sendAfterWrite({ ...ctx.envelope(from), type: "appendResponse", index: 0 });
     } else if (message.type === "preVoteRequest") {
       // Its asker may wait for this answer in a mixed cluster.
-      shared.promise({ ...shared.envelope(from), type: "preVoteResponse", granted: false });
+      ctx.sendAfterWrite({ ...ctx.envelope(from), type: "preVoteResponse", granted: false });
     }
   }
 
@@ -405,67 +405,68 @@ export class Raft {
   }
 
   #onVoteRequest(request: VoteRequest | PreVoteRequest): void {
-    const shared = this.#shared;
+    const ctx = this.#ctx;
     const isPreVote = request.type === "preVoteRequest";
-    const free =
-      shared.vote === request.from ||
-      (shared.vote === undefined && this.#role.leader === undefined) ||
-      (isPreVote && request.term > shared.term);
+    const canVote =
+      ctx.vote === request.from ||
+      (ctx.vote === undefined && this.#role.leader === undefined) ||
+      (isPreVote && request.term > ctx.term);
     // Whether this member is a voter is not asked: it may have been promoted without knowing yet.
-    const granted = free && !isOlder(request.last, shared.log.last);
+    const granted = canVote && !isOlder(request.last, ctx.log.last);
     const type = isPreVote ? "preVoteResponse" : "voteResponse";
-    const term = granted ? request.term : shared.term;
+    const term = granted ? request.term : ctx.term;
     if (granted && !isPreVote) {
       this.#role.postponeCampaign();
-      shared.vote = request.from;
+      ctx.vote = request.from;
       this.#options.trace?.({ kind: "vote", term, candidate: request.from });
     }
-    shared.promise({ from: this.id, to: request.from, term, type, granted });
-    if (isPreVote && isOlder(request.last, shared.log.last)) this.#standInstead();
+    ctx.sendAfterWrite({ from: this.id, to: request.from, term, type, granted });
+    if (isPreVote && isOlder(request.last, ctx.log.last)) this.#campaignInstead();
   }
 
   /**
    * Whoever asks has no leader and lacks entries that this member has: it might never win. If this one
    * has heard no leader for as long, it campaigns itself rather than wait for its own timeout.
    */
-  #standInstead(): void {
+  #campaignInstead(): void {
     const { role, holdsLease } = this.#role;
     if (this.#options.checkQuorum && role === "follower" && !holdsLease) this.#campaign("timeout");
   }
 
   #campaign(reason: CampaignReason): void {
-    const { log, isVoter } = this.#shared;
+    const { log, isVoter } = this.#ctx;
     if (this.#role instanceof Leader || !isVoter || log.restoring) return;
     // A committed change that is not applied could leave two disjoint majorities.
     if (log.hasMembershipChangeAfter(log.appliedIndex)) return;
-    if (this.#options.preVote && reason === "timeout") this.#solicit("preCandidate", reason);
+    if (this.#options.preVote && reason === "timeout")
+      this.#becomeCandidate("preCandidate", reason);
     else this.#elect(reason);
   }
 
   #elect(reason: CampaignReason): void {
-    this.#shared.term++;
-    this.#shared.vote = this.id;
-    this.#solicit("candidate", reason);
+    this.#ctx.term++;
+    this.#ctx.vote = this.id;
+    this.#becomeCandidate("candidate", reason);
   }
 
-  #solicit(role: "preCandidate" | "candidate", reason: CampaignReason): void {
-    const candidate = new Candidate(this.#shared, role, reason);
+  #becomeCandidate(role: "preCandidate" | "candidate", reason: CampaignReason): void {
+    const candidate = new Candidate(this.#ctx, role, reason);
     this.#enter(candidate);
-    candidate.solicit();
+    candidate.requestVotes();
   }
 
   #becomeFollower(term: Term, leader: RaftId | undefined): RoleBehaviour {
-    assert(term >= this.#shared.term, "The term went back");
-    if (term > this.#shared.term) {
-      this.#shared.term = term;
-      this.#shared.vote = undefined;
+    assert(term >= this.#ctx.term, "The term went back");
+    if (term > this.#ctx.term) {
+      this.#ctx.term = term;
+      this.#ctx.vote = undefined;
     }
-    return this.#enter(new Follower(this.#shared, leader));
+    return this.#enter(new Follower(this.#ctx, leader));
   }
 
   #becomeLeader(reason: CampaignReason): void {
     assert(this.#role.role === "candidate", "Only a candidate is elected");
-    this.#enter(new Leader(this.#shared, reason));
+    this.#enter(new Leader(this.#ctx, reason));
   }
 
   #enter(role: RoleBehaviour): RoleBehaviour {
@@ -473,7 +474,7 @@ export class Raft {
     this.#options.trace?.({
       kind: "role",
       role: role.role,
-      term: this.#shared.term,
+      term: this.#ctx.term,
       leader: role.leader,
     });
     return role;

@@ -32,20 +32,20 @@ const CONTEXT_BYTES = 8;
  * repeated message could confirm a read that came later. Source: Raft thesis §6.4, etcd-io/etcd#20418.
  */
 export class LeaderReads {
-  readonly #answer: (read: ReadRequest, index: LogIndex) => void;
+  readonly #respond: (read: ReadRequest, index: LogIndex) => void;
   /** Came before this leadership committed anything: what is committed is not known yet. */
-  #early: ReadRequest[] = [];
+  #deferred: ReadRequest[] = [];
   #waiting: WaitingRead[] = [];
   #round = 0;
   #roundDue = false;
-  readonly #answered = new Map<RaftId, number>();
+  readonly #ackedRounds = new Map<RaftId, number>();
 
-  constructor(answer: (read: ReadRequest, index: LogIndex) => void) {
-    this.#answer = answer;
+  constructor(respond: (read: ReadRequest, index: LogIndex) => void) {
+    this.#respond = respond;
   }
 
   get count(): number {
-    return this.#early.length + this.#waiting.length;
+    return this.#deferred.length + this.#waiting.length;
   }
 
   /** The number of the newest round. */
@@ -59,8 +59,8 @@ export class LeaderReads {
   }
 
   /** Nothing of this leadership is committed: `begin` will say when. */
-  holdBack(read: ReadRequest): void {
-    this.#early.push(read);
+  deferUntilCommit(read: ReadRequest): void {
+    this.#deferred.push(read);
   }
 
   add(read: ReadRequest, commitIndex: LogIndex): void {
@@ -69,8 +69,8 @@ export class LeaderReads {
   }
 
   /** This leadership has committed its first entry: what came before can be asked for now. */
-  begin(commitIndex: LogIndex): void {
-    for (const read of this.#early.splice(0)) this.add(read, commitIndex);
+  onCommit(commitIndex: LogIndex): void {
+    for (const read of this.#deferred.splice(0)) this.add(read, commitIndex);
   }
 
   /**
@@ -87,16 +87,16 @@ export class LeaderReads {
   }
 
   /** A heartbeat of this leadership was answered. */
-  onAnswer(from: RaftId, context: Uint8Array): void {
+  onHeartbeatResponse(from: RaftId, context: Uint8Array): void {
     if (context.length !== CONTEXT_BYTES) return;
     const round = new DataView(context.buffer, context.byteOffset).getFloat64(0);
-    if (round > (this.#answered.get(from) ?? 0)) this.#answered.set(from, round);
+    if (round > (this.#ackedRounds.get(from) ?? 0)) this.#ackedRounds.set(from, round);
   }
 
   /** The newest round that a majority has answered; `self` needs no heartbeat. */
   confirmedRound(configuration: Configuration, self: RaftId): number {
     return jointIndex(configuration, (member) =>
-      member === self ? this.#round : (this.#answered.get(member) ?? 0),
+      member === self ? this.#round : (this.#ackedRounds.get(member) ?? 0),
     );
   }
 
@@ -108,7 +108,7 @@ export class LeaderReads {
       const read = must(this.#waiting[0], "LeaderReads: a hole");
       if (read.round > confirmed) return;
       this.#waiting.shift();
-      this.#answer(read, read.index);
+      this.#respond(read, read.index);
     }
   }
 }

@@ -33,9 +33,9 @@ export function nextConfiguration(
 ): Result<Configuration, string> {
   if ("kind" in change) return changeOne(from, [change]);
   const { transition, changes } = change;
-  if (transition === "auto" && changes.length === 0) return leave(from);
+  if (transition === "auto" && changes.length === 0) return leaveJoint(from);
   if (transition === "auto" && changes.length === 1) return changeOne(from, changes);
-  return enter(from, changes, { autoLeave: transition !== "explicit" });
+  return enterJoint(from, changes, { autoLeave: transition !== "explicit" });
 }
 
 /** At most one voter more or less: every two majorities share a member. Source: Raft thesis §4.1. */
@@ -47,7 +47,7 @@ function changeOne(
   return applyAll(from, changes);
 }
 
-function enter(
+function enterJoint(
   from: Configuration,
   changes: readonly MembershipChange[],
   { autoLeave }: { readonly autoLeave: boolean },
@@ -57,7 +57,7 @@ function enter(
   return applyAll({ ...from, outgoing: from.voters, autoLeave }, changes);
 }
 
-function leave(from: Configuration): Result<Configuration, string> {
+function leaveJoint(from: Configuration): Result<Configuration, string> {
   if (!isJoint(from)) return err("there is no joint membership to leave");
   return ok(simple(from.voters, new Set([...from.learners, ...from.learnersNext])));
 }
@@ -88,23 +88,23 @@ function applyOne(draft: Draft, { kind, raftId }: MembershipChange): void {
     case "update":
       return;
     case "addVoter":
-      forget(draft, raftId);
+      removeMember(draft, raftId);
       draft.voters.add(raftId);
       return;
     case "addLearner":
-      forget(draft, raftId);
+      removeMember(draft, raftId);
       // Whoever still votes in the old set cannot be a learner yet.
       (draft.outgoing.has(raftId) ? draft.learnersNext : draft.learners).add(raftId);
       return;
     case "remove":
-      forget(draft, raftId);
+      removeMember(draft, raftId);
       return;
     default:
       unreachable(kind);
   }
 }
 
-function forget({ voters, learners, learnersNext }: Draft, raftId: RaftId): void {
+function removeMember({ voters, learners, learnersNext }: Draft, raftId: RaftId): void {
   voters.delete(raftId);
   learners.delete(raftId);
   learnersNext.delete(raftId);

@@ -105,7 +105,7 @@ export interface StoredState {
 }
 
 /** What every role works on: the member's term, vote, log and membership, and its outbox. */
-export class Shared {
+export class RoleContext {
   readonly options: RaftOptions;
   readonly log: RaftLog;
   term: Term;
@@ -114,9 +114,9 @@ export class Shared {
   /** Index of the entry or snapshot that gave `configuration`. */
   configurationIndex: LogIndex;
   /** May leave at once. */
-  requests: Outgoing[] = [];
+  messages: Outgoing[] = [];
   /** May leave once everything before them is durable: they promise something. */
-  promises: Message[] = [];
+  messagesAfterWrite: Message[] = [];
   /** Reads of this member that may be made once their index is applied. */
   reads: ReadState[] = [];
   readonly #transitions: Transitions;
@@ -146,13 +146,13 @@ export class Shared {
   }
 
   /** Sends what promises nothing. */
-  request(message: Outgoing): void {
-    this.requests.push(message);
+  send(message: Outgoing): void {
+    this.messages.push(message);
   }
 
   /** Sends what rests on this member's memory: once that is durable. */
-  promise(message: Message): void {
-    this.promises.push(message);
+  sendAfterWrite(message: Message): void {
+    this.messagesAfterWrite.push(message);
   }
 
   /** A number of ticks in [electionTicks, 2 × electionTicks): anew for each role. */
@@ -179,7 +179,7 @@ export class Shared {
   }
 
   /** Announces the membership that an applied entry or a snapshot gave. */
-  adopt(configuration: Configuration, index: LogIndex): void {
+  setConfiguration(configuration: Configuration, index: LogIndex): void {
     this.configuration = configuration;
     this.configurationIndex = index;
     this.options.trace?.({ kind: "membership", index, conf: confStateOf(configuration) });

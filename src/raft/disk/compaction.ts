@@ -15,11 +15,11 @@ export interface CompactionLimits {
 /** A snapshot that is larger is made only when as much was appended: writing it is not free. */
 const LARGE_SNAPSHOT_BYTES = 1 << 20;
 /** For a follower that gets a snapshot, more is kept: it would only need the next one. */
-const HELD_BYTES_FACTOR = 4;
-const MAX_MARKS = 4096;
+const PINNED_BYTES_FACTOR = 4;
+const MAX_CHECKPOINTS = 4096;
 
 /** How many bytes had been applied up to an index. */
-interface Mark {
+interface Checkpoint {
   readonly index: LogIndex;
   readonly bytes: number;
 }
@@ -29,11 +29,11 @@ export class Compaction {
   limits: CompactionLimits;
   #appliedBytes = 0;
   /** Applied when the newest snapshot was begun, and its own size. */
-  #begun = 0;
+  #appliedBytesAtSnapshot = 0;
   #snapshotBytes = 0;
   /** Ascending; not every index has one. */
-  #marks: Mark[] = [];
-  readonly #held = new Set<{ readonly index: LogIndex }>();
+  #checkpoints: Checkpoint[] = [];
+  readonly #pins = new Set<{ readonly index: LogIndex }>();
 
   constructor(limits: CompactionLimits) {
     this.limits = limits;
@@ -43,13 +43,14 @@ export class Compaction {
     const last = entries.at(-1);
     if (!last) return;
     for (const entry of entries) this.#appliedBytes += entryBytes(entry);
-    this.#marks.push({ index: last.index, bytes: this.#appliedBytes });
-    if (this.#marks.length > MAX_MARKS) this.#marks = this.#marks.filter((_, at) => at % 2 === 1);
+    this.#checkpoints.push({ index: last.index, bytes: this.#appliedBytes });
+    if (this.#checkpoints.length > MAX_CHECKPOINTS)
+      this.#checkpoints = this.#checkpoints.filter((_, at) => at % 2 === 1);
   }
 
   isDue(newestSnapshot: LogIndex, applied: LogIndex): boolean {
     const { snapshotInterval, snapshotBytes } = this.limits;
-    const bytes = this.#appliedBytes - this.#begun;
+    const bytes = this.#appliedBytes - this.#appliedBytesAtSnapshot;
     if (applied <= newestSnapshot) return false;
     if (bytes >= Math.max(snapshotBytes, this.#snapshotBytes)) return true;
     const isCountDue = snapshotInterval > 0 && applied >= newestSnapshot + snapshotInterval;
@@ -59,37 +60,40 @@ export class Compaction {
   }
 
   /** A snapshot at what is applied now is begun. */
-  begin(): void {
-    this.#begun = this.#appliedBytes;
+  snapshotStarted(): void {
+    this.#appliedBytesAtSnapshot = this.#appliedBytes;
   }
 
   /** The newest snapshot has so many bytes. */
-  stored(bytes: number): void {
+  snapshotStored(bytes: number): void {
     this.#snapshotBytes = bytes;
   }
 
   /** The last entry that may go when a snapshot at `applied` is stored. */
   dropUpTo(applied: LogIndex): LogIndex {
     const { keptEntries, keptBytes } = this.limits;
-    const kept = Math.max(applied - keptEntries, this.#indexBehind(keptBytes));
-    const held = Math.min(...[...this.#held].map(({ index }) => index));
-    return Math.min(applied, Math.max(Math.min(kept, held), this.#indexBehind(this.#heldBytes)));
+    const retainAfter = Math.max(applied - keptEntries, this.#indexBehind(keptBytes));
+    const pin = Math.min(...[...this.#pins].map(({ index }) => index));
+    return Math.min(
+      applied,
+      Math.max(Math.min(retainAfter, pin), this.#indexBehind(this.#maxPinnedBytes)),
+    );
   }
 
   /** Keeps what comes after `index` within bounds, until the function it gives is called. */
-  hold(index: LogIndex): () => void {
-    const held = { index };
-    this.#held.add(held);
-    return () => this.#held.delete(held);
+  pin(index: LogIndex): () => void {
+    const pin = { index };
+    this.#pins.add(pin);
+    return () => this.#pins.delete(pin);
   }
 
-  get #heldBytes(): number {
-    return HELD_BYTES_FACTOR * this.limits.keptBytes;
+  get #maxPinnedBytes(): number {
+    return PINNED_BYTES_FACTOR * this.limits.keptBytes;
   }
 
   /** The last index with at least so many bytes applied after it; 0 when there is none. */
   #indexBehind(bytes: number): LogIndex {
     const from = this.#appliedBytes - bytes;
-    return this.#marks.findLast((mark) => mark.bytes <= from)?.index ?? 0;
+    return this.#checkpoints.findLast((checkpoint) => checkpoint.bytes <= from)?.index ?? 0;
   }
 }

@@ -5,7 +5,7 @@ import type { Write } from "../core/ready.ts";
 import type { LogStore } from "./log-store.ts";
 
 /** A snapshot made here, to be stored, after which entries up to `compactTo` may go. */
-export interface OwnSnapshot {
+export interface LocalSnapshot {
   readonly snapshot: Snapshot;
   readonly compactTo: EntryId;
 }
@@ -16,7 +16,7 @@ export interface DiskQueueEvents {
   /** Durable now, in their order. */
   written(writes: readonly Write[], tookMs: number): void;
   /** Stored, or superseded before it could be. */
-  compacted(own: OwnSnapshot, isNewest: boolean): void;
+  compacted(local: LocalSnapshot, isNewest: boolean): void;
 }
 
 /** So long a commit index alone waits for the next write: under load there always is one. */
@@ -32,7 +32,7 @@ export class DiskQueue {
   readonly #events: DiskQueueEvents;
   readonly #wake = new Wake();
   #writes: Write[] = [];
-  #snapshot: OwnSnapshot | undefined;
+  #snapshot: LocalSnapshot | undefined;
   #busy = false;
   #deferUntilMs = 0;
   /** Writes what was put off, if no other write took it along. */
@@ -55,8 +55,8 @@ export class DiskQueue {
     this.#wake.set();
   }
 
-  pushSnapshot(own: OwnSnapshot): void {
-    this.#snapshot = own;
+  pushSnapshot(local: LocalSnapshot): void {
+    this.#snapshot = local;
     this.#wake.set();
   }
 
@@ -94,10 +94,10 @@ export class DiskQueue {
       this.#busy = false;
       this.#events.written(writes, doneMs - startMs);
     } else if (this.#snapshot) {
-      const own = this.#snapshot;
-      const isNewest = await this.#store.saveSnapshot(own.snapshot, own.compactTo);
+      const local = this.#snapshot;
+      const isNewest = await this.#store.saveSnapshot(local.snapshot, local.compactTo);
       this.#snapshot = undefined;
-      this.#events.compacted(own, isNewest);
+      this.#events.compacted(local, isNewest);
     } else if (this.#flushDue) {
       this.#flushDue = false;
       this.#busy = true;

@@ -52,8 +52,12 @@ export async function forceNewCluster(
     { kind: "addVoter", raftId: self.raftId },
     ...others.map((raftId) => ({ kind: "remove" as const, raftId })),
   ];
-  const forced = changes.map((change, at) => entryOf(change, self, term, last + 1 + at));
-  await store.append(forced, { term, vote: self.raftId, commitIndex: last + forced.length });
+  const forcedEntries = changes.map((change, at) => entryOf(change, self, term, last + 1 + at));
+  await store.append(forcedEntries, {
+    term,
+    vote: self.raftId,
+    commitIndex: last + forcedEntries.length,
+  });
 }
 
 function entryOf(
@@ -62,8 +66,8 @@ function entryOf(
   term: number,
   index: LogIndex,
 ): Entry {
-  const named = "kind" in change && change.kind === "addVoter" ? [memberToWire(self)] : [];
-  return { term, index, ...encodeMembershipChange(change, named) };
+  const members = "kind" in change && change.kind === "addVoter" ? [memberToWire(self)] : [];
+  return { term, index, ...encodeMembershipChange(change, members) };
 }
 
 /** Who takes part when everything in the log counts as committed. */

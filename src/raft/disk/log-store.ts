@@ -11,25 +11,25 @@ import {
   type LogIndex,
   type Snapshot,
   type SnapshotMeta,
-  type StoredPieces,
+  type StoredChunks,
 } from "../core/messages.ts";
 import type { Write } from "../core/ready.ts";
 import { KEYS, logKey } from "./record-keys.ts";
-import { NOTHING_YET, recover, type Identity } from "./log-recovery.ts";
+import { EMPTY_HARD_STATE, recover, type Identity } from "./log-recovery.ts";
 import {
   packEntries,
   packEntryId,
   packFormat,
   packHardState,
   packSnapshotMeta,
-  packStored,
+  packChunkLocation,
   seal,
 } from "./records.ts";
 import { SnapshotStore, type SnapshotReader, type SnapshotWriter } from "./snapshot-store.ts";
 import { TermRuns } from "./term-runs.ts";
 
 /** What a member had to begin with. */
-export interface Beginning {
+export interface InitialLog {
   readonly identity: Identity;
   readonly hardState?: HardState;
   readonly entries?: readonly Entry[];
@@ -42,12 +42,12 @@ export interface Beginning {
 export class LogStore {
   readonly #storage: Storage;
   #identity: Identity | undefined;
-  #hardState: HardState = NOTHING_YET;
+  #hardState: HardState = EMPTY_HARD_STATE;
   /** Of no importance by itself: goes to disk with the next write. */
   #deferred: HardState | undefined;
   #compacted: EntryId = NO_ENTRY;
   #newest: StoredSnapshot | undefined;
-  #pieces: SnapshotStore;
+  #snapshots: SnapshotStore;
   /** First indexes of the stored batches, ascending. */
   #batches: LogIndex[] = [];
   readonly #terms = new TermRuns();
@@ -55,29 +55,31 @@ export class LogStore {
 
   private constructor(storage: Storage) {
     this.#storage = storage;
-    this.#pieces = new SnapshotStore(storage, undefined);
+    this.#snapshots = new SnapshotStore(storage, undefined);
   }
 
   /** Reads and checks everything, and makes it durable. */
   static async open(storage: Storage): Promise<LogStore> {
     const store = new LogStore(storage);
-    const found = await recover(storage);
-    if (!found) return store;
+    const recovered = await recover(storage);
+    if (!recovered) return store;
     // What was written before, and maybe failed to be synced, is read back all the same: the leader would be
     // told that it is here, and the next loss of power would take it.
-    if (found.hardState !== NOTHING_YET) {
-      await storage.batch([put(KEYS.hardState, packHardState(found.hardState))], { sync: true });
+    if (recovered.hardState !== EMPTY_HARD_STATE) {
+      await storage.batch([put(KEYS.hardState, packHardState(recovered.hardState))], {
+        sync: true,
+      });
     }
-    store.#identity = found.identity;
-    store.#hardState = found.hardState;
-    store.#compacted = found.compacted;
-    const { snapshot: meta, stored } = found;
+    store.#identity = recovered.identity;
+    store.#hardState = recovered.hardState;
+    store.#compacted = recovered.compacted;
+    const { snapshot: meta, stored } = recovered;
     store.#newest = meta && stored && { meta, stored };
-    store.#pieces = new SnapshotStore(storage, found.stored);
-    store.#batches = [...found.batches];
-    store.#entries = found.entries;
-    store.#terms.reset(found.compacted);
-    store.#terms.append(found.entries);
+    store.#snapshots = new SnapshotStore(storage, recovered.stored);
+    store.#batches = [...recovered.batches];
+    store.#entries = recovered.entries;
+    store.#terms.reset(recovered.compacted);
+    store.#terms.append(recovered.entries);
     return store;
   }
 
@@ -116,7 +118,7 @@ export class LogStore {
   }
 
   /** Marks the store as this member's, with what it begins with, in one durable write. */
-  async initialise({ identity, hardState, entries }: Beginning): Promise<void> {
+  async initialise({ identity, hardState, entries }: InitialLog): Promise<void> {
     if (this.#identity) {
       throw new OperationalError(
         "alreadyExists",
@@ -126,7 +128,7 @@ export class LogStore {
     const { raftId, introduced } = identity;
     const value = JoinResponseCodec.encode({ raftId, members: introduced, removedMembers: [] });
     const { changes } = this.#changesOf({
-      hardState: hardState ?? NOTHING_YET,
+      hardState: hardState ?? EMPTY_HARD_STATE,
       entries: entries ?? [],
       snapshot: undefined,
     });
@@ -136,7 +138,7 @@ export class LogStore {
     );
     this.#identity = identity;
     this.#entries = entries ?? [];
-    this.#hardState = hardState ?? NOTHING_YET;
+    this.#hardState = hardState ?? EMPTY_HARD_STATE;
   }
 
   /**
@@ -149,7 +151,7 @@ export class LogStore {
     const { changes, newest } = this.#changesOf({ ...merged, hardState });
     for (const { snapshot } of writes) {
       if (snapshot?.stored && snapshot !== merged.snapshot) {
-        changes.push(...this.#pieces.removal(snapshot.stored));
+        changes.push(...this.#snapshots.removal(snapshot.stored));
       }
     }
     if (changes.length > 0) {
@@ -169,12 +171,12 @@ export class LogStore {
 
   /** Takes the bytes of a snapshot that comes or is made, before it is known what becomes of it. */
   stage(): SnapshotWriter {
-    return this.#pieces.begin();
+    return this.#snapshots.begin();
   }
 
   /** Forgets a staged snapshot that was not stored. */
-  async discard(stored: StoredPieces): Promise<void> {
-    await this.#pieces.discard(stored);
+  async discard(stored: StoredChunks): Promise<void> {
+    await this.#snapshots.discard(stored);
   }
 
   /** Stores a snapshot made here and drops entries up to `compactTo`; false when the leader's came first. */
@@ -184,21 +186,21 @@ export class LogStore {
       return false;
     }
     const hardState = this.#commitAtLeast(snapshot.index);
-    const gone = this.#batchesBefore(compactTo.index + 1);
+    const obsolete = this.#batchesBefore(compactTo.index + 1);
     const { stored, changes } = this.#snapshotChanges(snapshot);
     await this.#storage.batch(
       [
         ...changes,
         put(KEYS.compacted, packEntryId(compactTo)),
         put(KEYS.hardState, packHardState(hardState)),
-        ...gone.map((first): StorageChange => ({ type: "del", key: logKey(first) })),
+        ...obsolete.map((first): StorageChange => ({ type: "del", key: logKey(first) })),
       ],
       { sync: true },
     );
     this.#hardState = hardState;
     this.#newest = { meta: metaOf(snapshot), stored };
     this.#compacted = compactTo;
-    this.#batches = this.#batches.slice(gone.length);
+    this.#batches = this.#batches.slice(obsolete.length);
     this.#terms.compact(compactTo.index);
     return true;
   }
@@ -207,7 +209,7 @@ export class LogStore {
   openSnapshot(): { readonly meta: SnapshotMeta; readonly reader: SnapshotReader } | undefined {
     if (!this.#newest) return undefined;
     const { meta, stored } = this.#newest;
-    return { meta, reader: this.#pieces.read(stored) };
+    return { meta, reader: this.#snapshots.read(stored) };
   }
 
   #commitAtLeast(index: LogIndex): HardState {
@@ -221,16 +223,16 @@ export class LogStore {
     return this.#batches.slice(0, Math.max(0, count));
   }
 
-  #changesOf({ hardState, entries, snapshot }: Merged): {
+  #changesOf({ hardState, entries, snapshot }: MergedWrite): {
     readonly changes: StorageChange[];
     readonly newest: StoredSnapshot | undefined;
   } {
     const changes: StorageChange[] = [];
     let newest: StoredSnapshot | undefined;
     if (snapshot) {
-      const placed = this.#snapshotChanges(snapshot);
-      newest = { meta: metaOf(snapshot), stored: placed.stored };
-      changes.push(...placed.changes, put(KEYS.compacted, packEntryId(snapshot)));
+      const replacement = this.#snapshotChanges(snapshot);
+      newest = { meta: metaOf(snapshot), stored: replacement.stored };
+      changes.push(...replacement.changes, put(KEYS.compacted, packEntryId(snapshot)));
       changes.push(...this.#dropBatchesFrom(0));
       this.#compacted = { term: snapshot.term, index: snapshot.index };
       this.#terms.reset(this.#compacted);
@@ -249,19 +251,19 @@ export class LogStore {
 
   /** What puts a snapshot in the place of the one before. */
   #snapshotChanges(snapshot: Snapshot): {
-    readonly stored: StoredPieces;
+    readonly stored: StoredChunks;
     readonly changes: readonly StorageChange[];
   } {
     const old = this.#newest?.stored;
     const staged = snapshot.stored && { stored: snapshot.stored, changes: [] };
-    const { stored, changes } = staged ?? this.#pieces.inline(snapshot.data);
+    const { stored, changes } = staged ?? this.#snapshots.inline(snapshot.data);
     return {
       stored,
       changes: [
-        ...(old ? this.#pieces.removal(old) : []),
+        ...(old ? this.#snapshots.removal(old) : []),
         ...changes,
         put(KEYS.snapshotMeta, packSnapshotMeta(snapshot)),
-        put(KEYS.snapshotPlace, packStored(snapshot.index, stored)),
+        put(KEYS.snapshotPlace, packChunkLocation(snapshot.index, stored)),
         put(KEYS.format, packFormat()),
       ],
     };
@@ -269,26 +271,26 @@ export class LogStore {
 
   #dropBatchesFrom(index: LogIndex): StorageChange[] {
     if ((this.#batches.at(-1) ?? -1) < index) return [];
-    const kept = this.#batches.filter((first) => first < index);
-    const dropped = this.#batches.slice(kept.length);
-    this.#batches = kept;
+    const remaining = this.#batches.filter((first) => first < index);
+    const dropped = this.#batches.slice(remaining.length);
+    this.#batches = remaining;
     return dropped.map((first) => ({ type: "del", key: logKey(first) }));
   }
 }
 
 interface StoredSnapshot {
   readonly meta: SnapshotMeta;
-  readonly stored: StoredPieces;
+  readonly stored: StoredChunks;
 }
 
-interface Merged {
+interface MergedWrite {
   readonly hardState: HardState | undefined;
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | undefined;
 }
 
 /** What a sequence of writes leaves behind. */
-export function mergeWrites(writes: readonly Write[]): Merged {
+export function mergeWrites(writes: readonly Write[]): MergedWrite {
   let hardState: HardState | undefined;
   let snapshot: Snapshot | undefined;
   let entries: readonly Entry[] = [];

@@ -21,17 +21,17 @@ export const KEYS = {
 } as const;
 
 /** A piece of a snapshot. */
-export function pieceKey(place: number, at: number): string {
-  return `${placeKey(place)}${String(at).padStart(8, "0")}`;
+export function chunkKey(snapshotId: number, at: number): string {
+  return `${chunkKeyPrefix(snapshotId)}${String(at).padStart(8, "0")}`;
 }
 
 /** What the keys of all pieces in one place begin with. */
-export function placeKey(place: number): string {
-  return `${KEYS.snapshotData}${String(place).padStart(16, "0")}/`;
+export function chunkKeyPrefix(snapshotId: number): string {
+  return `${KEYS.snapshotData}${String(snapshotId).padStart(16, "0")}/`;
 }
 
 /** The whole of a snapshot as the first layouts had it. */
-export function wholeSnapshotKey(index: LogIndex): string {
+export function legacySnapshotKey(index: LogIndex): string {
   return `${KEYS.snapshotData}${index}`;
 }
 

@@ -9,7 +9,7 @@ import type {
   HardState,
   LogIndex,
   SnapshotMeta,
-  StoredPieces,
+  StoredChunks,
   Term,
 } from "../core/messages.ts";
 
@@ -29,7 +29,7 @@ const ENTRY_HEADER_BYTES = 17;
 const ENTRY_TYPES: readonly EntryType[] = ["normal", "confChange", "confChangeV2"];
 /** Not an entry: the place of the one before the batch, without which a lost batch is not missed. */
 const PREVIOUS = 0xff;
-const PIECE_HEADER_BYTES = 16;
+const CHUNK_HEADER_BYTES = 16;
 const FORMAT = 3n;
 /** Behind the place: how many entries there are, without which a cut between two of them is not seen. */
 const COUNT_BYTES = 4;
@@ -76,39 +76,42 @@ function setNumber(view: DataView, at: number, value: number): void {
 }
 
 /** The entries of one value; throws `dataLoss` at the first that is damaged. */
-export function unpackEntries(bytes: Uint8Array, where: string): Batch {
+export function unpackEntries(bytes: Uint8Array, batchLabel: string): Batch {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const entries: Entry[] = [];
   let previous: EntryId | undefined;
   let count: number | undefined;
   for (let at = 0, record = 1; at < bytes.length; record++) {
-    const what = `${where}, record ${record}`;
-    if (at + LENGTH_BYTES > bytes.length) throw damaged(what, "it is cut short");
+    const label = `${batchLabel}, record ${record}`;
+    if (at + LENGTH_BYTES > bytes.length) throw corruptionError(label, "it is cut short");
     const length = view.getUint32(at);
     const end = at + LENGTH_BYTES + length;
-    if (end > bytes.length) throw damaged(what, "it is cut short");
-    const payload = unseal(bytes.subarray(at + LENGTH_BYTES, end), what);
-    if (payload.length < ENTRY_HEADER_BYTES) throw damaged(what, "it is cut short");
+    if (end > bytes.length) throw corruptionError(label, "it is cut short");
+    const payload = unseal(bytes.subarray(at + LENGTH_BYTES, end), label);
+    if (payload.length < ENTRY_HEADER_BYTES) throw corruptionError(label, "it is cut short");
     if (record === 1 && payload[16] === PREVIOUS) {
-      previous = unpackPlace(payload);
+      previous = unpackHeader(payload);
       count = unpackCount(payload);
-    } else entries.push(unpackEntry(payload, what));
+    } else entries.push(unpackEntry(payload, label));
     at = end;
   }
-  if (entries.length === 0) throw damaged(where, "it is empty");
+  if (entries.length === 0) throw corruptionError(batchLabel, "it is empty");
   if (count !== undefined && entries.length !== count) {
-    throw damaged(where, `${count} were stored there, and there are ${entries.length}`);
+    throw corruptionError(
+      batchLabel,
+      `${count} were stored there, and there are ${entries.length}`,
+    );
   }
   return { previous, entries };
 }
 
-function unpackEntry(payload: Uint8Array, what: string): Entry {
+function unpackEntry(payload: Uint8Array, label: string): Entry {
   const code = payload[16];
   const type = code === undefined ? undefined : ENTRY_TYPES[code];
   if (type === undefined) {
-    throw damaged(what, `its type ${code} is unknown: a newer version wrote it`);
+    throw corruptionError(label, `its type ${code} is unknown: a newer version wrote it`);
   }
-  return { ...unpackPlace(payload), type, data: payload.subarray(ENTRY_HEADER_BYTES) };
+  return { ...unpackHeader(payload), type, data: payload.subarray(ENTRY_HEADER_BYTES) };
 }
 
 /** Undefined in what older versions wrote. */
@@ -118,7 +121,7 @@ function unpackCount(payload: Uint8Array): number | undefined {
   return view.getUint32(ENTRY_HEADER_BYTES);
 }
 
-function unpackPlace(payload: Uint8Array): EntryId {
+function unpackHeader(payload: Uint8Array): EntryId {
   const view = new DataView(payload.buffer, payload.byteOffset, ENTRY_HEADER_BYTES);
   return { index: Number(view.getBigUint64(0)), term: Number(view.getBigUint64(8)) };
 }
@@ -132,13 +135,13 @@ export function seal(payload: Uint8Array): Uint8Array {
 }
 
 /** What was sealed; throws `dataLoss` when it is damaged. */
-export function unseal(bytes: Uint8Array, what: string): Uint8Array {
-  if (bytes.length < CRC_BYTES) throw damaged(what, "it is cut short");
+export function unseal(bytes: Uint8Array, label: string): Uint8Array {
+  if (bytes.length < CRC_BYTES) throw corruptionError(label, "it is cut short");
   const payload = bytes.subarray(CRC_BYTES);
   const stored = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0);
   const computed = crc32c(payload);
   if (stored !== computed) {
-    throw damaged(what, `its checksum is ${hex(computed)} and should be ${hex(stored)}`);
+    throw corruptionError(label, `its checksum is ${hex(computed)} and should be ${hex(stored)}`);
   }
   return payload;
 }
@@ -147,8 +150,8 @@ export function packHardState({ term, vote, commitIndex }: HardState): Uint8Arra
   return packNumbers([BigInt(term), vote ?? 0n, BigInt(commitIndex)]);
 }
 
-export function unpackHardState(bytes: Uint8Array, what: string): HardState {
-  const [term = 0n, vote = 0n, commit = 0n] = unpackNumbers(bytes, what, 3);
+export function unpackHardState(bytes: Uint8Array, label: string): HardState {
+  const [term = 0n, vote = 0n, commit = 0n] = unpackNumbers(bytes, label, 3);
   return {
     term: Number(term),
     vote: vote === 0n ? undefined : vote,
@@ -160,8 +163,8 @@ export function packEntryId({ term, index }: EntryId): Uint8Array {
   return packNumbers([BigInt(term), BigInt(index)]);
 }
 
-export function unpackEntryId(bytes: Uint8Array, what: string): EntryId {
-  const [term = 0n, index = 0n] = unpackNumbers(bytes, what, 2);
+export function unpackEntryId(bytes: Uint8Array, label: string): EntryId {
+  const [term = 0n, index = 0n] = unpackNumbers(bytes, label, 2);
   return { term: Number(term), index: Number(index) };
 }
 
@@ -174,8 +177,8 @@ export function packSnapshotMeta({ term, index, conf }: SnapshotMeta): Uint8Arra
   return packNumbers([BigInt(term), BigInt(index), ...numbers]);
 }
 
-export function unpackSnapshotMeta(bytes: Uint8Array, what: string): SnapshotMeta {
-  const [term = 0n, index = 0n, ...numbers] = unpackNumbers(bytes, what, 2);
+export function unpackSnapshotMeta(bytes: Uint8Array, label: string): SnapshotMeta {
+  const [term = 0n, index = 0n, ...numbers] = unpackNumbers(bytes, label, 2);
   return { term: Number(term), index: Number(index), conf: confStateFrom(numbers) };
 }
 
@@ -196,39 +199,51 @@ function confStateFrom(numbers: readonly bigint[]): ConfState {
 }
 
 /** One piece of a snapshot, which knows its place, so that none can be taken for another. */
-export function packPiece(place: number, at: number, data: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(PIECE_HEADER_BYTES + data.length);
+export function packChunk(snapshotId: number, at: number, data: Uint8Array): Uint8Array {
+  const bytes = new Uint8Array(CHUNK_HEADER_BYTES + data.length);
   const view = new DataView(bytes.buffer);
-  view.setBigUint64(0, BigInt(place));
+  view.setBigUint64(0, BigInt(snapshotId));
   view.setBigUint64(8, BigInt(at));
-  bytes.set(data, PIECE_HEADER_BYTES);
+  bytes.set(data, CHUNK_HEADER_BYTES);
   return seal(bytes);
 }
 
-export function unpackPiece(
+export function unpackChunk(
   bytes: Uint8Array,
-  place: number,
+  snapshotId: number,
   at: number,
-  what: string,
+  label: string,
 ): Uint8Array {
-  const payload = unseal(bytes, what);
-  if (payload.length < PIECE_HEADER_BYTES) throw damaged(what, "it is cut short");
-  const view = new DataView(payload.buffer, payload.byteOffset, PIECE_HEADER_BYTES);
-  if (view.getBigUint64(0) !== BigInt(place) || view.getBigUint64(8) !== BigInt(at)) {
-    throw damaged(what, "in its place is another");
+  const payload = unseal(bytes, label);
+  if (payload.length < CHUNK_HEADER_BYTES) throw corruptionError(label, "it is cut short");
+  const view = new DataView(payload.buffer, payload.byteOffset, CHUNK_HEADER_BYTES);
+  if (view.getBigUint64(0) !== BigInt(snapshotId) || view.getBigUint64(8) !== BigInt(at)) {
+    throw corruptionError(label, "in its place is another");
   }
-  return payload.subarray(PIECE_HEADER_BYTES);
+  return payload.subarray(CHUNK_HEADER_BYTES);
 }
 
-export function packStored(index: LogIndex, { place, count, bytes }: StoredPieces): Uint8Array {
+export function packChunkLocation(
+  index: LogIndex,
+  { place, count, bytes }: StoredChunks,
+): Uint8Array {
   return packNumbers([index, place, count, bytes].map(BigInt));
 }
 
 /** Where the pieces of the snapshot at `index` are. */
-export function unpackStored(bytes: Uint8Array, index: LogIndex, what: string): StoredPieces {
-  const [of = 0, place = 0, count = 0, size = 0] = unpackNumbers(bytes, what, 4).map(Number);
-  if (of !== index)
-    throw damaged(what, `it is of the snapshot at ${of}, and there is one at ${index}`);
+export function unpackChunkLocation(
+  bytes: Uint8Array,
+  index: LogIndex,
+  label: string,
+): StoredChunks {
+  const [storedIndex = 0, place = 0, count = 0, size = 0] = unpackNumbers(bytes, label, 4).map(
+    Number,
+  );
+  if (storedIndex !== index)
+    throw corruptionError(
+      label,
+      `it is of the snapshot at ${storedIndex}, and there is one at ${index}`,
+    );
   return { place, count, bytes: size };
 }
 
@@ -254,10 +269,10 @@ function packNumbers(numbers: readonly bigint[]): Uint8Array {
   return seal(bytes);
 }
 
-function unpackNumbers(bytes: Uint8Array, what: string, atLeast: number): bigint[] {
-  const payload = unseal(bytes, what);
+function unpackNumbers(bytes: Uint8Array, label: string, atLeast: number): bigint[] {
+  const payload = unseal(bytes, label);
   if (payload.length % 8 !== 0 || payload.length < atLeast * 8) {
-    throw damaged(what, "it is cut short");
+    throw corruptionError(label, "it is cut short");
   }
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   return Array.from({ length: payload.length / 8 }, (_, at) => view.getBigUint64(at * 8));
@@ -272,10 +287,10 @@ export const LOG_REMEDY =
   "manager that is whole (`skein init --force-new-cluster`)";
 
 /** Stored data that cannot be trusted: the member must not go on with it, and forget a promise. */
-export function damaged(what: string, problem: string): OperationalError {
+export function corruptionError(label: string, problem: string): OperationalError {
   return new OperationalError(
     "dataLoss",
-    `The raft log on disk is damaged: ${what}: ${problem}. ${LOG_REMEDY}`,
+    `The raft log on disk is damaged: ${label}: ${problem}. ${LOG_REMEDY}`,
   );
 }
 

@@ -1,12 +1,12 @@
 import { assert } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { Storage, StorageChange } from "../../system/storage/storage.ts";
-import type { StoredPieces } from "../core/messages.ts";
-import { KEYS, pieceKey, placeKey, wholeSnapshotKey } from "./record-keys.ts";
-import { damaged, packPiece, packStored, unpackPiece, unseal } from "./records.ts";
+import type { StoredChunks } from "../core/messages.ts";
+import { KEYS, chunkKey, chunkKeyPrefix, legacySnapshotKey } from "./record-keys.ts";
+import { corruptionError, packChunk, packChunkLocation, unpackChunk, unseal } from "./records.ts";
 
 /** Bytes of one piece: small enough for one message among others, and for one turn of the event loop. */
-export const PIECE_BYTES = 256 << 10;
+export const CHUNK_BYTES = 256 << 10;
 
 /**
  * The bytes of snapshots on disk: those of the newest one, those on their way in, and older ones that
@@ -14,35 +14,35 @@ export const PIECE_BYTES = 256 << 10;
  */
 export class SnapshotStore {
   readonly #storage: Storage;
-  #lastPlace: number;
+  #lastSnapshotId: number;
   /** How many read from a place. */
   readonly #readers = new Map<number, number>();
   /** Gone, or about to be: for a reader that comes at that very moment. */
   readonly #removed = new Set<number>();
   /** Superseded while somebody read from it. */
-  readonly #leftovers = new Map<number, StoredPieces>();
+  readonly #pendingRemovals = new Map<number, StoredChunks>();
 
-  constructor(storage: Storage, current: StoredPieces | undefined) {
+  constructor(storage: Storage, current: StoredChunks | undefined) {
     this.#storage = storage;
-    this.#lastPlace = current?.place ?? 0;
+    this.#lastSnapshotId = current?.place ?? 0;
   }
 
   /** Takes a place for a snapshot that is about to come, piece by piece. */
   begin(): SnapshotWriter {
-    return new SnapshotWriter(this.#storage, ++this.#lastPlace);
+    return new SnapshotWriter(this.#storage, ++this.#lastSnapshotId);
   }
 
   /** What stores `data` along with other changes. */
-  inline(data: Uint8Array): { readonly stored: StoredPieces; readonly changes: StorageChange[] } {
-    const place = ++this.#lastPlace;
-    const changes = cut(data).map((piece, at) => putPiece(place, at, piece));
-    return { stored: { place, count: changes.length, bytes: data.length }, changes };
+  inline(data: Uint8Array): { readonly stored: StoredChunks; readonly changes: StorageChange[] } {
+    const snapshotId = ++this.#lastSnapshotId;
+    const changes = splitIntoChunks(data).map((chunk, at) => putChunk(snapshotId, at, chunk));
+    return { stored: { place: snapshotId, count: changes.length, bytes: data.length }, changes };
   }
 
   /** What removes a superseded snapshot; one that is being read goes when its reader does. */
-  removal(stored: StoredPieces): StorageChange[] {
+  removal(stored: StoredChunks): StorageChange[] {
     if (this.#readers.has(stored.place)) {
-      this.#leftovers.set(stored.place, stored);
+      this.#pendingRemovals.set(stored.place, stored);
       return [];
     }
     this.#removed.add(stored.place);
@@ -50,25 +50,25 @@ export class SnapshotStore {
   }
 
   /** Forgets what nobody took up. */
-  async discard(stored: StoredPieces): Promise<void> {
+  async discard(stored: StoredChunks): Promise<void> {
     await this.#storage.batch(removalOf(stored), { sync: false });
   }
 
   /** Opens a stored snapshot; it stays until the reader is closed. */
-  read(stored: StoredPieces): SnapshotReader {
-    const { place } = stored;
-    this.#readers.set(place, (this.#readers.get(place) ?? 0) + 1);
-    const isGone = (): boolean => this.#removed.has(place);
-    return new SnapshotReader(this.#storage, stored, isGone, async () => {
-      const others = (this.#readers.get(place) ?? 1) - 1;
+  read(stored: StoredChunks): SnapshotReader {
+    const { place: snapshotId } = stored;
+    this.#readers.set(snapshotId, (this.#readers.get(snapshotId) ?? 0) + 1);
+    const isRemoved = (): boolean => this.#removed.has(snapshotId);
+    return new SnapshotReader(this.#storage, stored, isRemoved, async () => {
+      const others = (this.#readers.get(snapshotId) ?? 1) - 1;
       if (others > 0) {
-        this.#readers.set(place, others);
+        this.#readers.set(snapshotId, others);
         return;
       }
-      this.#readers.delete(place);
-      const leftover = this.#leftovers.get(place);
-      this.#leftovers.delete(place);
-      if (leftover) await this.discard(leftover);
+      this.#readers.delete(snapshotId);
+      const pendingRemoval = this.#pendingRemovals.get(snapshotId);
+      this.#pendingRemovals.delete(snapshotId);
+      if (pendingRemoval) await this.discard(pendingRemoval);
     });
   }
 }
@@ -76,73 +76,73 @@ export class SnapshotStore {
 /** Puts a snapshot on the disk as it comes, in pieces of its own making. */
 export class SnapshotWriter {
   readonly #storage: Storage;
-  readonly #place: number;
-  #waiting: Uint8Array[] = [];
-  #waitingBytes = 0;
+  readonly #snapshotId: number;
+  #buffered: Uint8Array[] = [];
+  #bufferedBytes = 0;
   #count = 0;
   #bytes = 0;
 
-  constructor(storage: Storage, place: number) {
+  constructor(storage: Storage, snapshotId: number) {
     this.#storage = storage;
-    this.#place = place;
+    this.#snapshotId = snapshotId;
   }
 
   /** Takes a part of any size; writes when enough have come. Parts are kept until then, not copied. */
-  async write(part: Uint8Array): Promise<void> {
-    this.#waiting.push(part);
-    this.#waitingBytes += part.length;
-    if (this.#waitingBytes >= PIECE_BYTES) await this.#flush();
+  async write(data: Uint8Array): Promise<void> {
+    this.#buffered.push(data);
+    this.#bufferedBytes += data.length;
+    if (this.#bufferedBytes >= CHUNK_BYTES) await this.#flush();
   }
 
   /** Everything is durable, as nothing that is written later could make it. */
-  async finish(): Promise<StoredPieces> {
+  async finish(): Promise<StoredChunks> {
     await this.#flush();
     return this.stored;
   }
 
   /** What is on the disk so far. */
-  get stored(): StoredPieces {
-    return { place: this.#place, count: this.#count, bytes: this.#bytes };
+  get stored(): StoredChunks {
+    return { place: this.#snapshotId, count: this.#count, bytes: this.#bytes };
   }
 
   async #flush(): Promise<void> {
-    const parts = this.#waiting;
-    const bytes = this.#waitingBytes;
-    this.#waiting = [];
-    this.#waitingBytes = 0;
+    const buffers = this.#buffered;
+    const bytes = this.#bufferedBytes;
+    this.#buffered = [];
+    this.#bufferedBytes = 0;
     if (bytes === 0) return;
-    for (const piece of cut(joined(parts, bytes))) {
+    for (const chunk of splitIntoChunks(concat(buffers, bytes))) {
       // Counted first: one that fails may be there.
       const at = this.#count++;
-      this.#bytes += piece.length;
-      await this.#storage.batch([putPiece(this.#place, at, piece)], { sync: true });
+      this.#bytes += chunk.length;
+      await this.#storage.batch([putChunk(this.#snapshotId, at, chunk)], { sync: true });
     }
   }
 }
 
 /** The pieces of a snapshot, in order, and how many they are. */
 export interface SnapshotData extends AsyncIterable<Uint8Array> {
-  readonly stored: StoredPieces;
+  readonly stored: StoredChunks;
 }
 
 /** A snapshot on the disk, read one piece at a time. Close it. */
 export class SnapshotReader implements SnapshotData {
-  readonly stored: StoredPieces;
+  readonly stored: StoredChunks;
   readonly #storage: Storage;
-  readonly #isGone: () => boolean;
+  readonly #isRemoved: () => boolean;
   readonly #onClose: () => Promise<void>;
   #closed = false;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(
     storage: Storage,
-    stored: StoredPieces,
-    isGone: () => boolean,
+    stored: StoredChunks,
+    isRemoved: () => boolean,
     onClose: () => Promise<void>,
   ) {
     this.#storage = storage;
     this.stored = stored;
-    this.#isGone = isGone;
+    this.#isRemoved = isRemoved;
     this.#onClose = onClose;
   }
 
@@ -154,7 +154,7 @@ export class SnapshotReader implements SnapshotData {
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void> {
     for (let at = 0; at < this.stored.count; at++) {
       assert(!this.#closed, "SnapshotReader: read after it was closed");
-      yield await this.#piece(at);
+      yield await this.#readChunk(at);
     }
   }
 
@@ -164,13 +164,13 @@ export class SnapshotReader implements SnapshotData {
     await this.#onClose();
   }
 
-  async #piece(at: number): Promise<Uint8Array> {
-    const { place, count } = this.stored;
-    const what = `piece ${at + 1} of ${count} of the snapshot`;
+  async #readChunk(at: number): Promise<Uint8Array> {
+    const { place: snapshotId, count } = this.stored;
+    const label = `piece ${at + 1} of ${count} of the snapshot`;
     try {
-      const piece = await this.#storage.get(pieceKey(place, at));
-      if (piece) return unpackPiece(piece, place, at, what);
-      if (!this.#isGone()) throw damaged(what, "it is missing");
+      const chunk = await this.#storage.get(chunkKey(snapshotId, at));
+      if (chunk) return unpackChunk(chunk, snapshotId, at, label);
+      if (!this.#isRemoved()) throw corruptionError(label, "it is missing");
     } catch (error) {
       this.#failure = { error };
       throw error;
@@ -182,14 +182,14 @@ export class SnapshotReader implements SnapshotData {
 /** Removes the pieces of snapshots that a crash cut short: those in other places than the newest one's. */
 export async function removeOrphans(
   storage: Storage,
-  current: StoredPieces | undefined,
+  current: StoredChunks | undefined,
 ): Promise<void> {
   const { snapshotData: gte, snapshotDataEnd: lt } = KEYS;
-  const place = current && placeKey(current.place);
-  const ranges = place
+  const prefix = current && chunkKeyPrefix(current.place);
+  const ranges = prefix
     ? [
-        { gte, lt: place },
-        { gte: `${place.slice(0, -1)}0`, lt }, // "0" comes after "/".
+        { gte, lt: prefix },
+        { gte: `${prefix.slice(0, -1)}0`, lt }, // "0" comes after "/".
       ]
     : [{ gte, lt }];
   const changes: StorageChange[] = [];
@@ -200,40 +200,47 @@ export async function removeOrphans(
 }
 
 /** Takes a snapshot that the first layouts kept as one value apart; gives where it is now. */
-export async function adoptWhole(storage: Storage, index: number): Promise<StoredPieces> {
-  const key = wholeSnapshotKey(index);
-  const what = `the snapshot at ${index}`;
+export async function migrateLegacySnapshot(
+  storage: Storage,
+  index: number,
+): Promise<StoredChunks> {
+  const key = legacySnapshotKey(index);
+  const label = `the snapshot at ${index}`;
   const whole = await storage.get(key);
-  if (!whole) throw damaged(what, "its data is missing");
-  const { stored, changes } = new SnapshotStore(storage, undefined).inline(unseal(whole, what));
-  const place = { type: "put", key: KEYS.snapshotPlace, value: packStored(index, stored) } as const;
-  await storage.batch([...changes, place, { type: "del", key }], { sync: true });
+  if (!whole) throw corruptionError(label, "its data is missing");
+  const { stored, changes } = new SnapshotStore(storage, undefined).inline(unseal(whole, label));
+  const location = {
+    type: "put",
+    key: KEYS.snapshotPlace,
+    value: packChunkLocation(index, stored),
+  } as const;
+  await storage.batch([...changes, location, { type: "del", key }], { sync: true });
   return stored;
 }
 
-function joined(parts: readonly Uint8Array[], bytes: number): Uint8Array {
-  const [only] = parts;
-  if (only && parts.length === 1) return only;
+function concat(buffers: readonly Uint8Array[], bytes: number): Uint8Array {
+  const [only] = buffers;
+  if (only && buffers.length === 1) return only;
   const whole = new Uint8Array(bytes);
   let at = 0;
-  for (const part of parts) {
-    whole.set(part, at);
-    at += part.length;
+  for (const data of buffers) {
+    whole.set(data, at);
+    at += data.length;
   }
   return whole;
 }
 
-function cut(data: Uint8Array): readonly Uint8Array[] {
-  const count = Math.ceil(data.length / PIECE_BYTES);
+function splitIntoChunks(data: Uint8Array): readonly Uint8Array[] {
+  const count = Math.ceil(data.length / CHUNK_BYTES);
   return Array.from({ length: count }, (_, at) =>
-    data.subarray(at * PIECE_BYTES, (at + 1) * PIECE_BYTES),
+    data.subarray(at * CHUNK_BYTES, (at + 1) * CHUNK_BYTES),
   );
 }
 
-function putPiece(place: number, at: number, data: Uint8Array): StorageChange {
-  return { type: "put", key: pieceKey(place, at), value: packPiece(place, at, data) };
+function putChunk(snapshotId: number, at: number, data: Uint8Array): StorageChange {
+  return { type: "put", key: chunkKey(snapshotId, at), value: packChunk(snapshotId, at, data) };
 }
 
-function removalOf({ place, count }: StoredPieces): StorageChange[] {
-  return Array.from({ length: count }, (_, at) => ({ type: "del", key: pieceKey(place, at) }));
+function removalOf({ place: snapshotId, count }: StoredChunks): StorageChange[] {
+  return Array.from({ length: count }, (_, at) => ({ type: "del", key: chunkKey(snapshotId, at) }));
 }

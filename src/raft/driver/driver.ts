@@ -14,20 +14,20 @@ import {
   type Outgoing,
   type RaftId,
   type SnapshotMeta,
-  type StoredPieces,
+  type StoredChunks,
 } from "../core/messages.ts";
 import { isInConf, membersOf, votersOf } from "../core/membership.ts";
 import { Raft } from "../core/raft.ts";
 import type { Ready, Write } from "../core/ready.ts";
-import { DiskQueue, type OwnSnapshot } from "../disk/disk-queue.ts";
+import { DiskQueue, type LocalSnapshot } from "../disk/disk-queue.ts";
 import { EpochWatch } from "../peers/epoch-watch.ts";
-import { Gatherer } from "./proposal-batcher.ts";
+import { ProposalBatcher } from "./proposal-batcher.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
 import type { LogStore } from "../disk/log-store.ts";
-import type { MemberBook } from "./member-registry.ts";
+import type { MemberRegistry } from "./member-registry.ts";
 import { memberFromWire } from "../wire/member-wire.ts";
 import type { RaftLimits, RaftNodeOptions, RaftTiming } from "../options.ts";
-import { Pacer, type Beat } from "./ticker.ts";
+import { Ticker, type Tick } from "./ticker.ts";
 import type { PeerReports } from "../peers/peer.ts";
 import { Peers } from "../peers/peers.ts";
 import type { Proposals } from "./proposals.ts";
@@ -42,7 +42,7 @@ export type RunOutcome = "stopped" | "removed" | "replaced";
 export interface DriverOptions extends RaftNodeOptions {
   readonly raftId: RaftId;
   readonly store: LogStore;
-  readonly book: MemberBook;
+  readonly book: MemberRegistry;
   readonly proposals: Proposals;
   readonly timing: RaftTiming;
   readonly limits: RaftLimits;
@@ -51,10 +51,10 @@ export interface DriverOptions extends RaftNodeOptions {
 }
 
 /** So much later a follower is told what nobody waits for: far less than anybody's patience. */
-const HOLD_MS = 20;
+const DEFER_MS = 20;
 
 /** The event loop comes round soon: their callers are all there is to do. */
-const FEW_ENTRIES = 16;
+const SMALL_WRITE_ENTRIES = 16;
 
 /** Longer than a dispatcher takes to notice that the list of managers has changed, which is a second. */
 const ANNOUNCE_MS = 1500;
@@ -70,7 +70,7 @@ const MAX_INBOX = 4096;
 export class Driver {
   readonly raft: Raft;
   readonly peers: Peers;
-  readonly pacer: Pacer;
+  readonly ticker: Ticker;
   readonly reads: ReadBarriers;
   readonly epochs: EpochWatch;
   readonly #clock: Clock;
@@ -78,30 +78,30 @@ export class Driver {
   readonly #stateMachine: StateMachine;
   readonly compaction: Compaction;
   readonly #store: LogStore;
-  readonly #book: MemberBook;
+  readonly #registry: MemberRegistry;
   readonly #disk: DiskQueue;
   readonly #proposals: Proposals;
   readonly #onTurn: () => void;
-  readonly #jobs = new WaitGroup((error) => {
-    if (!this.#life.signal.aborted) this.#fail(error);
+  readonly #background = new WaitGroup((error) => {
+    if (!this.#controller.signal.aborted) this.#fail(error);
   });
   readonly #snapshots: SnapshotTraffic;
   readonly #wake = new Wake();
-  readonly #gatherer: Gatherer;
-  readonly #life = new AbortController();
+  readonly #batcher: ProposalBatcher;
+  readonly #controller = new AbortController();
   #started = false;
   #inbox: Message[] = [];
-  #written: Write[] = [];
+  #completedWrites: Write[] = [];
   #reports: (() => void)[] = [];
-  #beat: Beat | undefined;
-  #toldRemoved = false;
+  #pendingTick: Tick | undefined;
+  #removalReported = false;
   #snapshotWanted = false;
   #snapshotting = false;
   /** Whom the restored state knows as members, until the core is told of it. */
   #restored: Membership | undefined;
   #leaving = false;
   #cancelLeave: () => void = () => undefined;
-  #cancelHold: (() => void) | undefined;
+  #cancelFlush: (() => void) | undefined;
   #fault: { readonly error: unknown } | undefined;
 
   constructor(options: DriverOptions) {
@@ -112,7 +112,7 @@ export class Driver {
     this.#stateMachine = options.stateMachine;
     this.compaction = new Compaction(limits);
     this.#store = store;
-    this.#book = options.book;
+    this.#registry = options.book;
     this.#proposals = options.proposals;
     this.#onTurn = options.onTurn;
     const tracer = new Tracer(log);
@@ -120,18 +120,18 @@ export class Driver {
       coreOptions(raftId, timing, limits, entropy.prng(), (record) => tracer.note(record)),
       { hardState: store.hardState, log: store.takeLog() },
     );
-    this.pacer = new Pacer({ clock, log, ...timing }, (beat) => {
-      this.#beat = beat;
+    this.ticker = new Ticker({ clock, log, ...timing }, (tick) => {
+      this.#pendingTick = tick;
       this.wake();
     });
-    this.#gatherer = new Gatherer(clock, () => this.wake());
+    this.#batcher = new ProposalBatcher(clock, () => this.wake());
     this.#disk = new DiskQueue(store, clock, {
       replaced: (snapshot) => this.#restore(snapshot),
       written: (writes, tookMs) => this.#onWritten(writes, tookMs),
       compacted: (own, isNewest) => this.#onCompacted(own, isNewest),
     });
     this.#snapshots = new SnapshotTraffic({
-      ...{ store, clock, compaction: this.compaction, jobs: this.#jobs },
+      ...{ store, clock, compaction: this.compaction, jobs: this.#background },
       peers: () => this.peers,
       disk: () => this.#disk,
       fail: (error) => this.#fail(error),
@@ -156,12 +156,12 @@ export class Driver {
 
   /** Between the start of `run` and its end. */
   get running(): boolean {
-    return this.#started && !this.#life.signal.aborted;
+    return this.#started && !this.#controller.signal.aborted;
   }
 
   /** The others have removed this member, by the log or by word of mouth. */
   get removed(): boolean {
-    return this.#toldRemoved || this.#book.isRemoved(this.raft.id);
+    return this.#removalReported || this.#registry.isRemoved(this.raft.id);
   }
 
   /** Asks for a turn. */
@@ -170,9 +170,9 @@ export class Driver {
   }
 
   /** Takes a message from a peer; false when it is dropped, because too many wait. */
-  take(message: Message): boolean {
+  enqueue(message: Message): boolean {
     if (this.#inbox.length >= MAX_INBOX || !this.running) {
-      this.#snapshots.forget(message);
+      this.#snapshots.discardUnused(message);
       return false;
     }
     this.#inbox.push(message);
@@ -181,7 +181,7 @@ export class Driver {
   }
 
   /** Puts the data of a snapshot that is coming on the disk. */
-  stage(data: AsyncIterable<Uint8Array>): Promise<StoredPieces> {
+  stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks> {
     return this.#snapshots.stage(data);
   }
 
@@ -192,26 +192,26 @@ export class Driver {
   async run(signal: AbortSignal): Promise<RunOutcome> {
     assert(!this.#started, "Driver.run: already run");
     this.#started = true;
-    const stop = (): void => this.#life.abort();
+    const stop = (): void => this.#controller.abort();
     if (signal.aborted || this.epochs.newer) stop();
     signal.addEventListener("abort", stop, { once: true });
-    this.pacer.start();
+    this.ticker.start();
     this.wake();
     try {
       await Promise.all([
-        this.#guard(this.#turns()),
-        this.#guard(this.#disk.run(this.#life.signal)),
+        this.#guard(this.#runLoop()),
+        this.#guard(this.#disk.run(this.#controller.signal)),
       ]);
     } finally {
       signal.removeEventListener("abort", stop);
-      this.pacer.stop();
+      this.ticker.stop();
       this.#cancelLeave();
-      this.#gatherer.stop();
-      this.#cancelHold?.();
+      this.#batcher.stop();
+      this.#cancelFlush?.();
       this.#snapshots.stop();
       this.epochs.stop();
       await this.peers.close();
-      await this.#jobs.settled();
+      await this.#background.settled();
     }
     if (this.#fault) throw this.#fault.error;
     if (this.epochs.newer) return "replaced";
@@ -230,11 +230,11 @@ export class Driver {
   #fail(error: unknown): void {
     if (!this.#fault) this.#log.error("raft cannot go on", { error });
     this.#fault ??= { error };
-    this.#life.abort();
+    this.#controller.abort();
   }
 
-  async #turns(): Promise<void> {
-    const { signal } = this.#life;
+  async #runLoop(): Promise<void> {
+    const { signal } = this.#controller;
     const wake = (): void => this.wake();
     signal.addEventListener("abort", wake, { once: true });
     try {
@@ -242,7 +242,7 @@ export class Driver {
         await this.#wake.wait();
         if (signal.aborted) return;
         const ready = this.#turn();
-        await this.#letOut(ready);
+        await this.#submitWrite(ready);
         if (signal.aborted) return;
         this.#finishTurn(ready);
         if (!this.raft.hasReady) continue;
@@ -257,25 +257,26 @@ export class Driver {
 
   /** Up to where requests and the write have left. */
   #turn(): Ready {
-    for (const report of take(this.#reports)) report();
-    const inbox = take(this.#inbox);
+    for (const report of drain(this.#reports)) report();
+    const inbox = drain(this.#inbox);
     for (const message of inbox) this.raft.step(message);
-    for (const write of take(this.#written)) this.#finishWrite(write);
+    for (const write of drain(this.#completedWrites)) this.#finishWrite(write);
     // After the messages: what has arrived must not count as silence.
     this.#tick();
     this.#appendRequests();
-    this.reads.ask();
+    this.reads.flush();
     const ready = this.raft.ready();
     const { messages, write } = ready;
-    for (const message of inbox) this.#snapshots.forget(message, write);
+    for (const message of inbox) this.#snapshots.discardUnused(message, write);
     for (const message of messages) this.#send(message);
-    if (this.raft.holdsBack) this.#cancelHold ??= this.#clock.after(HOLD_MS, () => this.#feed());
+    if (this.raft.hasDeferred)
+      this.#cancelFlush ??= this.#clock.after(DEFER_MS, () => this.#flushDeferred());
     return ready;
   }
 
-  #feed(): void {
-    this.#cancelHold = undefined;
-    this.raft.feedHeld();
+  #flushDeferred(): void {
+    this.#cancelFlush = undefined;
+    this.raft.flushDeferred();
     this.wake();
   }
 
@@ -283,29 +284,30 @@ export class Driver {
    * Lets a leader's frames out, then the write, each by giving the event loop a turn: others wait for
    * them, and none of what this member does next. With many callers that turn is a long one.
    */
-  async #letOut({ messages, write, committed }: Ready): Promise<void> {
-    const { signal } = this.#life;
+  async #submitWrite({ messages, write, committed }: Ready): Promise<void> {
+    const { signal } = this.#controller;
     if (!write) return;
-    const carriesIt = messages.some(({ type }) => type === "appendRequest");
-    if (carriesIt && write.entries.length <= FEW_ENTRIES) await this.#clock.sleep(0, signal);
+    const sendsEntries = messages.some(({ type }) => type === "appendRequest");
+    if (sendsEntries && write.entries.length <= SMALL_WRITE_ENTRIES)
+      await this.#clock.sleep(0, signal);
     this.#disk.push(write);
     if (write.mustSync && committed.length > 0) await this.#clock.sleep(0, signal);
   }
 
   #finishTurn({ committed, reads }: Ready): void {
     this.#applyAll(committed);
-    this.reads.answer(reads);
+    this.reads.confirm(reads);
     this.reads.applied(this.raft.view().appliedIndex);
-    this.#settle();
+    this.#afterApply();
   }
 
   #tick(): void {
-    const beat = this.#beat;
-    this.#beat = undefined;
-    if (!beat) return;
-    this.#proposals.beat();
-    if (beat.overslept) this.raft.overslept();
-    if (beat.election) this.raft.tick();
+    const tick = this.#pendingTick;
+    this.#pendingTick = undefined;
+    if (!tick) return;
+    this.#proposals.tick();
+    if (tick.overslept) this.raft.ticksMissed();
+    if (tick.election) this.raft.tick();
     else this.raft.tickHeartbeat();
   }
 
@@ -317,9 +319,9 @@ export class Driver {
     const { role, commitIndex } = this.raft.view();
     if (this.#disk.busy || role !== "leader") return;
     const payloads = this.#proposals.queuedPayloads();
-    if (payloads.length > 0 && !this.#gatherer.waits(payloads.length, commitIndex)) {
+    if (payloads.length > 0 && !this.#batcher.shouldWait(payloads.length, commitIndex)) {
       const outcome = this.raft.propose(payloads.map(({ data }) => data));
-      if (outcome.ok) this.#gatherer.appended(this.#proposals.payloadsAppended(outcome.value));
+      if (outcome.ok) this.#batcher.appended(this.#proposals.payloadsAppended(outcome.value));
     }
     const request = this.#proposals.queuedChange();
     if (!request?.change) return;
@@ -360,11 +362,11 @@ export class Driver {
     const restored = this.#restored;
     this.#restored = undefined;
     if (restored) {
-      this.#book.restore(restored);
-      this.peers.follow(this.#book.members.values());
+      this.#registry.restore(restored);
+      this.peers.setMembers(this.#registry.members.values());
     }
     this.raft.written(write);
-    for (const promise of write.promises) this.peers.send(promise);
+    for (const message of write.promises) this.peers.send(message);
   }
 
   #applyAll(entries: readonly Entry[]): void {
@@ -383,7 +385,7 @@ export class Driver {
     } else {
       this.#applyChange(entry.index, { type: entry.type, data: entry.data });
     }
-    request?.answer(entry.index);
+    request?.resolve(entry.index);
   }
 
   #applyChange(index: LogIndex, encoded: EncodedChange): void {
@@ -391,8 +393,8 @@ export class Driver {
     if (!this.raft.applyMembershipChange(index, change)) return;
     const takingPart = new Set(membersOf(this.raft.view().configuration));
     const takesPart = (raftId: RaftId): boolean => takingPart.has(raftId);
-    this.#book.apply(change, members.map(memberFromWire), takesPart);
-    this.peers.follow(this.#book.members.values());
+    this.#registry.apply(change, members.map(memberFromWire), takesPart);
+    this.peers.setMembers(this.#registry.members.values());
     this.wake(); // The next change may have waited for this one.
     this.#log.info("membership changed", {
       index,
@@ -403,13 +405,13 @@ export class Driver {
   }
 
   /** What follows from where the turn has led. */
-  #settle(): void {
+  #afterApply(): void {
     const { role, configuration } = this.raft.view();
     if (role !== "leader" && this.#proposals.count > 0) this.#failProposals();
     // Nobody else could lead, or be asked.
     const [voter, ...otherVoters] = votersOf(configuration);
-    const alone = voter === this.raft.id && otherVoters.length === 0;
-    if (role === "follower" && alone) this.raft.campaign();
+    const isOnlyVoter = voter === this.raft.id && otherVoters.length === 0;
+    if (role === "follower" && isOnlyVoter) this.raft.campaign();
     if (this.removed && role !== "leader") this.#leave();
     this.#snapshotIfDue();
     this.#onTurn();
@@ -425,8 +427,8 @@ export class Driver {
     if (this.#leaving) return;
     this.#leaving = true;
     this.#log.info("this member was removed from the swarm");
-    const lingerMs = 2 * this.pacer.electionMs;
-    this.#cancelLeave = this.#clock.after(lingerMs, () => this.#life.abort());
+    const lingerMs = 2 * this.ticker.electionMs;
+    this.#cancelLeave = this.#clock.after(lingerMs, () => this.#controller.abort());
   }
 
   #snapshotIfDue(): void {
@@ -442,25 +444,25 @@ export class Driver {
     const compactTerm = raft.log.termAt(compactIndex);
     const compactTo =
       compactTerm === undefined ? NO_ENTRY : { term: compactTerm, index: compactIndex };
-    const parts = this.#stateMachine.snapshot(this.#book.membership());
+    const parts = this.#stateMachine.snapshot(this.#registry.membership());
     this.#snapshotting = true;
-    this.compaction.begin();
+    this.compaction.snapshotStarted();
     const meta = { term, index, conf: raft.conf };
-    this.#snapshots.make(meta, parts, compactTo, this.#life.signal);
+    this.#snapshots.create(meta, parts, compactTo, this.#controller.signal);
   }
 
   #onWritten(writes: readonly Write[], tookMs: number): void {
-    this.#written.push(...writes);
-    this.pacer.noteStall("disk", tookMs);
+    this.#completedWrites.push(...writes);
+    this.ticker.noteStall("disk", tookMs);
     this.wake();
   }
 
-  #onCompacted({ snapshot, compactTo }: OwnSnapshot, isNewest: boolean): void {
+  #onCompacted({ snapshot, compactTo }: LocalSnapshot, isNewest: boolean): void {
     this.#snapshotting = false;
     if (!isNewest) return;
     const { term, index, conf, stored } = snapshot;
     this.raft.compact({ term, index, conf }, compactTo.index);
-    this.compaction.stored(stored?.bytes ?? 0);
+    this.compaction.snapshotStored(stored?.bytes ?? 0);
     this.#log.info("log compacted", { index, count: stored?.bytes });
   }
 
@@ -475,8 +477,8 @@ export class Driver {
       snapshot: (member, outcome) => later(() => this.raft.reportSnapshot(member, outcome)),
       formerManagers: (addresses) => this.epochs.former.learn(addresses),
       removed: (address) => {
-        const onConfirmed = (): void => later(() => (this.#toldRemoved = true));
-        this.#jobs.start(this.epochs.confirmRemoval(address, onConfirmed));
+        const onConfirmed = (): void => later(() => (this.#removalReported = true));
+        this.#background.start(this.epochs.confirmRemoval(address, onConfirmed));
       },
     };
   }
@@ -485,14 +487,14 @@ export class Driver {
   #onReplaced(): void {
     if (!this.running) return;
     this.#cancelLeave();
-    this.#cancelLeave = this.#clock.after(ANNOUNCE_MS, () => this.#life.abort());
-    for (const { raftId, address } of this.#book.members.values()) {
-      if (raftId !== this.raft.id) this.#jobs.start(this.epochs.tell(address));
+    this.#cancelLeave = this.#clock.after(ANNOUNCE_MS, () => this.#controller.abort());
+    for (const { raftId, address } of this.#registry.members.values()) {
+      if (raftId !== this.raft.id) this.#background.start(this.epochs.announceNewer(address));
     }
   }
 }
 
 /** Empties `list` and gives what was in it. */
-function take<T>(list: T[]): T[] {
+function drain<T>(list: T[]): T[] {
   return list.splice(0);
 }

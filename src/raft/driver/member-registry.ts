@@ -4,7 +4,7 @@ import type { RaftId } from "../core/messages.ts";
 import type { Member, Membership } from "../state-machine.ts";
 
 /** Names and addresses of the members, as the applied entries say, and the ids never to be used again. */
-export class MemberBook {
+export class MemberRegistry {
   #members = new Map<RaftId, Member>();
   #removed = new Set<RaftId>();
   #version = 0;
@@ -41,16 +41,16 @@ export class MemberBook {
    */
   apply(
     change: MembershipChange | JointChange,
-    named: readonly Member[],
-    takesPart: (raftId: RaftId) => boolean,
+    changedMembers: readonly Member[],
+    isMember: (raftId: RaftId) => boolean,
   ): void {
     this.#version++;
-    for (const member of named)
-      if (takesPart(member.raftId)) this.#members.set(member.raftId, member);
+    for (const member of changedMembers)
+      if (isMember(member.raftId)) this.#members.set(member.raftId, member);
     const changes = "kind" in change ? [change] : change.changes;
     const removed = changes.filter(({ kind }) => kind === "remove").map(({ raftId }) => raftId);
     for (const raftId of [...removed, ...this.#members.keys()]) {
-      if (takesPart(raftId)) continue;
+      if (isMember(raftId)) continue;
       this.#members.delete(raftId);
       this.#removed.add(raftId);
     }

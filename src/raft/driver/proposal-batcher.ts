@@ -2,12 +2,12 @@ import type { Clock } from "../../system/clock.ts";
 import type { LogIndex } from "../core/messages.ts";
 
 /** So many proposals are a batch worth sending, whatever is under way. */
-const ENOUGH = 256;
-const MOMENT_MS = 2;
+const FULL_BATCH_SIZE = 256;
+const LINGER_MS = 2;
 /** However many still come, one after the other. */
-const LONGEST_MS = 8;
+const MAX_DELAY_MS = 8;
 /** For so long, and up to twice as long, it is remembered how many callers there were at once. */
-const MEMORY_MS = 50;
+const WINDOW_MS = 50;
 
 /**
  * Lets a few proposals wait for more: until those before them are committed, and then until as many
@@ -15,35 +15,35 @@ const MEMORY_MS = 50;
  * They wait no longer than a moment, which costs little on a far network. Each batch is the same work
  * for every member, however few are in it.
  */
-export class Gatherer {
+export class ProposalBatcher {
   readonly #clock: Clock;
   readonly #wake: () => void;
-  readonly #crowd: Crowd;
+  readonly #recentCallers: RecentCallers;
   #last = { index: 0, atMs: -Infinity };
-  #waiting = NOBODY;
+  #pending = EMPTY_BATCH;
   #cancel: (() => void) | undefined;
 
   /** `wake` is called when a moment is over. */
   constructor(clock: Clock, wake: () => void) {
     this.#clock = clock;
     this.#wake = wake;
-    this.#crowd = new Crowd();
+    this.#recentCallers = new RecentCallers();
   }
 
   /** A batch was appended, up to `index`. */
   appended(index: LogIndex): void {
     this.#last = { index, atMs: this.#clock.monotonicMs() };
-    this.#waiting = NOBODY;
+    this.#pending = EMPTY_BATCH;
   }
 
   /** Whether so many proposals had better wait. */
-  waits(count: number, commitIndex: LogIndex): boolean {
+  shouldWait(count: number, commitIndex: LogIndex): boolean {
     const nowMs = this.#clock.monotonicMs();
-    this.#waiting = this.#waiting.with(count, nowMs);
+    this.#pending = this.#pending.with(count, nowMs);
     const uncommitted = Math.max(this.#last.index - commitIndex, 0);
-    const crowd = this.#crowd.seen(count + uncommitted, nowMs);
-    if (count >= ENOUGH || (uncommitted === 0 && count >= crowd)) return false;
-    const untilMs = uncommitted > 0 ? this.#last.atMs + MOMENT_MS : this.#waiting.untilMs;
+    const peakCallers = this.#recentCallers.record(count + uncommitted, nowMs);
+    if (count >= FULL_BATCH_SIZE || (uncommitted === 0 && count >= peakCallers)) return false;
+    const untilMs = uncommitted > 0 ? this.#last.atMs + LINGER_MS : this.#pending.untilMs;
     const leftMs = untilMs - nowMs;
     if (leftMs <= 0) return false;
     this.#cancel ??= this.#clock.after(leftMs, () => {
@@ -59,7 +59,7 @@ export class Gatherer {
 }
 
 /** Proposals that are not appended yet. */
-class Waiting {
+class PendingBatch {
   readonly #count: number;
   readonly #firstMs: number;
   readonly untilMs: number;
@@ -67,32 +67,32 @@ class Waiting {
   constructor(count: number, firstMs: number, lastMs: number) {
     this.#count = count;
     this.#firstMs = firstMs;
-    this.untilMs = Math.min(lastMs + MOMENT_MS, firstMs + LONGEST_MS);
+    this.untilMs = Math.min(lastMs + LINGER_MS, firstMs + MAX_DELAY_MS);
   }
 
-  with(count: number, nowMs: number): Waiting {
+  with(count: number, nowMs: number): PendingBatch {
     if (count <= this.#count) return this;
-    return new Waiting(count, this.#count === 0 ? nowMs : this.#firstMs, nowMs);
+    return new PendingBatch(count, this.#count === 0 ? nowMs : this.#firstMs, nowMs);
   }
 }
 
-const NOBODY = new Waiting(0, 0, -Infinity);
+const EMPTY_BATCH = new PendingBatch(0, 0, -Infinity);
 
 /** The most callers that there were at once lately. */
-class Crowd {
+class RecentCallers {
   #sinceMs = -Infinity;
-  #now = 0;
-  #before = 0;
+  #peak = 0;
+  #previousPeak = 0;
 
   /** So many are there now; gives the most of them lately. */
-  seen(count: number, nowMs: number): number {
+  record(count: number, nowMs: number): number {
     const ageMs = nowMs - this.#sinceMs;
-    if (ageMs >= MEMORY_MS) {
-      this.#before = ageMs < 2 * MEMORY_MS ? this.#now : 0;
-      this.#now = 0;
+    if (ageMs >= WINDOW_MS) {
+      this.#previousPeak = ageMs < 2 * WINDOW_MS ? this.#peak : 0;
+      this.#peak = 0;
       this.#sinceMs = nowMs;
     }
-    this.#now = Math.max(this.#now, count);
-    return Math.max(this.#now, this.#before);
+    this.#peak = Math.max(this.#peak, count);
+    return Math.max(this.#peak, this.#previousPeak);
   }
 }

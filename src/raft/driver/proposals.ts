@@ -5,7 +5,7 @@ import type { Entry, LogIndex, Term } from "../core/messages.ts";
 import { Request } from "./request.ts";
 
 /** What speaks against a membership change as things are now. */
-export type WhyNot = () => OperationalError | undefined;
+export type ChangeCheck = () => OperationalError | undefined;
 
 /**
  * What callers here want appended: first in a queue, then, once in the log, under its entry id.
@@ -16,12 +16,12 @@ export class Proposals {
   readonly #maxBytes: number;
   #payloads: Request[] = [];
   #changes: Request[] = [];
-  readonly #doubts = new WeakMap<Request, WhyNot>();
+  readonly #checks = new WeakMap<Request, ChangeCheck>();
   readonly #appended = new Map<LogIndex, { readonly term: Term; readonly request: Request }>();
   #bytes = 0;
   /** Made since the last beat, and in the one before. */
-  #young: Request[] = [];
-  #older: Request[] = [];
+  #sinceLastTick: Request[] = [];
+  #fromPreviousTick: Request[] = [];
 
   /** At most `maxBytes` of data may wait, in the queue and in the log; a single proposal always may. */
   constructor(maxBytes: number) {
@@ -45,7 +45,7 @@ export class Proposals {
     }
     const request = new Request(data, { local }, signal);
     this.#payloads.push(request);
-    this.#young.push(request);
+    this.#sinceLastTick.push(request);
     this.#bytes += data.length;
     return request.outcome;
   }
@@ -55,12 +55,12 @@ export class Proposals {
     change: MembershipChange | JointChange,
     data: Uint8Array,
     signal: AbortSignal,
-    whyNot: WhyNot = (): undefined => undefined,
+    check: ChangeCheck = (): undefined => undefined,
   ): Promise<LogIndex> {
     const request = new Request(data, { change }, signal);
     this.#changes.push(request);
-    this.#doubts.set(request, whyNot);
-    this.#young.push(request);
+    this.#checks.set(request, check);
+    this.#sinceLastTick.push(request);
     return request.outcome;
   }
 
@@ -68,10 +68,10 @@ export class Proposals {
    * Lets those who have waited since the last beat give up. Most are answered sooner: only the slow
    * ones pay for a listener.
    */
-  beat(): void {
-    for (const request of this.#older) request.listen();
-    this.#older = this.#young;
-    this.#young = [];
+  tick(): void {
+    for (const request of this.#fromPreviousTick) request.listenForAbort();
+    this.#fromPreviousTick = this.#sinceLastTick;
+    this.#sinceLastTick = [];
   }
 
   /** What waits to be appended, in order. */
@@ -88,7 +88,7 @@ export class Proposals {
     for (;;) {
       this.#changes = this.#changes.filter(({ settled }) => !settled);
       const [request] = this.#changes;
-      const refusal = request && this.#doubts.get(request)?.();
+      const refusal = request && this.#checks.get(request)?.();
       if (refusal === undefined) return request;
       this.refuseChange(refusal);
     }
@@ -96,7 +96,7 @@ export class Proposals {
 
   /** All queued payloads are in the log, from `firstIndex` to the index that is given back. */
   payloadsAppended({ term, firstIndex }: Accepted): LogIndex {
-    this.#payloads.forEach((request, at) => this.#await(firstIndex + at, term, request));
+    this.#payloads.forEach((request, at) => this.#track(firstIndex + at, term, request));
     const { length } = this.#payloads;
     this.#payloads = [];
     return firstIndex + length - 1;
@@ -104,12 +104,12 @@ export class Proposals {
 
   changeAppended({ term, firstIndex }: Accepted): void {
     const request = this.#changes.shift();
-    if (request) this.#await(firstIndex, term, request);
+    if (request) this.#track(firstIndex, term, request);
   }
 
   /** Refuses the change whose turn it is. */
   refuseChange(error: OperationalError): void {
-    this.#changes.shift()?.refuse(error);
+    this.#changes.shift()?.reject(error);
   }
 
   /**
@@ -122,36 +122,36 @@ export class Proposals {
     this.#appended.delete(index);
     this.#bytes -= waiting.request.change ? 0 : waiting.request.data.length;
     if (waiting.term === term) return waiting.request.settled ? undefined : waiting.request;
-    waiting.request.refuse(replaced(index));
+    waiting.request.reject(replacedError(index));
     return undefined;
   }
 
   /** Nobody here can commit anything now: answers all who wait. */
-  failAll(queued: OperationalError, why: string): void {
-    for (const request of [...this.#payloads, ...this.#changes]) request.refuse(queued);
-    for (const { request } of this.#appended.values()) request.refuse(unknownOutcome(why));
+  failAll(queued: OperationalError, reason: string): void {
+    for (const request of [...this.#payloads, ...this.#changes]) request.reject(queued);
+    for (const { request } of this.#appended.values()) request.reject(unknownOutcome(reason));
     this.#payloads = [];
     this.#changes = [];
     this.#appended.clear();
     this.#bytes = 0;
   }
 
-  #await(index: LogIndex, term: Term, request: Request): void {
+  #track(index: LogIndex, term: Term, request: Request): void {
     request.appended = true;
     this.#appended.set(index, { term, request });
   }
 }
 
-function replaced(index: LogIndex): OperationalError {
+function replacedError(index: LogIndex): OperationalError {
   return new OperationalError(
     "aborted",
     `Entry ${index} was replaced by a new leader's: nothing was committed; propose it again`,
   );
 }
 
-function unknownOutcome(why: string): OperationalError {
+function unknownOutcome(reason: string): OperationalError {
   return new OperationalError(
     "aborted",
-    `${why}: the outcome of this proposal is unknown, it may still be committed`,
+    `${reason}: the outcome of this proposal is unknown, it may still be committed`,
   );
 }

@@ -13,7 +13,7 @@ interface Caller {
 /** Callers that share one question. */
 interface Batch {
   readonly callers: Set<Caller>;
-  readonly askedAtMs: number;
+  readonly sentAtMs: number;
 }
 
 export interface BarrierSeams {
@@ -34,24 +34,24 @@ export interface BarrierSeams {
  */
 export class ReadBarriers {
   readonly #seams: BarrierSeams;
-  readonly #unasked = new Set<Caller>();
-  readonly #asked = new Map<string, Batch>();
+  readonly #queued = new Set<Caller>();
+  readonly #inFlight = new Map<string, Batch>();
   /** Answered, and waiting to be applied. */
   #confirmed: { readonly index: LogIndex; readonly callers: Set<Caller> }[] = [];
   /** Everybody who waits, and how to disappoint them. */
-  readonly #enders = new Map<Caller, () => void>();
+  readonly #rejecters = new Map<Caller, () => void>();
   #counter = 0;
-  #ended: Error | undefined;
+  #endReason: Error | undefined;
 
   constructor(seams: BarrierSeams) {
     this.#seams = seams;
   }
 
   /** Resolves when everything that was committed by now is applied here. */
-  async pass(signal: AbortSignal): Promise<void> {
-    if (this.#ended) throw this.#ended;
+  async wait(signal: AbortSignal): Promise<void> {
+    if (this.#endReason) throw this.#endReason;
     if (signal.aborted) throw cancelled(signal.reason);
-    if (this.#enders.size >= MAX_CALLERS) {
+    if (this.#rejecters.size >= MAX_CALLERS) {
       throw new OperationalError(
         "resourceExhausted",
         `${MAX_CALLERS} readers wait for raft already: try again later`,
@@ -60,38 +60,38 @@ export class ReadBarriers {
     await new Promise<void>((resolve, reject) => {
       const onAbort = (): void => {
         this.#forget(caller);
-        reject(this.#ended ?? cancelled(signal.reason));
+        reject(this.#endReason ?? cancelled(signal.reason));
       };
       const release = (): void => signal.removeEventListener("abort", onAbort);
       const caller: Caller = { resolve, release };
       signal.addEventListener("abort", onAbort, { once: true });
-      this.#enders.set(caller, onAbort);
-      this.#unasked.add(caller);
+      this.#rejecters.set(caller, onAbort);
+      this.#queued.add(caller);
       this.#seams.wake();
     });
   }
 
   /** Puts what waits to raft; once a turn. */
-  ask(): void {
+  flush(): void {
     const nowMs = this.#seams.nowMs();
-    for (const [key, { callers, askedAtMs }] of this.#asked) {
-      if (nowMs - askedAtMs < this.#seams.retryMs) continue;
-      this.#asked.delete(key);
-      for (const caller of callers) this.#unasked.add(caller);
+    for (const [key, { callers, sentAtMs }] of this.#inFlight) {
+      if (nowMs - sentAtMs < this.#seams.retryMs) continue;
+      this.#inFlight.delete(key);
+      for (const caller of callers) this.#queued.add(caller);
     }
-    if (this.#unasked.size === 0) return;
+    if (this.#queued.size === 0) return;
     const context = this.#nextContext();
     if (!this.#seams.ask(context)) return;
-    this.#asked.set(keyOf(context), { callers: new Set(this.#unasked), askedAtMs: nowMs });
-    this.#unasked.clear();
+    this.#inFlight.set(keyOf(context), { callers: new Set(this.#queued), sentAtMs: nowMs });
+    this.#queued.clear();
   }
 
-  answer(states: readonly ReadState[]): void {
+  confirm(states: readonly ReadState[]): void {
     for (const { context, index } of states) {
       const key = keyOf(context);
-      const batch = this.#asked.get(key);
+      const batch = this.#inFlight.get(key);
       if (!batch) continue; // Asked again meanwhile, or of another life.
-      this.#asked.delete(key);
+      this.#inFlight.delete(key);
       this.#confirmed.push({ index, callers: batch.callers });
     }
   }
@@ -103,7 +103,7 @@ export class ReadBarriers {
     this.#confirmed = this.#confirmed.filter((batch) => batch.index > index);
     for (const { callers } of done) {
       for (const caller of callers) {
-        this.#enders.delete(caller);
+        this.#rejecters.delete(caller);
         caller.release();
         caller.resolve();
       }
@@ -112,17 +112,17 @@ export class ReadBarriers {
 
   /** Nobody here will be answered any more. */
   end(reason: Error): void {
-    this.#ended = reason;
-    for (const [caller, end] of [...this.#enders]) {
+    this.#endReason = reason;
+    for (const [caller, end] of [...this.#rejecters]) {
       caller.release();
       end();
     }
   }
 
   #forget(caller: Caller): void {
-    this.#enders.delete(caller);
-    this.#unasked.delete(caller);
-    for (const { callers } of this.#asked.values()) callers.delete(caller);
+    this.#rejecters.delete(caller);
+    this.#queued.delete(caller);
+    for (const { callers } of this.#inFlight.values()) callers.delete(caller);
     for (const { callers } of this.#confirmed) callers.delete(caller);
   }
 

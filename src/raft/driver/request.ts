@@ -32,17 +32,17 @@ export class Request {
     this.change = change;
     this.outcome = new Promise((resolve, reject) => (this.#settle = { resolve, reject }));
     this.#signal = signal;
-    if (signal.aborted) this.#giveUp();
+    if (signal.aborted) this.#cancel();
   }
 
   /** From now on its caller can give up; it is done at once where that has happened already. */
-  listen(): void {
+  listenForAbort(): void {
     if (this.settled || this.#listener) return;
     if (this.#signal.aborted) {
-      this.#giveUp();
+      this.#cancel();
       return;
     }
-    this.#listener = () => this.#giveUp();
+    this.#listener = () => this.#cancel();
     this.#signal.addEventListener("abort", this.#listener, { once: true });
   }
 
@@ -51,12 +51,12 @@ export class Request {
     return this.#settle === undefined;
   }
 
-  answer(index: LogIndex): void {
+  resolve(index: LogIndex): void {
     this.#settle?.resolve(index);
     this.#end();
   }
 
-  refuse(error: unknown): void {
+  reject(error: unknown): void {
     this.#settle?.reject(error);
     this.#end();
   }
@@ -67,11 +67,11 @@ export class Request {
     this.#listener = undefined;
   }
 
-  #giveUp(): void {
+  #cancel(): void {
     const outcome = this.appended
       ? "the outcome is unknown: it may still be committed"
       : "nothing was appended";
-    this.refuse(
+    this.reject(
       new OperationalError("cancelled", `Gave up waiting for a proposal: ${outcome}`, {
         cause: this.#signal.reason,
       }),

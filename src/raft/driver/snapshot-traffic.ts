@@ -7,7 +7,7 @@ import type {
   Message,
   SnapshotMeta,
   SnapshotOrder,
-  StoredPieces,
+  StoredChunks,
 } from "../core/messages.ts";
 import type { Write } from "../core/ready.ts";
 import type { DiskQueue } from "../disk/disk-queue.ts";
@@ -26,12 +26,12 @@ export interface SnapshotTrafficDeps {
   readonly fail: (error: unknown) => void;
 }
 
-const NOTHING = new Uint8Array(0);
+const NO_DATA = new Uint8Array(0);
 /** So long after a snapshot was sent the entries behind it are kept for its receiver. */
-const HOLD_MS = 10_000;
+const PIN_MS = 10_000;
 
 /** After each part of a snapshot that is made, for everybody's ordinary work. */
-const PART_PAUSE_MS = 1;
+const CHUNK_PAUSE_MS = 1;
 
 /**
  * Snapshots on their way: made from the state, sent to a member, taken from one. All of it beside
@@ -56,20 +56,20 @@ export class SnapshotTraffic {
   }
 
   /** Encodes and stores part by part: what waits has its turn after each. */
-  make(
+  create(
     meta: SnapshotMeta,
-    parts: Iterable<Uint8Array>,
+    chunks: Iterable<Uint8Array>,
     compactTo: EntryId,
     signal: AbortSignal,
   ): void {
-    this.#deps.jobs.start(this.#make(meta, parts, compactTo, signal));
+    this.#deps.jobs.start(this.#create(meta, chunks, compactTo, signal));
   }
 
   /** Puts the data of a snapshot that is coming on the disk. */
-  async stage(data: AsyncIterable<Uint8Array>): Promise<StoredPieces> {
+  async stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks> {
     const writer = this.#deps.store.stage();
     try {
-      for await (const piece of data) await writer.write(piece);
+      for await (const chunk of data) await writer.write(chunk);
       return await writer.finish();
     } catch (error) {
       if (error instanceof StorageFailure) this.#deps.fail(error);
@@ -79,7 +79,7 @@ export class SnapshotTraffic {
   }
 
   /** Removes what a snapshot left on the disk, unless `write` takes it up. */
-  forget(message: Message, write?: Write): void {
+  discardUnused(message: Message, write?: Write): void {
     if (message.type !== "snapshotRequest") return;
     const { stored } = message.snapshot;
     if (stored && stored !== write?.snapshot?.stored) this.#discard(stored);
@@ -87,12 +87,12 @@ export class SnapshotTraffic {
 
   async #send({ from, to, term }: SnapshotOrder): Promise<void> {
     const { store, compaction, peers, fail } = this.#deps;
-    const found = store.openSnapshot();
-    assert(found, "A snapshot was ordered and there is none");
-    const { meta, reader } = found;
-    const release = compaction.hold(meta.index);
+    const newest = store.openSnapshot();
+    assert(newest, "A snapshot was ordered and there is none");
+    const { meta, reader } = newest;
+    const release = compaction.pin(meta.index);
     try {
-      const snapshot = { ...meta, data: NOTHING };
+      const snapshot = { ...meta, data: NO_DATA };
       await peers().sendSnapshot({ from, to, term, type: "snapshotRequest", snapshot }, reader);
       await reader.close();
       this.#releaseLater(release);
@@ -104,35 +104,35 @@ export class SnapshotTraffic {
 
   /** Its receiver has yet to restore the snapshot before it asks for the entries behind it. */
   #releaseLater(release: () => void): void {
-    const cancel = this.#deps.clock.after(HOLD_MS, () => {
+    const cancel = this.#deps.clock.after(PIN_MS, () => {
       this.#releases.delete(cancel);
       release();
     });
     this.#releases.add(cancel);
   }
 
-  async #make(
+  async #create(
     meta: SnapshotMeta,
-    parts: Iterable<Uint8Array>,
+    chunks: Iterable<Uint8Array>,
     compactTo: EntryId,
     signal: AbortSignal,
   ): Promise<void> {
     const { store, clock, disk, fail } = this.#deps;
     const writer = store.stage();
     try {
-      for (const part of parts) {
-        await writer.write(part);
-        await clock.sleep(PART_PAUSE_MS, signal);
+      for (const chunk of chunks) {
+        await writer.write(chunk);
+        await clock.sleep(CHUNK_PAUSE_MS, signal);
         if (signal.aborted) return; // What is there is removed by the next start.
       }
-      const snapshot = { ...meta, data: NOTHING, stored: await writer.finish() };
+      const snapshot = { ...meta, data: NO_DATA, stored: await writer.finish() };
       disk().pushSnapshot({ snapshot, compactTo });
     } catch (error) {
       fail(error);
     }
   }
 
-  #discard(stored: StoredPieces): void {
+  #discard(stored: StoredChunks): void {
     if (stored.count === 0) return;
     const { jobs, store, fail } = this.#deps;
     jobs.start(store.discard(stored).catch(fail));

@@ -1,7 +1,7 @@
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 
-export interface PacerOptions {
+export interface TickerOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly tickMs: number;
@@ -9,7 +9,7 @@ export interface PacerOptions {
 }
 
 /** One beat of the timer. */
-export interface Beat {
+export interface Tick {
   /** Elections count this beat; heartbeats count every one. */
   readonly election: boolean;
   /** The timer was late by an election timeout or more. */
@@ -19,24 +19,24 @@ export interface Beat {
 /** Elections wait at most so many times as long as configured. */
 const MAX_FACTOR = 8;
 /** Without a stall for so long, patience halves. */
-const CALM_MS = 10_000;
+const DECAY_MS = 10_000;
 
 /**
  * The timer behind the ticks. It never catches up: a late timer gives one beat, after what had
  * arrived meanwhile. When the event loop or the disk is seen to stall, elections (not heartbeats)
  * are given more time, so that a busy machine does not lose its leader for nothing.
  */
-export class Pacer {
-  readonly #options: PacerOptions;
-  readonly #onBeat: (beat: Beat) => void;
+export class Ticker {
+  readonly #options: TickerOptions;
+  readonly #onTick: (tick: Tick) => void;
   #factor = 1;
-  #beats = 0;
+  #ticks = 0;
   #lastStallMs = 0;
   #cancel: () => void = () => undefined;
 
-  constructor(options: PacerOptions, onBeat: (beat: Beat) => void) {
+  constructor(options: TickerOptions, onTick: (tick: Tick) => void) {
     this.#options = options;
-    this.#onBeat = onBeat;
+    this.#onTick = onTick;
   }
 
   /** How many times longer than configured elections wait now. */
@@ -58,18 +58,18 @@ export class Pacer {
   }
 
   /** Something that should be quick held the loop or the disk for `durationMs`. */
-  noteStall(what: "event loop" | "disk", durationMs: number): void {
+  noteStall(source: "event loop" | "disk", durationMs: number): void {
     const { tickMs, electionTicks, log } = this.#options;
     const half = (tickMs * electionTicks) / 2;
     if (durationMs < half) return;
     this.#lastStallMs = this.#options.clock.monotonicMs();
-    const wanted = Math.min(MAX_FACTOR, 2 ** Math.ceil(Math.log2(durationMs / half + 1)));
-    if (wanted <= this.#factor) return;
-    this.#factor = wanted;
+    const factor = Math.min(MAX_FACTOR, 2 ** Math.ceil(Math.log2(durationMs / half + 1)));
+    if (factor <= this.#factor) return;
+    this.#factor = factor;
     log.warn("this machine stalls: elections are given more time", {
-      reason: what,
+      reason: source,
       durationMs: Math.round(durationMs),
-      count: wanted,
+      count: factor,
     });
   }
 
@@ -81,27 +81,27 @@ export class Pacer {
 
   #fire(lateMs: number): void {
     if (lateMs < this.#options.tickMs) {
-      this.#beat(false);
+      this.#tick(false);
       return;
     }
     this.noteStall("event loop", lateMs);
     const { clock, tickMs, electionTicks } = this.#options;
     // What arrived during the stall still waits in its sockets: let it in before time passes.
-    const overslept = lateMs >= tickMs * electionTicks;
-    this.#cancel = clock.after(0, () => this.#beat(overslept));
+    const late = lateMs >= tickMs * electionTicks;
+    this.#cancel = clock.after(0, () => this.#tick(late));
   }
 
-  #beat(overslept: boolean): void {
+  #tick(late: boolean): void {
     this.#schedule();
-    this.#calm();
-    this.#beats++;
-    this.#onBeat({ election: this.#beats % this.#factor === 0, overslept });
+    this.#decayFactor();
+    this.#ticks++;
+    this.#onTick({ election: this.#ticks % this.#factor === 0, overslept: late });
   }
 
-  #calm(): void {
+  #decayFactor(): void {
     if (this.#factor === 1) return;
     const nowMs = this.#options.clock.monotonicMs();
-    if (nowMs - this.#lastStallMs < CALM_MS) return;
+    if (nowMs - this.#lastStallMs < DECAY_MS) return;
     this.#lastStallMs = nowMs;
     this.#factor /= 2;
     this.#options.log.info("no stall lately: elections are given less time again", {

@@ -45,7 +45,7 @@ export class EpochWatch {
   readonly former: FormerManagers;
   readonly #options: EpochWatchOptions;
   readonly #calls = new WaitGroup();
-  readonly #seen: Epoch;
+  readonly #seenEpoch: Epoch;
   readonly #comparing = new Set<string>();
   /** Undefined for a new member: it belongs to the cluster whose leader calls first. */
   #epoch: Epoch | undefined;
@@ -56,8 +56,8 @@ export class EpochWatch {
     const { formerManagers, onFormerManagers } = options.epochs;
     this.former = new FormerManagers(formerManagers, onFormerManagers);
     this.#epoch = options.term > 0 ? epochOf(options.term) : undefined;
-    this.#seen = options.epochs.seenEpoch ?? 0;
-    this.learn({ epoch: this.#seen, address: "" });
+    this.#seenEpoch = options.epochs.seenEpoch ?? 0;
+    this.learn({ epoch: this.#seenEpoch, address: "" });
   }
 
   get newer(): NewerCluster | undefined {
@@ -74,7 +74,7 @@ export class EpochWatch {
     if (term <= 0) return "same"; // Proposals and questions carry none.
     const epoch = epochOf(term);
     if (this.#epoch === undefined) {
-      if (epoch < this.#seen) return "older";
+      if (epoch < this.#seenEpoch) return "older";
       this.#epoch = epoch;
     }
     const order = compareEpochs(epoch, this.#epoch);
@@ -90,7 +90,7 @@ export class EpochWatch {
     if (this.#comparing.has(address)) return "unreachable";
     this.#comparing.add(address);
     try {
-      const { epoch } = await this.#exchange(address, this.#own());
+      const { epoch } = await this.#exchange(address, this.#ownEpoch());
       const order = compareEpochs(epoch, this.#epoch ?? epoch);
       if (order === "newer") this.#replacedBy({ epoch, address });
       return order;
@@ -111,7 +111,7 @@ export class EpochWatch {
   }
 
   /** Tells another member of this cluster that a newer one was found, so that it does not lead the old one on. */
-  async tell(address: string): Promise<void> {
+  async announceNewer(address: string): Promise<void> {
     const newer = this.#newer;
     // Whom this does not reach finds out as this member did.
     if (newer) await this.#exchange(address, makeRaftEpoch(newer)).catch(() => undefined);
@@ -135,16 +135,16 @@ export class EpochWatch {
   async run(signal: AbortSignal): Promise<void> {
     const { clock, epochs } = this.#options;
     /** Promoted again in this cluster. */
-    const returned = new Set<string>();
+    const rejoined = new Set<string>();
     while (!signal.aborted) {
       // A cluster that was never forced replaces none.
       const lost = (this.#epoch ?? 0) > 0 ? (epochs.lostNodes?.() ?? []) : [];
-      const former = this.former.addresses.filter((address) => !returned.has(address));
+      const former = this.former.addresses.filter((address) => !rejoined.has(address));
       const addresses = [...new Set([...former, ...lost])];
       do {
         await Promise.all(
           addresses.splice(0, MAX_CALLS).map(async (address) => {
-            if ((await this.compareWith(address)) === "same") returned.add(address);
+            if ((await this.compareWith(address)) === "same") rejoined.add(address);
           }),
         );
         await clock.sleep(POLL_MS, signal);
@@ -159,11 +159,11 @@ export class EpochWatch {
 
   /** Answers other managers, and agents that look for a manager of the newest cluster. */
   route(): Route {
-    return serve(RaftTransportService.CompareEpochs, async (theirs, { caller }) => {
+    return serve(RaftTransportService.CompareEpochs, async (remote, { caller }) => {
       this.#checkCaller(caller);
       // A worker's word ends no manager.
-      if (caller?.role === NodeRole.MANAGER) this.learn(theirs);
-      return this.#own();
+      if (caller?.role === NodeRole.MANAGER) this.learn(remote);
+      return this.#ownEpoch();
     });
   }
 
@@ -177,7 +177,7 @@ export class EpochWatch {
     );
   }
 
-  #own(): RaftEpoch {
+  #ownEpoch(): RaftEpoch {
     return makeRaftEpoch({ epoch: this.#epoch ?? 0, address: this.#options.epochs.address ?? "" });
   }
 

@@ -7,9 +7,9 @@ import { messageToWire } from "../wire/message-codec.ts";
 import { AppendQueue } from "./append-queue.ts";
 import type { Message, RaftId } from "../core/messages.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
-import { Lane } from "./stream-writer.ts";
+import { StreamWriter } from "./stream-writer.ts";
 
-export interface LinkOptions {
+export interface PeerConnectionOptions {
   readonly self: RaftId;
   readonly channel: Channel;
   readonly clock: Clock;
@@ -41,19 +41,19 @@ const UPGRADE_MS = 60_000;
  * knows, and goes on with streams when the member turns out to be one of ours: one for appends, one
  * for what must not wait behind them (heartbeats, votes, answers).
  */
-export class Link {
-  readonly #options: LinkOptions;
+export class PeerConnection {
+  readonly #options: PeerConnectionOptions;
   readonly #calls = new WaitGroup();
-  readonly #life = new AbortController();
+  readonly #controller = new AbortController();
   readonly #appends: AppendQueue;
   #urgent: Message[] = [];
-  #lanes: { readonly urgent: Lane; readonly appends: Lane } | undefined;
+  #streams: { readonly urgent: StreamWriter; readonly appends: StreamWriter } | undefined;
   #urgentCalls = 0;
-  #callsAppends = false;
+  #appendCallInFlight = false;
   #probing = false;
   #nextProbeMs = Infinity;
 
-  constructor(options: LinkOptions) {
+  constructor(options: PeerConnectionOptions) {
     this.#options = options;
     this.#appends = new AppendQueue({ maxBytes: MAX_QUEUED_BYTES, ...options });
   }
@@ -63,10 +63,10 @@ export class Link {
     const { clock } = this.#options;
     if (!this.#probing && clock.monotonicMs() >= this.#nextProbeMs) this.#start(this.#probe());
     if (message.type === "appendRequest") return this.#sendAppend(message);
-    if (this.#lanes && this.#urgent.length < MAX_URGENT) {
+    if (this.#streams && this.#urgent.length < MAX_URGENT) {
       this.#urgent.push(message);
-      this.#lanes.urgent.wake();
-    } else if (!this.#lanes && this.#urgentCalls < MAX_URGENT) {
+      this.#streams.urgent.wake();
+    } else if (!this.#streams && this.#urgentCalls < MAX_URGENT) {
       this.#start(this.#callUrgent(message));
     }
     return true;
@@ -74,7 +74,7 @@ export class Link {
 
   close(): void {
     this.#calls.abort();
-    this.#life.abort();
+    this.#controller.abort();
     this.#appends.clear();
     this.#urgent = [];
     this.#options.channel.close();
@@ -91,8 +91,8 @@ export class Link {
 
   #sendAppend(message: Extract<Message, { type: "appendRequest" }>): boolean {
     const hasRoom = this.#appends.push(message);
-    if (this.#callsAppends || this.#calls.aborted) return hasRoom;
-    if (this.#lanes) this.#lanes.appends.wake();
+    if (this.#appendCallInFlight || this.#calls.aborted) return hasRoom;
+    if (this.#streams) this.#streams.appends.wake();
     else this.#start(this.#callAppends());
     return hasRoom;
   }
@@ -105,13 +105,13 @@ export class Link {
 
   /** One at a time, so that they arrive in order. */
   async #callAppends(): Promise<void> {
-    this.#callsAppends = true;
+    this.#appendCallInFlight = true;
     for (let next = this.#appends.shift(); next; next = this.#appends.shift()) {
       await this.#call(next);
-      if (this.#lanes) break;
+      if (this.#streams) break;
     }
-    this.#callsAppends = false;
-    this.#lanes?.appends.wake();
+    this.#appendCallInFlight = false;
+    this.#streams?.appends.wake();
   }
 
   async #call(message: Message): Promise<void> {
@@ -141,26 +141,26 @@ export class Link {
         channel.unary(RaftTransportService.Probe, { from: self }, { signal }),
       );
       this.#nextProbeMs = clock.monotonicMs() + PROBE_MS;
-      if (!this.#calls.aborted) this.#lanes ??= this.#openLanes();
+      if (!this.#calls.aborted) this.#streams ??= this.#openStreams();
       onAnswer();
       onFormerManagers(formerManagers);
     } catch (error) {
       this.#nextProbeMs = clock.monotonicMs() + UPGRADE_MS;
-      if (this.#lanes || errorCodeOf(error) !== "unimplemented") this.#fail(error, []);
+      if (this.#streams || errorCodeOf(error) !== "unimplemented") this.#fail(error, []);
     }
     this.#probing = false;
   }
 
-  #openLanes(): { readonly urgent: Lane; readonly appends: Lane } {
-    const open = (next: () => readonly Message[]): Lane =>
-      new Lane({
+  #openStreams(): { readonly urgent: StreamWriter; readonly appends: StreamWriter } {
+    const open = (next: () => readonly Message[]): StreamWriter =>
+      new StreamWriter({
         stream: this.#options.channel.clientStream(CARRY, {
-          signal: this.#life.signal,
+          signal: this.#controller.signal,
         }),
         next,
         start: (work) => this.#start(work),
         clock: this.#options.clock,
-        signal: this.#life.signal,
+        signal: this.#controller.signal,
         onFailure: (error, unsent) => this.#fail(error, unsent),
       });
     return {
@@ -174,12 +174,12 @@ export class Link {
 
   #fail(error: unknown, unsent: readonly Message[]): void {
     if (this.#calls.aborted) return;
-    const left = [...unsent, ...this.#urgent];
+    const allUnsent = [...unsent, ...this.#urgent];
     try {
       this.close();
     } finally {
       // Also when closing throws: the peer would keep sending on this connection otherwise.
-      this.#options.onFailure(error, left);
+      this.#options.onFailure(error, allUnsent);
     }
   }
 }

@@ -8,10 +8,10 @@ import { messageToWire } from "../wire/message-codec.ts";
 import { splitMessage } from "../wire/chunks.ts";
 import type { Message, RaftId, SnapshotRequest } from "../core/messages.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
-import { Link } from "./peer-connection.ts";
-import { saysRemoved } from "./removal-inquiry.ts";
+import { PeerConnection } from "./peer-connection.ts";
+import { isMemberRemovedError } from "./removal-inquiry.ts";
 import type { SnapshotData } from "../disk/snapshot-store.ts";
-import { Walk } from "./catch-up-throttle.ts";
+import { CatchUpThrottle } from "./catch-up-throttle.ts";
 
 /** What the transport tells raft. */
 export interface PeerReports {
@@ -36,7 +36,7 @@ export interface PeerDeps {
 
 /** A snapshot may take so long, and so much more for each piece. */
 const STREAM_TIMEOUT_MS = 10_000;
-const PIECE_TIMEOUT_MS = 500;
+const CHUNK_TIMEOUT_MS = 500;
 const FIRST_RETRY_MS = 25;
 /** Short: a member that comes back must be heard before somebody campaigns for nothing. */
 const MAX_RETRY_MS = 250;
@@ -50,7 +50,7 @@ export class Peer {
   readonly #address: string;
   readonly #deps: PeerDeps;
   readonly #calls = new WaitGroup();
-  #link: Link | undefined;
+  #connection: PeerConnection | undefined;
   #snapshotting = false;
   #failures = 0;
   #retryAtMs = 0;
@@ -75,22 +75,22 @@ export class Peer {
     if (!isVote(message) && this.#deps.clock.monotonicMs() < this.#retryAtMs) {
       this.#deps.reports.unreachable(this.#raftId);
     } else {
-      this.#link ??= this.#dial();
-      if (!this.#link.send(message)) this.#deps.reports.unreachable(this.#raftId);
+      this.#connection ??= this.#dial();
+      if (!this.#connection.send(message)) this.#deps.reports.unreachable(this.#raftId);
     }
   }
 
   close(): void {
     this.#calls.abort();
-    this.#link?.close();
-    this.#link = undefined;
+    this.#connection?.close();
+    this.#connection = undefined;
   }
 
-  #dial(): Link {
-    return new Link({
+  #dial(): PeerConnection {
+    return new PeerConnection({
       ...this.#deps,
       channel: this.#deps.dialer.certified(this.#address),
-      onAnswer: () => this.#onAnswer(),
+      onAnswer: () => this.#onResponse(),
       onFormerManagers: (addresses) => this.#deps.reports.formerManagers(addresses),
       onFailure: (error, unsent) => this.#onFailure(error, unsent),
     });
@@ -127,19 +127,19 @@ export class Peer {
   }
 
   async #stream(channel: Channel, message: RaftpbMessage, data: SnapshotData): Promise<void> {
-    const limitMs = STREAM_TIMEOUT_MS + data.stored.count * PIECE_TIMEOUT_MS;
+    const limitMs = STREAM_TIMEOUT_MS + data.stored.count * CHUNK_TIMEOUT_MS;
     await this.#calls.run(this.#deps.clock, limitMs, async (signal) => {
       const stream = channel.clientStream(RaftService.StreamRaftMessage, { signal });
-      const walk = new Walk(this.#deps.clock);
-      for await (const piece of splitMessage(message, data)) {
-        await stream.send({ message: piece });
-        await walk.rest(piece.snapshot?.data.length ?? 0, signal);
+      const throttle = new CatchUpThrottle(this.#deps.clock);
+      for await (const chunk of splitMessage(message, data)) {
+        await stream.send({ message: chunk });
+        await throttle.wait(chunk.snapshot?.data.length ?? 0, signal);
       }
       await stream.finish();
     });
   }
 
-  #onAnswer(): void {
+  #onResponse(): void {
     if (!this.#reachable) {
       this.#deps.log.info("peer is reachable again", this.#fields);
     }
@@ -150,8 +150,8 @@ export class Peer {
 
   #onFailure(error: unknown, unsent: readonly Message[]): void {
     const { clock, log, prng, reports } = this.#deps;
-    this.#link = undefined;
-    if (saysRemoved(error)) reports.removed(this.#address);
+    this.#connection = undefined;
+    if (isMemberRemovedError(error)) reports.removed(this.#address);
     reports.unreachable(this.#raftId);
     const retryInMs = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#failures);
     this.#retryAtMs = clock.monotonicMs() + retryInMs * (0.5 + prng.unit() / 2);

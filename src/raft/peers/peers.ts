@@ -21,7 +21,7 @@ export interface PeersOptions {
 }
 
 /** A removed peer is still sent to for so long: it may not know yet. Source: swarmkit raft.go. */
-const FAREWELL_MS = 8000;
+const REMOVED_PEER_LINGER_MS = 8000;
 const RESOLVE_TIMEOUT_MS = 1000;
 const INQUIRY_TIMEOUT_MS = 2000;
 
@@ -29,15 +29,17 @@ const INQUIRY_TIMEOUT_MS = 2000;
 export class Peers {
   readonly #options: PeersOptions;
   readonly #peers = new Map<RaftId, Peer>();
-  readonly #leaving = new Map<RaftId, () => void>();
+  readonly #closeTimers = new Map<RaftId, () => void>();
   readonly #resolving = new Set<RaftId>();
-  readonly #jobs: WaitGroup;
-  readonly #life = new AbortController();
+  readonly #background: WaitGroup;
+  readonly #controller = new AbortController();
   readonly #calls = new WaitGroup();
 
   constructor(options: PeersOptions) {
     this.#options = options;
-    this.#jobs = new WaitGroup((error) => options.log.error("sending to a peer failed", { error }));
+    this.#background = new WaitGroup((error) =>
+      options.log.error("sending to a peer failed", { error }),
+    );
   }
 
   isReachable(member: RaftId): boolean {
@@ -45,21 +47,21 @@ export class Peers {
   }
 
   /** Reaches exactly these members from now on, where they say they are. */
-  follow(members: Iterable<Member>): void {
+  setMembers(members: Iterable<Member>): void {
     const current = new Set<RaftId>();
     for (const { raftId, address } of members) {
       if (raftId === this.#options.self) continue;
       current.add(raftId);
-      this.#reach(raftId, address);
+      this.#setPeer(raftId, address);
     }
-    for (const raftId of this.#peers.keys()) if (!current.has(raftId)) this.#retire(raftId);
+    for (const raftId of this.#peers.keys()) if (!current.has(raftId)) this.#closeLater(raftId);
   }
 
   /** Sends, or drops. */
   send(message: Message): void {
     const peer = this.#peers.get(message.to);
     if (peer) peer.send(message);
-    else if (!this.#resolving.has(message.to)) this.#jobs.start(this.#resolve(message.to));
+    else if (!this.#resolving.has(message.to)) this.#background.start(this.#resolve(message.to));
   }
 
   /** Sends a snapshot and reports what became of it; resolves when that is known. */
@@ -70,10 +72,10 @@ export class Peers {
   }
 
   /** Asks the other members, and whoever is `elsewhere`, whether this one was removed; reports a yes. */
-  async inquire(elsewhere: readonly string[]): Promise<void> {
+  async askIfRemoved(extraAddresses: readonly string[]): Promise<void> {
     const known = [...this.#peers.values()].map(({ address }) => address);
     await Promise.all(
-      [...new Set([...known, ...elsewhere])].map(async (address) => {
+      [...new Set([...known, ...extraAddresses])].map(async (address) => {
         if (await this.#isRemovedAt(address)) this.#options.reports.removed(address);
       }),
     );
@@ -93,31 +95,31 @@ export class Peers {
 
   /** Ends everything that is under way. */
   async close(): Promise<void> {
-    this.#life.abort();
+    this.#controller.abort();
     this.#calls.abort();
-    for (const cancel of this.#leaving.values()) cancel();
+    for (const cancel of this.#closeTimers.values()) cancel();
     for (const peer of this.#peers.values()) peer.close();
-    await this.#jobs.settled();
+    await this.#background.settled();
   }
 
-  #reach(raftId: RaftId, address: string): void {
-    this.#leaving.get(raftId)?.();
-    this.#leaving.delete(raftId);
+  #setPeer(raftId: RaftId, address: string): void {
+    this.#closeTimers.get(raftId)?.();
+    this.#closeTimers.delete(raftId);
     const old = this.#peers.get(raftId);
     if (old?.address === address) return;
     old?.close();
-    const { jobs, deps } = { jobs: this.#jobs, deps: this.#options };
+    const { jobs, deps } = { jobs: this.#background, deps: this.#options };
     this.#peers.set(raftId, new Peer(raftId, address, { ...deps, jobs }));
   }
 
-  #retire(raftId: RaftId): void {
-    if (this.#leaving.has(raftId)) return;
+  #closeLater(raftId: RaftId): void {
+    if (this.#closeTimers.has(raftId)) return;
     const close = (): void => {
-      this.#leaving.delete(raftId);
+      this.#closeTimers.delete(raftId);
       this.#peers.get(raftId)?.close();
       this.#peers.delete(raftId);
     };
-    this.#leaving.set(raftId, this.#options.clock.after(FAREWELL_MS, close));
+    this.#closeTimers.set(raftId, this.#options.clock.after(REMOVED_PEER_LINGER_MS, close));
   }
 
   /**
@@ -133,7 +135,7 @@ export class Peers {
         const { addr } = await this.#calls.run(this.#options.clock, RESOLVE_TIMEOUT_MS, (signal) =>
           channel.unary(RaftService.ResolveAddress, { raftId }, { signal }),
         );
-        if (addr !== "" && !this.#peers.has(raftId)) this.#reach(raftId, addr);
+        if (addr !== "" && !this.#peers.has(raftId)) this.#setPeer(raftId, addr);
         break;
       } catch (error) {
         log.debug("member does not know a peer's address", {
@@ -146,7 +148,7 @@ export class Peers {
       }
     }
     // Whoever was not found is asked for again, but not with every message.
-    await clock.sleep(RESOLVE_TIMEOUT_MS, this.#life.signal);
+    await clock.sleep(RESOLVE_TIMEOUT_MS, this.#controller.signal);
     this.#resolving.delete(raftId);
   }
 }

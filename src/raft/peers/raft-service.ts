@@ -4,9 +4,9 @@ import { serve, type CallContext, type Route } from "../../system/rpc.ts";
 import { RaftService, RaftTransportService } from "../../wire/generated/services.ts";
 import { CARRY } from "../wire/transport-codec.ts";
 import { messageFromWire } from "../wire/message-codec.ts";
-import { joinMessage, type Pieces } from "../wire/chunks.ts";
+import { joinMessage, type Chunks } from "../wire/chunks.ts";
 import type { EpochOrder } from "../core/epoch.ts";
-import type { Message, RaftId, StoredPieces, Term } from "../core/messages.ts";
+import type { Message, RaftId, StoredChunks, Term } from "../core/messages.ts";
 import { MEMBER_REMOVED } from "./removal-inquiry.ts";
 import type { Member } from "../state-machine.ts";
 
@@ -15,7 +15,7 @@ export interface Mailbox {
   readonly raftId: RaftId;
   step(message: Message): void;
   /** Puts the data of a snapshot on the disk; `step` takes or forgets it. */
-  stage(data: AsyncIterable<Uint8Array>): Promise<StoredPieces>;
+  stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks>;
   isRemoved(raftId: RaftId): boolean;
   /** Whether a message's term is of this member's cluster, not of one that was forced later or replaced. */
   checkEpoch(term: Term): EpochOrder;
@@ -33,8 +33,8 @@ export function raftRoutes(mailbox: Mailbox): readonly Route[] {
       deliver(mailbox, message);
       return {};
     }),
-    serve(RaftService.StreamRaftMessage, async (pieces, context) => {
-      await deliverStream(mailbox, pieces, context);
+    serve(RaftService.StreamRaftMessage, async (chunks, context) => {
+      await deliverStream(mailbox, chunks, context);
       return {};
     }),
     serve(CARRY, async (frames, context) => {
@@ -76,10 +76,10 @@ function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolea
 /** A snapshot's data goes to the disk as it comes; the member hears of it when all of it is there. */
 async function deliverStream(
   mailbox: Mailbox,
-  pieces: Pieces,
+  chunks: Chunks,
   context: CallContext,
 ): Promise<void> {
-  const { message: wire, data } = await joinMessage(pieces);
+  const { message: wire, data } = await joinMessage(chunks);
   refuseDemoted(mailbox, wire.from, context);
   if (!isOfOwnCluster(mailbox, wire)) return;
   const stored = await mailbox.stage(data);

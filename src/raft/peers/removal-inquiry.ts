@@ -9,11 +9,11 @@ import type { RaftId } from "../core/messages.ts";
 export const MEMBER_REMOVED = "raft: member was removed from the cluster";
 
 /** After so long without a leader a member asks whether it still is one, again and again. */
-const QUIET_MS = 3000;
-const LOOK_MS = 1000;
+const NO_LEADER_MS = 3000;
+const POLL_MS = 1000;
 
 /** Whether a manager has said, by this refusal, that its caller's member was removed for ever. */
-export function saysRemoved(error: unknown): boolean {
+export function isMemberRemovedError(error: unknown): boolean {
   return errorCodeOf(error) === "notFound" && reasonOf(error) === "memberRemoved";
 }
 
@@ -34,7 +34,7 @@ export async function isKnownAsRemoved(
     await channel.unary(RaftService.ProcessRaftMessage, { message }, { signal });
     return false;
   } catch (error) {
-    return saysRemoved(error);
+    return isMemberRemovedError(error);
   }
 }
 
@@ -45,17 +45,17 @@ export async function isKnownAsRemoved(
  */
 export async function runRemovalInquiry(
   clock: Clock,
-  hearsLeader: (withinMs: number) => boolean,
-  ask: () => Promise<void>,
+  hasLeaderContact: (withinMs: number) => boolean,
+  askIfRemoved: () => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
-  let heardMs = clock.monotonicMs();
+  let lastContactMs = clock.monotonicMs();
   while (!signal.aborted) {
-    await clock.sleep(LOOK_MS, signal);
+    await clock.sleep(POLL_MS, signal);
     const nowMs = clock.monotonicMs();
-    if (hearsLeader(QUIET_MS)) heardMs = nowMs;
-    if (signal.aborted || nowMs - heardMs < QUIET_MS) continue;
-    await ask();
-    heardMs = clock.monotonicMs();
+    if (hasLeaderContact(NO_LEADER_MS)) lastContactMs = nowMs;
+    if (signal.aborted || nowMs - lastContactMs < NO_LEADER_MS) continue;
+    await askIfRemoved();
+    lastContactMs = clock.monotonicMs();
   }
 }

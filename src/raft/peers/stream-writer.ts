@@ -3,9 +3,9 @@ import type { Clock } from "../../system/clock.ts";
 import type { ClientStream } from "../../system/rpc.ts";
 import { messageToWire } from "../wire/message-codec.ts";
 import { entryBytes, type Message } from "../core/messages.ts";
-import { Walk } from "./catch-up-throttle.ts";
+import { CatchUpThrottle } from "./catch-up-throttle.ts";
 
-export interface LaneOptions {
+export interface StreamWriterOptions {
   readonly stream: ClientStream<RaftFrame, RaftFramesCarried>;
   /** Takes what waits, as much as belongs in one frame. */
   readonly next: () => readonly Message[];
@@ -24,11 +24,11 @@ const PAUSE_BYTES = 256 << 10;
 const PAUSE_MS = 1;
 
 /** One stream to a member: everything that waits leaves in one frame, while the stream has room. */
-export class Lane {
-  readonly #options: LaneOptions;
+export class StreamWriter {
+  readonly #options: StreamWriterOptions;
   #sending = false;
 
-  constructor(options: LaneOptions) {
+  constructor(options: StreamWriterOptions) {
     this.#options = options;
   }
 
@@ -41,7 +41,7 @@ export class Lane {
     const { stream, next, clock, signal, onFailure } = this.#options;
     this.#sending = true;
     let bytes = 0;
-    const walk = new Walk(clock);
+    const throttle = new CatchUpThrottle(clock);
     await Promise.resolve(); // The turn that said something may have more to say.
     for (let messages = next(); messages.length > 0; messages = next()) {
       try {
@@ -51,7 +51,7 @@ export class Lane {
       }
       bytes += messages.reduce((sum, message) => sum + bytesOf(message), 0);
       if (bytes < PAUSE_BYTES) continue;
-      if (messages.every(isBacklog)) await walk.rest(bytes, signal);
+      if (messages.every(isBacklog)) await throttle.wait(bytes, signal);
       else await clock.sleep(PAUSE_MS, signal);
       bytes = 0;
     }

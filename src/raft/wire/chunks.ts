@@ -3,7 +3,7 @@ import { RaftpbMessageType, type RaftpbMessage } from "../../model/generated/typ
 
 /** A snapshot beyond this is refused: nobody could hold it. */
 const MAX_SNAPSHOT_BYTES = 1 << 30;
-const NOTHING = new Uint8Array(0);
+const NO_DATA = new Uint8Array(0);
 
 /**
  * A message as the pieces that one stream carries: every piece of its snapshot's data with the rest of
@@ -11,10 +11,10 @@ const NOTHING = new Uint8Array(0);
  */
 export async function* splitMessage(
   message: RaftpbMessage,
-  pieces: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<RaftpbMessage> {
   let count = 0;
-  for await (const data of pieces) {
+  for await (const data of chunks) {
     yield message.snapshot ? { ...message, snapshot: { ...message.snapshot, data } } : message;
     count++;
   }
@@ -22,9 +22,9 @@ export async function* splitMessage(
 }
 
 /** What a stream carries. */
-export type Pieces = AsyncIterable<Piece>;
+export type Chunks = AsyncIterable<Chunk>;
 
-interface Piece {
+interface Chunk {
   readonly message?: RaftpbMessage | undefined;
 }
 
@@ -38,25 +38,25 @@ export interface IncomingMessage {
  * The message that comes in pieces. Reading its data throws `invalidArgument` when they do not belong
  * together, `resourceExhausted` when they are too large.
  */
-export async function joinMessage(pieces: Pieces): Promise<IncomingMessage> {
-  const rest: AsyncIterator<Piece, unknown> = pieces[Symbol.asyncIterator]();
+export async function joinMessage(chunks: Chunks): Promise<IncomingMessage> {
+  const rest: AsyncIterator<Chunk, unknown> = chunks[Symbol.asyncIterator]();
   const next = await rest.next();
   if (next.done === true) throw new OperationalError("invalidArgument", "An empty raft stream");
   const first = next.value.message;
   if (!first) throw new OperationalError("invalidArgument", "A raft stream without a message");
   const { snapshot } = first;
-  const message = snapshot ? { ...first, snapshot: { ...snapshot, data: NOTHING } } : first;
+  const message = snapshot ? { ...first, snapshot: { ...snapshot, data: NO_DATA } } : first;
   return { message, data: dataOf(first, rest) };
 }
 
 async function* dataOf(
   first: RaftpbMessage,
-  rest: AsyncIterator<Piece, unknown>,
+  rest: AsyncIterator<Chunk, unknown>,
 ): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   let message = first;
   for (;;) {
-    const data = message.snapshot?.data ?? NOTHING;
+    const data = message.snapshot?.data ?? NO_DATA;
     bytes += data.length;
     if (bytes > MAX_SNAPSHOT_BYTES) {
       const text = `The snapshot is larger than ${MAX_SNAPSHOT_BYTES} bytes`;

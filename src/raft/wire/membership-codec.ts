@@ -75,8 +75,8 @@ export function decodeMembershipChange({ type, data }: EncodedChange): DecodedCh
   if (type === "confChange") {
     const { type: wireType, nodeId, context } = RaftpbConfChangeCodec.decode(data);
     const change = changeFromWire(wireType, nodeId);
-    const named = context.length > 0 && change.kind !== "remove";
-    return { change, members: named ? [RaftMemberCodec.decode(context)] : [] };
+    const hasMember = context.length > 0 && change.kind !== "remove";
+    return { change, members: hasMember ? [RaftMemberCodec.decode(context)] : [] };
   }
   const { transition, changes, context } = RaftpbConfChangeV2Codec.decode(data);
   return {
@@ -115,8 +115,8 @@ function changeFromWire(type: number, raftId: RaftId): MembershipChange {
 function nameOf<Name extends string>(
   names: Readonly<Record<Name, number>>,
   value: number,
-  what: string,
+  field: string,
 ): Name {
   for (const name in names) if (names[name] === value) return name;
-  throw new OperationalError("unimplemented", `Unknown ${what} of a membership change: ${value}`);
+  throw new OperationalError("unimplemented", `Unknown ${field} of a membership change: ${value}`);
 }

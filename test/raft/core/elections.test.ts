@@ -411,7 +411,7 @@ test("check quorum: for a leader that overslept only who answers from now on cou
     const lab = new Lab(3);
     lab.elect(1); // The others have just been heard.
     if (cutOff) lab.isolate(1);
-    lab.member(1).raft.overslept();
+    lab.member(1).raft.ticksMissed();
     for (let ticks = 0; ticks < 5; ticks++) {
       t.is(role(lab, 1), "leader");
       lab.settle();

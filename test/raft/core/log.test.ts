@@ -29,27 +29,27 @@ const snapshotAt = (index: number, term: number): Snapshot => ({
 
 test("takeAppend: refuses entries that do not follow what is stored", (t) => {
   const log = logOf(1, 1);
-  t.is(log.takeAppend({ index: 2, term: 2 }, [entry(3, 2)]), undefined);
-  t.is(log.takeAppend({ index: 5, term: 1 }, [entry(6, 2)]), undefined);
+  t.is(log.maybeAppend({ index: 2, term: 2 }, [entry(3, 2)]), undefined);
+  t.is(log.maybeAppend({ index: 5, term: 1 }, [entry(6, 2)]), undefined);
   t.deepEqual(terms(log), [1, 1]);
 });
 
 test("takeAppend: truncates only from the first conflict on", (t) => {
   const log = logOf(1, 1, 2, 2);
-  t.is(log.takeAppend({ index: 1, term: 1 }, [entry(2, 1), entry(3, 3)]), 3);
+  t.is(log.maybeAppend({ index: 1, term: 1 }, [entry(2, 1), entry(3, 3)]), 3);
   t.deepEqual(terms(log), [1, 1, 3]);
 });
 
 test("takeAppend: a late duplicate of a prefix does not shorten the log", (t) => {
   const log = logOf(1, 1, 2, 2);
-  t.is(log.takeAppend({ index: 1, term: 1 }, [entry(2, 1)]), 2);
+  t.is(log.maybeAppend({ index: 1, term: 1 }, [entry(2, 1)]), 2);
   t.deepEqual(terms(log), [1, 1, 2, 2]);
 });
 
 test("takeAppend: a conflict below the commit index is corruption", (t) => {
   const log = logOf(1, 1);
   log.commitTo(2);
-  t.throws(() => log.takeAppend({ index: 0, term: 0 }, [entry(1, 1), entry(2, 2)]), {
+  t.throws(() => log.maybeAppend({ index: 0, term: 0 }, [entry(1, 1), entry(2, 2)]), {
     message: /entry 2 is committed/,
   });
 });
@@ -71,7 +71,7 @@ test("takeAppend: keeps logs of different leaders apart as a plain list would", 
         const fresh = added.map((term) => previous.term + term + 1).sort((a, b) => a - b);
         const conflict = fresh.findIndex((term, i) => list[index + i] !== term);
         if (conflict >= 0) list = [...list.slice(0, index + conflict), ...fresh.slice(conflict)];
-        log.takeAppend(
+        log.maybeAppend(
           previous,
           fresh.map((term, i) => entry(index + 1 + i, term)),
         );
@@ -95,15 +95,15 @@ test("takeCommitted: hands out each entry once, and only durable ones", (t) => {
   log.append([entry(2, 1), entry(3, 1)]);
   log.commitTo(3);
   t.deepEqual(
-    log.takeCommitted(1000).map(({ index }) => index),
+    log.nextCommitted(1000).map(({ index }) => index),
     [1],
   );
-  t.deepEqual(log.takeCommitted(1000), []);
+  t.deepEqual(log.nextCommitted(1000), []);
 
-  log.takeUnwritten();
+  log.nextUnstable();
   log.stableTo({ index: 2, term: 1 });
   t.deepEqual(
-    log.takeCommitted(1000).map(({ index }) => index),
+    log.nextCommitted(1000).map(({ index }) => index),
     [2],
   );
 });
@@ -114,21 +114,21 @@ test("takeCommitted: respects its limit and always gives one entry", (t) => {
     entries: [entry(1, 1, 100), entry(2, 1, 100), entry(3, 1, 100)],
     commitIndex: 3,
   });
-  t.is(log.takeCommitted(10).length, 1);
-  t.is(log.takeCommitted(250).length, 2);
+  t.is(log.nextCommitted(10).length, 1);
+  t.is(log.nextCommitted(250).length, 2);
 });
 
 test("stableTo: entries that were overwritten meanwhile stay unstable", (t) => {
   const log = logOf(1);
-  log.takeAppend({ index: 1, term: 1 }, [entry(2, 2), entry(3, 2)]);
-  log.takeUnwritten();
-  log.takeAppend({ index: 1, term: 1 }, [entry(2, 3)]);
+  log.maybeAppend({ index: 1, term: 1 }, [entry(2, 2), entry(3, 2)]);
+  log.nextUnstable();
+  log.maybeAppend({ index: 1, term: 1 }, [entry(2, 3)]);
   log.stableTo({ index: 3, term: 2 });
   t.is(log.stableIndex, 1);
   log.stableTo({ index: 2, term: 3 });
   t.is(log.stableIndex, 1, "not yet handed to the disk");
   t.deepEqual(
-    log.takeUnwritten().entries.map(({ index, term }) => [index, term]),
+    log.nextUnstable().entries.map(({ index, term }) => [index, term]),
     [[2, 3]],
   );
   log.stableTo({ index: 2, term: 3 });
@@ -137,11 +137,11 @@ test("stableTo: entries that were overwritten meanwhile stay unstable", (t) => {
 
 test("takeAppend: what replaces durable entries is not durable", (t) => {
   const log = logOf(1, 1, 1);
-  log.takeAppend({ index: 1, term: 1 }, [entry(2, 2), entry(3, 2)]);
+  log.maybeAppend({ index: 1, term: 1 }, [entry(2, 2), entry(3, 2)]);
   t.is(log.stableIndex, 1);
   log.commitTo(3);
   t.deepEqual(
-    log.takeCommitted(1000).map(({ index }) => index),
+    log.nextCommitted(1000).map(({ index }) => index),
     [1],
   );
   t.false(log.hasCommitted);
@@ -149,14 +149,14 @@ test("takeAppend: what replaces durable entries is not durable", (t) => {
 
 test("lastPossibleMatch: skips whole terms, and a compacted entry may match anything", (t) => {
   const log = logOf(1, 1, 3, 3, 3);
-  t.deepEqual(log.lastPossibleMatch(5, 2), { index: 2, term: 1 });
-  t.deepEqual(log.lastPossibleMatch(5, 3), { index: 5, term: 3 });
-  t.deepEqual(log.lastPossibleMatch(5, 0), { index: 0, term: 0 });
+  t.deepEqual(log.findConflictByTerm(5, 2), { index: 2, term: 1 });
+  t.deepEqual(log.findConflictByTerm(5, 3), { index: 5, term: 3 });
+  t.deepEqual(log.findConflictByTerm(5, 0), { index: 0, term: 0 });
   log.commitTo(4);
-  log.takeCommitted(1000);
+  log.nextCommitted(1000);
   log.appliedTo(4);
   log.compact(snapshotAt(4, 3), 3);
-  t.deepEqual(log.lastPossibleMatch(5, 2), { index: 2, term: 0 });
+  t.deepEqual(log.findConflictByTerm(5, 2), { index: 2, term: 0 });
 });
 
 test("restore: replaces the log, and nothing is handed out until it is restored", (t) => {
@@ -166,7 +166,7 @@ test("restore: replaces the log, and nothing is handed out until it is restored"
   log.commitTo(11);
   t.is(log.commitIndex, 11);
   t.false(log.hasCommitted);
-  const { snapshot, entries } = log.takeUnwritten();
+  const { snapshot, entries } = log.nextUnstable();
   t.is(snapshot?.index, 10);
   t.is(entries.length, 1);
 
@@ -174,7 +174,7 @@ test("restore: replaces the log, and nothing is handed out until it is restored"
   log.stableTo({ index: 11, term: 4 });
   t.is(log.appliedIndex, 10);
   t.deepEqual(
-    log.takeCommitted(1000).map(({ index }) => index),
+    log.nextCommitted(1000).map(({ index }) => index),
     [11],
   );
 });
@@ -182,11 +182,11 @@ test("restore: replaces the log, and nothing is handed out until it is restored"
 test("restored: an older snapshot does not end the wait for a newer one", (t) => {
   const log = logOf(1);
   log.restore(snapshotAt(5, 2));
-  log.takeUnwritten();
+  log.nextUnstable();
   log.restore(snapshotAt(9, 2));
   log.restored(snapshotAt(5, 2));
   t.true(log.restoring);
-  t.is(log.takeUnwritten().snapshot?.index, 9);
+  t.is(log.nextUnstable().snapshot?.index, 9);
   log.restored(snapshotAt(9, 2));
   t.false(log.restoring);
 });
@@ -194,7 +194,7 @@ test("restored: an older snapshot does not end the wait for a newer one", (t) =>
 test("compact: keeps the term of the last dropped entry for comparisons", (t) => {
   const log = logOf(1, 2, 3, 4);
   log.commitTo(4);
-  log.takeCommitted(1000);
+  log.nextCommitted(1000);
   log.appliedTo(4);
   log.compact(snapshotAt(4, 4), 2);
   t.is(log.firstIndex, 3);

@@ -29,7 +29,8 @@ test("Progress: next stays beyond match whatever arrives in whatever order", (t)
 });
 
 function drive(progress: Progress, what: string, a: number, b: number): void {
-  if (what === "send" && !progress.paused && progress.mayCarryEntries) progress.sent(1, 10, a);
+  if (what === "send" && !progress.paused && progress.mayCarryEntries)
+    progress.onAppendSent(1, 10, a);
   else if (what === "ack") {
     progress.acknowledge(a);
     if (progress.mode === "probe") progress.becomeReplicate();
@@ -43,9 +44,9 @@ function drive(progress: Progress, what: string, a: number, b: number): void {
 
 test("Progress: a probe with entries pauses until an answer, an empty one does not", (t) => {
   const progress = follower(5);
-  progress.sent(0, 0, 1);
+  progress.onAppendSent(0, 0, 1);
   t.false(progress.paused);
-  progress.sent(3, 30, 1);
+  progress.onAppendSent(3, 30, 1);
   t.true(progress.paused);
   t.is(progress.next, 5);
 });
@@ -54,10 +55,10 @@ test("Progress: replication is optimistic up to the window", (t) => {
   const progress = follower(5);
   progress.acknowledge(4);
   progress.becomeReplicate();
-  progress.sent(1, 10, 1);
+  progress.onAppendSent(1, 10, 1);
   t.is(progress.next, 6);
   t.false(progress.paused);
-  progress.sent(1, 10, 1);
+  progress.onAppendSent(1, 10, 1);
   t.true(progress.paused);
   t.false(progress.mayCarryEntries);
   progress.acknowledge(5);
@@ -112,7 +113,7 @@ test("Progress: going back makes a commit index worth sending again", (t) => {
   const progress = follower(9);
   progress.acknowledge(2);
   progress.becomeReplicate();
-  progress.sent(2, 10, 4);
+  progress.onAppendSent(2, 10, 4);
   t.false(progress.wouldLearnCommit(4));
   progress.becomeProbe();
   progress.acknowledge(4);

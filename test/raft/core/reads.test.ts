@@ -174,7 +174,7 @@ test("lease reads: not after the driver overslept, nor once a successor was told
   const leader = electRestarted(lab);
   lab.tick(1, 1);
   lab.settle();
-  leader.raft.overslept();
+  leader.raft.ticksMissed();
   read(leader, "r");
   lab.collect(1);
   t.deepEqual(answers(leader), []);

@@ -37,7 +37,7 @@ test("compaction: a snapshot is due after so many bytes, however few entries the
   t.false(compaction.isDue(0, 4));
   applyEach(compaction, entries(5, 5, 10_000));
   t.true(compaction.isDue(0, 5));
-  compaction.begin();
+  compaction.snapshotStarted();
   applyEach(compaction, entries(6, 6, 10_000));
   t.false(compaction.isDue(5, 6), "bytes count from the snapshot on");
 });
@@ -58,7 +58,7 @@ test("compaction: an interval of 0 leaves it to the bytes", (t) => {
 
 test("compaction: a large snapshot waits until as much was appended", (t) => {
   const compaction = new Compaction(LIMITS);
-  compaction.stored(2_000_000);
+  compaction.snapshotStored(2_000_000);
   applyEach(compaction, entries(1, 199, 10_000));
   t.false(compaction.isDue(0, 199));
   applyEach(compaction, entries(200, 200, 10_000));
@@ -68,11 +68,11 @@ test("compaction: a large snapshot waits until as much was appended", (t) => {
 test("compaction: what a follower with a snapshot needs next is kept, within bounds", (t) => {
   const compaction = new Compaction(LIMITS);
   applyEach(compaction, entries(1, 1000));
-  const release = compaction.hold(300);
+  const release = compaction.pin(300);
   t.is(compaction.dropUpTo(1000), 300);
   applyEach(compaction, entries(1001, 6000));
   t.is(compaction.dropUpTo(6000), 2000, "400,000 bytes are the most");
-  const releaseLater = compaction.hold(5500);
+  const releaseLater = compaction.pin(5500);
   release();
   t.is(compaction.dropUpTo(6000), 5500);
   releaseLater();

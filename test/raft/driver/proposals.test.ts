@@ -22,7 +22,7 @@ test("Proposals: who proposed gets the index once its entry is applied, and its 
   );
   proposals.payloadsAppended({ term: 3, firstIndex: 7 });
 
-  for (const index of [7, 8]) proposals.take(entry(index, 3))?.answer(index);
+  for (const index of [7, 8]) proposals.take(entry(index, 3))?.resolve(index);
 
   t.deepEqual(await Promise.all(outcomes), [7, 8]);
   t.is(proposals.count, 0);
@@ -65,8 +65,8 @@ test("Proposals: who gives up is answered within two beats, and its local value 
 
   // One gives up before anybody listens to it, the other after.
   first.abort();
-  proposals.beat();
-  proposals.beat();
+  proposals.tick();
+  proposals.tick();
   second.abort();
 
   const [one, two] = [await t.throwsAsync(appended), await t.throwsAsync(queued)];
@@ -85,14 +85,14 @@ test("Proposals: bytes that wait are limited, one proposal is always taken, and 
   t.regex(messageOf(error), /50 bytes of at most 10/);
 
   proposals.payloadsAppended({ term: 1, firstIndex: 1 });
-  proposals.take(entry(1, 1))?.answer(1);
+  proposals.take(entry(1, 1))?.resolve(1);
   await big;
 
   const gone = new AbortController();
   const given = proposals.propose(new Uint8Array(10), undefined, gone.signal);
   gone.abort();
-  proposals.beat();
-  proposals.beat();
+  proposals.tick();
+  proposals.tick();
   await t.throwsAsync(given);
   proposals.queuedPayloads();
   void proposals.propose(text("x"), undefined, NEVER);
@@ -107,7 +107,7 @@ test("Proposals: membership changes wait for each other", async (t) => {
   proposals.changeAppended({ term: 1, firstIndex: 5 });
   t.is(proposals.queuedChange()?.change, wanted[1]);
   proposals.refuseChange(notLeader);
-  proposals.take(entry(5, 1))?.answer(5);
+  proposals.take(entry(5, 1))?.resolve(5);
   t.is(await changes[0], 5);
   t.is(await t.throwsAsync(changes[1]!), notLeader);
 });

@@ -1,15 +1,17 @@
 import test from "ava";
-import { Pacer, type Beat } from "../../../src/raft/driver/ticker.ts";
+import { Ticker, type Tick } from "../../../src/raft/driver/ticker.ts";
 import type { SimProcess } from "../../sim/process.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
 /** A pacer that ticks every 50 ms and has elections after five. */
-function bench(): { sim: Simulation; process: SimProcess; beats: Beat[]; pacer: Pacer } {
+function bench(): { sim: Simulation; process: SimProcess; beats: Tick[]; pacer: Ticker } {
   const sim = new Simulation(1);
   const process = sim.process("m1");
-  const beats: Beat[] = [];
+  const beats: Tick[] = [];
   const { clock, log } = process;
-  const pacer = new Pacer({ clock, log, tickMs: 50, electionTicks: 5 }, (beat) => beats.push(beat));
+  const pacer = new Ticker({ clock, log, tickMs: 50, electionTicks: 5 }, (beat) =>
+    beats.push(beat),
+  );
   pacer.start();
   return { sim, process, beats, pacer };
 }

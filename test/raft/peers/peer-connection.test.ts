@@ -2,7 +2,7 @@ import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
 import type { Message } from "../../../src/raft/core/messages.ts";
 import { WaitGroup } from "../../../src/system/async/wait-group.ts";
-import { Link } from "../../../src/raft/peers/peer-connection.ts";
+import { PeerConnection } from "../../../src/raft/peers/peer-connection.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import type { Channel } from "../../../src/system/rpc.ts";
 
@@ -16,7 +16,7 @@ const heartbeat: Message = {
 };
 
 interface Lab {
-  readonly link: Link;
+  readonly link: PeerConnection;
   readonly failures: string[];
   /** Errors that nothing handled. */
   readonly logged: string[];
@@ -37,7 +37,7 @@ function lab(unary: Channel["unary"], onAnswer: () => void): Lab {
       throw new TypeError("Cannot redefine property: end");
     },
   };
-  const link = new Link({
+  const link = new PeerConnection({
     self: 1n,
     channel,
     clock: realClock,

@@ -4,7 +4,7 @@ import type { Message, SnapshotRequest } from "../../../src/raft/core/messages.t
 import { Peers } from "../../../src/raft/peers/peers.ts";
 import { raftRoutes, type Mailbox } from "../../../src/raft/peers/raft-service.ts";
 import { MEMBER_REMOVED } from "../../../src/raft/peers/removal-inquiry.ts";
-import { PIECE_BYTES, type SnapshotData } from "../../../src/raft/disk/snapshot-store.ts";
+import { CHUNK_BYTES, type SnapshotData } from "../../../src/raft/disk/snapshot-store.ts";
 import type { Member } from "../../../src/raft/state-machine.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 import type { Channel, Dialer } from "../../../src/system/rpc.ts";
@@ -52,9 +52,9 @@ const snapshot = (to: bigint): SnapshotRequest => ({
 
 /** A snapshot's data in `count` pieces. */
 const dataOf = (count: number): SnapshotData => ({
-  stored: { place: 1, count, bytes: count * PIECE_BYTES },
+  stored: { place: 1, count, bytes: count * CHUNK_BYTES },
   async *[Symbol.asyncIterator]() {
-    for (let at = 0; at < count; at++) yield new Uint8Array(PIECE_BYTES).fill(at);
+    for (let at = 0; at < count; at++) yield new Uint8Array(CHUNK_BYTES).fill(at);
   },
 });
 
@@ -123,7 +123,7 @@ class Bench {
 
   /** Sends until both know that they are of one kind, and forgets it. */
   async acquaint(to: bigint): Promise<void> {
-    this.peers.follow([member(to)]);
+    this.peers.setMembers([member(to)]);
     for (let count = 0; count < 3; count++) {
       this.peers.send(heartbeat(to));
       await this.sim.advance(50);
@@ -179,7 +179,7 @@ function identityOf(raftId: bigint): { nodeId: string; role: NodeRole; organizat
 test.serial("Peers: what is sent arrives as it was", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
-  bench.peers.follow([member(1n), member(2n)]);
+  bench.peers.setMembers([member(1n), member(2n)]);
   const sent = [heartbeat(2n), vote(2n), append(2n, 4)];
   for (const message of sent) bench.peers.send(message);
   await bench.sim.advance(100);
@@ -194,7 +194,7 @@ test.serial("Peers: what is sent arrives as it was", async (t) => {
 test.serial("Peers: heartbeats overtake appends, and appends that wait leave as one", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
-  bench.peers.follow([member(2n)]);
+  bench.peers.setMembers([member(2n)]);
   bench.network.links.options = {
     minLatencyMs: 100,
     maxLatencyMs: 100,
@@ -241,7 +241,7 @@ test.serial(
   async (t) => {
     const bench = new Bench();
     bench.listen(2n, { kind: "docker" });
-    bench.peers.follow([member(2n)]);
+    bench.peers.setMembers([member(2n)]);
     for (let index = 0; index < 200; index++) {
       bench.peers.send(heartbeat(2n));
       bench.peers.send(append(2n, index));
@@ -360,7 +360,7 @@ test.serial(
   "Peers: an unreachable member is reported, and messages are dropped for a short while",
   async (t) => {
     const bench = new Bench();
-    bench.peers.follow([member(2n)]);
+    bench.peers.setMembers([member(2n)]);
     // Calls that fail together count as one failure.
     for (let count = 0; count < 5; count++) bench.peers.send(heartbeat(2n));
     await bench.sim.advance(10);
@@ -381,7 +381,7 @@ test.serial(
 
 test.serial("Peers: a vote is tried at once, whatever failed before", async (t) => {
   const bench = new Bench();
-  bench.peers.follow([member(2n)]);
+  bench.peers.setMembers([member(2n)]);
   for (let count = 0; count < 5; count++) {
     bench.peers.send(vote(2n));
     await bench.sim.advance(10);
@@ -396,7 +396,7 @@ test.serial("Peers: a vote is tried at once, whatever failed before", async (t) 
 test.serial("Peers: a member that says nothing holds no more than so many calls", async (t) => {
   const bench = new Bench();
   const silent = bench.listen(2n);
-  bench.peers.follow([member(2n)]);
+  bench.peers.setMembers([member(2n)]);
   bench.peers.send(heartbeat(2n));
   await bench.sim.advance(100);
   silent.pause();
@@ -410,13 +410,13 @@ test.serial("Peers: a member that says nothing holds no more than so many calls"
 test.serial("Peers: a large snapshot arrives whole, and its fate is reported", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
-  bench.peers.follow([member(2n)]);
+  bench.peers.setMembers([member(2n)]);
   const message = snapshot(2n);
   const first = bench.peers.sendSnapshot(message, dataOf(12));
   const second = bench.peers.sendSnapshot(message, dataOf(1)); // While one is under way.
   await bench.sim.advance(2000);
   t.deepEqual(bench.reported, ["snapshot 2 failed", "snapshot 2 sent"]);
-  const stored = { place: 12, count: 12, bytes: 12 * PIECE_BYTES };
+  const stored = { place: 12, count: 12, bytes: 12 * CHUNK_BYTES };
   t.deepEqual(bench.arrived, [{ ...message, snapshot: { ...message.snapshot, stored } }]);
   await bench.sim.finish(Promise.all([first, second]));
 });
@@ -424,7 +424,7 @@ test.serial("Peers: a large snapshot arrives whole, and its fate is reported", a
 test.serial("Peers: a snapshot that does not get through is reported too", async (t) => {
   const bench = new Bench();
   const receiver = bench.listen(2n);
-  bench.peers.follow([member(2n)]);
+  bench.peers.setMembers([member(2n)]);
   const sent = bench.peers.sendSnapshot(snapshot(2n), dataOf(12));
   await bench.sim.advance(1);
   receiver.kill();
@@ -438,7 +438,7 @@ test.serial("Peers: a snapshot that does not get through is reported too", async
 test.serial("Peers: hear that this member was removed", async (t) => {
   const bench = new Bench();
   bench.listen(2n, { isRemoved: (raftId) => raftId === 1n });
-  bench.peers.follow([member(2n)]);
+  bench.peers.setMembers([member(2n)]);
   bench.peers.send(heartbeat(2n));
   await bench.sim.advance(10);
   t.true(bench.reported.includes("removed"));
@@ -452,12 +452,12 @@ test.serial(
     bench.listen(2n); // Does not know of this member, for all that its mailbox says.
     bench.listen(3n).pause();
     bench.listen(5n, { isRemoved: (raftId) => raftId === 1n }, "elsewhere");
-    bench.peers.follow([member(2n), member(3n), member(4n)]);
+    bench.peers.setMembers([member(2n), member(3n), member(4n)]);
 
-    await bench.sim.finish(bench.peers.inquire([]));
+    await bench.sim.finish(bench.peers.askIfRemoved([]));
     t.deepEqual(bench.reported, []);
 
-    await bench.sim.finish(bench.peers.inquire(["elsewhere:2377", "m2:2377"]));
+    await bench.sim.finish(bench.peers.askIfRemoved(["elsewhere:2377", "m2:2377"]));
     t.deepEqual(bench.reported, ["removed"]);
     t.deepEqual(bench.arrived, []); // What carries the question is no message to anybody.
     t.is(bench.dials, 3 + 4);
@@ -471,12 +471,12 @@ test.serial(
     bench.listen(2n);
     bench.listen(2n, {}, "elsewhere");
     for (let count = 0; count < 3; count++) {
-      bench.peers.follow([member(2n)]);
+      bench.peers.setMembers([member(2n)]);
       bench.peers.send(heartbeat(2n));
       await bench.sim.advance(10);
     }
     t.is(bench.dials, 1);
-    bench.peers.follow([member(2n, "elsewhere:2377")]);
+    bench.peers.setMembers([member(2n, "elsewhere:2377")]);
     bench.peers.send(heartbeat(2n));
     await bench.sim.advance(10);
     t.is(bench.dials, 2);
@@ -487,8 +487,8 @@ test.serial(
 test.serial("Peers: a removed member is still sent to for a while, then no more", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
-  bench.peers.follow([member(2n)]);
-  bench.peers.follow([]);
+  bench.peers.setMembers([member(2n)]);
+  bench.peers.setMembers([]);
   bench.peers.send(heartbeat(2n));
   await bench.sim.advance(10_000);
   bench.peers.send(heartbeat(2n));
@@ -501,7 +501,7 @@ test.serial("Peers: the address of an unknown member is asked for", async (t) =>
   bench.listen(2n); // Does not know either.
   bench.listen(3n, { memberOf: (raftId) => (raftId === 4n ? member(4n) : undefined) });
   bench.listen(4n);
-  bench.peers.follow([member(2n), member(3n)]);
+  bench.peers.setMembers([member(2n), member(3n)]);
   bench.peers.send(heartbeat(4n));
   await bench.sim.advance(100);
   bench.peers.send(heartbeat(4n));
@@ -512,7 +512,7 @@ test.serial("Peers: the address of an unknown member is asked for", async (t) =>
 test.serial("Peers: closing ends what is under way", async (t) => {
   const bench = new Bench();
   bench.listen(2n).pause();
-  bench.peers.follow([member(2n)]);
+  bench.peers.setMembers([member(2n)]);
   for (const message of [heartbeat(2n), append(2n, 1), heartbeat(9n)]) bench.peers.send(message);
   const sending = bench.peers.sendSnapshot(snapshot(2n), dataOf(3));
   await bench.sim.advance(10);

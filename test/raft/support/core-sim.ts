@@ -156,7 +156,7 @@ export class CoreSim {
     for (const member of this.#members.values()) {
       const ticks = this.#options.leaseReads === true ? allTick : this.#prng.chance(0.1);
       if (ticks) member.raft.tick();
-      if (this.#prng.chance(0.1)) member.raft.feedHeld();
+      if (this.#prng.chance(0.1)) member.raft.flushDeferred();
       this.#work(member);
       this.#checker.checkMember(member);
       this.#checkReads(member);

@@ -67,7 +67,7 @@ export class ScenarioLab {
       tick: ([id, count]) => this.#lab.tick(Number(id), Number(count ?? 1)),
       campaign: ([id]) => this.#member(id).raft.campaign(),
       elect: ([id]) => void this.#lab.elect(Number(id)),
-      overslept: ([id]) => this.#member(id).raft.overslept(),
+      overslept: ([id]) => this.#member(id).raft.ticksMissed(),
       isolate: (ids) => this.#lab.isolate(...ids.map(Number)),
       heal: () => this.#lab.heal(),
     };
@@ -91,7 +91,7 @@ export class ScenarioLab {
         const asked = this.#member(id).raft.readIndex(text(question ?? ""));
         if (!asked.ok) this.#say(`refused: ${asked.error.code}`);
       },
-      feed: ([id]) => this.#member(id).raft.feedHeld(),
+      feed: ([id]) => this.#member(id).raft.flushDeferred(),
       unreachable: ([id, peer]) => this.#member(id).raft.reportUnreachable(BigInt(peer ?? "")),
       snapshot: ([id, peer, outcome]) =>
         this.#member(id).raft.reportSnapshot(

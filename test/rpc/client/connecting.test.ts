@@ -110,7 +110,7 @@ test("connecting: raft leaves no sockets open while a peer hangs in its TLS hand
       formerManagers: () => undefined,
     },
   });
-  peers.follow([{ raftId: 2n, nodeId: "n2", address }]);
+  peers.setMembers([{ raftId: 2n, nodeId: "n2", address }]);
 
   let most = 0;
   while (connections < 4) {

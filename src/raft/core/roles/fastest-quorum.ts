@@ -6,11 +6,11 @@ import { isJointQuorum, type Voters } from "../quorum.ts";
  * The followers of one leadership in the order in which they acknowledge. Whoever is first is fed at
  * once and so stays first, until another has acknowledged more: then it falters, or cannot be reached.
  */
-export class Ranking {
+export class FastestQuorum {
   #order: RaftId[] = [];
 
   /** Those who, with `leader`, are the first majority in this order: whose answers are waited for. */
-  needed(
+  members(
     followers: ReadonlyMap<RaftId, Progress>,
     leader: RaftId,
     voters: Voters,
@@ -22,11 +22,11 @@ export class Ranking {
       return progress?.mode === "replicate" ? progress.match : -1;
     };
     this.#order = [...known, ...added].sort((a, b) => rank(b) - rank(a));
-    const needed = new Set([leader]);
+    const quorum = new Set([leader]);
     for (const follower of this.#order) {
-      if (isJointQuorum(voters, (member) => needed.has(member))) break;
-      needed.add(follower);
+      if (isJointQuorum(voters, (member) => quorum.has(member))) break;
+      quorum.add(follower);
     }
-    return needed;
+    return quorum;
   }
 }

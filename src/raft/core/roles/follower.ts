@@ -5,29 +5,29 @@ import {
   isFromLeader,
   type LeaderMessage,
   type RoleBehaviour,
-  type Shared,
+  type RoleContext,
 } from "../role-context.ts";
 
 /** Takes what the leader sends, and campaigns when no leader is heard for too long. */
 export class Follower implements RoleBehaviour {
   readonly role = "follower";
-  readonly #shared: Shared;
+  readonly #ctx: RoleContext;
   readonly #timeout: number;
   #leader: RaftId | undefined;
   #elapsed = 0;
 
   /** A leader's lease may rest on what this member promised before it was restarted. */
-  readonly #mayHavePromised: boolean;
+  readonly #mayHaveGrantedLease: boolean;
 
   constructor(
-    shared: Shared,
+    ctx: RoleContext,
     leader: RaftId | undefined,
     { restarted = false }: { readonly restarted?: boolean } = {},
   ) {
-    this.#shared = shared;
+    this.#ctx = ctx;
     this.#leader = leader;
-    this.#mayHavePromised = restarted && shared.options.leaseReads === true;
-    this.#timeout = shared.drawElectionTimeout();
+    this.#mayHaveGrantedLease = restarted && ctx.options.leaseReads === true;
+    this.#timeout = ctx.drawElectionTimeout();
   }
 
   get leader(): RaftId | undefined {
@@ -35,8 +35,8 @@ export class Follower implements RoleBehaviour {
   }
 
   get holdsLease(): boolean {
-    if (this.#elapsed >= this.#shared.options.electionTicks) return false;
-    return this.#leader !== undefined || this.#mayHavePromised;
+    if (this.#elapsed >= this.#ctx.options.electionTicks) return false;
+    return this.#leader !== undefined || this.#mayHaveGrantedLease;
   }
 
   /** As if the leader had never been heard: the next candidate may have this member's vote. */
@@ -51,7 +51,7 @@ export class Follower implements RoleBehaviour {
   tick(): void {
     this.#elapsed++;
     // Who may not campaign keeps counting: the lease of a leader that fell silent must run out.
-    if (this.#elapsed >= this.#timeout) this.#shared.campaign("timeout");
+    if (this.#elapsed >= this.#timeout) this.#ctx.campaign("timeout");
   }
 
   step(message: Message): void {
@@ -61,11 +61,11 @@ export class Follower implements RoleBehaviour {
     }
     if (message.type === "timeoutNow") {
       // The leader itself gives way: its lease does not count.
-      this.#shared.campaign("transfer");
+      this.#ctx.campaign("transfer");
     } else if (message.type === "transferRequest" && this.#leader !== undefined) {
-      this.#shared.request({ ...message, to: this.#leader });
+      this.#ctx.send({ ...message, to: this.#leader });
     } else if (message.type === "readIndexResponse") {
-      this.#shared.reads.push({ context: message.context, index: message.index });
+      this.#ctx.reads.push({ context: message.context, index: message.index });
     }
     // Anything else answers a question of an earlier role.
   }
@@ -83,18 +83,18 @@ export class Follower implements RoleBehaviour {
   }
 
   #onAppend(request: AppendRequest): void {
-    const { log } = this.#shared;
+    const { log } = this.#ctx;
     const { previous } = request;
     if (previous.index < log.commitIndex) {
       // Everything committed matches: say so, and compare nothing below it.
       this.#respond(request.from, log.commitIndex);
       return;
     }
-    const match = log.takeAppend(previous, request.entries);
+    const match = log.maybeAppend(previous, request.entries);
     if (match === undefined) {
-      const hint = log.lastPossibleMatch(Math.min(previous.index, log.lastIndex), previous.term);
-      this.#shared.promise({
-        ...this.#shared.envelope(request.from),
+      const hint = log.findConflictByTerm(Math.min(previous.index, log.lastIndex), previous.term);
+      this.#ctx.sendAfterWrite({
+        ...this.#ctx.envelope(request.from),
         type: "appendResponse",
         index: previous.index,
         hint,
@@ -107,35 +107,35 @@ export class Follower implements RoleBehaviour {
   }
 
   #onHeartbeat(request: HeartbeatRequest): void {
-    this.#shared.log.commitTo(request.commitIndex);
-    this.#shared.request({
-      ...this.#shared.envelope(request.from),
+    this.#ctx.log.commitTo(request.commitIndex);
+    this.#ctx.send({
+      ...this.#ctx.envelope(request.from),
       type: "heartbeatResponse",
       context: request.context,
     });
   }
 
   #onSnapshot(from: RaftId, snapshot: Snapshot): void {
-    this.#takeSnapshot(from, snapshot);
+    this.#maybeRestore(from, snapshot);
     // Restored or not, what is committed matches; entries behind it may be an older leader's.
-    this.#respond(from, this.#shared.log.commitIndex);
+    this.#respond(from, this.#ctx.log.commitIndex);
   }
 
-  #takeSnapshot(from: RaftId, snapshot: Snapshot): void {
-    const { log, id } = this.#shared;
+  #maybeRestore(from: RaftId, snapshot: Snapshot): void {
+    const { log, id } = this.#ctx;
     if (snapshot.index <= log.commitIndex) return;
-    if (log.holds(snapshot)) {
+    if (log.matches(snapshot)) {
       // The log already has all of it: keep the entries behind it.
       log.commitTo(snapshot.index);
       return;
     }
     if (!isInConf(snapshot.conf, id)) return; // It would leave us outside for ever.
     log.restore(snapshot);
-    this.#shared.adopt(configurationOf(snapshot.conf), snapshot.index);
-    this.#shared.options.trace?.({ kind: "snapshotReceived", from, index: snapshot.index });
+    this.#ctx.setConfiguration(configurationOf(snapshot.conf), snapshot.index);
+    this.#ctx.options.trace?.({ kind: "snapshotReceived", from, index: snapshot.index });
   }
 
   #respond(to: RaftId, index: number): void {
-    this.#shared.promise({ ...this.#shared.envelope(to), type: "appendResponse", index });
+    this.#ctx.sendAfterWrite({ ...this.#ctx.envelope(to), type: "appendResponse", index });
   }
 }

@@ -3,7 +3,7 @@ import type { HeartbeatResponse, LogIndex, RaftId } from "../messages.ts";
 import { isJointQuorum, type Voters } from "../quorum.ts";
 
 /** Marks a heartbeat that tells its receiver that the leader's removal is committed: "leaving". */
-const MARK = Uint8Array.of(0x6c, 0x65, 0x61, 0x76, 0x69, 0x6e, 0x67);
+const REMOVAL_CONTEXT = Uint8Array.of(0x6c, 0x65, 0x61, 0x76, 0x69, 0x6e, 0x67);
 const NO_CONTEXT = new Uint8Array(0);
 
 /**
@@ -14,9 +14,9 @@ const NO_CONTEXT = new Uint8Array(0);
  * a vote and without taking proposals, until a majority of the members that stay has answered a
  * heartbeat that carried the commit of its removal. Source: etcd-io/etcd#10563.
  */
-export class Departure {
+export class LeaderRemoval {
   readonly #removalIndex: LogIndex;
-  readonly #informed = new Set<RaftId>();
+  readonly #ackedBy = new Set<RaftId>();
 
   constructor(removalIndex: LogIndex) {
     this.#removalIndex = removalIndex;
@@ -24,23 +24,24 @@ export class Departure {
 
   /** A heartbeat carries min(match, commit): only from here on does it carry the removal. */
   contextFor(match: LogIndex): Uint8Array {
-    return match >= this.#removalIndex ? MARK : NO_CONTEXT;
+    return match >= this.#removalIndex ? REMOVAL_CONTEXT : NO_CONTEXT;
   }
 
   onHeartbeatResponse(response: HeartbeatResponse): void {
     const { context, from } = response;
-    const isMark =
-      context.length === MARK.length && MARK.every((byte, index) => context[index] === byte);
-    if (isMark) this.#informed.add(from);
+    const isRemovalAck =
+      context.length === REMOVAL_CONTEXT.length &&
+      REMOVAL_CONTEXT.every((byte, index) => context[index] === byte);
+    if (isRemovalAck) this.#ackedBy.add(from);
   }
 
   isComplete(voters: Voters): boolean {
-    return isJointQuorum(voters, (voter) => this.#informed.has(voter));
+    return isJointQuorum(voters, (voter) => this.#ackedBy.has(voter));
   }
 
   /** The informed voter with the longest log. */
   successor({ voters }: Voters, matchOf: (member: RaftId) => LogIndex): RaftId {
-    const candidates = [...this.#informed].filter((member) => voters.has(member));
+    const candidates = [...this.#ackedBy].filter((member) => voters.has(member));
     const [best] = candidates.sort((a, b) => matchOf(b) - matchOf(a));
     return must(best, "Departure: complete, and nobody is informed");
   }

@@ -1,6 +1,6 @@
 import { assert } from "../../../base/assert.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
-import { Departure } from "./leader-removal.ts";
+import { LeaderRemoval } from "./leader-removal.ts";
 import { isJoint } from "../membership.ts";
 import {
   payloadBytes,
@@ -21,7 +21,7 @@ import {
   type CampaignReason,
   type Refusal,
   type RoleBehaviour,
-  type Shared,
+  type RoleContext,
 } from "../role-context.ts";
 
 /** Where accepted proposals are in the log, if nothing overwrites them. */
@@ -42,32 +42,32 @@ export class Leader implements RoleBehaviour {
   readonly startIndex: LogIndex;
   /** Why the election was held that it won. */
   readonly reason: CampaignReason;
-  readonly #shared: Shared;
+  readonly #ctx: RoleContext;
   readonly #reads: LeaderReads;
   readonly #lease: Lease;
   /** No other membership change before this index is applied. */
   #pendingChangeIndex: LogIndex;
   #uncommittedBytes = 0;
   #transferee: RaftId | undefined;
-  #departure: Departure | undefined;
+  #removal: LeaderRemoval | undefined;
   #heartbeatElapsed = 0;
   #electionElapsed = 0;
 
-  constructor(shared: Shared, reason: CampaignReason) {
-    this.#shared = shared;
+  constructor(ctx: RoleContext, reason: CampaignReason) {
+    this.#ctx = ctx;
     this.reason = reason;
     // Any entry of an earlier leader may be a membership change that is still to be applied.
-    this.#pendingChangeIndex = shared.log.lastIndex;
-    this.startIndex = shared.log.lastIndex + 1;
-    this.replicator = new Replicator(shared);
+    this.#pendingChangeIndex = ctx.log.lastIndex;
+    this.startIndex = ctx.log.lastIndex + 1;
+    this.replicator = new Replicator(ctx);
     this.#reads = new LeaderReads((read, index) => this.#answerRead(read, index));
-    this.#lease = new Lease(shared.options);
+    this.#lease = new Lease(ctx.options);
     // The first entry of the own term: only with it may what came before be committed.
     this.#append([{ type: "normal", data: new Uint8Array(0) }]);
   }
 
   get leader(): RaftId {
-    return this.#shared.id;
+    return this.#ctx.id;
   }
 
   /** Of its own proposals, until they are applied here. */
@@ -87,7 +87,7 @@ export class Leader implements RoleBehaviour {
   tick(): void {
     this.#electionElapsed++;
     this.replicator.tick();
-    if (this.#electionElapsed >= this.#shared.options.electionTicks) {
+    if (this.#electionElapsed >= this.#ctx.options.electionTicks) {
       if (!this.checkQuorum()) return;
       // A successor that did not take over within an election timeout is not going to.
       this.#transferee = undefined;
@@ -100,17 +100,18 @@ export class Leader implements RoleBehaviour {
   tickHeartbeat(): void {
     this.#lease.tick();
     this.#heartbeatElapsed++;
-    if (this.#heartbeatElapsed >= this.#shared.options.heartbeatTicks) this.sendHeartbeats();
+    if (this.#heartbeatElapsed >= this.#ctx.options.heartbeatTicks) this.sendHeartbeats();
   }
 
   /** Steps down unless a majority was heard since the last check. False when it stepped down. */
   checkQuorum(): boolean {
     this.#electionElapsed = 0;
-    if (!this.#shared.options.checkQuorum) return true;
-    const { configuration } = this.#shared;
-    if (this.replicator.checkQuorum((heard) => isJointQuorum(configuration, heard))) return true;
-    this.#shared.options.trace?.({ kind: "quorumLost", term: this.#shared.term });
-    this.#shared.becomeFollower(this.#shared.term, undefined);
+    if (!this.#ctx.options.checkQuorum) return true;
+    const { configuration } = this.#ctx;
+    if (this.replicator.checkQuorum((isActive) => isJointQuorum(configuration, isActive)))
+      return true;
+    this.#ctx.options.trace?.({ kind: "quorumLost", term: this.#ctx.term });
+    this.#ctx.becomeFollower(this.#ctx.term, undefined);
     return false;
   }
 
@@ -118,10 +119,10 @@ export class Leader implements RoleBehaviour {
    * Time went by unseen: what was heard before it proves nothing now. Whoever is there answers within
    * half an election timeout, or this member steps down.
    */
-  doubt(): void {
-    const { electionTicks } = this.#shared.options;
-    this.#lease.forget();
-    this.replicator.forgetWhoWasHeard();
+  recheckQuorum(): void {
+    const { electionTicks } = this.#ctx.options;
+    this.#lease.reset();
+    this.replicator.resetRecentlyActive();
     this.#electionElapsed = Math.floor(electionTicks / 2);
     this.sendHeartbeats();
   }
@@ -131,7 +132,7 @@ export class Leader implements RoleBehaviour {
     const context = this.#reads.startRound({ marked: this.#lease.enabled });
     this.#lease.onRound(this.#reads.round);
     this.replicator.sendHeartbeats(
-      (_follower, match) => this.#departure?.contextFor(match) ?? context,
+      (_follower, match) => this.#removal?.contextFor(match) ?? context,
     );
   }
 
@@ -140,8 +141,8 @@ export class Leader implements RoleBehaviour {
    * whoever it removes is not spoken to any more once it is applied.
    */
   flush(): void {
-    const isChanging = this.#pendingChangeIndex > this.#shared.log.appliedIndex;
-    const isHandingOver = this.#transferee !== undefined || this.#departure !== undefined;
+    const isChanging = this.#pendingChangeIndex > this.#ctx.log.appliedIndex;
+    const isHandingOver = this.#transferee !== undefined || this.#removal !== undefined;
     this.replicator.flush({ mayHold: !isChanging && !isHandingOver });
   }
 
@@ -159,13 +160,13 @@ export class Leader implements RoleBehaviour {
 
   /** Takes a read: it is answered once it is certain that this member leads after it came. */
   read(read: ReadRequest): Result<void, Refusal> {
-    if (!this.#shared.isVoter) return err({ code: "notMember" });
+    if (!this.#ctx.isVoter) return err({ code: "notMember" });
     if (this.#reads.count >= MAX_READS) return err({ code: "busy" });
-    const { commitIndex } = this.#shared.log;
+    const { commitIndex } = this.#ctx.log;
     // Until an entry of the own term is committed, others may have committed more. A single voter,
     // too: after a crash its commit index may be behind what it has shown. Source: etcd-io/etcd#7331.
-    if (commitIndex < this.startIndex) this.#reads.holdBack(read);
-    else if (this.#lease.holds) this.#answerRead(read, commitIndex);
+    if (commitIndex < this.startIndex) this.#reads.deferUntilCommit(read);
+    else if (this.#lease.isValid) this.#answerRead(read, commitIndex);
     else this.#reads.add(read, commitIndex);
     return ok(undefined);
   }
@@ -178,10 +179,10 @@ export class Leader implements RoleBehaviour {
         break;
       case "heartbeatResponse":
         this.replicator.onHeartbeatResponse(message);
-        this.#reads.onAnswer(message.from, message.context);
+        this.#reads.onHeartbeatResponse(message.from, message.context);
         this.#releaseReads();
-        this.#departure?.onHeartbeatResponse(message);
-        this.#departIfPossible();
+        this.#removal?.onHeartbeatResponse(message);
+        this.#stepDownIfRemoved();
         break;
       case "transferRequest":
         this.transfer(message.from);
@@ -204,11 +205,11 @@ export class Leader implements RoleBehaviour {
 
   /** Appends payloads for the state machine, all of them or none. */
   propose(payloads: readonly Uint8Array[]): Result<Accepted, Refusal> {
-    const refusal = this.#refuse();
+    const refusal = this.#proposalRefusal();
     if (refusal) return err(refusal);
     const drafts = payloads.map((data) => ({ type: "normal" as const, data }));
     const bytes = payloadBytes(drafts);
-    const { maxUncommittedBytes } = this.#shared.options;
+    const { maxUncommittedBytes } = this.#ctx.options;
     // An empty tail takes one proposal of any size: the limit must not make it impossible.
     if (bytes > 0 && this.#uncommittedBytes > 0) {
       if (this.#uncommittedBytes + bytes > maxUncommittedBytes) return err({ code: "busy" });
@@ -218,7 +219,7 @@ export class Leader implements RoleBehaviour {
 
   /** A refusal is not told: a message might be lost as well, and whoever waits must know that. */
   #onForwarded({ from, payloads }: ProposalRequest): void {
-    if (this.#shared.options.forwardProposals !== true) return;
+    if (this.#ctx.options.forwardProposals !== true) return;
     if (this.replicator.followers.has(from)) this.propose(payloads);
   }
 
@@ -228,12 +229,12 @@ export class Leader implements RoleBehaviour {
     type: EntryType,
     data: Uint8Array,
   ): Result<Accepted, Refusal> {
-    const refusal = this.#refuse();
+    const refusal = this.#proposalRefusal();
     if (refusal) return err(refusal);
-    if (this.#pendingChangeIndex > this.#shared.log.appliedIndex) {
+    if (this.#pendingChangeIndex > this.#ctx.log.appliedIndex) {
       return err({ code: "changePending" });
     }
-    const next = nextConfiguration(this.#shared.configuration, change);
+    const next = nextConfiguration(this.#ctx.configuration, change);
     if (!next.ok) return err({ code: "invalidChange", reason: next.error });
     const accepted = this.#append([{ type, data }]);
     this.#pendingChangeIndex = accepted.firstIndex;
@@ -242,8 +243,8 @@ export class Leader implements RoleBehaviour {
 
   /** Hands leadership to `successor` as soon as its log is complete. */
   transfer(successor: RaftId): void {
-    if (successor === this.#transferee || successor === this.#shared.id) return;
-    if (!this.#shared.configuration.voters.has(successor)) return;
+    if (successor === this.#transferee || successor === this.#ctx.id) return;
+    if (!this.#ctx.configuration.voters.has(successor)) return;
     this.#transferee = successor;
     this.#electionElapsed = 0; // The transfer has one election timeout, from now.
     this.replicator.markAll();
@@ -257,18 +258,18 @@ export class Leader implements RoleBehaviour {
 
   /** The membership changed by an applied entry. */
   onMembership(): void {
-    const { configuration, isVoter, log } = this.#shared;
+    const { configuration, isVoter, log } = this.#ctx;
     // A member heard of only now has not had the time to answer.
-    this.replicator.followMembership({ recentlyActive: true });
+    this.replicator.syncMembership({ recentlyActive: true });
     // Fewer voters may mean that more is committed.
     this.#commit();
     if (this.#transferee !== undefined && !configuration.voters.has(this.#transferee)) {
       this.#transferee = undefined;
     }
-    if (isVoter) this.#departure = undefined;
-    else this.#departure ??= new Departure(log.commitIndex);
+    if (isVoter) this.#removal = undefined;
+    else this.#removal ??= new LeaderRemoval(log.commitIndex);
     this.#releaseReads();
-    if (this.#departure) this.sendHeartbeats();
+    if (this.#removal) this.sendHeartbeats();
   }
 
   /** Entries of so many bytes were applied. */
@@ -283,10 +284,10 @@ export class Leader implements RoleBehaviour {
    * may be gone. Source: etcd-io/etcd#12136.
    */
   #leaveJointIfDue(): void {
-    const { configuration, log } = this.#shared;
+    const { configuration, log } = this.#ctx;
     if (!configuration.autoLeave || !isJoint(configuration)) return;
     // A transfer forbids it, and no change may be pending: it is looked at again after either.
-    if (this.#refuse() || this.#pendingChangeIndex > log.appliedIndex) return;
+    if (this.#proposalRefusal() || this.#pendingChangeIndex > log.appliedIndex) return;
     const leave = this.#append([{ type: "confChangeV2", data: new Uint8Array(0) }]);
     this.#pendingChangeIndex = leave.firstIndex;
   }
@@ -297,59 +298,59 @@ export class Leader implements RoleBehaviour {
   }
 
   #commit(): void {
-    const { configuration, log, term } = this.#shared;
+    const { configuration, log, term } = this.#ctx;
     const index = jointIndex(configuration, (voter) => this.replicator.matchOf(voter));
     // Counting is allowed for entries of the own term only. Source: Raft thesis §3.6.2, figure 3.7.
     if (index <= log.commitIndex || log.termAt(index) !== term) return;
     log.commitTo(index);
     this.replicator.markAll();
-    this.#reads.begin(index);
+    this.#reads.onCommit(index);
   }
 
   #releaseReads(): void {
-    const { configuration, id } = this.#shared;
+    const { configuration, id } = this.#ctx;
     this.#lease.onConfirmed(this.#reads.confirmedRound(configuration, id));
     this.#reads.release(configuration, id);
   }
 
   #answerRead({ context, from }: ReadRequest, index: LogIndex): void {
-    const shared = this.#shared;
+    const ctx = this.#ctx;
     if (from === undefined) {
-      shared.reads.push({ context, index });
+      ctx.reads.push({ context, index });
       return;
     }
-    shared.request({ ...shared.envelope(from), type: "readIndexResponse", context, index });
-    this.replicator.feedHeld(from); // It cannot read before it has them.
+    ctx.send({ ...ctx.envelope(from), type: "readIndexResponse", context, index });
+    this.replicator.flushDeferred(from); // It cannot read before it has them.
   }
 
   #finishTransfer(): void {
     const to = this.#transferee;
     if (to === undefined) return;
-    if (this.replicator.matchOf(to) !== this.#shared.log.lastIndex) return;
+    if (this.replicator.matchOf(to) !== this.#ctx.log.lastIndex) return;
     // Its election disregards every lease, whenever this message arrives.
     this.#lease.revoke();
-    this.#shared.request({ ...this.#shared.envelope(to), type: "timeoutNow" });
+    this.#ctx.send({ ...this.#ctx.envelope(to), type: "timeoutNow" });
   }
 
   /** A removed leader stays until the others can do without it. */
-  #departIfPossible(): void {
-    const { configuration } = this.#shared;
-    if (!this.#departure?.isComplete(configuration)) return;
-    const successor = this.#departure.successor(configuration, (member) =>
+  #stepDownIfRemoved(): void {
+    const { configuration } = this.#ctx;
+    if (!this.#removal?.isComplete(configuration)) return;
+    const successor = this.#removal.successor(configuration, (member) =>
       this.replicator.matchOf(member),
     );
-    this.#shared.request({ ...this.#shared.envelope(successor), type: "timeoutNow" });
-    this.#shared.becomeFollower(this.#shared.term, undefined);
+    this.#ctx.send({ ...this.#ctx.envelope(successor), type: "timeoutNow" });
+    this.#ctx.becomeFollower(this.#ctx.term, undefined);
   }
 
-  #refuse(): Refusal | undefined {
-    if (!this.#shared.isVoter) return { code: "notMember" };
+  #proposalRefusal(): Refusal | undefined {
+    if (!this.#ctx.isVoter) return { code: "notMember" };
     if (this.#transferee !== undefined) return { code: "transferring" };
     return undefined;
   }
 
   #append(drafts: readonly { readonly type: EntryType; readonly data: Uint8Array }[]): Accepted {
-    const { log, term } = this.#shared;
+    const { log, term } = this.#ctx;
     const firstIndex = log.lastIndex + 1;
     log.append(
       drafts.map(({ type, data }, at): Entry => ({ term, index: firstIndex + at, type, data })),

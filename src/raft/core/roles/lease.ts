@@ -11,18 +11,18 @@ export class Lease {
   readonly enabled: boolean;
   readonly #lengthTicks: number;
   #now = 0;
-  #until = 0;
+  #expiresAt = 0;
   #revoked = false;
   /** When the rounds of heartbeats that may still be confirmed were sent: the promise counts from there. */
-  #sent: { readonly round: number; readonly at: number }[] = [];
+  #pendingRounds: { readonly round: number; readonly at: number }[] = [];
 
   constructor(options: RaftOptions) {
     this.enabled = options.leaseReads === true;
     this.#lengthTicks = Math.floor(options.electionTicks / 2);
   }
 
-  get holds(): boolean {
-    return this.enabled && !this.#revoked && this.#now < this.#until;
+  get isValid(): boolean {
+    return this.enabled && !this.#revoked && this.#now < this.#expiresAt;
   }
 
   tick(): void {
@@ -31,21 +31,23 @@ export class Lease {
 
   onRound(round: number): void {
     if (!this.enabled) return;
-    this.#sent = this.#sent.filter(({ at }) => at + this.#lengthTicks > this.#now);
-    this.#sent.push({ round, at: this.#now });
+    this.#pendingRounds = this.#pendingRounds.filter(
+      ({ at }) => at + this.#lengthTicks > this.#now,
+    );
+    this.#pendingRounds.push({ round, at: this.#now });
   }
 
   onConfirmed(confirmed: number): void {
-    for (const { round, at } of this.#sent) {
-      if (round <= confirmed) this.#until = Math.max(this.#until, at + this.#lengthTicks);
+    for (const { round, at } of this.#pendingRounds) {
+      if (round <= confirmed) this.#expiresAt = Math.max(this.#expiresAt, at + this.#lengthTicks);
     }
-    this.#sent = this.#sent.filter(({ round }) => round > confirmed);
+    this.#pendingRounds = this.#pendingRounds.filter(({ round }) => round > confirmed);
   }
 
   /** Time went by uncounted: what was promised before counts no more. */
-  forget(): void {
-    this.#sent = [];
-    this.#until = 0;
+  reset(): void {
+    this.#pendingRounds = [];
+    this.#expiresAt = 0;
   }
 
   /** For the rest of this leadership: somebody was told to disregard all promises. */
