@@ -6,7 +6,7 @@ import { chaos } from "./chaos.ts";
 const GROUPS = 10;
 const SEEDS_A_GROUP = 2;
 
-// In groups, so that a slow machine is seen to make progress.
+// Several short tests, so that ava sees progress on a slow machine.
 for (let group = 0; group < GROUPS; group++) {
   const first = group * SEEDS_A_GROUP + 1;
   test.serial(

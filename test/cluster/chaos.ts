@@ -8,17 +8,16 @@ import { guideStranded } from "../sim/stranded.ts";
 import type { SimRun } from "../simulation/run.ts";
 import { GLOBAL, MIXED, type Workload } from "../simulation/workloads.ts";
 
-/** What may go wrong, and what clients do meanwhile. */
 export interface ChaosOptions {
   readonly faults?: readonly FaultKind[];
   readonly workload?: Workload;
-  /** Whether some machines may never come back. */
+  /** Some machines may stay down after the faults end. */
   readonly losesMachines?: boolean;
-  /** Whether nodes may lose all the managers that they know, and are helped to find others. */
+  /** Nodes may lose every manager they know; the operator then reconnects them. */
   readonly strandsNodes?: boolean;
-  /** Whether machines join, leave, are wiped and removed meanwhile. */
+  /** Machines join, leave, are wiped and are removed during the faults. */
   readonly churns?: boolean;
-  /** Looks at more than every run does; what it gives back is called at the end. */
+  /** Installs extra checks. The returned function runs at the end. */
   readonly watch?: (cluster: SimCluster) => () => void;
 }
 
@@ -28,8 +27,8 @@ const HEALED_MS = 90_000;
 const MOST_CLIENTS = 3;
 
 /**
- * One cluster under one kind of weather. While it is bad nothing wrong may happen; once it is good
- * everything that was declared must come true.
+ * Runs a cluster under random faults. Checks safety throughout, and convergence after the faults
+ * end.
  */
 export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<void> {
   const { faults = ALL_FAULTS, workload = MIXED, losesMachines = true } = options;
@@ -51,7 +50,7 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
   );
   const churn = options.churns ? new Churn(cluster) : undefined;
   if (churn) {
-    // Beside those whose sizes change, and are checked against all that was answered.
+    // Bypasses the operator's history, which checks the sizes of the workload's services.
     await sim.finish(operator.call(ControlService.CreateService, { spec: GLOBAL }));
     clients.push(churn.work(meanGapMs, day.signal));
   }
@@ -73,7 +72,10 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
   run.fingerprint = sim.trace.fingerprint;
 }
 
-/** Half of the time all machines come back; otherwise a majority of managers and any of the workers. */
+/**
+ * Picks the survivors: all machines in half of the runs, otherwise a majority of the managers and a
+ * random subset of the workers.
+ */
 function drawCore({ machines }: SimCluster, prng: Prng): readonly SimMachine[] {
   if (prng.chance(0.5)) return machines;
   const managers = prng.shuffle(machines.filter(({ name }) => name.startsWith("m")));

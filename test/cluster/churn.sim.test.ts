@@ -13,7 +13,6 @@ async function running(seed: number): Promise<SimCluster> {
   return cluster;
 }
 
-/** Joins again, and waits until that is done. */
 async function rejoin(
   cluster: SimCluster,
   machine: SimMachine,
@@ -29,7 +28,7 @@ async function removeNode(cluster: SimCluster, nodeId: string): Promise<void> {
   await sim.finish(operator.removeNode(nodeId));
 }
 
-test.serial("churn: a worker that leaves comes back as another node", async (t) => {
+test.serial("churn: a worker that leaves rejoins with a new node id", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     const machine = cluster.machine("w1");
@@ -46,7 +45,7 @@ test.serial("churn: a worker that leaves comes back as another node", async (t) 
   });
 });
 
-test.serial("churn: what a wiped worker's engine still runs is cleared away", async (t) => {
+test.serial("churn: a wiped worker removes its old containers after rejoining", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     const machine = cluster.machine("w1");
@@ -63,7 +62,7 @@ test.serial("churn: what a wiped worker's engine still runs is cleared away", as
   });
 });
 
-test.serial("churn: a manager that leaves or is wiped comes back as another", async (t) => {
+test.serial("churn: a manager that leaves or is wiped can rejoin as a new manager", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     for (const [name, how] of [
@@ -89,22 +88,19 @@ test.serial("churn: a manager that leaves or is wiped comes back as another", as
   });
 });
 
-test.serial(
-  "churn: a node that is removed while it runs is told so, and can join again",
-  async (t) => {
-    await forSeeds(t, SEEDS, async (seed) => {
-      const cluster = await running(seed);
-      const machine = cluster.machine("w2");
-      const nodeId = cluster.nodeIdOf(machine);
+test.serial("churn: a running node detects its removal and can rejoin", async (t) => {
+  await forSeeds(t, SEEDS, async (seed) => {
+    const cluster = await running(seed);
+    const machine = cluster.machine("w2");
+    const nodeId = cluster.nodeIdOf(machine);
 
-      await removeNode(cluster, nodeId);
-      const isTold = (): boolean => cluster.memberOf(machine)?.fault.includes("removed") === true;
-      await cluster.sim.runUntil(isTold, 20_000, "word of its removal");
-      await cluster.sim.finish(cluster.leave(machine));
-      await rejoin(cluster, machine, "worker");
-      await cluster.converge(30_000);
+    await removeNode(cluster, nodeId);
+    const isTold = (): boolean => cluster.memberOf(machine)?.fault.includes("removed") === true;
+    await cluster.sim.runUntil(isTold, 20_000, "word of its removal");
+    await cluster.sim.finish(cluster.leave(machine));
+    await rejoin(cluster, machine, "worker");
+    await cluster.converge(30_000);
 
-      t.not(cluster.nodeIdOf(machine), nodeId);
-    });
-  },
-);
+    t.not(cluster.nodeIdOf(machine), nodeId);
+  });
+});

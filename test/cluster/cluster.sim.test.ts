@@ -3,7 +3,6 @@ import { SimCluster } from "../sim/cluster.ts";
 import type { SimMachine } from "../sim/machine.ts";
 import { forSeeds } from "../support/seeds.ts";
 
-/** A cluster that runs a service of six replicas, or as many as asked for. */
 async function running(seed: number, replicas = 6): Promise<SimCluster> {
   const cluster = await SimCluster.boot(seed);
   await cluster.sim.finish(cluster.operator.create("web", replicas));
@@ -23,7 +22,7 @@ async function newLeader(cluster: SimCluster, old: SimMachine): Promise<SimMachi
   return leaderOf(cluster);
 }
 
-/** Every running container of the cluster, by the machine it is on. */
+/** Lists all running containers as `machine: id`. */
 function containers(cluster: SimCluster): readonly string[] {
   return cluster.machines
     .flatMap(({ name, engine }) => engine.running.map(({ id }) => `${name}: ${id}`))
@@ -36,24 +35,27 @@ function countOn(machine: SimMachine): number {
 
 const SEEDS = 3;
 
-test.serial("cluster: a service runs all its replicas, and more when it is scaled", async (t) => {
-  await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
-    t.is(containers(cluster).length, 6);
-    // Spread over all six machines.
-    t.true(cluster.machines.every((machine) => countOn(machine) === 1));
+test.serial(
+  "cluster: containers follow the creation, scaling and removal of a service",
+  async (t) => {
+    await forSeeds(t, SEEDS, async (seed) => {
+      const cluster = await running(seed);
+      t.is(containers(cluster).length, 6);
+      // Spread over all six machines.
+      t.true(cluster.machines.every((machine) => countOn(machine) === 1));
 
-    await cluster.sim.finish(cluster.operator.scale("web", 10));
-    await cluster.converge(10_000);
-    t.is(containers(cluster).length, 10);
+      await cluster.sim.finish(cluster.operator.scale("web", 10));
+      await cluster.converge(10_000);
+      t.is(containers(cluster).length, 10);
 
-    await cluster.sim.finish(cluster.operator.remove("web"));
-    await cluster.converge(10_000);
-    t.is(containers(cluster).length, 0);
-  });
-});
+      await cluster.sim.finish(cluster.operator.remove("web"));
+      await cluster.converge(10_000);
+      t.is(containers(cluster).length, 0);
+    });
+  },
+);
 
-test.serial("cluster: when its leader is killed, the next takes the next write soon", async (t) => {
+test.serial("cluster: a write succeeds within 1.5 s after the leader is killed", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     const before = containers(cluster);
@@ -68,7 +70,7 @@ test.serial("cluster: when its leader is killed, the next takes the next write s
     t.true(tookMs < 1_500, `${tookMs} ms`);
     leader.start();
     await cluster.converge(30_000);
-    // The daemon was away for a moment only: its containers never stopped.
+    // The outage was short, so no container was replaced.
     t.deepEqual(
       before.filter((one) => !containers(cluster).includes(one)),
       [],
@@ -76,7 +78,7 @@ test.serial("cluster: when its leader is killed, the next takes the next write s
   });
 });
 
-test.serial("cluster: the replicas of a machine without power run elsewhere", async (t) => {
+test.serial("cluster: replicas are rescheduled when their machine loses power", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     const lost = cluster.machine("w2");
@@ -93,30 +95,33 @@ test.serial("cluster: the replicas of a machine without power run elsewhere", as
   });
 });
 
-test.serial("cluster: a partition stops only the side without a majority, and heals", async (t) => {
-  await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
-    const old = leaderOf(cluster);
-    const others = cluster.machines.filter((machine) => machine !== old);
+test.serial(
+  "cluster: the majority side of a partition keeps working, and the cluster converges after healing",
+  async (t) => {
+    await forSeeds(t, SEEDS, async (seed) => {
+      const cluster = await running(seed);
+      const old = leaderOf(cluster);
+      const others = cluster.machines.filter((machine) => machine !== old);
 
-    cluster.network.links.partition(
-      [old.name],
-      others.map(({ name }) => name),
-    );
-    await newLeader(cluster, old);
-    await cluster.sim.finish(cluster.operator.scale("web", 9), 10_000);
-    const running9 = (): boolean => others.reduce((sum, each) => sum + countOn(each), 0) === 9;
-    await cluster.sim.runUntil(running9, 20_000, "nine containers with the majority");
-    // Cut off, it keeps what it runs: nobody can tell it otherwise.
-    t.is(countOn(old), 1);
+      cluster.network.links.partition(
+        [old.name],
+        others.map(({ name }) => name),
+      );
+      await newLeader(cluster, old);
+      await cluster.sim.finish(cluster.operator.scale("web", 9), 10_000);
+      const running9 = (): boolean => others.reduce((sum, each) => sum + countOn(each), 0) === 9;
+      await cluster.sim.runUntil(running9, 20_000, "nine containers with the majority");
+      // The isolated node receives no new assignments, so it keeps its container.
+      t.is(countOn(old), 1);
 
-    cluster.heal();
-    await cluster.converge(30_000);
-    t.is(containers(cluster).length, 9);
-  });
-});
+      cluster.heal();
+      await cluster.converge(30_000);
+      t.is(containers(cluster).length, 9);
+    });
+  },
+);
 
-test.serial("cluster: a machine that was frozen stops what is no longer its own", async (t) => {
+test.serial("cluster: a paused machine stops its rescheduled tasks when it resumes", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     const frozen = cluster.machine("w1");
@@ -133,7 +138,7 @@ test.serial("cluster: a machine that was frozen stops what is no longer its own"
   });
 });
 
-test.serial("cluster: when all daemons die, what ran runs on, and is known again", async (t) => {
+test.serial("cluster: containers and node ids survive a restart of all daemons", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     const before = containers(cluster);
@@ -152,11 +157,11 @@ test.serial("cluster: when all daemons die, what ran runs on, and is known again
   });
 });
 
-test.serial("cluster: when the power fails everywhere, what was declared comes back", async (t) => {
+test.serial("cluster: services recover from a power loss on all machines", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
     const cluster = await running(seed);
     const ids = cluster.machines.map((machine) => cluster.nodeIdOf(machine));
-    // In the middle of things.
+    // Lose power while a write is in flight.
     const writing = cluster.operator.create("late", 3);
     writing.catch(() => undefined);
     await cluster.sim.advance(cluster.sim.prng.unit() * 10);
@@ -175,7 +180,7 @@ test.serial("cluster: when the power fails everywhere, what was declared comes b
 });
 
 test.serial(
-  "cluster: a task that fails is replaced, and one without an image says why",
+  "cluster: a failed task is replaced, and a missing image is reported in the task status",
   async (t) => {
     await forSeeds(t, 1, async (seed) => {
       const cluster = await running(seed, 3);
@@ -199,34 +204,37 @@ test.serial(
   },
 );
 
-test.serial("cluster: a leader whose clock was ahead holds up no replacement", async (t) => {
-  await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
-    const ahead = leaderOf(cluster);
-    ahead.process?.clock.stepWall(300_000);
-    const worker = cluster.machine("w1");
-    const [victim] = worker.engine.running;
-    worker.engine.endContainer(victim!.task.id, 1);
-    // Long enough for a successor to be made, and less than the delay of its start.
-    await cluster.sim.advance(2_000);
+test.serial(
+  "cluster: a former leader's fast clock does not delay a replacement task",
+  async (t) => {
+    await forSeeds(t, SEEDS, async (seed) => {
+      const cluster = await running(seed);
+      const ahead = leaderOf(cluster);
+      ahead.process?.clock.stepWall(300_000);
+      const worker = cluster.machine("w1");
+      const [victim] = worker.engine.running;
+      worker.engine.endContainer(victim!.task.id, 1);
+      // Long enough to create the replacement, but shorter than its restart delay.
+      await cluster.sim.advance(2_000);
 
-    ahead.kill();
-    await newLeader(cluster, ahead);
-    await cluster.sim.runUntil(() => containers(cluster).length >= 6, 30_000, "a replacement");
-    ahead.start();
-    await cluster.converge(30_000);
+      ahead.kill();
+      await newLeader(cluster, ahead);
+      await cluster.sim.runUntil(() => containers(cluster).length >= 6, 30_000, "a replacement");
+      ahead.start();
+      await cluster.converge(30_000);
 
-    t.is(containers(cluster).length, 6);
-  });
-});
+      t.is(containers(cluster).length, 6);
+    });
+  },
+);
 
 test.serial(
-  "cluster: a node whose first manager is lost finds the others after a loss of power",
+  "cluster: a node finds another manager after a power loss if its first manager is down",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
       const cluster = await SimCluster.boot(seed);
       await cluster.sim.advance(1_000);
-      // Where everybody joined.
+      // All nodes joined through m1.
       cluster.machine("m1").losePower();
       const worker = cluster.machine("w3");
       worker.losePower();
@@ -241,33 +249,36 @@ test.serial(
   },
 );
 
-test.serial("cluster: whoever founded it is admitted when it is promoted again", async (t) => {
-  await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
-    const [founder] = cluster.machines;
-    if (founder === undefined) throw new Error("No machines");
-    const nodeId = cluster.nodeIdOf(founder);
-    const isManager = (): boolean => cluster.memberOf(founder)?.manager !== undefined;
-    const voters = (): number =>
-      cluster
-        .memberOf(founder)
-        ?.manager?.status()
-        .members.filter(({ learner }) => !learner).length ?? 0;
-    t.true(isManager());
+test.serial(
+  "cluster: the first manager rejoins the raft group after a demotion and a promotion",
+  async (t) => {
+    await forSeeds(t, SEEDS, async (seed) => {
+      const cluster = await running(seed);
+      const [founder] = cluster.machines;
+      if (founder === undefined) throw new Error("No machines");
+      const nodeId = cluster.nodeIdOf(founder);
+      const isManager = (): boolean => cluster.memberOf(founder)?.manager !== undefined;
+      const voters = (): number =>
+        cluster
+          .memberOf(founder)
+          ?.manager?.status()
+          .members.filter(({ learner }) => !learner).length ?? 0;
+      t.true(isManager());
 
-    await cluster.sim.finish(cluster.operator.changeRole(nodeId));
-    await cluster.sim.runUntil(() => !isManager(), 20_000, "a worker");
-    await cluster.sim.advance(2_000);
-    await cluster.sim.finish(cluster.operator.changeRole(nodeId));
-    // Its process is the one that founded the cluster: what it began with then must be forgotten.
-    await cluster.sim.runUntil(() => voters() === 3, 20_000, "one of three managers");
-    await cluster.converge(30_000);
-    t.is(containers(cluster).length, 6);
-  });
-});
+      await cluster.sim.finish(cluster.operator.changeRole(nodeId));
+      await cluster.sim.runUntil(() => !isManager(), 20_000, "a worker");
+      await cluster.sim.advance(2_000);
+      await cluster.sim.finish(cluster.operator.changeRole(nodeId));
+      // This process created the cluster. It must now join instead of bootstrapping again.
+      await cluster.sim.runUntil(() => voters() === 3, 20_000, "one of three managers");
+      await cluster.converge(30_000);
+      t.is(containers(cluster).length, 6);
+    });
+  },
+);
 
 test.serial(
-  "cluster: a manager that was removed while it was down and promoted again becomes one",
+  "cluster: a manager that is demoted and promoted while down becomes a voter",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
       const cluster = await running(seed);
@@ -278,7 +289,7 @@ test.serial(
       await cluster.changeRole(machine);
       const begun = (): boolean => cluster.memberOf(machine)?.state.raftId !== undefined;
       await cluster.sim.runUntil(begun, 20_000, "a member");
-      // Before it has a vote: it will not campaign, and those who removed it will not call.
+      // Still a learner: it will not campaign, and the group will not contact it after its removal.
       t.true(members().every(({ learner }) => learner));
 
       machine.losePower();
@@ -297,7 +308,7 @@ test.serial(
 );
 
 test.serial(
-  "cluster: a promotion that is taken back at once costs nobody the majority",
+  "cluster: a promotion followed immediately by a demotion keeps the quorum",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
       const cluster = await SimCluster.boot(seed, { managers: 1, workers: 1 });

@@ -24,9 +24,9 @@ const REPLACED_MS = 30_000;
 const CONVERGE_MS = 90_000;
 
 /**
- * New clusters are forced on one or two managers that are cut off, while the others may go on with a majority. Both
- * sides may replace managers then. All machines are reconnected, pair after pair in any order: one cluster remains,
- * with its own writes.
+ * Forces a new cluster on one or two isolated managers, while the others may keep their quorum.
+ * Both sides may then replace managers. After all links are restored in random order, exactly one
+ * cluster must remain, with only its own writes.
  */
 export async function forcedClusters(run: SimRun): Promise<void> {
   const cluster = await SimCluster.boot(run.seed, { managers: 3, workers: 2 });
@@ -41,7 +41,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   const { links } = network;
   const pairs = pairsOf(cluster.machines);
   const workers = cluster.machines.filter((machine) => !managers.includes(machine));
-  // Two that force a cluster are cut off from each other as well.
+  // If two managers force a cluster, they are also isolated from each other.
   const own = forcing.length === 1 ? workers.filter(() => prng.chance(0.5)) : [];
   for (const [one, other] of pairs) {
     const isForced = [one, other].some((machine) => forcing.includes(machine));
@@ -114,7 +114,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   run.fingerprint = sim.trace.fingerprint;
 }
 
-/** The managers with a majority may remove the one that is away, or its node: then they never call it. */
+/** The majority may demote or remove the isolated manager, and then never contacts it again. */
 async function giveUp(cluster: SimCluster, away: SimMachine, prng: Prng): Promise<void> {
   const how = prng.pick(["not", "demote", "remove"] as const);
   if (how === "not") return;
@@ -124,8 +124,8 @@ async function giveUp(cluster: SimCluster, away: SimMachine, prng: Prng): Promis
 }
 
 /**
- * The managers of one side may change while it is cut off: its workers are promoted, then one of the managers that it
- * had is demoted or lost, or all are demoted. Returns the machines that are lost.
+ * Randomly changes the managers on one side of the partition: promotes its workers, then demotes or
+ * kills one former manager, or demotes all of them. Returns the killed machines.
  */
 async function replaceManagers(
   cluster: SimCluster,
@@ -141,7 +141,7 @@ async function replaceManagers(
   run.kinds = [...run.kinds, ...kinds];
   for (const machine of promoted) await changeRole(cluster, side, machine, NodeRole.MANAGER);
   const gone = prng.pick(before);
-  // Two voters do not bear a loss.
+  // Two voters tolerate no failure.
   if (how === "lose" && side.length > 2) {
     gone.kill();
     return [gone];
@@ -151,7 +151,7 @@ async function replaceManagers(
     try {
       await changeRole(cluster, side, machine, NodeRole.WORKER);
     } catch (error) {
-      // The managers that are cut off may still be members: then the last ones must stay.
+      // Unreachable managers may still count as members, so the last demotions can be refused.
       if (messageOf(error).includes("loss of quorum")) break;
       throw error;
     }
@@ -161,7 +161,7 @@ async function replaceManagers(
   return [];
 }
 
-/** Promotes or demotes a node as one side sees it, and waits until its vote is as it should be. */
+/** Promotes or demotes a node through the leader of `side`, and waits for the membership change. */
 async function changeRole(
   cluster: SimCluster,
   side: readonly SimMachine[],
@@ -211,7 +211,7 @@ async function leaderAmong(cluster: SimCluster, side: readonly SimMachine[]): Pr
 const epochIn = (cluster: SimCluster, machine: SimMachine): number =>
   epochOf(cluster.managerOf(machine)?.status().term ?? 0);
 
-/** A write that only this machine's cluster has. */
+/** Creates a config that exists only in this machine's cluster. */
 async function write(cluster: SimCluster, machine: SimMachine): Promise<void> {
   const annotations = makeAnnotations({ name: `written-on-${machine.name}` });
   const spec = makeConfigSpec({ annotations, data: new Uint8Array([1]) });

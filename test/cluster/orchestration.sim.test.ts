@@ -28,7 +28,8 @@ import { ALL_FAULTS, drawClimate, runFaults } from "../sim/faults.ts";
 import { SimRun } from "../simulation/run.ts";
 import { forSeeds } from "../support/seeds.ts";
 
-// Each begins while all is well, goes on under faults, and must be done soon after they end.
+// Each operation starts in a healthy cluster, continues under faults, and must complete soon after
+// they end.
 
 const SEEDS = 3;
 const FAULTY_MS = 6000;
@@ -55,7 +56,7 @@ function taskSpec(image: string, command: readonly string[] = []): TaskSpec {
   return makeTaskSpec({ container: makeContainerSpec({ image, command }) });
 }
 
-/** What the leader's store says; undefined while nobody leads. */
+/** Reads the leader's store. Returns undefined without a leader. */
 function read<T>(cluster: SimCluster, look: (tx: ReadTx) => T): T | undefined {
   const { leader } = cluster;
   return leader && cluster.managerOf(leader)?.store.view(look);
@@ -74,37 +75,39 @@ async function until(cluster: SimCluster, is: () => boolean, what: string): Prom
   await cluster.sim.runUntil(is, HEALED_MS, what);
 }
 
-test.serial("orchestration: an update under faults is completed, and all run the new spec", (t) =>
-  forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await SimCluster.boot(seed);
-    const update = makeUpdateConfig({
-      parallelism: 2,
-      order: seed % 2 === 0 ? UpdateConfig_UpdateOrder.START_FIRST : 0,
-      maxFailureRatio: 1, // Faults end tasks too; they are no reason to pause here.
-    });
-    const replicated = makeReplicatedService({ replicas: 6 });
-    const service = await create(cluster, { replicated, update });
-    await cluster.converge(20_000);
+test.serial(
+  "orchestration: an update under faults completes with every task on the new spec",
+  (t) =>
+    forSeeds(t, SEEDS, async (seed) => {
+      const cluster = await SimCluster.boot(seed);
+      const update = makeUpdateConfig({
+        parallelism: 2,
+        order: seed % 2 === 0 ? UpdateConfig_UpdateOrder.START_FIRST : 0,
+        maxFailureRatio: 1, // Tasks killed by faults must not pause the update.
+      });
+      const replicated = makeReplicatedService({ replicas: 6 });
+      const service = await create(cluster, { replicated, update });
+      await cluster.converge(20_000);
 
-    const spec = { ...service.spec!, task: taskSpec("app:2") };
-    const { id: serviceId } = service;
-    const serviceVersion = read(cluster, (tx) => tx.services.get(serviceId)?.meta?.version);
-    const request = makeUpdateServiceRequest({ serviceId, serviceVersion, spec });
-    await ask(cluster, ControlService.UpdateService, request);
-    await weather(cluster, seed);
+      const spec = { ...service.spec!, task: taskSpec("app:2") };
+      const { id: serviceId } = service;
+      const serviceVersion = read(cluster, (tx) => tx.services.get(serviceId)?.meta?.version);
+      const request = makeUpdateServiceRequest({ serviceId, serviceVersion, spec });
+      await ask(cluster, ControlService.UpdateService, request);
+      await weather(cluster, seed);
 
-    const state = (): number | undefined =>
-      read(cluster, (tx) => tx.services.get(serviceId)?.updateStatus?.state);
-    await until(
-      cluster,
-      () => state() === UpdateStatus_UpdateState.COMPLETED,
-      "the update to complete",
-    );
-    await cluster.converge(HEALED_MS);
-    const running = cluster.machines.flatMap((machine) => machine.engine.running);
-    t.is(running.length, 6);
-    t.true(running.every(({ task }) => task.spec?.container?.image === "app:2"));
-  }),
+      const state = (): number | undefined =>
+        read(cluster, (tx) => tx.services.get(serviceId)?.updateStatus?.state);
+      await until(
+        cluster,
+        () => state() === UpdateStatus_UpdateState.COMPLETED,
+        "the update to complete",
+      );
+      await cluster.converge(HEALED_MS);
+      const running = cluster.machines.flatMap((machine) => machine.engine.running);
+      t.is(running.length, 6);
+      t.true(running.every(({ task }) => task.spec?.container?.image === "app:2"));
+    }),
 );
 
 test.serial("orchestration: a job under faults completes every slot once", (t) =>
@@ -169,31 +172,33 @@ test.serial("orchestration: a drain under faults empties the node, and keeps the
   }),
 );
 
-test.serial("orchestration: without faults a start-first drain never runs too few", (t) =>
-  forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await SimCluster.boot(seed);
-    const update = makeUpdateConfig({
-      parallelism: 1,
-      order: UpdateConfig_UpdateOrder.START_FIRST,
-    });
-    await create(cluster, { replicated: makeReplicatedService({ replicas: 12 }), update });
-    await cluster.converge(20_000);
-    const machine = cluster.machine("w1");
-    const nodeId = cluster.nodeIdOf(machine);
-    const node = read(cluster, (tx) => tx.nodes.get(nodeId))!;
-    const spec = { ...node.spec!, availability: NodeSpec_Availability.DRAIN };
-    const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node.meta?.version, spec });
-    await ask(cluster, ControlService.UpdateNode, request);
-    let fewest = Infinity;
-    await until(
-      cluster,
-      () => {
-        const count = cluster.machines.flatMap(({ engine }) => engine.running).length;
-        fewest = Math.min(fewest, count);
-        return machine.engine.running.length === 0;
-      },
-      "the node to be empty",
-    );
-    t.is(fewest, 12);
-  }),
+test.serial(
+  "orchestration: a start-first drain without faults never drops below the replica count",
+  (t) =>
+    forSeeds(t, SEEDS, async (seed) => {
+      const cluster = await SimCluster.boot(seed);
+      const update = makeUpdateConfig({
+        parallelism: 1,
+        order: UpdateConfig_UpdateOrder.START_FIRST,
+      });
+      await create(cluster, { replicated: makeReplicatedService({ replicas: 12 }), update });
+      await cluster.converge(20_000);
+      const machine = cluster.machine("w1");
+      const nodeId = cluster.nodeIdOf(machine);
+      const node = read(cluster, (tx) => tx.nodes.get(nodeId))!;
+      const spec = { ...node.spec!, availability: NodeSpec_Availability.DRAIN };
+      const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node.meta?.version, spec });
+      await ask(cluster, ControlService.UpdateNode, request);
+      let fewest = Infinity;
+      await until(
+        cluster,
+        () => {
+          const count = cluster.machines.flatMap(({ engine }) => engine.running).length;
+          fewest = Math.min(fewest, count);
+          return machine.engine.running.length === 0;
+        },
+        "the node to be empty",
+      );
+      t.is(fewest, 12);
+    }),
 );

@@ -5,7 +5,7 @@ import { SimCluster } from "../sim/cluster.ts";
 import type { SimMachine } from "../sim/machine.ts";
 import { forSeeds } from "../support/seeds.ts";
 
-/** What takes the quorum away; returns the function that brings it back. */
+/** Breaks the quorum and returns a function that restores it. */
 type Fault = (cluster: SimCluster, managers: readonly SimMachine[]) => () => void;
 
 const FAULTS: Readonly<Record<string, Fault>> = {
@@ -44,7 +44,7 @@ function restartLater(machines: readonly SimMachine[]): () => void {
   };
 }
 
-/** Nodes marked down, each with the time of that. */
+/** Records when each node is marked down. */
 function followDownNodes(cluster: SimCluster): ReadonlyMap<string, number> {
   const downAtMs = new Map<string, number>();
   cluster.history.witness(({ changes }) => {
@@ -61,7 +61,7 @@ function containersOf(machine: SimMachine): readonly string[] {
   return machine.engine.running.map(({ id }) => id).toSorted();
 }
 
-/** Time for elections and writes, on top of what agents may need. */
+/** Allowance for elections and writes, on top of the agents' reconnect time. */
 const SLACK_MS = 2_000;
 
 async function loseQuorum(seed: number): Promise<string> {
@@ -104,7 +104,7 @@ async function loseQuorum(seed: number): Promise<string> {
 }
 
 test.serial(
-  "outages: after a long loss of quorum only dead nodes are marked down, and those in time",
+  "outages: after a long quorum loss only dead nodes are marked down, within the reconnect limit",
   async (t) => {
     t.timeout(300_000);
     await forSeeds(t, 12, async (seed) => {

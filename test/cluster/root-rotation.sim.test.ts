@@ -24,7 +24,7 @@ function countCertificates(cluster: SimCluster): ReadonlyMap<string, number> {
   return counts;
 }
 
-/** Fails the run when a node refuses another one's certificate. */
+/** Fails the run when a node rejects a peer's certificate. */
 function forbidRefusals(cluster: SimCluster): void {
   cluster.sim.logBook.onLine(({ source, message, fields }) => {
     const told = `${message} ${String(fields.reason)} ${String(fields.error)}`;
@@ -37,7 +37,7 @@ async function rotate(cluster: SimCluster): Promise<void> {
   await sim.finish(rotateRoot(operator, sim.fork("rotation")));
 }
 
-/** Has the other managers renew their certificates, as they do when half of the time is over. */
+/** Makes the other managers renew their certificates, as they do halfway to expiry. */
 async function renewManagers(cluster: SimCluster, away: SimMachine): Promise<void> {
   const isPresent = (each: SimMachine): boolean => each.name.startsWith("m") && each !== away;
   const managers = cluster.machines.filter(isPresent);
@@ -58,7 +58,7 @@ async function renewManagers(cluster: SimCluster, away: SimMachine): Promise<voi
 }
 
 test.serial(
-  "root rotation: slow nodes are certified once, and no node refuses another",
+  "root rotation: slow nodes get one new certificate each, and no certificate is rejected",
   async (t) => {
     await forSeeds(t, 5, async (seed) => {
       const cluster = await SimCluster.boot(seed, { engine: { answerMs: 12_000 } });
@@ -76,7 +76,9 @@ test.serial(
   },
 );
 
-/** Rotates the root; `away` has its new certificate, and is cut off before the rotation ends. */
+/**
+ * Rotates the root. Isolates `away` after it has its new certificate but before the rotation ends.
+ */
 async function rotateWithout(cluster: SimCluster, away: SimMachine): Promise<void> {
   const slow = cluster.machine("w2");
   slow.pause();

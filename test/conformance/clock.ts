@@ -2,11 +2,11 @@ import { getEventListeners } from "node:events";
 import type { ExecutionContext } from "ava";
 import type { Clock } from "../../src/system/clock.ts";
 
-/** A clock, and what lets time pass for it until `work` is done. */
+/** A clock, and a function that advances it until `work` completes. */
 export interface ClockUnderTest {
   readonly clock: Clock;
   readonly run: <T>(work: () => Promise<T>) => Promise<T>;
-  /** By how much an interval may seem shorter than it was asked for. */
+  /** How early a timer may fire. */
   readonly toleranceMs: number;
 }
 
@@ -15,7 +15,7 @@ export type RegisterTest = (title: string, body: (t: ExecutionContext) => Promis
 const never = new AbortController().signal;
 const YEAR_MS = 365 * 24 * 3_600_000;
 
-/** What every clock must do, real or virtual. */
+/** Registers the tests that every `Clock` must pass. */
 export function clockConformance(
   name: string,
   register: RegisterTest,
@@ -97,7 +97,7 @@ export function clockConformance(
   });
 }
 
-/** A stalled machine may wake a later timer first, so nothing is judged by one sleep alone. */
+/** Polls, because a stalled machine may fire timers out of order. */
 async function until(clock: Clock, condition: () => boolean): Promise<void> {
   for (let turn = 0; turn < 500 && !condition(); turn++) await clock.sleep(10, never);
 }

@@ -14,19 +14,18 @@ import { compareTimes } from "../../src/model/log-position.ts";
 import { durationOf } from "../../src/model/time.ts";
 import { isTemporary, type Engine, type LogLine } from "../../src/worker/engine/engine.ts";
 
-/** What the suite lets tasks do, in the language of the engine under test. */
+/** Test programs, expressed as specs for the engine under test. */
 export interface Programs {
-  /** Runs until it is stopped, and then ends with code 0. */
+  /** Runs until stopped, then exits with 0. */
   readonly endless: Partial<ContainerSpec>;
-  /** Runs, and takes no notice of its stop signal. */
+  /** Ignores its stop signal. */
   readonly stubborn: Partial<ContainerSpec>;
-  /** Runs for that long, then ends with that code. */
+  /** Exits with `exitCode` after `ms`. */
   readonly lasting: (ms: number, exitCode: number) => Partial<ContainerSpec>;
-  /** Ends with the code that its environment says in EXIT_CODE. */
+  /** Exits with the value of the environment variable EXIT_CODE. */
   readonly obedient: Partial<ContainerSpec>;
-  /** Prints "one" on its output and "two" on its error stream, and runs until it is stopped. */
+  /** Prints "one" to stdout and "two" to stderr, then runs until stopped. */
   readonly talking: Partial<ContainerSpec>;
-  /** Cannot be started. */
   readonly impossible: Partial<ContainerSpec>;
 }
 
@@ -45,14 +44,14 @@ export const SHELL_PROGRAMS: Programs = {
 };
 
 export interface EngineUnderTest {
-  /** An engine object as a daemon has it. Every call is another life of the same daemon. */
+  /** Opens an engine client. Each call simulates a restart of the same daemon. */
   readonly open: () => Promise<Engine>;
   readonly programs: Programs;
-  /** What every task's spec has besides its program, such as an image. */
+  /** Fields added to every task's spec, such as the image. */
   readonly spec?: Partial<ContainerSpec>;
-  /** Lets time pass, where that is not real time. */
+  /** Overrides real time in simulations. */
   readonly sleep?: (ms: number) => Promise<void>;
-  /** Takes away what the engines of one test needed. */
+  /** Cleans up after one test. */
   readonly release?: () => Promise<void>;
 }
 
@@ -66,7 +65,7 @@ const NEVER = new AbortController().signal;
 
 let tasks = 0;
 
-/** A task as the agent gets it, with an id that no other test has. */
+/** Builds an assigned task with a unique id. */
 export function engineTask(spec: Partial<ContainerSpec>, fields: Partial<Task> = {}): Task {
   const id = `${process.pid.toString(36)}${(tasks++).toString(36)}`.padStart(25, "t");
   return makeTask({
@@ -83,7 +82,7 @@ export function engineTask(spec: Partial<ContainerSpec>, fields: Partial<Task> =
   });
 }
 
-/** What every engine must do, whatever it is made of. */
+/** Registers the tests that every `Engine` must pass. */
 export function engineConformance(
   name: string,
   register: RegisterTest,
@@ -164,7 +163,7 @@ export function engineConformance(
     const engine = await world.open();
     const task = world.task({ ...world.programs.obedient, env: ["EXIT_CODE=7"] });
 
-    await world.run(engine, task); // It may be over before anybody sees it run.
+    await world.run(engine, task); // The task may exit before it is ever observed running.
 
     t.is((await engine.wait(task, NEVER)).exitCode, 7);
   });
@@ -298,7 +297,7 @@ export function engineConformance(
     const task = world.task(world.programs.talking);
     const { signal, abort } = patience();
     const follow = makeLogSubscriptionOptions({ follow: true });
-    const following = linesOf(engine.logs(task, follow, signal)); // Before there is anything.
+    const following = linesOf(engine.logs(task, follow, signal)); // No container exists yet.
     await world.run(engine, task);
     await world.sleep(1500);
     const all = await linesOf(engine.logs(task, makeLogSubscriptionOptions(), signal));
@@ -311,7 +310,7 @@ export function engineConformance(
     const errors = makeLogSubscriptionOptions({ streams: [LogStream.LOG_STREAM_STDERR] });
     t.deepEqual(await linesOf(engine.logs(task, errors, signal)), ["2 two\n"]);
     await engine.shutDown(task, NEVER);
-    t.deepEqual(await following, all); // It ends with the task.
+    t.deepEqual(await following, all); // The stream ends with the task.
     t.deepEqual(await linesOf(engine.logs(task, follow, signal)), all);
     abort();
   });
@@ -329,7 +328,7 @@ export function engineConformance(
     for await (const line of engine.logs(task, options, NEVER)) last.push(line);
 
     t.is(all.length, 2);
-    // A task may print both in one and the same moment.
+    // Both lines may have the same timestamp.
     const isFrom = ({ timestamp }: LogLine): boolean =>
       since !== undefined && compareTimes(timestamp, since) >= 0;
     t.deepEqual(last, all.filter(isFrom));
@@ -392,7 +391,7 @@ async function linesOf(logs: AsyncIterable<LogLine>): Promise<string[]> {
   return lines;
 }
 
-/** One test's engine objects and tasks; leaves nothing behind. */
+/** Tracks the engine clients and tasks of one test for cleanup. */
 class World {
   readonly programs: Programs;
   readonly sleep: (ms: number) => Promise<void>;

@@ -15,13 +15,13 @@ import {
   type Route,
 } from "../../src/system/rpc.ts";
 
-/** A server with the routes, in cluster `CLUSTER`, and channels to it. */
+/** Channels to a server in cluster `CLUSTER` that serves the test routes. */
 export interface RpcUnderTest {
-  /** By a certified worker `w1`. */
+  /** Authenticated as worker `w1`. */
   readonly worker: Channel;
-  /** By somebody without a certificate. */
+  /** Has no client certificate. */
   readonly stranger: Channel;
-  /** By the worker, to where nobody is. */
+  /** Dials an address without a server. */
   readonly nowhere: Channel;
   readonly clock: Clock;
   readonly run: <T>(work: () => Promise<T>) => Promise<T>;
@@ -64,19 +64,19 @@ const LISTEN = method("Listen", "serverStream");
 const JOIN = method("Join", "clientStream");
 
 const LARGE = "x".repeat(100_000);
-/** More than any carrier holds between a fast side and a slow one. */
+/** More messages than any transport buffers. */
 const MANY = 300;
 
-/** What happened at the server. */
+/** Test routes that record their calls. */
 class Scene {
   readonly calls: CallContext[] = [];
-  /** How each of JOIN's streams ended for its reader. */
+  /** Outcome of each JOIN stream, as seen by the handler. */
   readonly ends: string[] = [];
   taken = 0;
   made = 0;
   letTake: () => void = () => undefined;
   readonly #mayTake = new Promise<void>((resolve) => (this.letTake = resolve));
-  /** Known once there is a world for the routes. */
+  /** Set once the transport under test exists. */
   clock: Clock | undefined;
 
   readonly routes: readonly Route[] = [
@@ -133,14 +133,14 @@ interface Part {
   readonly t: ExecutionContext;
   readonly scene: Scene;
   readonly rpc: RpcUnderTest;
-  /** For the calls of the test. */
+  /** Aborts the test's calls. */
   readonly life: AbortController;
   readonly until: (condition: () => boolean, what: string) => Promise<void>;
-  /** Fails with the code, and perhaps the words. */
+  /** Asserts that `work` rejects with `code` and, optionally, `message`. */
   readonly fails: (work: Promise<unknown>, code: ErrorCode, message?: RegExp) => Promise<void>;
 }
 
-/** What calls must do, whatever carries them. */
+/** Registers the tests that every RPC transport must pass. */
 export function rpcConformance(
   name: string,
   register: RegisterTest,

@@ -2,10 +2,10 @@ import type { ExecutionContext } from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Storage, StorageChange, StorageRange } from "../../src/system/storage/storage.ts";
 
-/** One database that can be opened again and again. */
+/** A database that can be reopened. */
 export interface StorageUnderTest {
   readonly open: () => Promise<Storage>;
-  /** Lets the world go on until `work` is done. */
+  /** Advances time until `work` completes. */
   readonly run: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
@@ -27,7 +27,7 @@ export async function read(storage: Storage, range: StorageRange = {}): Promise<
   return entries;
 }
 
-/** What every storage must do, on a real disk or a simulated one. */
+/** Registers the tests that every `Storage` must pass. */
 export function storageConformance(
   name: string,
   register: RegisterTest,
@@ -141,7 +141,7 @@ function ranges(check: Check): void {
   });
 
   check("keys sort by their UTF-8 bytes", async (t, storage) => {
-    // In UTF-16, which JavaScript compares by, the last two change places.
+    // JavaScript compares UTF-16 code units, which would swap the last two keys.
     const keys = ["!", "10", "9", "é", "\uffee", "\u{1f986}"];
     await storage.batch(keys.map((key) => put(key, "")).reverse(), SYNC);
 

@@ -15,7 +15,7 @@ import type { Host } from "./rig/host.ts";
 import { Rig } from "./rig/rig.ts";
 import { until } from "./rig/shell.ts";
 
-// This project's own agent with a real engine, a real disk and a real wire.
+// Tests Skein's agent with a real engine, disk and network.
 
 const rigTest = await rigTests();
 
@@ -59,7 +59,7 @@ async function startAgent(manager: LoneManager, host: Host, directory: string) {
 
 let known: Awaited<ReturnType<LoneManager["admit"]>> | undefined;
 
-rigTest("agent: runs tasks on Docker through its own and its manager's restarts", async (t) => {
+rigTest("agent: Docker tasks survive restarts of the agent and the manager", async (t) => {
   await using rig = await Rig.up({ hosts: 1 });
   const host = rig.host(1);
   const directory = await mkdtemp(join(tmpdir(), "agent-"));
@@ -79,13 +79,13 @@ rigTest("agent: runs tasks on Docker through its own and its manager's restarts"
   const before = await host.docker("ps", "--quiet", "--no-trunc");
   t.is(before.split("\n").length, ids.length);
 
-  // The agent goes and comes back: the same containers.
+  // An agent restart keeps the containers.
   await stop();
   stop = await startAgent(manager, host, join(directory, "tasks"));
   await until("the node is ready", isReady);
   t.is(await host.docker("ps", "--quiet", "--no-trunc"), before);
 
-  // The manager goes; a container ends meanwhile; the manager hears of it when it is back.
+  // A container that exits while the manager is down is reported once the manager is back.
   await manager.cease();
   const [first] = before.split("\n");
   await host.docker("kill", first ?? "");
@@ -98,7 +98,7 @@ rigTest("agent: runs tasks on Docker through its own and its manager's restarts"
   t.is(failed()?.status?.container?.containerId, first);
   t.is(failed()?.status?.err, "task: non-zero exit (137)");
 
-  // Everything goes.
+  // Removing the tasks removes their containers.
   await manager.store.update((tx) => {
     for (const { id } of tx.tasks.all()) tx.remove("task", id);
   });

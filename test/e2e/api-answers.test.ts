@@ -11,13 +11,13 @@ const rigTest = await rigTests();
 const RETRIES = 20;
 const RETRY_MS = 100;
 
-/** Where two servers' answers part, or undefined. */
+/** Describes the first difference between the two servers' responses, if any. */
 async function differenceOf(ask: Ask, ours: Asker, theirs: Asker): Promise<string | undefined> {
   const answers = await Promise.all(
     [ours, theirs].map(async (asker) => asker.neutral(await asker.ask(ask))),
   );
   const [mine, yours] = answers.map((answer, at) =>
-    // Docker's status stands for a 400 here, and for no other.
+    // Docker returns 5xx for some client errors. Skein must return 400 for them.
     JSON.stringify(
       ask.isMistake && at === 1 && answer.status >= 500 ? { ...answer, status: 400 } : answer,
     ),
@@ -30,7 +30,7 @@ async function differenceOf(ask: Ask, ours: Asker, theirs: Asker): Promise<strin
   return `${asked}\n  ours   ${around(mine)}\n  theirs ${around(yours)}`;
 }
 
-rigTest("api: answers as a Docker Engine in swarm mode does, to the byte", async (t) => {
+rigTest("api: responses match those of a Docker Engine in swarm mode byte for byte", async (t) => {
   await using rig = await Rig.up({ hosts: [{}, { engine: "newer" }] });
   const [host, other] = [rig.host(1), rig.host(2)];
   const daemon = new Daemon(host);
@@ -40,7 +40,7 @@ rigTest("api: answers as a Docker Engine in swarm mode does, to the byte", async
   const compare = async (asks: readonly Ask[]): Promise<void> => {
     for (const ask of asks) {
       let difference = await differenceOf(ask, ours, theirs);
-      // What a manager adds to an object of its own accord, it adds a moment later.
+      // Retry reads, because managers fill in some fields asynchronously.
       for (let at = 0; at < RETRIES && difference !== undefined && ask.method === "GET"; at++) {
         await sleep(RETRY_MS);
         difference = await differenceOf(ask, ours, theirs);

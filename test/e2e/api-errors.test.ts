@@ -11,7 +11,7 @@ import { Daemon } from "./skein/daemon.ts";
 const rigTest = await rigTests();
 const TABLE = "docs/api-errors.md";
 
-rigTest("api: bad requests are refused as a Docker Engine in swarm mode does", async (t) => {
+rigTest("api: errors for bad requests match those of a Docker Engine in swarm mode", async (t) => {
   await using rig = await Rig.up({ hosts: [{ engine: "newer" }, { engine: "newer" }] });
   const [host, other] = [rig.host(1), rig.host(2)];
   const daemon = new Daemon(host);
@@ -63,7 +63,7 @@ rigTest("api: bad requests are refused as a Docker Engine in swarm mode does", a
 
 function messageIn(body: string): string {
   try {
-    // The shape of every error.
+    // All API errors have this shape.
     return (JSON.parse(body) as { readonly message?: string }).message ?? "";
   } catch {
     return body.trim();

@@ -9,7 +9,7 @@ import { Daemon } from "./skein/daemon.ts";
 const rigTest = await rigTests();
 
 rigTest(
-  "bad input: every refusal says what is wrong, exits non-zero and changes nothing",
+  "bad input: a rejected command names the problem, exits non-zero and changes nothing",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 1 });
     const first = cluster.daemon(1);
@@ -82,7 +82,7 @@ rigTest(
   },
 );
 
-rigTest("bad input: what no node can hold stays pending and says why", async (t) => {
+rigTest("bad input: an unschedulable task stays pending with a reason", async (t) => {
   await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
   const first = cluster.daemon(1);
   const reason = async (service: string): Promise<string> =>
@@ -125,7 +125,7 @@ rigTest("bad input: what no node can hold stays pending and says why", async (t)
 });
 
 rigTest(
-  "bad input: an image that does not exist is rejected in the engine's words and tried again later",
+  "bad input: a task with a missing image is rejected with the engine's error and retried",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
     const first = cluster.daemon(1);
@@ -148,7 +148,7 @@ rigTest(
 );
 
 rigTest(
-  "bad input: a port in use, a locked and a half-written state directory are refused",
+  "bad input: a port in use and a locked, incomplete or unwritable state directory are rejected",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 1 });
     const first = cluster.daemon(1);
@@ -204,7 +204,7 @@ rigTest(
     t.not(started.code, 0);
     t.regex(started.stderr, /half-written/);
 
-    // One that cannot be written.
+    // An unwritable state directory.
     const file = join(second.host.directory, "file");
     writeFileSync(file, "");
     const unwritable = await attempt(

@@ -148,7 +148,7 @@ for (const [index, version] of ["docker 20.10", "docker 26.1"].entries()) {
     await withEngine(host, async (engine) => {
       const task = everything();
       await engine.prepare(task, NEVER);
-      await engine.start(task, NEVER); // Healthy as well.
+      await engine.start(task, NEVER); // Also waits for the health check.
       const [container] = JSON.parse(await host.docker("inspect", taskName(task))) as [object];
       await host.docker("rm", "--force", "--volumes", taskName(task));
       await host.docker("volume", "rm", "--force", "fields-data");
@@ -192,7 +192,7 @@ for (const [index, version] of ["docker 20.10", "docker 26.1"].entries()) {
           RestartPolicy: { Name: "no" },
         },
       });
-      // What comes in an order, or with additions, of the engine's own.
+      // The engine reorders or extends these fields.
       const { Config, HostConfig, Mounts } = container as unknown as Inspected;
       t.true(Config.Env.includes("A=1") && Config.Env.includes("B=two words"));
       t.is(Config.Labels["tier"], "front");
@@ -231,7 +231,7 @@ interface Inspected {
   }[];
 }
 
-rigTest("container fields: what they do is seen from inside", async (t) => {
+rigTest("container fields: the settings take effect inside the container", async (t) => {
   const host = (await hosts()).host(1);
   await withEngine(host, async (engine) => {
     const task = everything();
@@ -245,7 +245,7 @@ rigTest("container fields: what they do is seen from inside", async (t) => {
       "1000\n2000\n2000,3000\n/tmp\nbox",
     );
     t.is(await inside('echo "$A $B"; cat /proc/1/oom_score_adj'), "1 two words\n500");
-    // Read from the first process: on some hosts `docker exec` has limits of its own.
+    // Read the limits of PID 1: on some hosts `docker exec` has different ones.
     t.regex(await inside("cat /proc/1/limits"), /^Max open files +128 +256 /m);
     t.regex(await inside("cat /etc/hosts"), /^10\.1\.2\.3\s+db(\s|$)/m);
     t.regex(
@@ -262,32 +262,35 @@ rigTest("container fields: what they do is seen from inside", async (t) => {
   });
 });
 
-rigTest("container fields: a registry that wants credentials gets the service's own", async (t) => {
-  const host = (await hosts()).host(1);
-  const registry = await startRegistry(host, { locked: true });
-  const { user, password } = ACCOUNT;
-  const image = `${registry}/team/private:1`;
-  await host.docker("login", "--username", user, "--password", password, registry);
-  await host.docker("tag", IMAGE, image);
-  await host.docker("push", image);
-  await host.docker("rmi", image);
-  await withEngine(host, async (engine) => {
-    const auth = { username: user, password, serveraddress: registry };
-    // As docker has it: for URLs, and padded.
-    const base64 = Buffer.from(JSON.stringify(auth)).toString("base64");
-    const registryAuth = base64.replaceAll("+", "-").replaceAll("/", "_");
-    const stranger = engineTask({ image, args: ["sleep", "1000"] });
-    await t.throwsAsync(engine.prepare(stranger, NEVER), {
-      message:
-        /^No such image: .*team\/private:1 \(it could not be pulled: .*(credentials|authorized|denied)/,
-    });
-    const guest = engineTask({
-      ...{ image, args: ["sleep", "1000"], stopGracePeriod: durationOf(0) },
-      pullOptions: { registryAuth },
-    });
-    await engine.prepare(guest, NEVER);
-    await engine.start(guest, NEVER);
+rigTest(
+  "container fields: a private image is pulled with the service's registry credentials",
+  async (t) => {
+    const host = (await hosts()).host(1);
+    const registry = await startRegistry(host, { locked: true });
+    const { user, password } = ACCOUNT;
+    const image = `${registry}/team/private:1`;
+    await host.docker("login", "--username", user, "--password", password, registry);
+    await host.docker("tag", IMAGE, image);
+    await host.docker("push", image);
+    await host.docker("rmi", image);
+    await withEngine(host, async (engine) => {
+      const auth = { username: user, password, serveraddress: registry };
+      // Docker uses URL-safe base64 with padding.
+      const base64 = Buffer.from(JSON.stringify(auth)).toString("base64");
+      const registryAuth = base64.replaceAll("+", "-").replaceAll("/", "_");
+      const stranger = engineTask({ image, args: ["sleep", "1000"] });
+      await t.throwsAsync(engine.prepare(stranger, NEVER), {
+        message:
+          /^No such image: .*team\/private:1 \(it could not be pulled: .*(credentials|authorized|denied)/,
+      });
+      const guest = engineTask({
+        ...{ image, args: ["sleep", "1000"], stopGracePeriod: durationOf(0) },
+        pullOptions: { registryAuth },
+      });
+      await engine.prepare(guest, NEVER);
+      await engine.start(guest, NEVER);
 
-    t.deepEqual(await engine.list(NEVER), [{ taskId: guest.id, running: true }]);
-  });
-});
+      t.deepEqual(await engine.list(NEVER), [{ taskId: guest.id, running: true }]);
+    });
+  },
+);

@@ -7,7 +7,7 @@ import { run, until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 
-// Faults from outside that must not end the daemon.
+// External faults that must not crash the daemon.
 
 const rigTest = await rigTests();
 
@@ -19,7 +19,7 @@ socket.on("message", finish("answered"));
 socket.send(Buffer.from(process.argv[2], "hex"), 53, process.argv[1]);
 setTimeout(finish("silent"), 500);`;
 
-rigTest("nameserver: a query from source port 0 does not end the daemon", async (t) => {
+rigTest("nameserver: a query from source port 0 does not crash the daemon", async (t) => {
   await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
   const daemon = cluster.daemon(1);
   await daemon.must("network", "create", "backend");
@@ -35,7 +35,7 @@ rigTest("nameserver: a query from source port 0 does not end the daemon", async 
     run([...inside, process.execPath, "-e", ASK, nameserver, query]);
 
   await until("queries are answered", async () => (await ask()) === "answered");
-  // The kernel assigns no port 0, so a rule of the container's own writes it into the packet.
+  // The kernel never assigns port 0, so an nft rule in the container rewrites the source port.
   const table =
     "add table inet zero; add chain inet zero out { type filter hook output priority 300; }";
   await run([...inside, "nft", `${table}; add rule inet zero out udp dport 53 udp sport set 0`]);
@@ -53,7 +53,7 @@ async function limitWithSpare(pid: number, spare: number): Promise<number> {
   return limit;
 }
 
-rigTest("daemon: running out of file descriptors does not end it", async (t) => {
+rigTest("daemon: survives running out of file descriptors", async (t) => {
   await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
   const daemon = cluster.daemon(1);
   const { pid, host } = daemon;
@@ -79,7 +79,7 @@ rigTest("daemon: running out of file descriptors does not end it", async (t) => 
   t.regex(await daemon.must("service", "ls"), /web .* 1\/1/);
 });
 
-/** Starts a daemon again with a log that is a pipe; returns the end that can be read. */
+/** Restarts a daemon with its log redirected to a pipe, and returns the read end. */
 async function startWithPipe(daemon: Daemon): Promise<FileHandle> {
   await daemon.kill("SIGTERM");
   const old = `${daemon.logFile}.old`;
@@ -92,7 +92,7 @@ async function startWithPipe(daemon: Daemon): Promise<FileHandle> {
   return pipe;
 }
 
-rigTest("daemon: a leader whose log nobody reads keeps answering and leading", async (t) => {
+rigTest("daemon: a leader with a blocked log pipe keeps serving and stays leader", async (t) => {
   const options = ["--log-level", "debug"];
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3, options });
   const pipes = new Map<Daemon, FileHandle>();
@@ -101,7 +101,7 @@ rigTest("daemon: a leader whose log nobody reads keeps answering and leading", a
     await cluster.untilReady(3, daemon);
   }
   const leader = await cluster.leader();
-  // Refused with status 500, which is logged with the path: 2 MB, where a pipe holds 64 KB.
+  // Each request fails with status 500 and logs its path: 2 MB in total, into a 64 KB pipe.
   const filters = JSON.stringify({ "desired-state": { ["x".repeat(4_000)]: true } });
   const path = `/tasks?filters=${encodeURIComponent(filters)}`;
   for (let count = 0; count < 250; count++) await leader.get(path);

@@ -22,21 +22,18 @@ async function alike(
   t.is(differences.join("\n\n"), "");
 }
 
-rigTest(
-  "docker: services are made, shown, changed, awaited and removed as with Docker",
-  async (t) => {
-    await using sides = await BothSides.managing();
-    await Promise.all(
-      [...sides.ours.hosts, ...sides.theirs.hosts].map(({ socketPath }) =>
-        importImage(socketPath, ["skein/busybox:2"]),
-      ),
-    );
-    await alike(t, sides, SERVICES);
-  },
-);
+rigTest("docker CLI: service commands behave the same against Skein and Docker", async (t) => {
+  await using sides = await BothSides.managing();
+  await Promise.all(
+    [...sides.ours.hosts, ...sides.theirs.hosts].map(({ socketPath }) =>
+      importImage(socketPath, ["skein/busybox:2"]),
+    ),
+  );
+  await alike(t, sides, SERVICES);
+});
 
 rigTest(
-  "docker: the swarm itself, nodes, secrets, configs and networks are as with Docker",
+  "docker CLI: swarm, node, secret, config and network commands behave the same against Skein and Docker",
   async (t) => {
     await using sides = await BothSides.up();
     await alike(t, sides, OUTSIDE);

@@ -8,10 +8,12 @@ import { Daemon } from "./skein/daemon.ts";
 const rigTest = await rigTests();
 
 const IMAGE = "skein/busybox:1";
-/** Gives a command a terminal. */
+/** Wraps a command so that it runs in a pseudo-terminal. */
 const terminal = (command: string): string => `script -qefc "${command}" /dev/null`;
 
-/** What is typed, in this order; each line is a shell's, and `NAME` differs between the two runs. */
+/**
+ * Shell commands, run in order. `NAME` is replaced with a different name in each of the two runs.
+ */
 const TYPED: readonly string[] = [
   `docker run --rm ${IMAGE} echo hello`,
   `docker run --rm ${IMAGE} sh -c 'echo out; echo err >&2; exit 7'`,
@@ -50,7 +52,7 @@ const TYPED: readonly string[] = [
 ];
 
 rigTest(
-  "docker: run, exec, cp, build and the like through Skein as straight at the engine",
+  "docker CLI: run, exec, cp and build behave the same through Skein as directly on the engine",
   async (t) => {
     await using rig = await Rig.up({ hosts: [{ engine: "newer" }] });
     const host = rig.host(1);
@@ -71,7 +73,7 @@ rigTest(
           timeoutMs: 60_000,
         },
       );
-      // script(1) types a NUL when its own input has ended; sometimes the terminal is there to show it.
+      // script(1) sends a NUL at the end of its input, which the terminal sometimes echoes.
       const out = stdout.replaceAll("^@", "");
       return neutral({ code, out, err: stderr }, [[name, "NAME"]]);
     };

@@ -29,7 +29,7 @@ const rigTest = await rigTests();
 const NEVER = new AbortController().signal;
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
-// The hosts of all tests of this file; made by the first that needs them.
+// Shared by all tests in this file and created on first use.
 let rig: Promise<Rig> | undefined;
 const hosts = (): Promise<Rig> => (rig ??= Rig.up({ hosts: [{}, { engine: "newer" }] }));
 test.after.always(async () => (await rig)?.down());
@@ -54,7 +54,7 @@ for (const [index, name] of ["docker 20.10", "docker 26.1"].entries()) {
   });
 }
 
-/** Opens an engine on the first host, and removes what the body has left there. */
+/** Opens an engine on the first host, and removes its tasks after `body`. */
 async function withEngine(
   body: (engine: DockerEngine, host: Host) => Promise<void>,
 ): Promise<void> {
@@ -75,7 +75,7 @@ async function run(engine: DockerEngine, task: Task): Promise<void> {
 
 const sleeper = { image: IMAGE, args: ["sleep", "1000"], stopGracePeriod: durationOf(0) };
 
-rigTest("docker engine: containers have the names and labels of Docker's own", async (t) => {
+rigTest("docker engine: containers get the same names and labels as in Docker Swarm", async (t) => {
   await withEngine(async (engine, host) => {
     const task = engineTask({ ...sleeper, labels: { tier: "front" } });
     await engine.prepare(task, NEVER);
@@ -99,7 +99,7 @@ rigTest("docker engine: containers have the names and labels of Docker's own", a
   });
 });
 
-rigTest("docker engine: an image that cannot be had is told in the engine's words", async (t) => {
+rigTest("docker engine: a failed pull reports the engine's error", async (t) => {
   await withEngine(async (engine) => {
     const task = engineTask({ image: "nowhere/nothing:1" });
 
@@ -110,7 +110,7 @@ rigTest("docker engine: an image that cannot be had is told in the engine's word
   });
 });
 
-rigTest("docker engine: images come from a registry, by tag and by digest", async (t) => {
+rigTest("docker engine: pulls images by tag and by digest", async (t) => {
   await withEngine(async (engine, host) => {
     const registry = await startRegistry(host);
     const image = `${registry}/team/busybox:7`;
@@ -139,7 +139,7 @@ rigTest(
       await host.docker("commit", "--change", "LABEL version=2", id, image);
       await host.docker("push", image);
       await host.docker("rm", id);
-      await host.docker("tag", IMAGE, image); // The registry's is newer now.
+      await host.docker("tag", IMAGE, image); // The local tag is now outdated.
       const versionOf = async (task: Task): Promise<string> => {
         const name = taskName(task);
         return (
@@ -158,7 +158,7 @@ rigTest(
   },
 );
 
-rigTest("docker engine: a missing bind source is told in the engine's words", async (t) => {
+rigTest("docker engine: a missing bind source reports the engine's error", async (t) => {
   await withEngine(async (engine) => {
     const mount = makeMount({ type: Mount_Type.BIND, source: "/no/such/place", target: "/x" });
     const task = engineTask({ ...sleeper, mounts: [mount] });
@@ -199,7 +199,7 @@ rigTest("docker engine: published host ports are reported once and reachable", a
   });
 });
 
-rigTest("docker engine: a task with a health check starts when it is healthy", async (t) => {
+rigTest("docker engine: start waits until the health check passes", async (t) => {
   await withEngine(async (engine, host) => {
     const healthcheck = makeHealthConfig({
       test: ["CMD", "test", "-e", "/tmp/well"],
@@ -219,7 +219,7 @@ rigTest("docker engine: a task with a health check starts when it is healthy", a
   });
 });
 
-rigTest("docker engine: an unhealthy container is stopped and told as such", async (t) => {
+rigTest("docker engine: an unhealthy container is stopped and reported as unhealthy", async (t) => {
   await withEngine(async (engine) => {
     const healthcheck = makeHealthConfig({
       test: ["CMD-SHELL", "exit 1"],
@@ -255,36 +255,30 @@ rigTest("docker engine: a container that turns unhealthy later fails its task", 
   });
 });
 
-rigTest(
-  "docker engine: limits reach the container, and running out of memory is told",
-  async (t) => {
-    await withEngine(async (engine, host) => {
-      const limits = makeResources({ memoryBytes: 16 * 1024 * 1024, nanoCpus: 500_000_000 });
-      const greedy = engineTask({
-        image: IMAGE,
-        pidsLimit: 50,
-        command: ["sh", "-c", "sleep 0.3; tail /dev/zero"],
-      });
-      const task: Task = {
-        ...greedy,
-        spec: makeTaskSpec({ ...greedy.spec, resources: makeResourceRequirements({ limits }) }),
-      };
-      await engine.prepare(task, NEVER);
-      const format = "{{.HostConfig.Memory}} {{.HostConfig.NanoCpus}} {{.HostConfig.PidsLimit}}";
-      t.is(
-        await host.docker("inspect", "--format", format, taskName(task)),
-        "16777216 500000000 50",
-      );
-
-      await engine.start(task, NEVER);
-
-      t.deepEqual(await engine.wait(task, NEVER), {
-        exitCode: 137,
-        error: "task: non-zero exit (137): out of memory",
-      });
+rigTest("docker engine: applies resource limits and reports an out-of-memory kill", async (t) => {
+  await withEngine(async (engine, host) => {
+    const limits = makeResources({ memoryBytes: 16 * 1024 * 1024, nanoCpus: 500_000_000 });
+    const greedy = engineTask({
+      image: IMAGE,
+      pidsLimit: 50,
+      command: ["sh", "-c", "sleep 0.3; tail /dev/zero"],
     });
-  },
-);
+    const task: Task = {
+      ...greedy,
+      spec: makeTaskSpec({ ...greedy.spec, resources: makeResourceRequirements({ limits }) }),
+    };
+    await engine.prepare(task, NEVER);
+    const format = "{{.HostConfig.Memory}} {{.HostConfig.NanoCpus}} {{.HostConfig.PidsLimit}}";
+    t.is(await host.docker("inspect", "--format", format, taskName(task)), "16777216 500000000 50");
+
+    await engine.start(task, NEVER);
+
+    t.deepEqual(await engine.wait(task, NEVER), {
+      exitCode: 137,
+      error: "task: non-zero exit (137): out of memory",
+    });
+  });
+});
 
 rigTest("docker engine: two daemons share an engine and see only their own tasks", async (t) => {
   await withEngine(async (engine, host) => {
@@ -300,7 +294,7 @@ rigTest("docker engine: two daemons share an engine and see only their own tasks
 });
 
 rigTest(
-  "docker engine: an attachment is complete when its container ends, however it ends",
+  "docker engine: an attachment completes when its container exits, regardless of the exit code",
   async (t) => {
     await withEngine(async (engine, host) => {
       for (const code of [0, 3]) {
@@ -314,7 +308,7 @@ rigTest(
   },
 );
 
-rigTest("docker engine: a wait outlives a killed engine", async (t) => {
+rigTest("docker engine: wait survives an engine crash and restart", async (t) => {
   await withEngine(async (engine, host) => {
     const task = engineTask(sleeper);
     await run(engine, task);
@@ -325,12 +319,12 @@ rigTest("docker engine: a wait outlives a killed engine", async (t) => {
     t.true(isTemporary(error));
     await host.startEngine();
 
-    // An engine that comes back ends the containers that it finds.
+    // A restarted engine stops the containers that are still running.
     t.regex((await ended).error ?? "", /^task: non-zero exit \(\d+\)/);
   });
 });
 
-rigTest("docker engine: what ended while the engine stood still is noticed", async (t) => {
+rigTest("docker engine: detects a container that exited while the engine was paused", async (t) => {
   await withEngine(async (engine, host) => {
     const task = engineTask({ image: IMAGE, command: ["sh", "-c", "sleep 0.5; exit 5"] });
     await run(engine, task);

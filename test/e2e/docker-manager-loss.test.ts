@@ -7,7 +7,7 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-/** The manager that an engine holds its session with. */
+/** Finds the manager that an engine is connected to. */
 async function managerOf(cluster: Cluster, engine: Host): Promise<Daemon | undefined> {
   const connections = await engine.exec(["ss", "-Htn", "state", "established", "dport = :2377"]);
   return cluster.daemons.find(({ host }) => connections.includes(`${host.address}:2377`));
@@ -21,7 +21,7 @@ rigTest(
     const engine = cluster.rig.host(4);
     const token = await cluster.token("worker");
     const joining = ["swarm", "join", "--advertise-addr", engine.address, "--token", token];
-    // It stays with the manager that it joined through, here one that does not lead.
+    // The engine stays connected to the manager it joined through, here a follower.
     await engine.docker(...joining, `${cluster.daemon(2).host.address}:2377`);
     await cluster.untilReady(4);
     await first.must(

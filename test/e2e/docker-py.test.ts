@@ -5,7 +5,7 @@ import { Cluster } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
 
-/** Every call of docker-py's that concerns the swarm, and some that are the engine's. */
+/** Exercises all swarm calls of docker-py and a few engine calls. */
 const SCRIPT = `
 import docker, sys, time
 leader, follower = (docker.DockerClient(base_url="unix://" + path, version="auto") for path in sys.argv[1:3])
@@ -83,7 +83,7 @@ box.remove(force=True)
 print("done")
 `;
 
-rigTest("docker-py: every call that concerns the swarm works, and the engine's", async (t) => {
+rigTest("docker-py: swarm and engine calls work", async (t) => {
   const known = await attempt(["/usr/bin/python3", "-c", "import docker"]);
   if (known.code !== 0) await installPackages(["python3-docker"]);
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });

@@ -61,10 +61,10 @@ for (const { engine, version } of [
       t.deepEqual(await cluster.spread(first, "web"), { h1: 2, h2: 2, h3: 2, h4: 2 });
       t.is(await runningOn(docker), 2);
 
-      // It gets a certificate of the cluster's next root, and believes in that from then on.
+      // The engine must get a certificate from the new root and trust that root.
       await first.must("swarm", "ca", "--rotate", "--quiet");
 
-      // It survives a change of leader with its containers untouched, and takes orders from the next.
+      // After a leader change, the engine keeps its containers and accepts new tasks.
       const before = await docker.docker("ps", "-q", "--no-trunc");
       const leader = await cluster.leader();
       await leader.kill();
@@ -74,7 +74,7 @@ for (const { engine, version } of [
         return (await asked.skein("service", "scale", "--detach", "web=10")).code === 0;
       });
       await cluster.untilRunning(asked, "web", 10);
-      // Placement passes over what has not yet found the new leader: let the engine be back first.
+      // The scheduler skips nodes that have not reconnected yet, so wait for the engine.
       await cluster.untilReady(3, asked);
       await asked.must("service", "scale", "--detach", "web=12");
       await cluster.untilRunning(asked, "web", 12);

@@ -4,7 +4,7 @@ import { Cluster } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
 
-/** Every call of dockerode's that concerns the swarm, and some that are the engine's. */
+/** Exercises all swarm calls of dockerode and a few engine calls. */
 const SCRIPT = `
 import assert from "node:assert/strict";
 import { PassThrough } from "node:stream";
@@ -114,7 +114,7 @@ console.log("done");
 process.exit(0);
 `;
 
-rigTest("dockerode: every call that concerns the swarm works, and the engine's", async (t) => {
+rigTest("dockerode: swarm and engine calls work", async (t) => {
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
   const sockets = [1, 2].map((number) => cluster.daemon(number).socket);
   const script = [process.execPath, "--input-type=module", "-e", SCRIPT, ...sockets];

@@ -5,8 +5,8 @@ import type { Host } from "./rig/host.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 
-// Unmodified Docker Engines as workers: they carry overlays by themselves, and find each other
-// through the gossip that managers take part in.
+// Unmodified Docker Engines as workers. They set up their own overlay networks and discover each
+// other by gossip, in which Skein's managers participate.
 
 const rigTest = await rigTests();
 
@@ -38,7 +38,7 @@ async function containersOn(host: Host): Promise<readonly Container[]> {
   );
 }
 
-/** Waits until every container of `web` means all of them by the name, and reaches each. */
+/** Waits until every container resolves `web` to all replicas and can ping each of them. */
 async function untilAllMeet(
   t: ExecutionContext,
   engines: readonly Host[],
@@ -69,68 +69,74 @@ async function untilAllMeet(
   t.log(`${count} containers meet after ${Math.round(performance.now() - fromMs)} ms`);
 }
 
-rigTest("containers on two docker engines reach each other by address and by name", async (t) => {
-  const hosts = [{}, {}, { engine: "newer" }] as const;
-  await using cluster = await Cluster.up({ hosts }, { managers: 1, nodes: 1 });
-  const manager = cluster.daemon(1);
-  const engines = [cluster.rig.host(2), cluster.rig.host(3)] as const;
-  await Promise.all(engines.map((host) => joinEngine(cluster, host)));
-  await cluster.untilReady(3);
+rigTest(
+  "engine overlay: containers on two Docker Engines reach each other by address and by name",
+  async (t) => {
+    const hosts = [{}, {}, { engine: "newer" }] as const;
+    await using cluster = await Cluster.up({ hosts }, { managers: 1, nodes: 1 });
+    const manager = cluster.daemon(1);
+    const engines = [cluster.rig.host(2), cluster.rig.host(3)] as const;
+    await Promise.all(engines.map((host) => joinEngine(cluster, host)));
+    await cluster.untilReady(3);
 
-  await manager.must("network", "create", "back");
-  await manager.must(
-    ...["service", "create", "--detach", "--name", "web", "--replicas", "2"],
-    ...["--network", "back", "--endpoint-mode", "dnsrr", "--constraint", "node.hostname!=h1"],
-    ...["--stop-grace-period", "1s", IMAGE, "sleep", "100000"],
-  );
-  await untilAllMeet(t, engines, 2);
+    await manager.must("network", "create", "back");
+    await manager.must(
+      ...["service", "create", "--detach", "--name", "web", "--replicas", "2"],
+      ...["--network", "back", "--endpoint-mode", "dnsrr", "--constraint", "node.hostname!=h1"],
+      ...["--stop-grace-period", "1s", IMAGE, "sleep", "100000"],
+    );
+    await untilAllMeet(t, engines, 2);
 
-  // An engine that was away finds the others through the manager.
-  await engines[1].killEngine();
-  await cluster.untilDown("h3", manager);
-  await engines[1].startEngine();
-  await cluster.untilReady(3);
-  await manager.must("service", "scale", "--detach", "web=4");
-  await untilAllMeet(t, engines, 4);
+    // A restarted engine rediscovers its peers through the manager.
+    await engines[1].killEngine();
+    await cluster.untilDown("h3", manager);
+    await engines[1].startEngine();
+    await cluster.untilReady(3);
+    await manager.must("service", "scale", "--detach", "web=4");
+    await untilAllMeet(t, engines, 4);
 
-  // One that has left is nobody's any more, and one that comes again is.
-  await engines[0].docker("swarm", "leave");
-  await cluster.untilDown("h2", manager);
-  await joinEngine(cluster, engines[0]);
-  await manager.must("service", "scale", "--detach", "web=6");
-  await untilAllMeet(t, engines, 6);
-  t.pass();
-});
+    // An engine's entries disappear when it leaves, and new ones appear when it rejoins.
+    await engines[0].docker("swarm", "leave");
+    await cluster.untilDown("h2", manager);
+    await joinEngine(cluster, engines[0]);
+    await manager.must("service", "scale", "--detach", "web=6");
+    await untilAllMeet(t, engines, 6);
+    t.pass();
+  },
+);
 
-rigTest("containers on docker engines and on nodes that run skein reach each other", async (t) => {
-  const hosts = [{}, {}, { engine: "newer" }] as const;
-  const init = ["--data-path-port", "4790"];
-  await using cluster = await Cluster.up({ hosts }, { managers: 1, nodes: 1, init });
-  const manager = cluster.daemon(1);
-  const engines = [cluster.rig.host(2), cluster.rig.host(3)] as const;
-  await Promise.all(engines.map((host) => joinEngine(cluster, host)));
-  await cluster.untilReady(3);
+rigTest(
+  "engine overlay: containers on Docker Engines and on Skein nodes reach each other",
+  async (t) => {
+    const hosts = [{}, {}, { engine: "newer" }] as const;
+    const init = ["--data-path-port", "4790"];
+    await using cluster = await Cluster.up({ hosts }, { managers: 1, nodes: 1, init });
+    const manager = cluster.daemon(1);
+    const engines = [cluster.rig.host(2), cluster.rig.host(3)] as const;
+    await Promise.all(engines.map((host) => joinEngine(cluster, host)));
+    await cluster.untilReady(3);
 
-  await manager.must("network", "create", "back");
-  await manager.must(
-    ...["service", "create", "--detach", "--name", "web", "--replicas", "3"],
-    ...["--network", "back", "--endpoint-mode", "dnsrr"],
-    ...["--stop-grace-period", "1s", IMAGE, "sleep", "100000"],
-  );
-  const all = [manager.host, ...engines];
-  await untilAllMeet(t, all, 3);
-  await manager.must("service", "scale", "--detach", "web=6");
-  await untilAllMeet(t, all, 6);
-  await manager.must("service", "scale", "--detach", "web=3");
-  await untilAllMeet(t, all, 3);
-  const check = await manager.skein("network", "check", "back");
-  t.is(check.code, 0, check.stdout);
-  t.regex(check.stdout, /h1 +mtu +h2 +ok/);
-  t.regex(check.stdout, /h3 +network +back +ok +a Docker Engine/);
+    await manager.must("network", "create", "back");
+    await manager.must(
+      ...["service", "create", "--detach", "--name", "web", "--replicas", "3"],
+      ...["--network", "back", "--endpoint-mode", "dnsrr"],
+      ...["--stop-grace-period", "1s", IMAGE, "sleep", "100000"],
+    );
+    const all = [manager.host, ...engines];
+    await untilAllMeet(t, all, 3);
+    await manager.must("service", "scale", "--detach", "web=6");
+    await untilAllMeet(t, all, 6);
+    await manager.must("service", "scale", "--detach", "web=3");
+    await untilAllMeet(t, all, 3);
+    const check = await manager.skein("network", "check", "back");
+    t.is(check.code, 0, check.stdout);
+    t.regex(check.stdout, /h1 +mtu +h2 +ok/);
+    t.regex(check.stdout, /h3 +network +back +ok +a Docker Engine/);
 
-  // The manager comes back with another name in the gossip, and at once knows who is there.
-  await manager.kill();
-  await manager.start();
-  await cluster.untilReady(3);
-  await untilAllMeet(t, all, 3);
-});
+    // The restarted manager has a new gossip name and must rediscover its peers immediately.
+    await manager.kill();
+    await manager.start();
+    await cluster.untilReady(3);
+    await untilAllMeet(t, all, 3);
+  },
+);

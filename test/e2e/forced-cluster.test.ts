@@ -42,7 +42,7 @@ async function isForced(daemon: Daemon): Promise<boolean> {
 }
 
 rigTest(
-  "forced cluster: it replaces the old one, whose two managers have a leader, and each service runs once",
+  "forced cluster: replaces an old cluster that still has a quorum, and leaves no duplicate tasks",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
     const [h1, h2, h3] = cluster.daemons as [Daemon, Daemon, Daemon];
@@ -104,7 +104,7 @@ rigTest(
       /a new cluster was forced.* kept in .*replaced/,
     );
 
-    // The other way: the write that only the old cluster acknowledged.
+    // Now force the old log, to recover the write that only the old cluster acknowledged.
     await network.cut("h3");
     await until("h1 goes back to its log", () => isForced(h1), SLOW);
     t.deepEqual(await configsOf(h1), ["before", "old"]);

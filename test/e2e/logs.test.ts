@@ -10,17 +10,17 @@ import type { Daemon } from "./skein/daemon.ts";
 const rigTest = await rigTests();
 const SKEIN = resolve("build/bin/skein.js");
 
-/** Counts for ever, under the name of its container. */
+/** Prints the container's host name and an increasing counter in an endless loop. */
 const TALK = 'i=0; while :; do i=$((i+1)); echo "$(hostname) $i"; sleep 0.1; done';
 
 interface Reader {
-  /** The numbers that each container has said, in the order they were read. */
+  /** Counter values per container, in the order received. */
   readonly said: () => ReadonlyMap<string, readonly number[]>;
   readonly text: () => string;
   readonly stop: () => void;
 }
 
-/** Somebody who follows a service's logs on one host. */
+/** Runs `skein service logs --follow` on the daemon's host. */
 async function follow(daemon: Daemon, service: string): Promise<Reader> {
   const path = join(daemon.host.directory, "followed.log");
   const file = openSync(path, "w");
@@ -43,7 +43,7 @@ async function follow(daemon: Daemon, service: string): Promise<Reader> {
   };
 }
 
-/** Every container's lines were read once, in order, from the first to `least` or beyond. */
+/** Reports each container with a missing, duplicated or reordered line. */
 function gaps(said: ReadonlyMap<string, readonly number[]>): string[] {
   return [...said].flatMap(([name, numbers]) => {
     const wrong = numbers.findIndex((number, index) => number !== index + 1);
@@ -51,7 +51,7 @@ function gaps(said: ReadonlyMap<string, readonly number[]>): string[] {
   });
 }
 
-rigTest("logs: followed across a change of leader and the move of a task", async (t) => {
+rigTest("logs: following survives a leader change and a task replacement", async (t) => {
   await using cluster = await Cluster.up({ hosts: 4 }, { managers: 3, nodes: 4 });
   const leader = await cluster.leader();
   const reader = cluster.daemons.slice(0, 3).find((daemon) => daemon !== leader)!;
@@ -68,7 +68,7 @@ rigTest("logs: followed across a change of leader and the move of a task", async
   };
   await until("all four are heard", heard(4, 5));
 
-  // The leader is killed and comes back: its containers never stopped, and nothing of them is missed.
+  // The leader restarts. Its containers keep running, and none of their lines may be lost.
   await leader.kill();
   await until("another one leads", async () => {
     const others = cluster.daemons.filter((daemon) => daemon !== leader);
@@ -80,18 +80,18 @@ rigTest("logs: followed across a change of leader and the move of a task", async
   await until("all four are heard again", heard(4, before + 20));
   t.deepEqual(gaps(followed.said()), []);
 
-  // A task moves, and its successor is heard from its first line.
+  // A replacement task is followed from its first line.
   await reader.must("node", "update", "--availability", "drain", worker.name);
   await until("a fifth container is heard", () => followed.said().size >= 5);
   await until("it goes on", heard(5, 5));
   t.deepEqual(gaps(followed.said()), []);
   followed.stop();
 
-  // Without following it ends, with all there is, from any manager.
+  // Without --follow, the command prints the existing lines and exits, on any manager.
   const all = await leader.must("service", "logs", "--raw", "--tail", "3", "chat");
   t.true(all.split("\n").length >= 12, all);
 
-  // A container on a worker is reached through a manager that leads and one that follows.
+  // A worker's container is reachable through both the leader and a follower.
   await reader.must("node", "update", "--availability", "active", worker.name);
   await reader.must("service", "scale", "--detach", "chat=6");
   await cluster.untilRunning(reader, "chat", 6);

@@ -55,8 +55,8 @@ interface Parts {
 }
 
 /**
- * A manager's certificate authority and dispatcher on a real port, over a store with nobody to agree
- * with: what workers see of a manager.
+ * The worker-facing services of a manager (CA, dispatcher, log broker) on a real port, backed by an
+ * unreplicated store.
  */
 export class LoneManager implements AsyncDisposable {
   readonly store: ReplicatedStore;
@@ -106,7 +106,7 @@ export class LoneManager implements AsyncDisposable {
     return manager;
   }
 
-  /** Begins to lead and to listen; again after `cease`, at the same port. */
+  /** Starts serving as leader. After `stop`, it reuses the same port. */
   async serve(): Promise<void> {
     const { store, credentials, clusterId, host } = this.#parts;
     const deps = { clock: realClock, entropy: realEntropy, log: SILENT };
@@ -149,7 +149,6 @@ export class LoneManager implements AsyncDisposable {
     ]);
   }
 
-  /** Ends what `serve` began. */
   async cease(): Promise<void> {
     this.#controller.abort();
     await this.#life;
@@ -160,7 +159,7 @@ export class LoneManager implements AsyncDisposable {
     return this.cease();
   }
 
-  /** Makes a worker of the cluster, without the joining. */
+  /** Registers a worker and issues its credentials, bypassing the join protocol. */
   async admit(nodeId: string): Promise<NodeCredentials> {
     const { root, clusterId } = this.#parts;
     await this.store.update((tx) => tx.create("node", makeNode({ id: nodeId })));
@@ -187,7 +186,7 @@ export class LoneManager implements AsyncDisposable {
     await this.store.update((tx) => tx.create("task", task));
   }
 
-  /** What a task has printed, once it has printed something. */
+  /** Waits for a task's first batch of log output and returns it. */
   async logsOf(taskId: string): Promise<string> {
     const request = makeSubscribeLogsRequest({
       selector: makeLogSelector({ taskIds: [taskId] }),

@@ -26,7 +26,7 @@ rigTest(
     await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 5 });
     const first = cluster.daemon(1);
 
-    // 40 replicas spread evenly, to 80 and back to 10.
+    // Create 40 evenly spread replicas, then scale to 80 and down to 10.
     await first.must(
       "service",
       "create",
@@ -65,7 +65,7 @@ rigTest(
       return (await cluster.containersOn(worker, "web")).length === 0;
     });
 
-    // The leader dies, and the next scale is accepted and carried out.
+    // The leader dies, and scaling still works.
     const leader = await cluster.leader();
     await leader.kill();
     const [asked] = alive(cluster, leader).filter(({ name }) => ["h1", "h2", "h3"].includes(name));
@@ -79,25 +79,41 @@ rigTest(
   },
 );
 
-rigTest(
-  "main job: all restarted from disk are the same nodes with the same services and containers",
-  async (t) => {
-    await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 5 });
-    const first = cluster.daemon(1);
-    await first.must(
-      "service",
-      "create",
-      ...QUICK,
-      "--name",
-      "web",
-      "--replicas",
-      "10",
-      IMAGE,
-      "sleep",
-      "100000",
-    );
-    await cluster.untilRunning(first, "web", 10);
-    const before = {
+rigTest("main job: nodes, services and containers survive a restart of all daemons", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 5 });
+  const first = cluster.daemon(1);
+  await first.must(
+    "service",
+    "create",
+    ...QUICK,
+    "--name",
+    "web",
+    "--replicas",
+    "10",
+    IMAGE,
+    "sleep",
+    "100000",
+  );
+  await cluster.untilRunning(first, "web", 10);
+  const before = {
+    nodes: (await cluster.nodes(first))
+      .map(({ ID, Description }) => [ID, Description.Hostname])
+      .sort(),
+    services: (await first.get<readonly { ID: string }[]>("/services"))?.map(({ ID }) => ID),
+    containers: (
+      await Promise.all(cluster.daemons.map((each) => cluster.containersOn(each, "web")))
+    )
+      .flat()
+      .sort(),
+  };
+
+  await Promise.all(cluster.daemons.map((daemon) => daemon.kill()));
+  await Promise.all(cluster.daemons.map((daemon) => daemon.start()));
+  await cluster.untilReady(5);
+  await cluster.untilRunning(first, "web", 10);
+
+  t.deepEqual(
+    {
       nodes: (await cluster.nodes(first))
         .map(({ ID, Description }) => [ID, Description.Hostname])
         .sort(),
@@ -107,31 +123,12 @@ rigTest(
       )
         .flat()
         .sort(),
-    };
+    },
+    before,
+  );
+});
 
-    await Promise.all(cluster.daemons.map((daemon) => daemon.kill()));
-    await Promise.all(cluster.daemons.map((daemon) => daemon.start()));
-    await cluster.untilReady(5);
-    await cluster.untilRunning(first, "web", 10);
-
-    t.deepEqual(
-      {
-        nodes: (await cluster.nodes(first))
-          .map(({ ID, Description }) => [ID, Description.Hostname])
-          .sort(),
-        services: (await first.get<readonly { ID: string }[]>("/services"))?.map(({ ID }) => ID),
-        containers: (
-          await Promise.all(cluster.daemons.map((each) => cluster.containersOn(each, "web")))
-        )
-          .flat()
-          .sort(),
-      },
-      before,
-    );
-  },
-);
-
-rigTest("main job: a worker that was paused does not run what is no longer its own", async (t) => {
+rigTest("main job: a paused worker stops its rescheduled tasks when it resumes", async (t) => {
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 3 });
   const [first, worker] = [cluster.daemon(1), cluster.daemon(3)];
   await first.must(

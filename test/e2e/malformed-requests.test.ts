@@ -11,11 +11,11 @@ import type { Daemon } from "./skein/daemon.ts";
 const rigTest = await rigTests();
 const COUNT = Number(process.env["SKEIN_REQUESTS"] ?? 300);
 
-/** Managers keep up to 80 MiB of accepted writes as log in memory, and the heap does not shrink at once. */
+/** Managers keep up to 80 MiB of raft log in memory, and the heap shrinks slowly. */
 const KEPT_MIB = 200;
 
 rigTest(
-  "malformed requests and files: managers refuse them within 2 s, and other clients, nodes and tasks notice nothing",
+  "malformed requests and files: managers reject them within 2 s without affecting other clients, nodes or tasks",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
     const { daemons } = cluster;
@@ -58,13 +58,13 @@ rigTest(
   },
 );
 
-/** Ids and states of the service that runs all the time. */
+/** Lists the ids and states of the tasks of service `steady`. */
 async function tasksOf(cluster: Cluster): Promise<readonly string[]> {
   const tasks = (await cluster.wanted(cluster.daemon(1), "steady")) ?? [];
   return tasks.map(({ ID, Status }) => `${ID} ${Status.State}`).sort();
 }
 
-/** Fails for a process that has ended. */
+/** Throws if the process has exited. */
 function residentMib(pid: number): number {
   const [, kib] = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
   return Math.round(Number(kib) / 1024);

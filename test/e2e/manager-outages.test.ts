@@ -8,9 +8,12 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-/** From a fault's end until all managers are back and accept writes. It takes 1 to 2 s, and 6 s on a busy machine. */
+/**
+ * Limit from the end of a fault until all managers accept writes. Recovery takes 1 to 2 s, or 6 s
+ * on a busy machine.
+ */
 const RECOVERY_MS = 15_000;
-/** For writes through the others while a manager is lost. */
+/** Limit for a write through the remaining managers while one is down. */
 const WRITE_MS = 30_000;
 const NAMES = ["h1", "h2", "h3"];
 
@@ -73,7 +76,7 @@ async function untilRecovered(t: ExecutionContext, cluster: Cluster, fault: stri
   }
 }
 
-rigTest("managers: all return after each kind of network failure and freeze", async (t) => {
+rigTest("managers: all recover from each kind of network failure and freeze", async (t) => {
   await using cluster = await Cluster.up(
     { hosts: NAMES.map(() => ({ engine: "local" })) },
     { managers: 3, nodes: 3 },

@@ -17,7 +17,7 @@ const fetchFrom = (host: Host, container: string, name: string): Promise<string>
     `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 3 nc ${name} 8080 | tail -n 1 | grep .`,
   );
 
-/** Asked again until it is so: the container runs before it has its network. */
+/** Retries, because the container starts before it is connected to its network. */
 async function untilFetched(host: Host, container: string, name: string): Promise<string> {
   let said = "";
   await until(`${container} reaches ${name}`, async () => {
@@ -27,7 +27,7 @@ async function untilFetched(host: Host, container: string, name: string): Promis
   return said.trim();
 }
 
-rigTest("networks: a container of docker run takes part in an attachable network", async (t) => {
+rigTest("networks: a standalone container can join an attachable network", async (t) => {
   await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
   const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
   await first.must("network", "create", "--attachable", "backend");
@@ -38,7 +38,7 @@ rigTest("networks: a container of docker run takes part in an attachable network
   await cluster.untilRunning(first, "web", 1);
   const [web = ""] = await cluster.containersOn(first, "web");
 
-  // On a worker that carried nothing of the network until then.
+  // Use a worker that does not have the network yet.
   const runAsking = (host: Host, name: string, network: string): Promise<string> =>
     host.docker(
       ...["run", "--detach", "--name", name, "--label", `skein.network=${network}`],
@@ -51,7 +51,7 @@ rigTest("networks: a container of docker run takes part in an attachable network
   const hostname = (await second.host.docker("exec", "visitor", "hostname")).trim();
   t.is(await untilFetched(first.host, web, "visitor"), hostname, "and is reached by its own name");
 
-  // The daemon's own restart changes nothing; another container does not take its place.
+  // The attachment survives a daemon restart, and its address is not reassigned.
   await second.kill();
   await second.start();
   t.is(await untilFetched(second.host, "visitor", "web"), name);
@@ -66,7 +66,8 @@ rigTest("networks: a container of docker run takes part in an attachable network
   t.regex(await second.host.docker("inspect", "refused"), /"Networks": \{\s*"bridge"/);
   t.regex(second.log(), /closed not manually attachable/);
 
-  // Through the daemon, as any network of docker's, under a name of its own; and why another is refused.
+  // Through the daemon, --network and --network-alias work, and unusable networks are rejected with
+  // a reason.
   const through = (...args: string[]): Promise<string> =>
     run(["docker", "--host", `unix://${first.socket}`, ...args]);
   const plain = [IMAGE, "sleep", "1000"];
@@ -82,7 +83,7 @@ rigTest("networks: a container of docker run takes part in an attachable network
   });
   await through("rm", "--force", "guest");
 
-  // When it has ended its name and its addresses go.
+  // Removing the container releases its name and addresses.
   await second.host.docker("rm", "--force", "visitor", "other", "refused");
   await until("nobody is called visitor", async () => {
     const said = await first.host.docker("exec", web, "sh", "-c", "nslookup visitor 2>&1 || true");

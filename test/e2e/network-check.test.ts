@@ -5,7 +5,7 @@ import { Cluster, type TaskFacts } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
 
-rigTest("networks: every node says of a network what is right and what is wrong", async (t) => {
+rigTest("network check: reports passed and failed checks for every node", async (t) => {
   await using cluster = await Cluster.up(
     { hosts: 2 },
     { managers: 1, nodes: 2, init: ["--data-path-port", "4790"] },
@@ -36,7 +36,7 @@ rigTest("networks: every node says of a network what is right and what is wrong"
     t.regex(said, new RegExp(`${host} +task +[0-9a-f]{12} +ok`));
   }
 
-  // The way between the hosts takes no packets of that size: names and small answers still come through.
+  // Drop large packets between the hosts. DNS and small responses still pass.
   await second.host.exec([
     ...[
       "nft",
@@ -54,84 +54,85 @@ rigTest("networks: every node says of a network what is right and what is wrong"
   t.regex(closed.stdout, /h1 +path +h2 +wrong +10\.\S+ does not answer: is UDP port 4790 open/);
   await second.host.exec(["nft", "delete table inet narrow"]);
 
-  // A node that is gone does not answer, and that is said.
+  // An unresponsive node is reported.
   await second.kill();
   const gone = await first.skein("network", "check", "--quiet", "backend");
   t.is(gone.code, 1);
   t.regex(gone.stdout, /h2 +network +backend +wrong/);
 });
 
+rigTest("network check: a bridge that is down is reported, repaired and logged", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+  const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
+  await first.must("network", "create", "--ipv6", "--subnet", "fd99:1::/64", "backend");
+  const replicas = ["--replicas", "2", "--network", "backend", IMAGE, "sleep", "100000"];
+  await first.must("service", "create", "--name", "web", ...replicas);
+  const check = async (): Promise<string> =>
+    (await first.skein("network", "check", "--quiet", "backend")).stdout;
+  await until(
+    "all is well",
+    async () => (await first.skein("network", "check", "backend")).code === 0,
+  );
+  const bridges = await second.host.exec(["ip", "-o", "link", "show", "type", "bridge"]);
+  const [bridge = ""] = /skb\d+/.exec(bridges) ?? [];
+  const addresses = (): Promise<string> =>
+    second.host.exec(["ip", "-o", "address", "show", "dev", bridge, "scope", "global"]);
+  const before = await addresses();
+
+  // A repair may come between the two commands.
+  await until("the check names the cause", async () => {
+    await second.host.exec(["ip", "link", "set", bridge, "down"]);
+    const said = await check();
+    t.notRegex(said, /UDP port/);
+    return (
+      new RegExp(`h2 +network +backend +wrong +bridge ${bridge} is down`).test(said) &&
+      /h1 +path +h2 +wrong +\S+ does not answer: see network backend on h2/.test(said)
+    );
+  });
+  await until("it is repaired", async () => (await check()).trim() === "");
+  t.deepEqual(await addresses(), before);
+  t.regex(second.log(), new RegExp(`"reason":"bridge ${bridge} is down.*repaired bridges`));
+});
+
 rigTest(
-  "networks: a bridge that is set down is named by the check, repaired and logged",
+  "networks: an overlapping subnet cannot disconnect a node from its managers or its gateway",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
     const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
-    await first.must("network", "create", "--ipv6", "--subnet", "fd99:1::/64", "backend");
-    const replicas = ["--replicas", "2", "--network", "backend", IMAGE, "sleep", "100000"];
-    await first.must("service", "create", "--name", "web", ...replicas);
-    const check = async (): Promise<string> =>
-      (await first.skein("network", "check", "--quiet", "backend")).stdout;
-    await until(
-      "all is well",
-      async () => (await first.skein("network", "check", "backend")).code === 0,
-    );
-    const bridges = await second.host.exec(["ip", "-o", "link", "show", "type", "bridge"]);
-    const [bridge = ""] = /skb\d+/.exec(bridges) ?? [];
-    const addresses = (): Promise<string> =>
-      second.host.exec(["ip", "-o", "address", "show", "dev", bridge, "scope", "global"]);
-    const before = await addresses();
-
-    // A repair may come between the two commands.
-    await until("the check names the cause", async () => {
-      await second.host.exec(["ip", "link", "set", bridge, "down"]);
-      const said = await check();
-      t.notRegex(said, /UDP port/);
-      return (
-        new RegExp(`h2 +network +backend +wrong +bridge ${bridge} is down`).test(said) &&
-        /h1 +path +h2 +wrong +\S+ does not answer: see network backend on h2/.test(said)
+    const [net = ""] = /^\d+\.\d+\.\d+/.exec(first.host.address) ?? [];
+    const node = (await cluster.nodes(first)).find((each) => each.Description.Hostname === "h2");
+    const reaches = (address: string): Promise<boolean> =>
+      second.host.exec(["busybox", "ping", "-c1", "-W1", address]).then(
+        () => true,
+        () => false,
       );
+
+    // Simulate a network left by an older version, which did not check subnets against host
+    // addresses.
+    await second.kill();
+    await second.host.docker(
+      ...["network", "create", "--subnet", `${net}.0/25`, "--gateway", `${net}.100`],
+      ...["--opt", "com.docker.network.bridge.name=skb9999", "--label", "io.skein.network=old"],
+      ...["--label", `io.skein.owner=${node?.ID}`, "old"],
+    );
+    t.false(await reaches(first.host.address));
+    await second.start();
+    await until("the node reaches its manager again", () => reaches(first.host.address));
+    t.regex(second.log(), /removed the route to a network that cut this node off/);
+    await until("the network is gone", async () => {
+      return !/\bold\b/.test(await second.host.docker("network", "ls"));
     });
-    await until("it is repaired", async () => (await check()).trim() === "");
-    t.deepEqual(await addresses(), before);
-    t.regex(second.log(), new RegExp(`"reason":"bridge ${bridge} is down.*repaired bridges`));
+
+    // The leader knows the addresses of nodes, but not their gateway.
+    await first.must("network", "create", "--subnet", `${net}.192/26`, "hiding");
+    const options = ["--mode", "global", "--restart-condition", "none", "--network", "hiding"];
+    await first.must("service", "create", "--detach", "--name", "web", ...options, IMAGE);
+    const reason = `subnet ${net}.192/26 contains ${net}.254, the default gateway`;
+    await until("the tasks are rejected", async () => {
+      const tasks = (await first.get<readonly TaskFacts[]>("/tasks")) ?? [];
+      const rejected = tasks.filter(({ Status }) => Status.State === "rejected");
+      return rejected.length === 2 && rejected.every(({ Status }) => Status.Err?.includes(reason));
+    });
+    t.true(await reaches(`${net}.254`));
   },
 );
-
-rigTest("networks: no subnet cuts a node off from its managers and its gateway", async (t) => {
-  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
-  const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
-  const [net = ""] = /^\d+\.\d+\.\d+/.exec(first.host.address) ?? [];
-  const node = (await cluster.nodes(first)).find((each) => each.Description.Hostname === "h2");
-  const reaches = (address: string): Promise<boolean> =>
-    second.host.exec(["busybox", "ping", "-c1", "-W1", address]).then(
-      () => true,
-      () => false,
-    );
-
-  // As an older version has left it, which did not compare subnets with addresses.
-  await second.kill();
-  await second.host.docker(
-    ...["network", "create", "--subnet", `${net}.0/25`, "--gateway", `${net}.100`],
-    ...["--opt", "com.docker.network.bridge.name=skb9999", "--label", "io.skein.network=old"],
-    ...["--label", `io.skein.owner=${node?.ID}`, "old"],
-  );
-  t.false(await reaches(first.host.address));
-  await second.start();
-  await until("the node reaches its manager again", () => reaches(first.host.address));
-  t.regex(second.log(), /removed the route to a network that cut this node off/);
-  await until("the network is gone", async () => {
-    return !/\bold\b/.test(await second.host.docker("network", "ls"));
-  });
-
-  // The leader knows the addresses of nodes, but not their gateway.
-  await first.must("network", "create", "--subnet", `${net}.192/26`, "hiding");
-  const options = ["--mode", "global", "--restart-condition", "none", "--network", "hiding"];
-  await first.must("service", "create", "--detach", "--name", "web", ...options, IMAGE);
-  const reason = `subnet ${net}.192/26 contains ${net}.254, the default gateway`;
-  await until("the tasks are rejected", async () => {
-    const tasks = (await first.get<readonly TaskFacts[]>("/tasks")) ?? [];
-    const rejected = tasks.filter(({ Status }) => Status.State === "rejected");
-    return rejected.length === 2 && rejected.every(({ Status }) => Status.Err?.includes(reason));
-  });
-  t.true(await reaches(`${net}.254`));
-});

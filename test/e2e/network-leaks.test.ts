@@ -19,7 +19,7 @@ const CYCLES = Number(process.env["SKEIN_CYCLES"] ?? "10");
 const HOSTS = Number(process.env["SKEIN_HOSTS"] ?? "3");
 const FEW = HOSTS;
 const MANY = 2 * HOSTS;
-/** Room for the tasks, the nodes, and few addresses more: what leaks is missed soon. */
+/** Barely large enough for the tasks and nodes, so that an address leak soon exhausts it. */
 const SUBNET = "10.44.0.0/27";
 const PREFIX = "10.44.0.";
 
@@ -27,7 +27,7 @@ interface AttachedTask extends TaskFacts {
   readonly NetworksAttachments?: readonly { readonly Addresses?: readonly string[] }[];
 }
 
-/** One after the other, over and over; each leaves so many tasks. */
+/** Steps that run in rotation. `count` is the number of tasks after the step. */
 const HAPPENINGS: readonly {
   readonly count: number;
   readonly happen: (cluster: Cluster, cycle: number) => Promise<unknown>;
@@ -60,14 +60,14 @@ async function killContainer({ daemons }: Cluster, cycle: number): Promise<void>
   if (id !== undefined && id !== "") await daemon.host.docker("kill", id);
 }
 
-/** A worker's: its containers run on. */
+/** Restarts a worker's daemon. Its containers keep running. */
 async function restartDaemon({ daemons }: Cluster): Promise<void> {
   const worker = daemons.at(-1)!;
   await worker.kill();
   await worker.start();
 }
 
-/** The addresses of the tasks that run, by the managers' word. */
+/** Returns the addresses of the running tasks according to the managers. */
 async function addressesOf(cluster: Cluster, asked: Daemon): Promise<readonly string[]> {
   const tasks = (await cluster.wanted(asked, "web")) as readonly AttachedTask[] | undefined;
   const places = tasks?.flatMap(({ NetworksAttachments = [] }) => NetworksAttachments) ?? [];
@@ -78,7 +78,7 @@ async function addressesOf(cluster: Cluster, asked: Daemon): Promise<readonly st
     .sort();
 }
 
-/** Asks a nameserver for each name, over and over; prints their addresses. */
+/** Reads lines of `NAMESERVER NAME…` from stdin and prints the resolved addresses. */
 const ASK = `
 const { Resolver } = require("node:dns").promises;
 require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
@@ -89,7 +89,7 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
     console.log(JSON.stringify(all)));
 });`;
 
-/** Asks in a container's place what names mean there. */
+/** Resolves names from inside a container's network namespace. */
 class Asker {
   readonly container: string;
   readonly #nameserver: string;
@@ -116,7 +116,6 @@ class Asker {
   async ask(names: readonly string[]): Promise<string[][]> {
     this.#process.stdin?.write(`${[this.#nameserver, ...names].join(" ")}\n`);
     const answer = await this.#answers.next();
-    // What the script prints.
     return JSON.parse(String(answer.value)) as string[][];
   }
 
@@ -125,7 +124,7 @@ class Asker {
   }
 }
 
-/** One on each node, in the place of a container that lives as long as its node is not given up. */
+/** One probe per node. A probe's container is replaced only if its node is marked down. */
 class Askers {
   readonly #cluster: Cluster;
   readonly #byNode = new Map<Daemon, Asker>();
@@ -149,7 +148,10 @@ class Askers {
   }
 }
 
-/** Every node tells the same of the service, and nothing of tasks that are gone. */
+/**
+ * Checks that every node resolves the service to its current tasks and no longer resolves removed
+ * tasks.
+ */
 async function sameEverywhere(
   cluster: Cluster,
   askers: Askers,
@@ -179,7 +181,7 @@ async function sameEverywhere(
   await Promise.all(each);
 }
 
-rigTest("networks: cycles of scaling, updates and restarts leave nothing behind", async (t) => {
+rigTest("networks: cycles of scaling, updates and restarts leak no network state", async (t) => {
   await using cluster = await Cluster.up(
     { hosts: HOSTS },
     { managers: HOSTS < 5 ? 1 : 3, nodes: HOSTS },
@@ -212,14 +214,14 @@ rigTest("networks: cycles of scaling, updates and restarts leave nothing behind"
 });
 
 async function leaveNothing(t: ExecutionContext, cluster: Cluster, askers: Askers): Promise<void> {
-  // Not before the first turn: what comes with the first of anything is no leak.
+  // Warm up before taking the baseline: state created on first use is not a leak.
   await turn(t, cluster, askers, HAPPENINGS.length, 0);
   const before = await settled(cluster);
   const began = performance.now();
   await turn(t, cluster, askers, CYCLES, HAPPENINGS.length);
   t.log(`${CYCLES} cycles in ${Math.round((performance.now() - began) / 1000)} s`);
   let after = await settled(cluster);
-  // Rules and entries of tasks that have just gone may be on their way.
+  // The rules and entries of recently stopped tasks may not be removed yet.
   await until("nothing is left", async () => {
     after = await footprintOf(cluster.rig.hosts);
     return JSON.stringify(after) === JSON.stringify(before);
@@ -247,7 +249,7 @@ async function turn(
   }
 }
 
-/** Names of containers, which are names on their networks too. */
+/** Lists the container names, which are also DNS names. */
 async function containerNames(cluster: Cluster): Promise<readonly string[]> {
   const filter = ["--filter", "label=com.docker.swarm.service.name=web"];
   const each = cluster.daemons.map(({ host }) =>
@@ -256,7 +258,7 @@ async function containerNames(cluster: Cluster): Promise<readonly string[]> {
   return (await Promise.all(each)).flatMap((said) => said.split("\n").filter(Boolean));
 }
 
-/** With few tasks, one on each node, and nothing under way. */
+/** Scales to one task per node, waits for the others to stop, and returns the footprint. */
 async function settled(cluster: Cluster): Promise<Record<string, number>> {
   const first = cluster.daemon(1);
   await first.must("service", "scale", "--detach", `web=${FEW}`);

@@ -21,7 +21,10 @@ interface Loads {
   readonly virtual: Load;
 }
 
-/** On every host's published port from outside, and on the service's name from a container. */
+/**
+ * Starts two loads: from outside to each host's published port, and from a container to the service
+ * name.
+ */
 async function beginLoads(cluster: Cluster, entrances: readonly Daemon[]): Promise<Loads> {
   const [caller, daemon] = await findCaller(cluster);
   const inspected = await daemon.host.docker("inspect", "--format", "{{.State.Pid}}", caller);
@@ -67,7 +70,7 @@ async function during(
   }
 }
 
-/** What the hosts' kernels know of the connection that failed. */
+/** Returns each host's conntrack entries for a failed connection. */
 async function tracked(cluster: Cluster, error: string): Promise<string> {
   const [, port] = /from port (\d+)/.exec(error) ?? [];
   if (port === undefined) return "";
@@ -76,7 +79,7 @@ async function tracked(cluster: Cluster, error: string): Promise<string> {
   return (await Promise.all(known)).join("\n");
 }
 
-/** For how many seconds a container's kernel remembers a connection that nobody answers. */
+/** Reads a container's conntrack timeout for unanswered SYNs, in seconds. */
 async function memoryOfTheUnanswered(cluster: Cluster): Promise<string> {
   const caller = cluster.daemon(2);
   const [container = ""] = await cluster.containersOn(caller, "caller");
@@ -92,14 +95,14 @@ function describe({ count, seconds, medianMs, slowestMs, failures, heard }: Load
 }
 
 rigTest(
-  "networks: updates, drains and scale-downs under load fail no request, and a dead worker's tasks get none after a second",
+  "networks: no request fails during updates, drains and scaling, or later than 1 s after a worker is marked down",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 5 });
     const first = cluster.daemon(1);
     await first.must("network", "create", "backend");
     const create = (name: string, ...more: string[]): Promise<string> =>
       first.must("service", "create", "--detach", "--name", name, "--network", "backend", ...more);
-    // The caller must stay where it is.
+    // Pin the client to a node that is never drained or killed.
     const stays = ["--constraint", "node.hostname==h2"];
     await create("caller", ...stays, IMAGE, "sleep", "100000");
     const publish = ["--publish", `${PORT}:8080`, "--stop-grace-period", "5s"];
@@ -144,7 +147,7 @@ async function untilEmpty(cluster: Cluster, name: string): Promise<void> {
   });
 }
 
-/** Connections that begin a second after the node is down, or later, find nobody who is dead. */
+/** Checks that no connection is routed to a dead worker later than 1 s after it is marked down. */
 async function killWorker(t: ExecutionContext, cluster: Cluster): Promise<void> {
   const [first, worker] = [cluster.daemon(1), cluster.daemon(5)];
   const others = cluster.daemons.filter((each) => each !== worker);

@@ -7,11 +7,11 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-/** Docker's own command line, against a daemon of ours. */
+/** Runs the docker CLI against a Skein daemon. */
 const docker = (daemon: Daemon, ...args: readonly string[]): Promise<string> =>
   run(["docker", "--host", `unix://${daemon.socket}`, ...args]);
 
-/** Answers with the name of its own container. */
+/** An HTTP server that responds with its container's host name. */
 const SERVING = [
   ...["sh", "-c"],
   "mkdir -p /tmp/www && hostname > /tmp/www/index.html && exec httpd -f -p 8080 -h /tmp/www",
@@ -35,7 +35,7 @@ async function containersOf(cluster: Cluster, service: string): Promise<readonly
 const inside = ({ daemon, id }: Held, script: string): Promise<string> =>
   daemon.host.docker("exec", id, "sh", "-c", script);
 
-/** What a name means inside a container, by its own resolver. */
+/** Resolves a name inside a container. */
 async function resolve(held: Held, name: string): Promise<readonly string[]> {
   const said = await inside(held, `nslookup ${name} 2>&1 || true`);
   const answers = said.split(/Name:/).slice(1).join();
@@ -49,7 +49,7 @@ const fetchFrom = (held: Held, host: string, port: number): Promise<string> =>
   );
 
 rigTest(
-  "networks: services find and reach each other on five hosts, and the world reaches them on every host",
+  "networks: services on five hosts resolve and reach each other, and published ports work on every host",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 5 });
     const first = cluster.daemon(1);
@@ -121,7 +121,7 @@ rigTest(
     const [address] = await resolve(webs[0]!, "tasks.web");
     await t.throwsAsync(fetchFrom(lonely!, address!, 8080));
 
-    // A worker that dies takes its task out of names, virtual address and mesh.
+    // A dead worker's task is removed from DNS, the virtual IP and the routing mesh.
     const worker = cluster.daemon(5);
     await worker.kill();
     await worker.host.crash();
@@ -131,7 +131,7 @@ rigTest(
       t.not(await first.host.exec(get("http://127.0.0.1:8000/")), "");
     }
 
-    // Nothing is left of networks that are gone.
+    // Unused networks are removed from every host.
     for (const service of ["web", "direct", "lonely", "told"])
       await first.must("service", "rm", service);
     for (const daemon of cluster.daemons.slice(0, 4)) {
@@ -187,7 +187,7 @@ async function reachFromTheWorld(
   }
 }
 
-/** On the encrypted network, by the names and addresses that are there. */
+/** Checks DNS and connectivity on the encrypted network. */
 async function reachInSecret(t: ExecutionContext, held: readonly Held[]): Promise<void> {
   t.is(held.length, 2);
   const names = await Promise.all(
@@ -202,15 +202,15 @@ async function reachInSecret(t: ExecutionContext, held: readonly Held[]): Promis
   }
 }
 
-/** Prints the caller's own address and port, and then what it hears. */
+/** Prints the client's address and port, then the server's response. */
 const CALL = `const [host, port] = process.argv.slice(1);
 const socket = require("node:net").connect(port, host);
 socket.on("connect", () => console.log(socket.localAddress, socket.localPort)).pipe(process.stdout);`;
 
-/** The one task of a service hears who calls, whichever host the call came to. */
+/** Checks that the task receives the client's address in a PROXY header through every host. */
 async function tellWhoCalls(t: ExecutionContext, cluster: Cluster): Promise<void> {
   for (const { host } of cluster.daemons) {
-    // It takes one call after the other, and none between them.
+    // Retry, because nc does not listen between two connections.
     let lines: readonly string[] = [];
     await until(`an answer by ${host.name}`, async () => {
       const { stdout } = await attempt(["node", "-e", CALL, host.address, "9001"]);

@@ -36,7 +36,7 @@ const rigTest = await rigTests();
 const NEVER = new AbortController().signal;
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
-/** A network as a manager would have allocated it: node N has .N, tasks from .11 on, services from .101. */
+/** A network with fixed addresses: node N has .N, tasks start at .11, services at .101. */
 interface Net {
   readonly id: string;
   readonly at: number;
@@ -51,7 +51,7 @@ const MESH: Net = { id: "netmesh", at: 3, ingress: true };
 const CLOSED: Net = { id: "netclosed", at: 4, internal: true };
 const SECRET: Net = { id: "netsecret", at: 5, encrypted: true };
 
-/** One host with an engine and the networks of a worker, told by hand what a manager would tell. */
+/** A worker's engine and networks on one host. The test supplies the manager's updates. */
 class Worker {
   readonly host: Host;
   readonly nodeId: string;
@@ -72,7 +72,7 @@ class Worker {
       onStarted: (id, signal) => this.networks.started(id, signal),
     });
     this.networks = new NodeNetworks({
-      // Programs of the host run inside of it; processes are counted alike here and there.
+      // Runs programs in the host's namespaces. The PID namespace is shared, so PIDs stay valid.
       kernel: new HostKernel(async (argv, input) => attempt(await host.inside(argv), { input })),
       engine: this.engine.networks,
       clock: realClock,
@@ -94,7 +94,6 @@ class Worker {
     await this.engine.start(task, NEVER);
   }
 
-  /** Looks after its networks no more. */
   async rest(): Promise<void> {
     this.#life.abort();
     await this.#running;
@@ -120,7 +119,7 @@ class Cluster {
     this.#nets = nets;
   }
 
-  /** Everybody hears everything, and has it in force. */
+  /** Sends the full state to every worker and waits until all have applied it. */
   async tell(): Promise<void> {
     const version = ++this.#version;
     for (const worker of this.workers) {
@@ -143,7 +142,7 @@ class Cluster {
     );
   }
 
-  /** A task of a service on some networks, that serves once it runs. */
+  /** Starts a task and registers it as a serving endpoint on `nets`. */
   async runTask(
     worker: Worker,
     service: string,
@@ -253,7 +252,7 @@ const serving = (body: string): string[] => [
 const inContainer = (worker: Worker, task: Task, ...command: string[]): Promise<string> =>
   worker.host.docker("exec", taskName(task), ...command);
 
-/** The image's wget cannot look names up, and dies of it. */
+/** Uses nc, because the image's wget crashes on name lookups. */
 const fetching = (url: string): string[] => {
   const { hostname, port } = new URL(url);
   return [
@@ -266,7 +265,9 @@ const fetching = (url: string): string[] => {
 const FETCH = "fetch(process.argv[1]).then(async (got) => console.log(await got.text()))";
 const get = (url: string): string[] => ["node", "-e", FETCH, url];
 
-/** What goes from host to host on an encrypted network cannot be read; on another it can. */
+/**
+ * Checks that a packet capture shows the plain network's payload but not the encrypted network's.
+ */
 async function onlyCiphertextPasses(
   t: ExecutionContext,
   from: Worker,
@@ -278,7 +279,7 @@ async function onlyCiphertextPasses(
     stdio: ["ignore", "ignore", "pipe"],
   });
   const ended = once(capture, "exit");
-  await once(capture.stderr!, "data"); // It listens.
+  await once(capture.stderr!, "data"); // tcpdump is now capturing.
   const marked = (marker: string, address: string): Promise<string> =>
     inContainer(
       ...[from, task, "sh", "-c"],
@@ -294,7 +295,7 @@ async function onlyCiphertextPasses(
   const captured = await readFile(file);
   t.false(captured.includes("not-to-be-read"));
   t.true(captured.includes("for-all-to-read"));
-  // A message of WireGuard's that carries data, behind IPv4 and UDP.
+  // The header of a WireGuard data message, and WireGuard's UDP ports.
   t.true(captured.includes(Buffer.from([4, 0, 0, 0])) && captured.includes(wireGuardPorts));
   t.is(await mtuOf(to, "skv5005"), 1370);
 }
@@ -302,7 +303,7 @@ async function onlyCiphertextPasses(
 /** Source port and destination port 4790. */
 const wireGuardPorts = Buffer.from([0x12, 0xb6, 0x12, 0xb6]);
 
-/** Frames for the encrypted network in VXLAN packets in clear, straight to the tunnel's port. */
+/** Sends unencrypted VXLAN packets for the encrypted network directly to the tunnel's port. */
 const CLEAR_FRAMES = `
 const socket = require("node:dgram").createSocket("udp6");
 const vxlan = Buffer.from([8, 0, 0, 0, 0, 5005 >> 8, 5005 & 255, 0]);
@@ -314,9 +315,9 @@ const timer = setInterval(() => {
   socket.send(Buffer.concat([vxlan, frame]), 4788, process.argv[1]);
 }, 100);`;
 
-/** Whether the encrypted network's tunnel on one host takes what another sends it in clear. */
+/** Returns true if the encrypted network's tunnel on `to` accepts unencrypted frames. */
 async function takesClearFrames(from: Worker, to: Worker): Promise<boolean> {
-  const own = ["inet", `skein_wg_${from.nodeId}`, "output"]; // Which lets no such thing out.
+  const own = ["inet", `skein_wg_${from.nodeId}`, "output"]; // This chain would drop the frames.
   await from.host.exec(["nft", "flush", "chain", ...own]);
   for (const [worker, last] of [
     [from, 1],
@@ -395,7 +396,7 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
         t.is(await inContainer(from, webs[at]!, ...fetching(url)), word, `${at} to ${url}`);
       }
     }
-    // The virtual address, in turn, from each.
+    // The virtual IP balances over all tasks, from every host.
     for (const [at, from] of workers.entries()) {
       const heard = new Set<string>();
       for (let count = 0; count < 6; count++) {
@@ -406,7 +407,7 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
     }
   }
   await onlyCiphertextPasses(t, w1, w2, webs[0]!);
-  // The mesh: from outside, from each host, from its loopback.
+  // The routing mesh works from outside, from each host and over loopback.
   for (const { host } of workers) {
     for (const url of [`http://${host.address}:8000/`, "http://127.0.0.1:8000/"]) {
       const heard = new Set<string>();
@@ -418,18 +419,18 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
       outside.add((await attempt(get(`http://${host.address}:8000/`))).stdout.trim());
     t.deepEqual([...outside].sort(), ["one", "three", "two"], `${host.name} from outside`);
   }
-  // Networks do not see each other; internal ones see nobody else.
+  // Networks are isolated from each other, and internal networks from the outside too.
   await t.throwsAsync(inContainer(w1, stranger, ...fetching("http://10.99.1.11:8080/")));
   await t.throwsAsync(inContainer(w1, stranger, ...fetching("http://10.99.1.12:8080/")));
   await inContainer(w1, inner[0]!, "ping", "-c1", "-W2", "10.99.4.16");
   await t.throwsAsync(inContainer(w1, inner[0]!, "ping", "-c1", "-W1", w2.host.address));
 
-  // The network was let as it should be; a tunnel that is deleted comes back, and is counted.
+  // No repairs so far. A deleted tunnel is recreated, and the repair is counted.
   t.deepEqual(w1.networks.repaired, {});
   await w1.host.exec(["ip", "link", "del", "skv5001"]);
   await w1.host.exec(["nft", "delete", "table", "inet", `skein_${w1.nodeId}`]);
   await w1.host.exec(["ip", "link", "del", `skw${w1.nodeId}`]);
-  // Without its guard anybody could speak on the encrypted network in clear.
+  // Without this table, the encrypted network accepts unencrypted frames.
   await w2.host.exec(["nft", "delete", "table", "inet", `skein_wg_${w2.nodeId}`]);
   t.true(await takesClearFrames(w3, w2));
   await until(
@@ -446,27 +447,27 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
   t.is(await inContainer(w1, webs[0]!, ...fetching("http://10.99.5.12:8080/")), "two");
   t.is(await inContainer(w1, webs[0]!, ...fetching("http://10.99.1.12:8080/")), "two");
 
-  // A task that is withdrawn is not given a connection any more, from the moment this is in force.
+  // A withdrawn task gets no new connections once the change is applied.
   cluster.forget(webs[1]!);
   await cluster.tell();
   for (let count = 0; count < 6; count++) {
     t.not((await w3.host.exec(get("http://127.0.0.1:8000/"))).trim(), "two");
   }
 
-  // A service without tasks refuses at once.
+  // A service without tasks refuses connections immediately.
   for (const task of webs) cluster.forget(task);
   await cluster.tell();
   const since = performance.now();
   await t.throwsAsync(inContainer(w1, webs[0]!, ...fetching("http://10.99.1.101:8080/")));
   t.true(performance.now() - since < 3_000);
 
-  // Nothing is left.
+  // Cleanup leaves no links, rules or networks.
   for (const [at, task] of webs.entries()) await workers[at]!.engine.remove(task.id, NEVER);
   await w1.engine.remove(stranger.id, NEVER);
   await w1.engine.remove(inner[0]!.id, NEVER);
   await w2.engine.remove(inner[1]!.id, NEVER);
   for (const worker of workers) {
-    await worker.rest(); // Or what it takes away would be put back.
+    await worker.rest(); // Otherwise the sync loop would undo `clear`.
     await worker.networks.clear(NEVER);
     t.notRegex(await worker.host.exec(["ip", "link"]), /sk[bvw]/);
     t.notRegex(await worker.host.exec(["nft", "list", "ruleset"]), /skein_|skb/);

@@ -27,7 +27,8 @@ rigTest(
     await cluster.rig.network.cut("h3");
     await sleep(OUTAGE_MS);
     await second.start();
-    // The third manager stays dead. It is marked down only after all others had the time to return.
+    // The third manager stays dead. It is marked down only after the other nodes have had time to
+    // reconnect.
     await cluster.untilDown("h3", first);
     const ready = (await cluster.nodes(first)).filter(({ Status }) => Status.State === "ready");
     t.deepEqual(ready.map(({ Description }) => Description.Hostname).toSorted(), HEALTHY);

@@ -12,7 +12,7 @@ const rigTest = await rigTests();
 const ping = (address: string): string[] => ["busybox", "ping", "-c1", "-W1", address];
 
 rigTest(
-  "rig: hosts have engines of their own and reach each other, until their cables are cut",
+  "rig: hosts have separate engines and reach each other unless disconnected or partitioned",
   async (t) => {
     await using rig = await Rig.up({ hosts: 3 });
     const [h1, h2, h3] = [rig.host(1), rig.host(2), rig.host(3)];
@@ -35,7 +35,7 @@ rigTest(
   },
 );
 
-rigTest("rig: containers outlive a killed engine, not a crash of their host", async (t) => {
+rigTest("rig: containers survive an engine crash but not a host crash", async (t) => {
   await using rig = await Rig.up({ hosts: 1 });
   const host = rig.host(1);
   await host.docker("run", "--detach", "--name", "sleeper", IMAGE, "sleep", "1000");
@@ -52,7 +52,7 @@ rigTest("rig: containers outlive a killed engine, not a crash of their host", as
   await host.docker("start", "sleeper");
 });
 
-rigTest("rig: a newer engine runs beside the machine's own", async (t) => {
+rigTest("rig: a newer engine runs alongside the installed version", async (t) => {
   await using rig = await Rig.up({ hosts: [{}, { engine: "newer" }] });
   const [older, newer] = [rig.host(1), rig.host(2)];
   const version = ["version", "--format", "{{.Server.APIVersion}}"];
@@ -63,7 +63,7 @@ rigTest("rig: a newer engine runs beside the machine's own", async (t) => {
   t.is((await newer.attempt(ping(older.address))).code, 0);
 });
 
-rigTest("rig: what a dead process left behind is cleared away by the next rig", async (t) => {
+rigTest("rig: a new rig cleans up the rig of a dead process", async (t) => {
   const script = `
     const { Rig } = await import(${JSON.stringify(new URL("rig/rig.js", import.meta.url).href)});
     const rig = await Rig.up({ hosts: 1 });

@@ -8,16 +8,16 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-// Found nowhere else by chance, and not in this file as a whole either.
+// A unique string, assembled at run time so that this file does not contain it.
 const MARK = ["open", "sesame", "8f3a1c"].join("-");
 
-/** The files below these places that hold the mark. */
+/** Lists the files under `paths` that contain MARK. */
 async function marked(...places: readonly string[]): Promise<string[]> {
   const { code, stdout } = await attempt(["grep", "-rlaF", "-D", "skip", MARK, ...places]);
   return code === 0 ? stdout.trimEnd().split("\n") : [];
 }
 
-/** What a daemon keeps in memory for tasks. */
+/** Lists the task directories in a daemon's tmpfs. */
 async function inMemory(daemon: Daemon): Promise<readonly string[]> {
   const info = await daemon.get<{ readonly Swarm: { readonly NodeID: string } }>("/info");
   return readdir(join("/dev/shm/skein", info?.Swarm.NodeID ?? "unknown")).catch(() => []);
@@ -28,7 +28,7 @@ async function shownByContainer(daemon: Daemon, container: string): Promise<stri
 }
 
 rigTest(
-  "secrets: seen only inside the container, and gone from the host when it ends",
+  "secrets: a secret is visible only inside the container and is removed when the task ends",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
     const [manager, worker] = [cluster.daemon(1), cluster.daemon(2)];
@@ -55,7 +55,7 @@ rigTest(
       0,
     );
 
-    // On no disk of any host: daemons' states and logs, the engine's own files, what it tells.
+    // The secret is in no state directory, log, engine file or inspect output.
     const held = await inMemory(worker);
     t.is(held.length, 1);
     t.deepEqual(await inMemory(manager), []);

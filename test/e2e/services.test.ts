@@ -8,7 +8,7 @@ import { countHealthy, healthyDuring } from "./skein/healthy.ts";
 const rigTest = await rigTests();
 
 const REPLICAS = 20;
-/** Healthy after a second, as a server is that has to start. */
+/** Becomes healthy after a second, like a server with a startup delay. */
 const SERVER = ["sh", "-c", "sleep 1; touch /tmp/ready; exec sleep 100000"];
 
 async function hostsOf(cluster: Cluster, asked: Daemon, service: string): Promise<string> {
@@ -28,7 +28,7 @@ function facts(asked: Daemon, service: string): Promise<ServiceFacts | undefined
 }
 
 rigTest(
-  "services: an update and a drain never leave fewer healthy replicas; a bad image rolls back",
+  "services: updates and drains keep the healthy replica count, and a bad image rolls back",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 5 });
     const first = cluster.daemon(1);
@@ -62,7 +62,7 @@ rigTest(
     });
     await cluster.untilRunning(first, "web", REPLICAS);
 
-    // An image that no engine can have: the command waits for the outcome, and says it.
+    // With a nonexistent image, the command waits for the rollback and reports it.
     const rolling = { code: 0, output: "" };
     const failing = await healthyDuring(cluster, "web", async () => {
       const image = ["--no-resolve-image", "--image", "skein/nowhere:1"];
@@ -80,7 +80,7 @@ rigTest(
 );
 
 rigTest(
-  "services: a global one follows nodes that come and go; a job runs to its end",
+  "services: a global service tracks joining and leaving nodes, and a job runs to completion",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 4 });
     const first = cluster.daemon(1);

@@ -26,7 +26,7 @@ configs: {site: {content: "hello \${WHO:-world}"}}
 networks: {default: {name: host, external: true}}
 `;
 
-/** A daemon whose tasks are processes of this machine, and a folder with a Compose file. */
+/** A daemon with the process engine, and a folder with a Compose file. */
 class Bench implements AsyncDisposable {
   readonly folder: string;
   readonly #memory: string;
@@ -40,7 +40,7 @@ class Bench implements AsyncDisposable {
 
   static async up(): Promise<Bench> {
     const folder = await mkdtemp(join(tmpdir(), "skein-stacks-"));
-    // What holds secrets must be in memory.
+    // The directory for secrets must be on a tmpfs.
     const memory = await mkdtemp("/dev/shm/skein-stacks-");
     const daemon = spawn(
       process.execPath,
@@ -53,7 +53,7 @@ class Bench implements AsyncDisposable {
     );
     const bench = new Bench(folder, memory, daemon);
     await until("the daemon answers", async () => (await bench.skein("version")).code === 0);
-    // An address of loopback that no other run uses.
+    // A loopback address that no concurrent run uses.
     const address = `127.77.${Math.floor(process.pid / 250) % 250}.${1 + (process.pid % 250)}:4377`;
     await bench.skein("init", "--advertise-addr", address, "--listen-addr", address);
     await writeFile(join(folder, "compose.yaml"), COMPOSE);
@@ -98,7 +98,7 @@ class Bench implements AsyncDisposable {
   }
 }
 
-test.serial("a stack is deployed, updated, rotated, pruned and removed", async (t) => {
+test.serial("stacks: deploy, update, secret rotation, prune and removal succeed", async (t) => {
   await using bench = await Bench.up();
   const running = (): Promise<readonly string[]> =>
     bench.lines("stack", "services", "--format", "{{.Name}} {{.Replicas}}", "shop");
@@ -138,7 +138,7 @@ test.serial("a stack is deployed, updated, rotated, pruned and removed", async (
   t.deepEqual(await bench.lines("config", "ls", "-q"), []);
 });
 
-test.serial("a deployment that fails exits with 1, and says why", async (t) => {
+test.serial("stacks: a failed deployment exits with 1 and prints the reason", async (t) => {
   await using bench = await Bench.up();
   await bench.deploy();
 

@@ -17,7 +17,7 @@ import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
 import { until } from "./rig/shell.ts";
 
-// Docker's own engines as workers of this project's managers: what the wire protocol is for.
+// Tests wire compatibility: unmodified Docker Engines as workers of a Skein manager.
 
 const rigTest = await rigTests();
 
@@ -62,14 +62,14 @@ async function joinAndRun(t: ExecutionContext, rig: Rig, number: number): Promis
   t.is(await host.docker("exec", container ?? "", "cat", "/run/secrets/word"), "swordfish");
   t.is(await host.docker("exec", container ?? "", "cat", "/motd"), "welcome");
 
-  // Its logs come from an engine that knows nothing of us.
+  // Logs work with an unmodified engine.
   await manager.assign("talker", node?.id ?? "", {
     command: ["sh", "-c", "echo hello from here; sleep 1000"],
   });
   await manager.untilTask("talker", TaskState.RUNNING);
   t.is(await manager.logsOf("talker"), "hello from here\n");
 
-  // Several at once, one of which cannot start.
+  // Assign several tasks at once, one of which cannot start.
   await Promise.all(
     ["task2", "task3", "task4"].map((id) =>
       manager.assign(id, node?.id ?? "", { command: ["sleep", "1000"] }),
@@ -90,7 +90,7 @@ async function joinAndRun(t: ExecutionContext, rig: Rig, number: number): Promis
     return all === "";
   });
 
-  // Through several beats, and then an end that is noticed at once.
+  // The node stays ready over several heartbeats, and is marked down promptly when its engine dies.
   await realClock.sleep(5_000, new AbortController().signal);
   t.is(manager.nodes()[0]?.status?.state, NodeStatus_State.READY);
   await host.killEngine();
@@ -108,7 +108,7 @@ async function joinAndRun(t: ExecutionContext, rig: Rig, number: number): Promis
 }
 
 rigTest(
-  "docker engines join as workers, run tasks with secrets and configs, and report",
+  "swarm workers: Docker Engines join, run tasks with secrets and configs, and report their status",
   async (t) => {
     await using rig = await Rig.up({ hosts: [{}, { engine: "newer" }] });
     await joinAndRun(t, rig, 1);

@@ -16,7 +16,7 @@ import { FULL_SPEC } from "../api/support/full-spec.ts";
 import { nearly, stretched } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
 
-/** What clients send, and the form that reads it. */
+/** Valid request bodies with their codecs. */
 const BODIES: Readonly<Record<string, readonly [form: JsonCodec<unknown>, body: unknown]>> = {
   service: [anyForm(serviceSpec), FULL_SPEC],
   node: [
@@ -40,12 +40,12 @@ const BODIES: Readonly<Record<string, readonly [form: JsonCodec<unknown>, body: 
   ],
 };
 
-/** Loses what it reads: every form is used with its own body only. */
+/** Erases the value type. This is safe because each codec is used only with its own body. */
 function anyForm<T>(form: JsonCodec<T>): JsonCodec<unknown> {
   return form;
 }
 
-/** `value` with something else in the place of one of its members, however deep. */
+/** Returns a copy of `value` with the nested member at `path` replaced by `other`. */
 function withOther(value: unknown, path: readonly number[], other: unknown): unknown {
   const [first, ...rest] = path;
   if (typeof value !== "object" || value === null || first === undefined) return other;
@@ -69,7 +69,7 @@ function unlessRefused<T>(read: () => T): T | undefined {
   }
 }
 
-test("bodies of API requests: a changed one is refused with status 400, or survives a round trip", (t) => {
+test("API request bodies: a mutated body is rejected with status 400 or survives a round trip", (t) => {
   const changed = fc.tuple(
     fc.constantFrom(...Object.keys(BODIES)),
     fc.array(fc.nat(), { minLength: 1, maxLength: 6 }),
@@ -86,7 +86,7 @@ test("bodies of API requests: a changed one is refused with status 400, or survi
       if (value === undefined) return;
       const written = form.write(value);
       t.deepEqual(form.write(form.read(written, "")), written);
-      // What passed can be stored.
+      // An accepted spec must be encodable.
       if (name === "service")
         ServiceSpecCodec.encode(value as Parameters<typeof ServiceSpecCodec.encode>[0]);
     }),
@@ -94,7 +94,7 @@ test("bodies of API requests: a changed one is refused with status 400, or survi
   );
 });
 
-test("filters of API requests: a damaged one is refused with status 400, or has texts only", (t) => {
+test("API filters: a mutated filter is rejected with status 400 or contains only strings", (t) => {
   const valid = fc
     .dictionary(fc.constantFrom("name", "label", "id"), fc.dictionary(fc.string(), fc.boolean()))
     .map((filters) => JSON.stringify(filters));
@@ -121,7 +121,7 @@ const VALUE = {
   ...{ Labels: { a: "1", b: "2" }, Deep: { Text: "down" } },
 };
 
-/** Neither is an exception, which would be a bug. */
+/** Parses and executes a template. Either step may return an error, but must not throw. */
 function fill(text: string): boolean {
   const template = parseTemplate(text);
   if (!template.ok) return template.error !== "";
@@ -131,10 +131,10 @@ function fill(text: string): boolean {
   });
 }
 
-test("templates: what is nearly one is filled or rejected", (t) => {
+test("templates: a mutated template is rendered or rejected with a reason", (t) => {
   holds(t, fc.property(nearly(fc.constantFrom(...TEMPLATES)), fill), 3_000);
 });
 
-test("templates: a very long text takes no longer than its length allows", (t) => {
+test("templates: very long input does not hang the parser", (t) => {
   for (const text of TEMPLATES.flatMap((each) => stretched(each))) t.true(fill(text));
 });

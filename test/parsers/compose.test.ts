@@ -18,7 +18,7 @@ const STACKS = readdirSync(FOLDER)
   .filter((name) => name.endsWith(".yaml"))
   .map((name) => readFileSync(`${FOLDER}/${name}`, "utf8"));
 
-/** What is wrong with a Compose file, or nothing when it has a model. */
+/** Loads a Compose file and returns its errors. */
 function problemsOf(text: string): readonly string[] {
   const read = readYaml(text, "compose.yaml");
   if (!read.ok) return [read.error];
@@ -28,8 +28,8 @@ function problemsOf(text: string): readonly string[] {
   return errors.map(findingText);
 }
 
-test("Compose files: what is nearly one has a model, or errors with their lines", (t) => {
-  // A few lines at a time, so that one change does not end the reading of a long file.
+test("Compose files: a mutated file loads or yields errors with line numbers", (t) => {
+  // Use prefixes of the files: in a long file, one early syntax error would hide the rest.
   const files = fc
     .tuple(fc.constantFrom(...STACKS), fc.nat())
     .map(([text, at]) => linesAround(text, at));
@@ -42,20 +42,20 @@ test("Compose files: what is nearly one has a model, or errors with their lines"
   );
 });
 
-/** A service of a stack file: the text up to a random line, from the beginning. */
+/** Returns at least the first five lines of `text`; `at` selects how many more. */
 function linesAround(text: string, at: number): string {
   const lines = text.split("\n");
   return lines.slice(0, 5 + (at % lines.length)).join("\n");
 }
 
-test("Compose files: a very long text takes no longer than its length allows", (t) => {
-  // The YAML parser makes an error with a stack trace for every wrong character.
+test("Compose files: very long input does not hang the parser", (t) => {
+  // Shorter than usual: the YAML parser captures a stack trace for every invalid character.
   for (const text of stretched("services:\n  web: {image: [a, *x], command: 'b'}\n", 30_000)) {
     t.true(problemsOf(text).length > 0);
   }
 });
 
-test("Compose files: a short port is what --publish makes of it", (t) => {
+test("Compose files: the short port syntax parses the same as --publish", (t) => {
   const short = fc
     .tuple(fc.integer({ min: 1, max: 65_530 }), fc.nat(3), fc.constantFrom("", "/udp", "/TCP"))
     .map(([port, more, protocol]) => `${port}-${port + more}:${port}-${port + more}${protocol}`);
@@ -71,7 +71,7 @@ test("Compose files: a short port is what --publish makes of it", (t) => {
       const item = scalarAt(at, text);
       const read = ports({ kind: "list", at, items: [item] }, { path: "", report }) ?? [];
       const published = parsePublish(text);
-      // Only Compose files may have an address or blanks, and only the command line has long forms as text.
+      // Only Compose accepts a host address or spaces, and only the CLI accepts key=value syntax.
       if (report.warnings.length > 0 || /[=\s]/.test(text)) return;
       t.is(report.errors.length === 0, published.ok, JSON.stringify(text));
       if (!published.ok) return;
@@ -86,7 +86,7 @@ test("Compose files: a short port is what --publish makes of it", (t) => {
   );
 });
 
-/** The longest way to write a value: all that has a meaning is escaped. */
+/** Quotes a value and escapes all special characters. */
 const doubleQuoted = (value: string): string =>
   `"${value
     .replace(/[\\"$]/g, "\\$&")

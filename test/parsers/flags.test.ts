@@ -20,7 +20,6 @@ const word = fc.constantFrom(...WORDS);
 const anyText = fc.oneof(word, fc.string({ minLength: 1 }));
 const portNumber = fc.integer({ min: 1, max: 65_535 });
 
-/** A record as spreadsheets write it. */
 const csv = (fields: readonly string[]): string =>
   fields.map((each) => (/[",]/.test(each) ? `"${each.replaceAll('"', '""')}"` : each)).join(",");
 
@@ -239,7 +238,7 @@ testParser({
   samples: ["nofile=1024:2048"],
 });
 
-/** Every moment there is: no February 30th, and no hour 24 or more. */
+/** Valid dates only: no February 30 and no hour 24. */
 const moment = fc
   .date({ min: new Date(0), max: new Date("2200-01-01"), noInvalidDate: true })
   .map(

@@ -11,7 +11,7 @@ import { holds } from "../support/properties.ts";
 
 const word = fc.stringMatching(/^[a-z0-9][a-z0-9_.-]{0,10}$/);
 
-test("image names: the short form means the same image to an engine", (t) => {
+test("image names: the familiar form refers to the same image", (t) => {
   const digest = `sha256:${"a".repeat(64)}`;
   const image = fc.record({
     registry: fc.constantFrom("", "docker.io/", "index.docker.io/", "localhost:5000/", "ghcr.io/"),
@@ -33,7 +33,9 @@ test("image names: the short form means the same image to an engine", (t) => {
   );
 });
 
-/** With the registry and the folder that are left out. Source: distribution/reference, ParseNormalizedNamed. */
+/**
+ * Adds the default registry and namespace. Source: distribution/reference, ParseNormalizedNamed.
+ */
 function normalized(image: string): string {
   const [first = "", ...rest] = image.split("/");
   const isHost = rest.length > 0 && (/[.:]/.test(first) || first === "localhost");
@@ -46,7 +48,7 @@ function normalized(image: string): string {
   ].join("/");
 }
 
-test("request lines about containers: what is passed on names the same container", (t) => {
+test("container routes: the forwarded URL refers to the same container", (t) => {
   const line = fc
     .tuple(
       fc.constantFrom("", "/v1.47"),
@@ -59,7 +61,7 @@ test("request lines about containers: what is passed on names the same container
   holds(
     t,
     fc.property(fc.oneof(line, nearly(line)), (text) => {
-      // A request line has no other characters.
+      // A request line contains only Latin-1 characters.
       const url = Buffer.from(text, "latin1").toString("latin1");
       const ask = parseContainerRoute("GET", url);
       if (ask === undefined) return;
@@ -69,7 +71,7 @@ test("request lines about containers: what is passed on names the same container
   );
 });
 
-test("networks that a container asks for: the label reads back", (t) => {
+test("container network label: survives a round trip", (t) => {
   const asked = fc.array(fc.record({ network: word, aliases: fc.array(word) }));
   holds(
     t,

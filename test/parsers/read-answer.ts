@@ -1,7 +1,10 @@
 import { formatIp } from "../../src/model/ip-address.ts";
 import { RecordType, type DnsRecord } from "../../src/worker/overlay/dns-message.ts";
 
-/** A DNS answer as a resolver reads it, compressed names too. Throws at anything else. Source: RFC 1035, section 4. */
+/**
+ * Parses a DNS response, including compressed names. Throws if it is malformed. Source: RFC 1035,
+ * section 4.
+ */
 export function readAnswer(bytes: Uint8Array): {
   readonly question: string;
   readonly records: readonly DnsRecord[];
@@ -18,7 +21,7 @@ export function readAnswer(bytes: Uint8Array): {
     at = dataAt + length;
     records.push(recordOf(view, type, owner.name, dataAt, at));
   }
-  // What follows is the one record of EDNS.
+  // Skip the EDNS record, if present.
   at += view.readUInt16BE(10) * 11;
   if (at !== view.length) throw new Error(`the answer ends at ${at} of ${view.length}`);
   return { question: question.name, records, truncated: (view.readUInt16BE(2) & 0x0200) !== 0 };

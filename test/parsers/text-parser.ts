@@ -6,19 +6,19 @@ import { err, ok, type Result } from "../../src/base/result.ts";
 import { nearly, stretched } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
 
-/** A notation that people write, and what is known of it apart from the code that reads it. */
+/** A text parser, with a specification that is independent of its implementation. */
 export interface TextParser<T> {
   readonly name: string;
   readonly parse: (text: string) => Result<T, string>;
   /** Valid texts, each with its value. */
   readonly valid: fc.Arbitrary<readonly [text: string, value: T]>;
-  /** Whether an accepted text can have this value; absent: any value without a hole is right. */
+  /** Checks the value of an accepted text, in addition to `hasInvalidValue`. */
   readonly isRight?: (text: string, value: T) => boolean;
-  /** Texts to make very long. */
+  /** Texts from which very long inputs are built. */
   readonly samples: readonly string[];
 }
 
-/** The tests that every notation passes. */
+/** Registers the tests that every text parser must pass. */
 export function testParser<T>({ name, parse, valid, isRight, samples }: TextParser<T>): void {
   test(`${name}: a valid text has its value`, (t) => {
     holds(
@@ -53,12 +53,12 @@ export function testParser<T>({ name, parse, valid, isRight, samples }: TextPars
   });
 }
 
-/** Whether a record has a field with this text, in quotes or not. */
+/** Returns true if a CSV record contains `text`, ignoring quotes. */
 export function hasField(record: string, text: string): boolean {
   return record.replaceAll('"', "").includes(text.replaceAll('"', ""));
 }
 
-/** Whether something in a value is missing, not a number, or inherited by every object. */
+/** Detects a nested undefined, non-finite number or function (leaked from `Object.prototype`). */
 export function hasHole(value: unknown): boolean {
   if (value === undefined || typeof value === "function") return true;
   if (typeof value === "number") return !Number.isFinite(value);
@@ -68,7 +68,7 @@ export function hasHole(value: unknown): boolean {
     : Object.values(value).some(hasHole);
 }
 
-/** Whether what is written of a value reads back as it. */
+/** Returns a check that a value survives formatting and parsing. */
 export function readsBack<T>(
   parse: (text: string) => Result<T, string>,
   write: (value: T) => string,
@@ -76,7 +76,7 @@ export function readsBack<T>(
   return (_, value) => isDeepStrictEqual(parse(write(value)), { ok: true, value });
 }
 
-/** As a result, for parsers that return undefined. */
+/** Adapts a parser that returns undefined to return a `Result`. */
 export function orUndefined<T>(
   parse: (text: string) => T | undefined,
 ): (text: string) => Result<T, string> {
@@ -86,7 +86,7 @@ export function orUndefined<T>(
   };
 }
 
-/** As a result, for parsers that throw. */
+/** Adapts a parser that throws to return a `Result`. */
 export function orThrown<T>(parse: (text: string) => T): (text: string) => Result<T, string> {
   return (text) => {
     try {

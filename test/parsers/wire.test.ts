@@ -47,7 +47,7 @@ const query = fc
     bytes: queryFor(asked, type, { id: 7, ...(udpSize !== undefined && { udpSize }) }),
   }));
 
-test("DNS queries: what is written is read", (t) => {
+test("DNS queries: survive a round trip", (t) => {
   holds(
     t,
     fc.property(query, ({ asked, type, bytes }) => {
@@ -69,7 +69,7 @@ const record = (asked: string): fc.Arbitrary<DnsRecord> => {
   );
 };
 
-test("DNS answers: another reader finds the records, or as many as fit and a mark", (t) => {
+test("DNS answers: an independent parser reads all records, or a prefix marked as truncated", (t) => {
   const answers = query.chain((each) =>
     fc.tuple(fc.constant(each), fc.array(record(each.asked), { maxLength: 40 })),
   );
@@ -89,7 +89,7 @@ test("DNS answers: another reader finds the records, or as many as fit and a mar
   );
 });
 
-test("DNS queries: damaged ones are rejected, or answered with their own question", (t) => {
+test("DNS queries: a corrupt query is rejected, or its question is echoed in the answer", (t) => {
   holds(
     t,
     fc.property(nearlyBytes(query.map(({ bytes }) => bytes)), (bytes) => {
@@ -156,7 +156,7 @@ test("raft records: the vote and the members survive a round trip", (t) => {
   );
 });
 
-test("LevelDB's files: any bytes are read or rejected with a RangeError", (t) => {
+test("LevelDB files: arbitrary bytes are parsed or rejected with a RangeError", (t) => {
   const unlessOutOfRange = (read: () => unknown): void => {
     try {
       read();
@@ -164,7 +164,7 @@ test("LevelDB's files: any bytes are read or rejected with a RangeError", (t) =>
       if (!(error instanceof RangeError)) throw error;
     }
   };
-  // Small sizes first: what comes decompressed may be large.
+  // Keep the length prefix small, because it determines the decompressed size.
   const bytes = fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
     fc.uint8Array({ maxLength: 60 }).map((rest) => Uint8Array.from([40, ...rest])),
@@ -203,7 +203,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
   return read;
 }
 
-test("log streams: every frame comes out as it went in, however the bytes are cut", async (t) => {
+test("log streams: frames are decoded correctly for any chunk size", async (t) => {
   await holdsLater(
     t,
     fc.asyncProperty(frames, fc.integer({ min: 1, max: 50 }), async (written, size) => {
@@ -224,7 +224,7 @@ test("log streams: every frame comes out as it went in, however the bytes are cu
   );
 });
 
-test("log streams: damaged ones end with an error of ours or with lines", async (t) => {
+test("log streams: a corrupt stream yields lines or an OperationalError", async (t) => {
   const damaged = nearlyBytes(frames.map((each) => Buffer.concat(each.map(({ bytes }) => bytes))));
   await holdsLater(
     t,
@@ -244,7 +244,7 @@ test("log streams: damaged ones end with an error of ours or with lines", async 
   );
 });
 
-test("addresses: every one is written in a way that DNS answers carry", (t) => {
+test("DNS answers: every IPv6 address survives a round trip", (t) => {
   holds(
     t,
     fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (address) => {

@@ -16,7 +16,7 @@ export class CallEnd {
     this.incoming = new Receiver(() => endpoint.send({ kind: "credit", call: id }));
   }
 
-  /** What both ends do with a frame; the rest is the caller's. */
+  /** Handles the frame kinds common to client and server, and ignores the others. */
   take(frame: Frame): void {
     switch (frame.kind) {
       case "message":
@@ -47,7 +47,6 @@ export class CallEnd {
   }
 }
 
-/** The error of a call that its own caller gave up. */
 export function cancelledBy(signal: AbortSignal): OperationalError {
   return new OperationalError("cancelled", "The call was cancelled", { cause: signal.reason });
 }

@@ -6,24 +6,27 @@ import { Simulation } from "./simulation.ts";
 const SUBJECT = { nodeId: "n1", role: NodeRole.MANAGER, organization: "cluster" };
 const HOUR_MS = 3_600_000;
 
-test.serial("certificates: a signed one says whom it names, until it expires", async (t) => {
-  const sim = new Simulation(1);
-  const { clock, entropy } = sim.process("m1");
-  const certificates = new SimCertificates(clock, entropy);
-  const root = await certificates.createRoot();
-  const { csr } = await certificates.createRequest();
+test.serial(
+  "certificates: inspect returns the subject until the certificate expires",
+  async (t) => {
+    const sim = new Simulation(1);
+    const { clock, entropy } = sim.process("m1");
+    const certificates = new SimCertificates(clock, entropy);
+    const root = await certificates.createRoot();
+    const { csr } = await certificates.createRequest();
 
-  const certificate = await certificates.sign(root, csr, SUBJECT, HOUR_MS);
+    const certificate = await certificates.sign(root, csr, SUBJECT, HOUR_MS);
 
-  t.like(await certificates.inspect(certificate, root.certificate), SUBJECT);
-  await sim.advance(HOUR_MS + 1);
-  await t.throwsAsync(() => certificates.inspect(certificate, root.certificate), {
-    message: /expired/,
-  });
-});
+    t.like(await certificates.inspect(certificate, root.certificate), SUBJECT);
+    await sim.advance(HOUR_MS + 1);
+    await t.throwsAsync(() => certificates.inspect(certificate, root.certificate), {
+      message: /expired/,
+    });
+  },
+);
 
 test.serial(
-  "certificates: another root, a foreign key and what is no request are refused",
+  "certificates: a wrong root, a mismatched key and an invalid request are rejected",
   async (t) => {
     const { clock, entropy } = new Simulation(1).process("m1");
     const certificates = new SimCertificates(clock, entropy);

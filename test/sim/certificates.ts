@@ -15,10 +15,10 @@ import type { Entropy } from "../../src/system/entropy.ts";
 
 const SUBJECT = "CN=swarm-ca";
 
-/** What a simulated certificate says, in the open. */
+/** Plain-text contents of a simulated PEM block. */
 interface Text {
   readonly kind: "root" | "crossed" | "request" | "certificate";
-  /** The key it was made with or for. */
+  /** The subject's public key. */
   readonly key: string;
 }
 
@@ -33,16 +33,15 @@ interface SignedText extends Text {
   readonly issuer: string;
 }
 
-/** A root that another one vouches for. */
+/** A root cross-signed by another root. */
 interface CrossedText extends Text {
   readonly kind: "crossed";
   readonly issuer: string;
 }
 
 /**
- * Certificates as marked text: nothing is secret, but what the real ones refuse is refused. A
- * private key is the public one after `private `; real keys would cost time and be different in
- * each run.
+ * Certificates without cryptography that are validated like real ones. A private key is the public
+ * key prefixed with `private `. Real keys would be slow and nondeterministic.
  */
 export class SimCertificates implements Certificates {
   readonly #clock: Clock;
@@ -136,7 +135,10 @@ export class SimCertificates implements Certificates {
   }
 }
 
-/** What a simulated certificate says, if `rootCertificate` issued it and it is valid at `nowMs`. */
+/**
+ * Parses a simulated certificate. Throws unless it chains to `rootCertificate` and is valid at
+ * `nowMs`.
+ */
 export function inspectText(
   nowMs: number,
   certificate: string,
@@ -144,7 +146,7 @@ export function inspectText(
 ): CertificateInfo {
   const [text, ...between] = fromPem(certificate);
   if (text?.kind !== "certificate") throw refuse("there is none");
-  const { issuer, key: _key, kind: _kind, ...facts } = text as SignedText; // Its kind says so.
+  const { issuer, key: _key, kind: _kind, ...facts } = text as SignedText; // `kind` was checked above.
   const roots = fromPem(rootCertificate);
   const vouched = between.flatMap((each) =>
     each.kind === "crossed" && each.key === issuer ? (each as CrossedText).issuer : [],
@@ -161,7 +163,7 @@ export function inspectText(
   };
 }
 
-/** Credentials for tests in which nobody issues any: of one root for every `organization`. */
+/** Creates credentials for tests without a CA. Each organization has one fixed root. */
 export function credentialsFor(subject: CertificateSubject): NodeCredentials {
   const rootKey = `root of ${subject.organization}`;
   const key = `key of ${subject.nodeId}`;
@@ -198,11 +200,11 @@ function toPem(label: string, text: Text): string {
 
 const BLOCK = /-----BEGIN (?:CERTIFICATE|CERTIFICATE REQUEST)-----\n([^-]+)\n-----END/g;
 
-/** Every block of a bundle that reads as one of ours. */
+/** Parses the simulated blocks of a PEM bundle and skips the others. */
 function fromPem(pem: string): readonly Text[] {
   return [...pem.matchAll(BLOCK)].flatMap(([, body = ""]) => {
     try {
-      // What is not ours fails to parse, or has no kind that anyone asks for.
+      // A foreign block either fails to parse or fails the caller's check of `kind`.
       return [JSON.parse(Buffer.from(body, "base64").toString()) as Text];
     } catch {
       return [];

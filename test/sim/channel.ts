@@ -12,16 +12,16 @@ import type { Clock } from "../../src/system/clock.ts";
 import { CallEnd, cancelledBy } from "./call.ts";
 import type { Endpoint, Frame } from "./connection.ts";
 
-// As src/rpc sets gRPC's. Source of the factor: gRPC connection backoff.
+// The same gRPC settings as in src/rpc. Source of the factor: gRPC connection backoff.
 const FIRST_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 1000;
 const BACKOFF_FACTOR = 1.6;
 
-/** A simulated way to one peer: one connection, opened by the first call that needs it. */
+/** A simulated channel to one peer. It connects on the first call. */
 export class SimChannel implements Channel {
   readonly #connect: () => Promise<Endpoint>;
   readonly #clock: Clock;
-  /** No attempt to connect before this, after ones that failed. */
+  /** End of the backoff after a failed connection attempt. */
   #retryAtMs = 0;
   #backoffMs = FIRST_BACKOFF_MS;
   #lastError: unknown;
@@ -71,7 +71,7 @@ export class SimChannel implements Channel {
     options: CallOptions,
   ): ClientStream<Request, Response> {
     const opening = this.#open(method, options);
-    opening.catch(() => undefined); // Told by `send` and `finish`.
+    opening.catch(() => undefined); // `send` and `finish` report the error.
     return {
       send: async (request) => {
         const { call } = await opening;
@@ -112,7 +112,7 @@ export class SimChannel implements Channel {
     }
   }
 
-  /** Starts a call; `release` ends it, cancelling what the server may still do for it. */
+  /** Starts a call. `release` ends it and cancels the handler if that is still running. */
   async #open(
     method: { readonly path: string },
     { signal, metadata = {} }: CallOptions,
@@ -129,13 +129,13 @@ export class SimChannel implements Channel {
     signal.addEventListener("abort", onAbort, { once: true });
     const release = (): void => {
       signal.removeEventListener("abort", onAbort);
-      // Still listed: the server has not ended it.
+      // A call that is still in the map has not been finished by the server.
       if (this.#calls.delete(call.id)) endpoint.send({ kind: "cancel", call: call.id });
     };
     return { call, release };
   }
 
-  /** The open connection, made anew where there is none. */
+  /** Returns the open connection, reconnecting if necessary. */
   async #connected(signal: AbortSignal): Promise<Endpoint> {
     if (this.#closed) throw new OperationalError("cancelled", "The channel was closed");
     if (signal.aborted) throw cancelledBy(signal);
@@ -151,7 +151,7 @@ export class SimChannel implements Channel {
     return this.#connected(signal);
   }
 
-  /** Connects; as gRPC, refuses calls for a while after an attempt that failed. */
+  /** Connects. Like gRPC, fails fast during the backoff after a failed attempt. */
   async #attempt(): Promise<Endpoint> {
     try {
       if (this.#clock.monotonicMs() < this.#retryAtMs) throw this.#lastError as Error;
@@ -186,7 +186,7 @@ export class SimChannel implements Channel {
   }
 }
 
-/** The one answer of a call that gives one. */
+/** Reads the response of a unary or client-streaming call. */
 async function readOnly<Response>(
   call: CallEnd,
   { path, response }: Pick<Method<never, Response>, "path" | "response">,
@@ -198,7 +198,6 @@ async function readOnly<Response>(
   return response.decode(bytes);
 }
 
-/** `promise`, unless `signal` aborts first. */
 function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(cancelledBy(signal));

@@ -7,11 +7,11 @@ import type { SimProcess } from "./process.ts";
 
 const MOST_MACHINES = 9;
 const MOST_MANAGERS = 5;
-/** Fewer do without any that is lost. */
+/** A smaller group cannot tolerate the loss of a manager. */
 const FEWEST_VOTERS = 3;
-/** Until those who are left have noticed the loss of a manager. */
+/** Time for the remaining managers to detect a lost manager. */
 const LOSS_MS = 3_000;
-/** Until a change of role is in every leader's store; longer when nobody knows whether it was made. */
+/** Time for a role change to replicate. UNKNOWN_MS applies if the request's outcome is unknown. */
 const CHANGE_MS = 500;
 const UNKNOWN_MS = 15_000;
 const ROUND_MS = 2_000;
@@ -20,18 +20,16 @@ const MOST_ROUNDS = 45;
 type Step = () => Promise<void> | void;
 
 /**
- * Machines that join, leave, are wiped, removed, promoted and demoted: an operator who does not wait
- * for one thing to be done before the next, but never gives up more managers for good than the others
- * can do without, which no cluster survives.
+ * Randomly joins, wipes, removes, promotes and demotes machines, or makes them leave. The
+ * operations overlap, but never destroy a quorum of managers, which no cluster could survive.
  */
 export class Churn {
   readonly #cluster: SimCluster;
   readonly #prng: Prng;
   readonly #process: SimProcess;
   readonly #leaving = new Set<SimMachine>();
-  /** How many things it has done. */
   #steps = 0;
-  /** No manager is given up before. */
+  /** No machine leaves or is wiped before this time. */
   #carefulUntilMs = 0;
 
   constructor(cluster: SimCluster) {
@@ -40,7 +38,7 @@ export class Churn {
     this.#process = cluster.sim.process("churn");
   }
 
-  /** How often a machine was told to join, to leave, or nothing at all. */
+  /** Number of joins, leaves and wipes. */
   get count(): number {
     return this.#steps;
   }
@@ -64,7 +62,9 @@ export class Churn {
     }
   }
 
-  /** After the faults: whoever is half in the cluster is put right, and what is left of others removed. */
+  /**
+   * Cleans up after the faults: completes joins and leaves, and removes nodes without a machine.
+   */
   async settle(): Promise<void> {
     const { sim, machines } = this.#cluster;
     const absent = machines.filter((machine) => this.#cluster.isBlank(machine));
@@ -103,7 +103,7 @@ export class Churn {
     this.#leaving.add(machine);
     if (this.#isInGroup(machine)) this.#becomeCareful(LOSS_MS);
     const done = (): boolean => this.#leaving.delete(machine);
-    // One whose disk fails meanwhile has not left, and its daemon ends by itself.
+    // A disk failure makes the leave fail. The daemon then exits.
     this.#cluster.leave(machine).then(done, done);
     machine.process?.onState((state) => {
       if (state === "dead") done();
@@ -118,7 +118,7 @@ export class Churn {
     this.#cluster.wipe(machine, this.#prng.pick(["state", "everything"] as const));
   }
 
-  /** A worker, whether it is there or not: whoever is removed while it runs is told so. */
+  /** Removes a random worker, which may still be running. */
   async #remove(): Promise<void> {
     const workers = this.#nodes().filter(({ spec }) => spec?.desiredRole === NodeRole.WORKER);
     if (workers.length > 2) await this.#removeNode(this.#prng.pick(workers));
@@ -144,7 +144,7 @@ export class Churn {
     await operator.attempt(() => operator.removeNode(id));
   }
 
-  /** Removes nodes that no machine is any more; has machines leave whose nodes were removed. */
+  /** Removes nodes without a machine, and makes machines leave whose node was removed. */
   async #tidy(): Promise<void> {
     for (const machine of this.#outcasts()) {
       if (this.#cluster.memberOf(machine) !== undefined) this.#beginToLeave(machine);
@@ -163,7 +163,7 @@ export class Churn {
     return this.#nodes().every(({ id }) => this.#machineOf(id) !== undefined);
   }
 
-  /** Machines whose nodes the cluster has removed, as its leader says. */
+  /** Lists the machines whose node is missing from the leader's store. */
   #outcasts(): readonly SimMachine[] {
     const { leader, members } = this.#cluster;
     if (leader === undefined) return [];
@@ -172,8 +172,8 @@ export class Churn {
   }
 
   /**
-   * Whether the cluster does without this machine, whatever else is under way: it is a worker and
-   * nothing else, or one of enough managers, of which all others are there.
+   * True if losing this machine cannot break the quorum: it is a plain worker, or there are enough
+   * voters and all are reachable.
    */
   #mayLose(machine: SimMachine): boolean {
     const nodeId = this.#cluster.nodeIdOf(machine);
@@ -191,7 +191,7 @@ export class Churn {
     return members.filter(({ learner }) => !learner).length >= FEWEST_VOTERS;
   }
 
-  /** Members of the managers' group whose machines are no longer that, or are about not to be. */
+  /** Lists the raft members whose machine was wiped, has left or is leaving. */
   #lost(): readonly MemberStatus[] {
     return this.#groupMembers().filter(({ nodeId }) => {
       const machine = this.#machineOf(nodeId);
@@ -213,13 +213,12 @@ export class Churn {
     return this.#nodes().filter(({ spec }) => spec?.desiredRole === NodeRole.MANAGER);
   }
 
-  /** As the leader knows them; none without one. */
+  /** Lists the nodes in the leader's store, or none without a leader. */
   #nodes(): readonly Node[] {
     if (this.#cluster.leader === undefined) return [];
     return this.#cluster.view((tx) => tx.nodes.all());
   }
 
-  /** The machine that is this node now. */
   #machineOf(nodeId: string): SimMachine | undefined {
     return this.#cluster.members.find((machine) => this.#cluster.nodeIdOf(machine) === nodeId);
   }

@@ -4,11 +4,11 @@ import type { SimProcess } from "./process.ts";
 
 const FINEST_MS = 0.001;
 
-/** One process's idea of time: virtual, and wrong by as much as the scenario wants. */
+/** A process's virtual clock, with adjustable skew and wall-clock offset. */
 export class SimClock implements Clock {
   readonly #process: SimProcess;
   #rate = 1;
-  /** Where the clock was set last: true time and what it showed. */
+  /** True time and clock reading at the last rate change. */
   #set = { trueMs: 0, shownMs: 0 };
   #wallOffsetMs = 0;
 
@@ -24,7 +24,7 @@ export class SimClock implements Clock {
     this.#rate = rate;
   }
 
-  /** Moves the wall clock, and only that, by `ms`. */
+  /** Moves the wall clock by `ms` without affecting the monotonic clock. */
   stepWall(ms: number): void {
     this.#wallOffsetMs += ms;
   }
@@ -62,7 +62,7 @@ export class SimClock implements Clock {
       done = true;
       wake();
     };
-    // Finer than that, a clock that runs at a rate of its own would round it to nothing, for ever.
+    // A skewed clock could round a shorter delay to zero, and a waiting loop would never end.
     const waitMs = ms > 0 ? Math.max(ms, FINEST_MS) : 0;
     const cancel = this.#process.sim.schedule(waitMs / this.#rate, () => this.#process.post(once));
     return () => {

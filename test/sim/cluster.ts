@@ -36,31 +36,31 @@ import { Simulation } from "./simulation.ts";
 export interface ClusterOptions {
   readonly managers?: number;
   readonly workers?: number;
-  /** Of raft: small ones make for snapshots in short runs. */
+  /** Small limits trigger snapshots in short runs. */
   readonly limits?: Partial<RaftLimits>;
-  /** Of every machine's engine: slow ones make for a busy machine. */
+  /** Applies to all engines. High latencies simulate busy machines. */
   readonly engine?: Partial<EngineOptions>;
 }
 
-/** How often what runs where is looked at. */
+/** Interval of the periodic invariant and convergence checks. */
 const CHECK_MS = 50;
 const BOOT_MS = 30_000;
 
-/** A node's daemon of the moment. */
+/** A node's current daemon. */
 interface Life extends NodeLife {
   readonly process: SimProcess;
 }
 
 /**
- * A whole cluster: machines that run real members on simulated seams, an operator, and checkers
- * that look at everything that happens.
+ * A simulated cluster: machines that run the real node code on simulated seams, an operator, and
+ * invariant checkers.
  */
 export class SimCluster implements FaultTarget {
   readonly sim: Simulation;
   readonly network: SimNetwork;
   readonly machines: SimMachine[] = [];
   readonly operator: Operator;
-  /** Of each forced cluster, by its epoch: managers of one cluster go through one history. */
+  /** Keyed by epoch: each forced cluster has a separate history. */
   readonly #histories = new Map<number, HistoryChecker>();
   readonly tasks = new TaskChecker();
   readonly jobs = new JobChecker((taskId) =>
@@ -72,9 +72,9 @@ export class SimCluster implements FaultTarget {
   readonly #lives = new Map<SimMachine, Life>();
   /** Every id that a machine ever had, the newest last. */
   readonly #nodeIds = new Map<SimMachine, string[]>();
-  /** Machines that are in no cluster. */
+  /** Machines that are not in a cluster. */
   readonly #blank = new Set<SimMachine>();
-  /** The machines that take part. */
+  /** Machines that are expected to be up. */
   #core: readonly SimMachine[];
   readonly #followed = new WeakSet<Manager>();
   readonly #limits: Partial<RaftLimits>;
@@ -99,14 +99,15 @@ export class SimCluster implements FaultTarget {
     });
     this.sim.onTurn(() => this.#followManagers());
     this.sim.logBook.onLine(({ fields }) => {
-      // What is told as data is the world failing; anything else is a bug that a loop survived.
+      // An OperationalError is an expected failure. Any other logged error is a bug that a loop
+      // caught.
       const { error } = fields;
       if (error instanceof Error && !(error instanceof OperationalError)) this.sim.fail(error);
     });
     this.#checkRegularly();
   }
 
-  /** A cluster whose machines have all joined and have nothing to do yet. */
+  /** Creates a cluster without services and waits until all machines have joined. */
   static async boot(seed: number, options: ClusterOptions = {}): Promise<SimCluster> {
     const cluster = new SimCluster(seed, options);
     const [first, ...others] = cluster.machines;
@@ -117,8 +118,8 @@ export class SimCluster implements FaultTarget {
       const token = machine.name.startsWith("m") ? tokens.manager : tokens.worker;
       await cluster.#add(machine, { kind: "join", invitation: () => ({ token, remote }) });
     }
-    // A task placed before its neighbours are ready is placed unevenly; a manager without a vote does
-    // not make up for one that is lost.
+    // Otherwise early tasks would be spread unevenly, and a learner could not make up for a lost
+    // manager.
     await cluster.sim.runUntil(() => cluster.#allReady(), BOOT_MS, "all nodes to be ready");
     return cluster;
   }
@@ -140,12 +141,12 @@ export class SimCluster implements FaultTarget {
     return history;
   }
 
-  /** The managers whose daemons run. */
+  /** Managers whose daemon is running. */
   get managers(): readonly Manager[] {
     return this.machines.flatMap((machine) => this.managerOf(machine) ?? []);
   }
 
-  /** The machine whose manager leads, as far as the others of its term know. */
+  /** The machine that leads in the highest known term. */
   get leader(): SimMachine | undefined {
     const term = Math.max(0, ...this.managers.map((manager) => manager.status().term));
     return this.machines.find((machine) => {
@@ -163,17 +164,16 @@ export class SimCluster implements FaultTarget {
     return this.memberOf(machine)?.manager;
   }
 
-  /** The newest: a machine gets another one each time it joins. */
+  /** Returns the latest node id. A machine gets a new id each time it joins. */
   nodeIdOf(machine: SimMachine): string {
     return must(this.#nodeIds.get(machine)?.at(-1), `${machine.name} is in no cluster`);
   }
 
-  /** Whether it is in no cluster, or on its way into one. */
+  /** True if the machine is not in a cluster, including while it joins. */
   isBlank(machine: SimMachine): boolean {
     return this.#blank.has(machine);
   }
 
-  /** Whether it is in no cluster yet, and tries to be. */
   isJoining(machine: SimMachine): boolean {
     return this.isBlank(machine) && this.#beginnings.has(machine);
   }
@@ -183,7 +183,7 @@ export class SimCluster implements FaultTarget {
     return this.machines.filter((machine) => !this.isBlank(machine));
   }
 
-  /** One more machine, in no cluster. */
+  /** Adds a machine without starting it or joining it to the cluster. */
   addMachine(name: string): SimMachine {
     const { sim, network } = this;
     const daemon: Daemon = (machine, process) =>
@@ -200,7 +200,7 @@ export class SimCluster implements FaultTarget {
     return machine;
   }
 
-  /** Has a machine that is in no cluster join this one, by whichever manager there is. */
+  /** Makes a blank machine join through a random manager. */
   join(machine: SimMachine, role: "manager" | "worker", prng: Prng): void {
     assert(this.isBlank(machine), `${machine.name} is in a cluster`);
     const invitation = (): Invitation | undefined => {
@@ -216,7 +216,7 @@ export class SimCluster implements FaultTarget {
     machine.start();
   }
 
-  /** `skein leave --force` on a machine; resolves when it is done, and never when the daemon dies. */
+  /** Simulates `skein leave --force`. Never settles if the daemon dies first. */
   async leave(machine: SimMachine): Promise<void> {
     const { leave, process } = must(this.#lives.get(machine), `${machine.name} has no daemon`);
     assert(machine.process === process, `${machine.name} has no daemon`);
@@ -226,7 +226,7 @@ export class SimCluster implements FaultTarget {
     machine.start();
   }
 
-  /** `skein init --force-new-cluster` on a machine that is a manager. */
+  /** Simulates `skein init --force-new-cluster` on a manager. */
   async force(machine: SimMachine): Promise<void> {
     const { state, knownManagers } = must(this.memberOf(machine), `${machine.name} is no member`);
     machine.kill();
@@ -255,7 +255,7 @@ export class SimCluster implements FaultTarget {
     );
   }
 
-  /** Why the cluster is not as declared; nothing when it is. */
+  /** Lists the differences between the actual and the desired state. */
   complaints(): readonly string[] {
     const { leader } = this;
     const manager = leader && this.managerOf(leader);
@@ -282,7 +282,7 @@ export class SimCluster implements FaultTarget {
     ];
   }
 
-  /** Waits until the cluster is as declared, and stays so for a while. */
+  /** Waits until the cluster has stayed in the desired state for STEADY_MS. */
   async converge(limitMs: number): Promise<void> {
     const endMs = this.sim.nowMs + limitMs;
     let sinceMs: number | undefined;
@@ -299,33 +299,33 @@ export class SimCluster implements FaultTarget {
     this.checkHistory();
   }
 
-  /** What clients were told is true. */
+  /** Checks that the operator's requests are linearizable. */
   checkHistory(): void {
     this.view((tx) => this.operator.history.check(tx));
   }
 
-  /** What the leader's store says. */
+  /** Reads the leader's store. */
   view<T>(look: (tx: ReadTx) => T): T {
     const { leader } = this;
     const manager = must(leader && this.managerOf(leader), "Nobody leads");
     return manager.store.view(look);
   }
 
-  /** Promotes or demotes a machine's node; its status may change meanwhile, so that it takes another try. */
+  /** Promotes or demotes a node. Retries, because a status update can cause a version conflict. */
   async changeRole(machine: SimMachine): Promise<void> {
     const change = (): Promise<void> => this.operator.changeRole(this.nodeIdOf(machine));
     while (!(await this.sim.finish(this.operator.attempt(change))))
       await this.sim.advance(CHECK_MS);
   }
 
-  /** The faults end, for good: the machines of `core` work, the others are lost. */
+  /** Ends all faults. The machines in `core` recover, and the others are lost permanently. */
   heal(core: readonly SimMachine[] = this.machines): void {
     this.sim.note(`heal ${core.map(({ name }) => name).join(" ")}`);
     this.#core = core;
     settle(this, core, this.sim.fork("healing"));
   }
 
-  /** A node is what its spec, its certificate and the group of managers say, and all say the same. */
+  /** Checks that a node's spec, role, certificate and raft membership agree. */
   #complainOfRole(machine: SimMachine, members: RaftStatus["members"]): readonly string[] {
     const nodeId = this.nodeIdOf(machine);
     const node = this.view((tx) => tx.nodes.get(nodeId));
@@ -340,7 +340,7 @@ export class SimCluster implements FaultTarget {
     ];
   }
 
-  /** Every node is a machine's, under its newest id; every member of the managers' group is a node. */
+  /** Checks that every node and raft member has the current id of some machine. */
   #complainOfStrangers(manager: Manager): readonly string[] {
     const ids = new Set(this.members.map((machine) => this.nodeIdOf(machine)));
     const nodes = manager.store.view((tx) => tx.nodes.all());
@@ -373,7 +373,6 @@ export class SimCluster implements FaultTarget {
     return mayVote && ready.length === this.members.length;
   }
 
-  /** As some manager knows them. */
   #joinTokens(): JoinTokens | undefined {
     for (const { store } of this.managers) {
       const cluster = store.view((tx) => tx.clusters.all()[0]);
@@ -387,7 +386,7 @@ export class SimCluster implements FaultTarget {
       const manager = this.managerOf(machine);
       if (manager === undefined || this.#followed.has(manager)) continue;
       const { term } = manager.status();
-      // A new member: which cluster it belongs to is known once a leader has called it.
+      // A new member's epoch is unknown until a leader contacts it.
       if (term === 0) continue;
       this.#followed.add(manager);
       const history = this.#historyOf(epochOf(term));
@@ -419,19 +418,19 @@ export class SimCluster implements FaultTarget {
   }
 }
 
-/** How long a cluster must be as declared to count as settled. */
+/** How long the desired state must hold to count as converged. */
 const STEADY_MS = 2_000;
 
-/** The way to the leader, if this manager knows one. */
+/** Returns a channel to the leader, if this manager knows one. */
 function controlOf(manager: Manager): Channel | undefined {
   try {
     return manager.control();
   } catch {
-    return undefined; // Its leader has gone meanwhile.
+    return undefined; // The manager has just lost its leader.
   }
 }
 
-/** The role that a machine's certificate gives it. */
+/** Returns the role in the member's certificate. */
 export function roleOf(member: Member): NodeRole {
   return member.facts.role;
 }

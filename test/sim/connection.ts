@@ -4,7 +4,7 @@ import type { Metadata } from "../../src/system/rpc.ts";
 import type { Links } from "./links.ts";
 import type { SimProcess } from "./process.ts";
 
-/** What travels on a connection; the messages in it are encoded. */
+/** Unit of transfer on a connection. Messages are carried as encoded bytes. */
 export type Frame =
   | {
       readonly kind: "open";
@@ -13,7 +13,7 @@ export type Frame =
       readonly metadata: Metadata;
     }
   | { readonly kind: "message"; readonly call: number; readonly bytes: Uint8Array }
-  /** The client will send no more. */
+  /** The client has finished sending. */
   | { readonly kind: "end"; readonly call: number }
   /** The server is done with the call. */
   | {
@@ -23,29 +23,25 @@ export type Frame =
       readonly reason?: Reason | undefined;
       readonly message: string;
     }
-  /** The client wants no more. */
   | { readonly kind: "cancel"; readonly call: number }
-  /** The reader has room for one message more. */
+  /** Flow control: the receiver has room for one more message. */
   | { readonly kind: "credit"; readonly call: number }
   | { readonly kind: "reset"; readonly call: 0 };
 
-/** Who hears what arrives at one end. */
 export interface Listener {
   onFrame(frame: Frame): void;
   onClose(error: OperationalError): void;
 }
 
 /**
- * One end of a connection: reliable and in order while it lasts, like TCP. What is sent over a
- * blocked link waits for the link; an end to which nothing could pass for its `keepaliveMs` gives
- * the connection up.
+ * One end of a reliable, ordered connection, like a TCP socket. Frames wait while the link is
+ * blocked. The endpoint closes after `keepaliveMs` without connectivity.
  */
 export class Endpoint {
   readonly process: SimProcess;
   readonly address: string;
-  /** Whose certificate the other end showed in the handshake. */
+  /** Identity from the peer's certificate. */
   readonly peerIdentity: CertificateInfo | undefined;
-  /** After how long without a sign of life this end gives up. */
   readonly keepaliveMs: number;
   listener: Listener | undefined;
   /** Called once when this end is closed, for whatever reason. */
@@ -53,7 +49,7 @@ export class Endpoint {
   #peer: Endpoint | undefined;
   #open = true;
   #lastArrivalMs = 0;
-  /** On the way to the peer, in order. Each has a packet under way or lost. */
+  /** Frames not yet delivered, oldest first. Each has one packet, which is in flight or lost. */
   readonly #underWay: Frame[] = [];
   #lostPackets = 0;
   readonly #links: Links;
@@ -70,7 +66,6 @@ export class Endpoint {
     this.keepaliveMs = options.keepaliveMs;
   }
 
-  /** Joins two ends. */
   static connect(one: Endpoint, other: Endpoint): void {
     one.#peer = other;
     other.#peer = one;
@@ -89,14 +84,17 @@ export class Endpoint {
     this.#transmit(frame);
   }
 
-  /** Ends the connection from here, as closing the socket does; the peer gets a reset. */
+  /** Closes this end and sends a reset to the peer. */
   close(error: OperationalError): void {
     if (!this.#open) return;
     this.#transmit({ kind: "reset", call: 0 });
     this.#fail(error);
   }
 
-  /** The process died: its kernel resets the connection, unless the host went too. */
+  /**
+   * Handles the death of the process: its kernel resets the connection, unless the host is down
+   * too.
+   */
   abandon(): void {
     if (!this.#open) return;
     this.#open = false;
@@ -105,7 +103,10 @@ export class Endpoint {
     if (this.#links.isUp(this.process.host)) this.#transmit({ kind: "reset", call: 0 });
   }
 
-  /** Whether TCP's probes are answered: by the peer's kernel, so a paused program does not matter. */
+  /**
+   * True if keepalive probes succeed. The peer's kernel answers them, even if its process is
+   * paused.
+   */
   get isHealthy(): boolean {
     const peer = this.#peer;
     if (peer === undefined) return true;
@@ -113,7 +114,7 @@ export class Endpoint {
     return peer.isOpen && this.#links.passes(here, there) && this.#links.passes(there, here);
   }
 
-  /** Sends again what the link lost, if it passes packets now. */
+  /** Resends lost packets if the link has recovered. */
   retransmit(): void {
     const peer = this.#peer;
     if (peer === undefined || this.#lostPackets === 0) return;
@@ -135,7 +136,7 @@ export class Endpoint {
     this.#sendPacket(this.#peer);
   }
 
-  /** A packet that arrives carries the oldest frame: the stream keeps its order. */
+  /** Each arriving packet delivers the oldest frame, which preserves the order. */
   #sendPacket(peer: Endpoint): void {
     const { sim, host } = this.process;
     const latencyMs = this.#links.latencyMs(host, peer.process.host);
@@ -154,7 +155,7 @@ export class Endpoint {
     if (this.#open) {
       this.process.post(() => this.#receive(frame));
     } else if (frame.kind !== "reset") {
-      // Nobody here knows the connection any more: say so, so that the peer learns of it.
+      // Like TCP, answer data on a closed connection with a reset.
       this.#transmit({ kind: "reset", call: 0 });
     }
   }

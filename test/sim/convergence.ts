@@ -14,18 +14,18 @@ import { complainOfRoot } from "./root-convergence.ts";
 import { isWanted, stateOf } from "./checkers/tasks.ts";
 import type { SimContainer } from "./engine.ts";
 
-/** A machine as the cluster knows it, and what is on it. */
+/** The actual state of one machine. */
 export interface Host {
   readonly nodeId: string;
   readonly containers: readonly SimContainer[];
-  /** Secrets and configs: those that tasks can read, and those that its agent was given. */
+  /** Secret and config files by task id. `held` contains the objects that the agent received. */
   readonly files: ReadonlyMap<string, readonly TaskFile[]>;
   readonly held: HeldObjects | undefined;
-  /** Whether it takes part: one that does not must be known to be down, and is not asked more. */
+  /** False for a lost machine. The only check for it is that its node is marked down. */
   readonly present: boolean;
 }
 
-/** Why the cluster is not as declared: nothing when every node is ready and runs what it shall. */
+/** Lists the differences between the hosts' actual state and the desired state in the store. */
 export function complaints(tx: ReadTx, hosts: readonly Host[]): readonly string[] {
   const present = new Set(hosts.flatMap((host) => (host.present ? [host.nodeId] : [])));
   return [
@@ -41,7 +41,7 @@ export function complaints(tx: ReadTx, hosts: readonly Host[]): readonly string[
   ];
 }
 
-/** How many ended tasks of a slot are kept, beside one that was just replaced. */
+/** Limit of terminated tasks per slot: the retained history plus one that was just replaced. */
 const MAX_HISTORY = 6;
 
 function complainOfService(
@@ -67,7 +67,7 @@ function complainOfService(
   return found;
 }
 
-/** Every node that takes part has one task that runs, and no other node has any. */
+/** Checks that each surviving node runs exactly one task, and no other node has one. */
 function complainOfGlobal(
   tx: ReadTx,
   service: Service,
@@ -125,7 +125,7 @@ function complainOfTask(tx: ReadTx, task: Task, present: ReadonlySet<string>): r
   if (placed && !isTerminal(stateOf(task)) && tx.nodes.get(task.nodeId) === undefined) {
     found.push(`${task.id} is not over on node ${task.nodeId}, which was removed`);
   }
-  // What a lost node runs is waited for: it may come back.
+  // Tasks on a lost node may remain, since the node could return.
   const orphaned = tx.services.get(task.serviceId) === undefined;
   if (orphaned && (!placed || present.has(task.nodeId))) found.push(`${task.id} has no service`);
   return found;

@@ -3,14 +3,14 @@ import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
 import { find } from "./checkers/data.ts";
 
-/** What clients were told of secrets and configs, by `secret/ID` or `config/ID`. */
+/** Records the clients' writes of secrets and configs, keyed by `secret/ID` or `config/ID`. */
 export class DataBook {
   readonly #created = new Map<string, Uint8Array>();
   readonly #asked = new Set<string>();
   readonly #removed = new Set<string>();
   #count = 0;
 
-  /** How many were asked for; also what makes each one's content its own. */
+  /** Returns a sequence number that makes each object's data unique. */
   next(): number {
     return ++this.#count;
   }
@@ -19,7 +19,7 @@ export class DataBook {
     this.#created.set(name, data);
   }
 
-  /** Its removal is asked for: from now on nobody knows, unless it is answered. */
+  /** Records a removal request. Until it is acknowledged, the object may or may not exist. */
   removing(name: string): void {
     this.#asked.add(name);
   }
@@ -28,7 +28,7 @@ export class DataBook {
     this.#removed.add(name);
   }
 
-  /** What the store of an undisputed leader holds is what clients were told. */
+  /** Checks the acknowledged writes against the store of a stable leader. */
   check(tx: ReadTx): void {
     for (const [name, data] of this.#created) {
       const stored = find(tx, name);

@@ -6,8 +6,8 @@ import { stateOf } from "./checkers/tasks.ts";
 import type { Host } from "./convergence.ts";
 
 /**
- * Why secrets and configs are not where they belong: a node holds what its tasks need and nothing
- * else, each running task has the files that its service declares, and no other has any.
+ * Checks that a node stores exactly the secrets and configs that its tasks need, that each running
+ * task has the declared files, and that no other task has files.
  */
 export function complainOfData(tx: ReadTx, { nodeId, containers, files, held }: Host): string[] {
   const found: string[] = [];

@@ -18,7 +18,7 @@ async function write(storage: Storage, count: number, sync: boolean): Promise<vo
   }
 }
 
-/** How many of k0, k1, … are there; they must have no gap. */
+/** Counts the keys k0, k1, … and throws if there is a gap. */
 function prefix(contents: ReadonlyMap<string, Uint8Array>): number {
   const count = contents.size;
   for (let index = 0; index < count; index++) {
@@ -27,28 +27,25 @@ function prefix(contents: ReadonlyMap<string, Uint8Array>): number {
   return count;
 }
 
-test.serial(
-  "disk: loss of power keeps what was synced and an arbitrary prefix of the rest",
-  async (t) => {
-    const survivors = new Set<number>();
-    await forSeeds(t, 60, async (seed) => {
-      const sim = new Simulation(seed);
-      const disk = new SimDisk(sim, "raft", { ...CALM_DISK, logSwitchProbability: 0 });
-      const process = sim.process("a");
-      const storage = disk.open(process);
-      await sim.finish(write(storage, 2, true));
-      await sim.finish(write(storage, 5, false));
+test.serial("disk: a power loss keeps synced writes and a random prefix of the rest", async (t) => {
+  const survivors = new Set<number>();
+  await forSeeds(t, 60, async (seed) => {
+    const sim = new Simulation(seed);
+    const disk = new SimDisk(sim, "raft", { ...CALM_DISK, logSwitchProbability: 0 });
+    const process = sim.process("a");
+    const storage = disk.open(process);
+    await sim.finish(write(storage, 2, true));
+    await sim.finish(write(storage, 5, false));
 
-      process.kill();
-      disk.losePower();
+    process.kill();
+    disk.losePower();
 
-      survivors.add(prefix(disk.contents));
-    });
-    if (process.env["SEED"] === undefined) t.deepEqual([...survivors].sort(), [2, 3, 4, 5]);
-  },
-);
+    survivors.add(prefix(disk.contents));
+  });
+  if (process.env["SEED"] === undefined) t.deepEqual([...survivors].sort(), [2, 3, 4, 5]);
+});
 
-/** Checks which keys 60 losses of power leave, in all. */
+/** Checks the distinct key sets that survive a power loss over 60 seeds. */
 async function losePower(
   t: ExecutionContext,
   logSwitchProbability: number,
@@ -70,7 +67,7 @@ async function losePower(
 
 const put = (key: string): readonly StorageChange[] => [{ type: "put", key, value: bytes(1) }];
 
-test.serial("disk: a sync covers no earlier writes in an older log file", async (t) => {
+test.serial("disk: a sync does not cover writes in an older log file", async (t) => {
   const work = async (storage: Storage): Promise<void> => {
     await storage.batch(put("a"), { sync: false });
     await storage.batch(put("b"), { sync: true });
@@ -87,7 +84,7 @@ test.serial("disk: an empty batch syncs nothing", async (t) => {
   await losePower(t, 0, work, ["", "a"]);
 });
 
-test("disk: a batch that is written behind a failed one damages the log", (t) => {
+test("disk: a write after a failed write corrupts the log", (t) => {
   const files = new LevelFiles();
   files.append(put("a"), true);
   files.appendFailed(put("b"), false);
@@ -100,7 +97,7 @@ test("disk: a batch that is written behind a failed one damages the log", (t) =>
   t.throws(() => files.open(), { message: /follow a truncated one/ });
 });
 
-test.serial("disk: a full one cannot be opened, as LevelDB writes then", async (t) => {
+test.serial("disk: opening a database fails on a full disk", async (t) => {
   const sim = new Simulation(1);
   const disk = new SimDisk(sim, "raft");
   disk.fill();
@@ -109,14 +106,14 @@ test.serial("disk: a full one cannot be opened, as LevelDB writes then", async (
   t.notThrows(() => disk.open(sim.process("a")));
 });
 
-test.serial("disk: the death of the process alone keeps every finished write", async (t) => {
+test.serial("disk: a process crash keeps every completed write", async (t) => {
   await forSeeds(t, 20, async (seed) => {
     const sim = new Simulation(seed);
     const disk = new SimDisk(sim, "raft");
     const first = sim.process("a");
     const storage = disk.open(first);
     await sim.finish(write(storage, 3, false));
-    // Submitted and not finished: may or may not be there.
+    // An in-flight write may or may not survive.
     storage
       .batch([{ type: "put", key: "k3", value: bytes(3) }], { sync: true })
       .catch(() => undefined);
@@ -136,7 +133,7 @@ storageConformance("simulated", test.serial, () => {
   return { open: async () => disk.open(process), run: (work) => sim.finish(work()) };
 });
 
-test.serial("disk: a second owner is refused while the first one lives", async (t) => {
+test.serial("disk: an open database cannot be opened by a second process", async (t) => {
   const sim = new Simulation(1);
   const disk = new SimDisk(sim, "raft");
   const storage = disk.open(sim.process("a"));
@@ -147,7 +144,7 @@ test.serial("disk: a second owner is refused while the first one lives", async (
 });
 
 test.serial(
-  "disk: a failing disk refuses everything, a full one writes only, and a failed write sticks",
+  "disk: a failed disk rejects reads, a full disk rejects only writes, and a write error lasts until reopening",
   async (t) => {
     const sim = new Simulation(1);
     const disk = new SimDisk(sim, "raft");
@@ -168,7 +165,7 @@ test.serial(
   },
 );
 
-test.serial("disk: values rot, tear and fail their checksum on demand", async (t) => {
+test.serial("disk: injects bit flips, truncation and checksum errors", async (t) => {
   const sim = new Simulation(1);
   const disk = new SimDisk(sim, "raft");
   const storage = disk.open(sim.process("a"));

@@ -13,22 +13,21 @@ import { LevelFiles, select } from "./level-files.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 
-/** How a disk behaves. */
 export interface DiskOptions {
-  /** How long a read or a write without sync takes, at most. */
+  /** Maximum duration of a read or an unsynced write. */
   readonly accessMs: number;
-  /** How long a sync takes, at most. */
+  /** Maximum duration of a synced write. */
   readonly syncMs: number;
-  /** How likely an operation takes a hundred times as long. */
+  /** Probability that an operation takes 100 times as long. */
   readonly stallProbability: number;
-  /** How likely LevelDB begins a new log file before a write; in life it does every 4 MB. */
+  /** Probability that a write starts a new log file. Real LevelDB starts one every 4 MB. */
   readonly logSwitchProbability?: number;
-  /** False for a storage that, unlike LevelDB, does not sync what it recovers. */
+  /** Set to false to simulate a database that, unlike LevelDB, does not sync recovered data. */
   readonly syncsOnOpen?: boolean;
 }
 
 const LOG_SWITCH_PROBABILITY = 0.02;
-/** How long LevelDB takes at most to write the older log file to a table. */
+/** Maximum time to compact the older log file into a table. */
 const MAX_COMPACTION_MS = 200;
 
 export const CALM_DISK: DiskOptions = { accessMs: 0.2, syncMs: 2, stallProbability: 0 };
@@ -45,12 +44,12 @@ interface Write {
 type Contents = ReadonlyMap<string, Uint8Array>;
 
 /**
- * One LevelDB database on a host's disk. It outlives the processes that open it: hand the same disk to
- * the next incarnation.
+ * A LevelDB database on a simulated disk. It outlives processes: pass the same disk to the next
+ * incarnation. The durability of a write depends on its state:
  *
- *   submitted, not done   may survive a crash of the process or the power, as a whole or not at all
- *   done without sync     survives the process; `LevelFiles` says what a loss of power takes
- *   done with sync        survives, but with it only what was written to the same log file before
+ *   in flight   survives a crash or a power loss entirely or not at all
+ *   unsynced    survives a process crash; see `LevelFiles` for a power loss
+ *   synced      always survives, along with earlier writes to the same log file only
  */
 export class SimDisk {
   readonly name: string;
@@ -66,7 +65,7 @@ export class SimDisk {
   #full = false;
   #hasFailed = false;
   #owner: SimProcess | undefined;
-  /** When the last submitted write is done: writes are done in order. */
+  /** Completion time of the last submitted write. Writes complete in order. */
   #writesDoneAtMs = 0;
   readonly #damaged = new Set<string>();
 
@@ -78,8 +77,8 @@ export class SimDisk {
   }
 
   /**
-   * The database as a process sees it. Like LevelDB, refuses a second owner while the first one lives, and
-   * writes while it opens: a full disk refuses that.
+   * Opens the database. Like LevelDB, fails if a live process has it open, or if the disk is full,
+   * because opening writes.
    */
   open(process: SimProcess): Storage {
     const failure = this.#failure ?? this.#fullness();
@@ -88,7 +87,10 @@ export class SimDisk {
     return this.#openAs("database", process);
   }
 
-  /** Plain files, each replaced atomically: a full disk still shows them, and a failed write harms no other. */
+  /**
+   * Opens the disk as plain files, each replaced atomically. This works on a full disk, and a
+   * failed write does not affect later ones.
+   */
   openFiles(process: SimProcess): Storage {
     return this.#openAs("files", process);
   }
@@ -115,29 +117,29 @@ export class SimDisk {
     return this.#files.visible;
   }
 
-  /** Whether a write is on its way: the moment at which a crash does most harm. */
+  /** True while a write is in flight, the worst moment for a crash. */
   get isWriting(): boolean {
     return this.#submitted.length > 0;
   }
 
-  /** Whether it ever refused anything. */
+  /** True once any operation has failed. */
   get hasFailed(): boolean {
     return this.#hasFailed;
   }
 
-  /** What would survive a loss of power now. */
+  /** The contents that are guaranteed to survive a power loss. */
   get durableContents(): Contents {
     return this.#files.durable;
   }
 
-  /** Removes everything, or all keys with `prefix`, for good. */
+  /** Durably removes all keys that start with `prefix`. */
   erase(prefix = ""): void {
     this.#files.edit((contents) => {
       for (const key of [...contents.keys()]) if (key.startsWith(prefix)) contents.delete(key);
     });
   }
 
-  /** The host loses power. Kill its processes first. */
+  /** Simulates a power loss. Kill the owning process first. */
   losePower(): void {
     assert(this.#owner?.isAlive !== true, `Kill ${this.#owner?.name} before its power`);
     this.#sim.note(`disk ${this.name}: ${this.#files.losePower(this.#prng)} unsynced survive`);
@@ -158,7 +160,7 @@ export class SimDisk {
     this.#full = false;
   }
 
-  /** Flips one bit of a value, unseen by the database: only the reader's own checksum can tell. */
+  /** Flips one bit of a value silently. Only the reader's own checksum can detect it. */
   rot(key: string): void {
     const value = Uint8Array.from(this.#valueOf(key));
     const index = this.#prng.below(value.length);
@@ -166,19 +168,19 @@ export class SimDisk {
     this.#store(key, value);
   }
 
-  /** Cuts a value short. */
+  /** Truncates a value. */
   tear(key: string): void {
     const value = this.#valueOf(key);
     this.#store(key, value.slice(0, this.#prng.below(value.length)));
   }
 
-  /** Damages a value so that the database itself notices: reading it is `dataLoss`. */
+  /** Corrupts a value detectably: reading it fails with `dataLoss`. */
   damage(key: string): void {
     this.#valueOf(key);
     this.#damaged.add(key);
   }
 
-  /** For SimStorage. */
+  /** Internal: called by SimStorage. */
   read<T>(process: SimProcess, look: (contents: Contents) => T): Promise<T> {
     return this.#perform(process, this.#sim.nowMs + this.#durationMs(this.options.accessMs), () => {
       if (this.#failure !== undefined) {
@@ -189,17 +191,17 @@ export class SimDisk {
     });
   }
 
-  /** For SimStorage. */
+  /** Internal: called by SimStorage. */
   write(write: Write): Promise<void> {
     const { changes, sync, process } = write;
     const lasts = this.#durationMs(sync ? this.options.syncMs : this.options.accessMs);
     this.#writesDoneAtMs = Math.max(this.#writesDoneAtMs, this.#sim.nowMs) + lasts;
     this.#submitted.push(write);
     this.#sim.trace.text(`disk ${this.name} ${changes.length} ${String(sync)}`);
-    // The disk finishes a write though its process is paused, not though it is dead.
+    // The write completes even if the process is paused, but not if it is dead.
     const { promise, resolve, reject } = deferred();
     this.#sim.schedule(this.#writesDoneAtMs - this.#sim.nowMs, () => {
-      if (!this.#submitted.includes(write)) return; // The process died and its fate was drawn.
+      if (!this.#submitted.includes(write)) return; // Already handled by #processDied.
       this.#submitted.shift();
       const failure = this.#compactionFailure ?? this.#failure ?? this.#fullness();
       this.#hasFailed ||= failure !== undefined;
@@ -214,7 +216,7 @@ export class SimDisk {
     return this.#damaged;
   }
 
-  /** Nobody knows how much of a failed write is there. */
+  /** A failed write may still reach the disk, in full or in part. */
   #fail({ changes, kind }: Write): void {
     const isWhole = this.#prng.chance(0.5);
     if (kind === "database") this.#files.appendFailed(changes, isWhole);
@@ -222,7 +224,7 @@ export class SimDisk {
   }
 
   #land({ changes, sync, process }: Write): void {
-    if (changes.length === 0) return; // Node.js' binding passes LevelDB no empty batch.
+    if (changes.length === 0) return; // The Node.js binding skips empty batches.
     const { logSwitchProbability = LOG_SWITCH_PROBABILITY } = this.options;
     const switches = this.#prng.chance(logSwitchProbability);
     if (switches && this.#files.canSwitchLog) this.#switchLog(process);
@@ -241,7 +243,7 @@ export class SimDisk {
     });
   }
 
-  /** What a dying process had submitted: a prefix was done, with or without its sync. */
+  /** Applies a random prefix of the dead process's in-flight writes, without syncing them. */
   #processDied(process: SimProcess): void {
     const own = this.#submitted.filter((write) => write.process === process);
     this.#submitted = this.#submitted.filter((write) => write.process !== process);
@@ -286,7 +288,7 @@ class SimStorage implements Storage {
   readonly #kind: Kind;
   readonly #process: SimProcess;
   readonly #release: () => void;
-  /** As in `openLevelStorage`. */
+  /** Serializes writes, like `openLevelStorage`. */
   readonly #writes = new SerialQueue();
   readonly #failStop = new FailStop();
   #closed = false;
@@ -322,7 +324,7 @@ class SimStorage implements Storage {
 
   async *range(range: StorageRange): AsyncIterable<readonly [string, Uint8Array]> {
     this.#checkOpen();
-    // As LevelDB's iterators, sees the contents as they were at the start.
+    // Reads from a snapshot, like a LevelDB iterator.
     const found = await this.#disk.read(this.#process, (contents) => select(contents, range));
     for (const [key, value] of found) {
       this.#checkDamage(key);
@@ -330,7 +332,7 @@ class SimStorage implements Storage {
     }
   }
 
-  /** There is nothing on this disk but what is read. */
+  /** The simulated disk exposes no overwritten data, so there is nothing to purge. */
   async purge(): Promise<void> {
     this.#checkOpen();
   }
@@ -357,7 +359,7 @@ function copyOf(change: StorageChange): StorageChange {
   return change.type === "put" ? { ...change, value: Uint8Array.from(change.value) } : change;
 }
 
-/** The outcome of `work` as a promise. */
+/** Turns an exception from `work` into a rejection. */
 async function attempt<T>(work: () => T): Promise<T> {
   return work();
 }

@@ -22,7 +22,7 @@ async function run(engine: Engine, ran: Task): Promise<void> {
   await engine.start(ran, NEVER);
 }
 
-/** The language of `fateByCommand`. */
+/** Commands that `fateByCommand` interprets. */
 const PROGRAMS: Programs = {
   endless: { command: ["serve"] },
   stubborn: { command: ["stubborn"] },
@@ -59,7 +59,7 @@ test.serial("engine: containers survive their agent, and the next one adopts the
   const host = new SimEngineHost(sim, "w1");
   const first = sim.process("w1");
   await sim.finish(run(host.connect(first), task("a")));
-  // Asked for, and the agent dies before the answer.
+  // The agent dies while this request is in flight.
   host
     .connect(first)
     .prepare(task("b"), NEVER)
@@ -78,7 +78,7 @@ test.serial("engine: containers survive their agent, and the next one adopts the
   t.deepEqual(await sim.finish(waiting), { exitCode: 0 });
 });
 
-test.serial("engine: loss of power ends what ran, and keeps the containers", async (t) => {
+test.serial("engine: a power loss stops the containers but does not remove them", async (t) => {
   const sim = new Simulation(1);
   const host = new SimEngineHost(sim, "w1");
   const engine = host.connect(sim.process("w1"));
@@ -92,7 +92,7 @@ test.serial("engine: loss of power ends what ran, and keeps the containers", asy
 });
 
 test.serial(
-  "engine: while its daemon is down it answers nothing, and a wait outlasts that",
+  "engine: requests fail while the engine is down, but a pending wait survives",
   async (t) => {
     const sim = new Simulation(1);
     const host = new SimEngineHost(sim, "w1");
@@ -113,7 +113,7 @@ test.serial(
   },
 );
 
-test.serial("engine: two changes of one task at once are a bug of the agent", async (t) => {
+test.serial("engine: concurrent changes to one task fail an assertion", async (t) => {
   const sim = new Simulation(1);
   const engine = new SimEngineHost(sim, "w1").connect(sim.process("w1"));
 
@@ -122,25 +122,22 @@ test.serial("engine: two changes of one task at once are a bug of the agent", as
   await t.notThrowsAsync(sim.finish(first));
 });
 
-test.serial(
-  "engine: a task with a health check is started when it is well, or never",
-  async (t) => {
-    const sim = new Simulation(1);
-    const engine = new SimEngineHost(sim, "w1").connect(sim.process("w1"));
-    const well = task("a", "healthy", "3000");
-    await sim.finish(engine.prepare(well, NEVER));
-    const beforeMs = sim.nowMs;
-    await sim.finish(engine.start(well, NEVER));
-    t.true(sim.nowMs - beforeMs >= 3_000);
+test.serial("engine: start waits for the health check, and an unhealthy task fails", async (t) => {
+  const sim = new Simulation(1);
+  const engine = new SimEngineHost(sim, "w1").connect(sim.process("w1"));
+  const well = task("a", "healthy", "3000");
+  await sim.finish(engine.prepare(well, NEVER));
+  const beforeMs = sim.nowMs;
+  await sim.finish(engine.start(well, NEVER));
+  t.true(sim.nowMs - beforeMs >= 3_000);
 
-    const ill = task("b", "unhealthy", "2000", "5000");
-    await t.throwsAsync(() => sim.finish(run(engine, ill)), {
-      message: "task: non-zero exit (137): unhealthy container",
-    });
-    const later = task("c", "unhealthy", "2000", "1000");
-    await sim.finish(run(engine, later));
-    t.like(await sim.finish(engine.wait(later, NEVER)), {
-      error: "task: non-zero exit (137): unhealthy container",
-    });
-  },
-);
+  const ill = task("b", "unhealthy", "2000", "5000");
+  await t.throwsAsync(() => sim.finish(run(engine, ill)), {
+    message: "task: non-zero exit (137): unhealthy container",
+  });
+  const later = task("c", "unhealthy", "2000", "1000");
+  await sim.finish(run(engine, later));
+  t.like(await sim.finish(engine.wait(later, NEVER)), {
+    error: "task: non-zero exit (137): unhealthy container",
+  });
+});

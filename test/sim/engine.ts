@@ -31,7 +31,7 @@ import { fateByCommand, type Fate } from "./fate.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 
-/** How long an engine takes, at most. */
+/** Maximum latencies of the engine, and the resources and labels that it reports. */
 export interface EngineOptions {
   readonly answerMs: number;
   readonly prepareMs: number;
@@ -55,19 +55,18 @@ const DEFAULTS: EngineOptions = {
 /** Source: Docker's stop timeout. */
 const DEFAULT_GRACE_MS = 10_000;
 
-/** How often one who follows looks for a container that is not there yet. */
+/** Poll interval when following the logs of a container that does not exist yet. */
 const ABSENT_MS = 100;
 
-/** By SIGKILL: its engine's host lost power. */
+/** 128 + SIGKILL. */
 const KILLED_EXIT_CODE = 137;
 
-/** One container of a simulated engine. */
 export interface SimContainer {
   readonly id: string;
   readonly task: Task;
   readonly phase: "created" | "running" | "ended";
   readonly exitCode: number;
-  /** What is known of the end beyond the code. */
+  /** Reason for the exit, such as a failed health check. */
   readonly cause?: string;
 }
 
@@ -77,7 +76,7 @@ interface Held {
   phase: SimContainer["phase"];
   exitCode: number;
   cause?: string;
-  /** In true time. */
+  /** Simulation time, unaffected by clock skew. */
   beganMs: number;
   readonly lines: LogLine[];
   readonly watchers: Set<() => void>;
@@ -85,26 +84,26 @@ interface Held {
 }
 
 /**
- * The engine of one host. It outlives the agents that drive it: the next process finds its containers
- * as they are. What an agent asked for is completed though the agent dies.
+ * The container engine of one host. Its containers outlive agent processes, and a request completes
+ * even if the agent that sent it dies.
  */
 export class SimEngineHost {
   readonly name: string;
   readonly options: EngineOptions;
-  /** What becomes of a task. */
+  /** Decides how a task's container behaves. Tests may replace it. */
   fateOf: (task: Task) => Fate = fateByCommand;
   readonly #sim: Simulation;
   readonly #prng: Prng;
   readonly #held = new Map<string, Held>();
-  /** Secrets and configs, by task. They are in memory: a loss of power takes them. */
+  /** Secret and config files by task id. They are kept in memory, so a power loss clears them. */
   readonly files = new Map<string, readonly TaskFile[]>();
-  /** The tasks whose containers ended by themselves, with 0. */
+  /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;
-  /** What waits for an engine that hangs. */
+  /** Requests queued while the engine hangs; undefined otherwise. */
   #hung: (() => void)[] | undefined;
   #containerCount = 0;
-  /** By task: until when requests that change its container are under way. */
+  /** Completion time of the last mutating request, by task id. */
   readonly #busyUntilMs = new Map<string, number>();
   #boots = 0;
 
@@ -115,7 +114,6 @@ export class SimEngineHost {
     this.#prng = sim.fork(`engine ${name}`);
   }
 
-  /** The containers there are, whoever made them. */
   get containers(): readonly SimContainer[] {
     return [...this.#held.values()];
   }
@@ -124,21 +122,21 @@ export class SimEngineHost {
     return this.containers.filter(({ phase }) => phase === "running");
   }
 
-  /** Drives the engine for one agent. */
+  /** Creates the engine client for one agent process. */
   connect(process: SimProcess): Engine {
     return new SimEngine(this, process);
   }
 
-  /** The engine's daemon stops answering; its containers run on. */
+  /** While the engine is down, requests fail and containers keep running. */
   setDown(down: boolean): void {
     this.#sim.note(`engine ${this.name} ${down ? "down" : "up"}`);
     this.#down = down;
     if (down) return;
-    // Its return wakes whoever waits, as its events do.
+    // Wake the waiters, as a reconnected event stream would.
     for (const { watchers } of this.#held.values()) for (const tell of watchers) tell();
   }
 
-  /** The engine's daemon takes requests and answers none of them, until it goes on. */
+  /** While the engine hangs, it accepts requests but does not respond. */
   setHung(hung: boolean): void {
     if (hung === (this.#hung !== undefined)) return;
     this.#sim.note(`engine ${this.name} ${hung ? "hangs" : "goes on"}`);
@@ -147,7 +145,7 @@ export class SimEngineHost {
     for (const go of waiting) go();
   }
 
-  /** The host loses power: what ran has ended when it comes back, and what was asked for is forgotten. */
+  /** Kills all running containers and drops pending requests. */
   losePower(): void {
     this.#boots++;
     this.#busyUntilMs.clear();
@@ -158,22 +156,22 @@ export class SimEngineHost {
     this.files.clear();
   }
 
-  /** The host is installed anew. */
+  /** Removes all containers and files, as after a reinstall. */
   wipe(): void {
     for (const held of this.#held.values()) held.cancelEnd();
     this.#held.clear();
     this.files.clear();
   }
 
-  /** A container ends now. */
+  /** Makes a running container exit now. */
   endContainer(taskId: string, exitCode: number): void {
     const held = this.#held.get(taskId);
     if (held?.phase === "running") this.#endByItself(held, exitCode);
   }
 
   /**
-   * For SimEngine: a request, of which `work` is done in the engine. What changes one container is
-   * done in order, even after an agent's death: Docker has a lock for each.
+   * Runs `work` as an engine request after a random delay. Requests with the same `taskId` run in
+   * order, even across agent restarts, because Docker locks each container.
    */
   perform<T>(process: SimProcess, mostMs: number, work: () => T, taskId?: string): Promise<T> {
     const tookMs = this.options.answerMs * this.#prng.unit() + mostMs * this.#prng.unit();
@@ -183,7 +181,7 @@ export class SimEngineHost {
     const boot = this.#boots;
     return new Promise((resolve, reject) => {
       const go = (): void => {
-        if (boot !== this.#boots) return; // Whoever asked had no power either.
+        if (boot !== this.#boots) return; // The caller lost power too.
         if (this.#hung !== undefined) {
           this.#hung.push(go);
           return;
@@ -229,7 +227,7 @@ export class SimEngineHost {
     const held = this.get(task.id);
     if (held.phase !== "created") return;
     const { startError, runsMs, exitCode = 0, prints = [] } = this.fateOf(task);
-    // What a container mounts must be there.
+    // Mounted files must exist before the container starts.
     const places = fileMounts(held.task.spec?.container ?? makeContainerSpec());
     assert(
       places.length === (this.files.get(task.id)?.length ?? 0),
@@ -252,13 +250,13 @@ export class SimEngineHost {
     held.cancelEnd = this.#sim.schedule(runsMs, () => this.#endByItself(held, exitCode));
   }
 
-  /** A container that runs prints something now. */
+  /** Appends a line to a running container's log. */
   print(taskId: string, text: string, stream: "stdout" | "stderr" = "stdout"): void {
     const held = this.#held.get(taskId);
     if (held?.phase !== "running") return;
     const { seconds, nanos } = timestampOf(this.#sim.wallMs);
     held.lines.push({
-      // Lines of one moment are told apart, as an engine's clock would.
+      // Keep timestamps distinct, as a real engine's clock would.
       timestamp: { seconds, nanos: nanos + held.lines.length },
       stream: stream === "stdout" ? LogStream.LOG_STREAM_STDOUT : LogStream.LOG_STREAM_STDERR,
       data: new TextEncoder().encode(text),
@@ -267,7 +265,7 @@ export class SimEngineHost {
     for (const tell of held.watchers) tell();
   }
 
-  /** How long until the task's health check says that it is well. */
+  /** Returns the time left until the task's health check passes. */
   untilHealthyMs(task: Task): number {
     const { healthyAfterMs = 0 } = this.fateOf(task);
     return Math.max(0, this.get(task.id).beganMs + healthyAfterMs - this.#sim.nowMs);
@@ -280,7 +278,7 @@ export class SimEngineHost {
     this.#end(held, stubborn === true ? KILLED_EXIT_CODE : stopCode);
   }
 
-  /** How long stopping takes at most. */
+  /** Returns the maximum time needed to stop the task. */
   stopMs(taskId: string): number {
     const held = this.#held.get(taskId);
     if (held?.phase !== "running") return 0;
@@ -332,7 +330,7 @@ export class SimEngineHost {
   }
 }
 
-/** An engine as one agent drives it. */
+/** One agent's client for a `SimEngineHost`. */
 class SimEngine implements Engine {
   readonly #host: SimEngineHost;
   readonly #process: SimProcess;
@@ -387,7 +385,7 @@ class SimEngine implements Engine {
       const healthInMs = this.#host.untilHealthyMs(task);
       if (healthInMs === 0) return;
       await this.#process.clock.sleep(healthInMs, signal);
-      await this.#do(0, signal, begin); // It may have ended instead.
+      await this.#do(0, signal, begin); // Throws if the container has failed since.
     });
   }
 
@@ -480,7 +478,7 @@ class SimEngine implements Engine {
     // Nothing runs in the background here.
   }
 
-  /** The container as it is, or undefined while the engine cannot be reached. */
+  /** Returns a copy of the container, or undefined if the engine is unreachable. */
   async #look(task: Task, signal: AbortSignal): Promise<SimContainer | undefined> {
     try {
       return await this.#do(0, signal, () => ({ ...this.#host.get(task.id) }));
@@ -491,7 +489,7 @@ class SimEngine implements Engine {
     }
   }
 
-  /** What changes one task is called one after another: that is the contract of the seam. */
+  /** Asserts the `Engine` contract that mutating calls for one task never overlap. */
   async #alone<T>(taskId: string, work: () => Promise<T>): Promise<T> {
     assert(!this.#busy.has(taskId), `Two calls at once for task ${taskId}`);
     this.#busy.add(taskId);
@@ -502,7 +500,7 @@ class SimEngine implements Engine {
     }
   }
 
-  /** One request. A change that is under way is completed before an abort is heard. */
+  /** Sends one request. An abort takes effect only after the request has completed. */
   async #do<T>(mostMs: number, signal: AbortSignal, work: () => T, taskId?: string): Promise<T> {
     signal.throwIfAborted();
     const result = await this.#host.perform(this.#process, mostMs, work, taskId);

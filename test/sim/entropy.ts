@@ -1,7 +1,7 @@
 import { Prng } from "../../src/base/prng.ts";
 import type { Entropy } from "../../src/system/entropy.ts";
 
-/** Chance from the seed: as unlike as real chance, and the same in every run. */
+/** Deterministic entropy derived from the seed. */
 export class SimEntropy implements Entropy {
   readonly #prng: Prng;
 

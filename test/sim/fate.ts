@@ -1,34 +1,40 @@
 import type { Task } from "../../src/model/generated/types.ts";
 
-/** Ended by SIGTERM, of which the program made nothing. */
+/** 128 + SIGTERM: the program did not handle the signal. */
 const STOPPED_EXIT_CODE = 143;
 
-/** What becomes of one task's container. Times are in true time. */
+/** Scripted behaviour of a task's container. Durations are unaffected by clock skew. */
 export interface Fate {
-  /** Preparing fails with this, for good: no such image. */
+  /** Permanent error from `prepare`, such as a missing image. */
   readonly prepareError?: string;
-  /** Starting fails with this, for good: no such command. */
+  /** Permanent error from `start`, such as a missing executable. */
   readonly startError?: string;
-  /** It ends by itself after so long. Otherwise it runs until it is stopped. */
+  /** Time until the container exits. By default it runs until stopped. */
   readonly runsMs?: number;
   readonly exitCode?: number;
-  /** Its health check needs so long to say that it is well; until then it is not started. */
+  /** Time until the health check passes. `start` waits for it. */
   readonly healthyAfterMs?: number;
-  /** Its health check gives it up after so long: it is stopped, and has failed. */
+  /** Time until the health check fails, which kills the container. */
   readonly unhealthyAfterMs?: number;
-  /** What it prints when it starts, and on which stream. */
+  /** Lines printed at startup, each with its stream. */
   readonly prints?: readonly (readonly ["stdout" | "stderr", string])[];
-  /** It takes no notice of its stop signal, and is killed after its grace period. */
+  /** Ignores the stop signal and is killed after the grace period. */
   readonly stubborn?: boolean;
-  /** With which it ends when it is stopped. */
+  /** Exit code when the container is stopped. */
   readonly stopCode?: number;
 }
 
 /**
- * What a task's command says: `sleep MS [CODE]` ends by itself, `flaky MS` as well, every other task
- * with 1; `exit` at once with what EXIT_CODE in its environment says, `talk` prints a line on each stream, `healthy MS` and
- * `unhealthy MS` have a health check that says so then, `stubborn` ignores its stop signal, `unpullable` and `unstartable` fail.
- * Everything else runs until it is stopped.
+ * Derives a container's behaviour from its command:
+ * - `sleep MS [CODE]` exits after MS;
+ * - `flaky MS` exits after MS, with code 1 for about half of the tasks;
+ * - `exit` exits immediately with $EXIT_CODE;
+ * - `talk` prints one line to each stream;
+ * - `healthy MS` and `unhealthy MS` reach that health state after MS;
+ * - `stubborn` ignores the stop signal;
+ * - `unpullable` and `unstartable` fail in `prepare` and `start`.
+ *
+ * Any other command runs until stopped.
  */
 export function fateByCommand({ id, spec }: Task): Fate {
   const [program, ms, code] = spec?.container?.command ?? [];

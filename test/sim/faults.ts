@@ -34,9 +34,8 @@ export type FaultKind = (typeof ALL_FAULTS)[number];
 const WRITE_WAIT_MS = 200;
 const MAX_STEP_MS = 120_000;
 
-/** How bad a run is: drawn from the seed, so that every seed has its own weather. */
+/** Kinds and frequency of the faults in one run, drawn from the seed. */
 export interface Climate {
-  /** Which faults happen at all. */
   readonly kinds: readonly FaultKind[];
   /** Mean time between two faults. */
   readonly meanGapMs: number;
@@ -53,7 +52,6 @@ export function drawClimate(prng: Prng, all: readonly FaultKind[]): Climate {
   };
 }
 
-/** Where faults happen. */
 export interface FaultTarget {
   readonly sim: Simulation;
   readonly network: SimNetwork;
@@ -61,8 +59,8 @@ export interface FaultTarget {
 }
 
 /**
- * Breaks things for `durationMs`, and leaves them broken: `settle` ends it. Each step draws from
- * chance of its own, so that leaving one out changes nothing in the others.
+ * Injects faults for `durationMs`. Call `settle` to repair those that remain. Each step has its own
+ * PRNG, so omitting a step does not change the others.
  */
 export async function runFaults(
   target: FaultTarget,
@@ -72,7 +70,7 @@ export async function runFaults(
 ): Promise<void> {
   const { sim } = target;
   const endMs = sim.nowMs + durationMs;
-  /** What is still to come of these faults. */
+  /** Cancel functions for scheduled repairs and delayed faults. */
   const pending: (() => void)[] = [];
   while (sim.nowMs < endMs) {
     const step = run.nextStep();
@@ -91,8 +89,8 @@ export async function runFaults(
 }
 
 /**
- * The faults end. The machines of `core` and all between them work again; each of the others is
- * gone for good, in one way or another: without power, frozen, or cut off.
+ * Ends all faults. Repairs the machines in `core` and their links. Every other machine is
+ * permanently powered off, frozen or isolated.
  */
 export function settle(target: FaultTarget, core: readonly SimMachine[], prng: Prng): void {
   const { network, machines } = target;
@@ -111,7 +109,7 @@ export function settle(target: FaultTarget, core: readonly SimMachine[], prng: P
 }
 
 function repair(machine: SimMachine): void {
-  // A daemon whose disk failed is on its way out: it begins anew.
+  // A daemon whose disk failed is about to exit, so restart it.
   if (machine.disks.some((disk) => disk.hasFailed)) machine.kill();
   machine.resume();
   if (machine.process === undefined) machine.start();
@@ -135,14 +133,16 @@ function lose({ network, machines }: FaultTarget, machine: SimMachine, prng: Prn
   }
 }
 
-/** What a fault strikes. */
 interface Scene extends FaultTarget {
   readonly machine: SimMachine;
-  /** What the fault will do later. */
+  /** Cancel functions for the fault's scheduled actions. */
   readonly pending: (() => void)[];
 }
 
-/** Gives what repairs it; repairing what was repaired or broken again meanwhile does no harm. */
+/**
+ * Injects a fault and returns its repair function, which is safe to call after other faults and
+ * repairs.
+ */
 function breakSomething(scene: Scene, kind: FaultKind, prng: Prng): () => void {
   const { sim, network, machines, machine, pending } = scene;
   const { links } = network;
@@ -230,7 +230,7 @@ function breakSomething(scene: Scene, kind: FaultKind, prng: Prng): () => void {
   }
 }
 
-/** The machine's links come and go. */
+/** Alternately isolates and reconnects the machine. */
 function flap({ sim, network, machines, machine, pending }: Scene, everyMs: number): () => void {
   const others = machines.flatMap(({ name }) => (name === machine.name ? [] : [name]));
   let cut = false;
@@ -250,7 +250,7 @@ function flap({ sim, network, machines, machine, pending }: Scene, everyMs: numb
   return stop;
 }
 
-/** Strikes at the next moment at which a disk of the machine has something to lose, if it comes soon. */
+/** Calls `inject` during the machine's next disk write, or after WRITE_WAIT_MS without one. */
 function whenWriting(sim: Simulation, machine: SimMachine, strike: () => void): () => void {
   const deadlineMs = sim.nowMs + WRITE_WAIT_MS;
   const stop = sim.onTurn(() => {

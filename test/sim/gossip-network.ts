@@ -12,9 +12,9 @@ import type { Simulation } from "./simulation.ts";
 
 const PACKET_MS = 1;
 
-/** Packets that may be lost, and streams that are not, between the processes of a simulation. */
+/** Simulated gossip transport with lossy packets and reliable streams. */
 export class SimGossipNetwork {
-  /** How many of all packets are lost. */
+  /** Packet loss probability. */
   loss = 0;
   readonly #sim: Simulation;
   readonly #ports = new Map<string, { listener: GossipListener; process: SimProcess }>();
@@ -23,7 +23,7 @@ export class SimGossipNetwork {
     this.#sim = sim;
   }
 
-  /** The network as one process sees it, whose packets come from `host`. */
+  /** Returns the transport for one process, with `host` as its source address. */
   of(process: SimProcess, host: string): GossipNetwork {
     return {
       open: async (at, listener) => {
@@ -76,7 +76,7 @@ export class SimGossipNetwork {
   }
 }
 
-/** Hides nothing, and knows what was sealed with which key. */
+/** Does not encrypt, but detects a wrong key with a checksum. */
 export const simGossipCipher: GossipCipher = {
   seal(key, plain, head) {
     const sealed = new Uint8Array(plain.length + SEAL_BYTES);

@@ -9,8 +9,8 @@ import { hasFailed, isPending, isProof, iterationOf, placeOf } from "./checkers/
 import { stateOf } from "./checkers/tasks.ts";
 
 /**
- * Why the last run of a job is not done: done is what has one completion in each of its places, or,
- * where its policy allows no more attempts, as many failures; and nothing is left of earlier runs.
+ * Checks that a job's latest iteration has finished: each slot has one completion or has used up
+ * its attempts, and no tasks of earlier iterations remain.
  */
 export function complainOfJob(
   tx: ReadTx,
@@ -26,7 +26,7 @@ export function complainOfJob(
   for (const task of tx.tasks.ofService(service.id)) {
     const place = placeOf(service, task);
     if (iterationOf(task) === iteration) current.set(place, [...(current.get(place) ?? []), task]);
-    // What a lost node holds is waited for: it may come back.
+    // Tasks on a lost node may remain, since the node could return.
     else if (task.nodeId === "" || present.has(task.nodeId)) {
       found.push(
         `${name}: ${task.id} is left of run ${iterationOf(task)}, ${stateOf(task)} of ${task.desiredState} on ${task.nodeId}`,
@@ -45,7 +45,7 @@ export function complainOfJob(
   return found;
 }
 
-/** Where the job wants a completion. */
+/** Lists the slots that must complete: slot numbers, or node ids for a global job. */
 function placesOf(tx: ReadTx, { spec }: Service, present: ReadonlySet<string>): readonly string[] {
   if (spec?.replicatedJob !== undefined) {
     return Array.from({ length: Number(spec.replicatedJob.totalCompletions) }, (_, slot) =>
@@ -58,12 +58,12 @@ function placesOf(tx: ReadTx, { spec }: Service, present: ReadonlySet<string>): 
   });
 }
 
-/** `tasks` are those of one place, in the last run. */
+/** Checks the tasks of one slot in the latest iteration. */
 function problemOf(tasks: readonly Task[]): string | undefined {
   if (tasks.some(isPending)) return "still at work";
   const proofs = tasks.filter(isProof);
   if (proofs.length > 1) return `${proofs.length} completions`;
-  // One that was moved, and had completed without anyone knowing.
+  // Also accepts a task that was shut down before the managers learned of its completion.
   if (tasks.some((task) => stateOf(task) === TaskState.COMPLETE)) return undefined;
   const attempts = tasks[0]?.spec?.restart?.maxAttempts ?? 0;
   const isSpent = attempts > 0 && tasks.filter(hasFailed).length > attempts;

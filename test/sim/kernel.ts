@@ -28,30 +28,30 @@ import type { SimProcess } from "./process.ts";
 
 const slotOf = (entry: TunnelEntry): string => `${entry.kind} ${entryKey(entry)}`;
 
-/** A machine's kernel and its engine's networks, in memory: what is there outlives the daemon. */
+/** In-memory network state of a machine's kernel and engine. It survives daemon restarts. */
 export class SimHostNetworks {
   readonly links = new Map<string, Link>();
   readonly entries = new Map<string, Map<string, TunnelEntry>>();
   routes: readonly Route[] = [];
   nameservers: readonly string[] = [];
-  /** By interface. */
+  /** Keyed by interface name. */
   readonly wireGuards = new Map<string, WireGuardState>();
-  /** Whether rules may say how soon connections are forgotten. */
+  /** True if the kernel supports conntrack timeouts in nft rules. */
   forgetsSoon = true;
-  /** Why this machine has no WireGuard. */
+  /** If set, WireGuard is unavailable for this reason. */
   wireGuardLack: string | undefined;
   readonly host = new NftModel();
   readonly containers = new Map<string, { container: AttachedContainer; rules: NftModel }>();
   readonly networks = new Map<string, EngineNetwork>();
   readonly meshBridges = new Set<string>();
-  /** Whose flows of UDP were forgotten, and where. */
+  /** Log of deleted UDP conntrack entries, as `namespace: addresses`. */
   readonly forgotten: string[] = [];
   asking: readonly AskingContainer[] = [];
-  /** How many calls changed something. */
+  /** Number of mutating calls. */
   changeCount = 0;
-  /** How long the engine takes to say what one container is like. */
+  /** Latency of inspecting a container. */
   inspectMs = 0;
-  /** How likely a call fails. */
+  /** Probability that a call fails. */
   failureRate = 0;
   readonly #prng: Prng;
   readonly #listeners = new Set<(containerId: string) => void>();
@@ -60,7 +60,7 @@ export class SimHostNetworks {
     this.#prng = prng;
   }
 
-  /** An interface goes, and the tunnels that are bound to it. */
+  /** Removes an interface and the tunnels bound to it. */
   removeLink(name: string): void {
     const bound = [...this.links.values()].filter(({ over }) => over === name);
     for (const gone of [name, ...bound.map((link) => link.name)]) {
@@ -70,7 +70,7 @@ export class SimHostNetworks {
     }
   }
 
-  /** A container begins to run on networks; the same id again is the same container anew. */
+  /** Starts a container with an empty rule set. Reusing an id simulates a restart. */
   startContainer(container: AttachedContainer): void {
     this.containers.set(container.containerId, { container, rules: new NftModel() });
     for (const tell of this.#listeners) tell(container.containerId);
@@ -86,7 +86,7 @@ export class SimHostNetworks {
     return () => this.#listeners.delete(listener);
   }
 
-  /** One call into the kernel or the engine. */
+  /** Simulates a kernel or engine call with random latency and failures. */
   async perform<T>(process: SimProcess, work: () => T): Promise<T> {
     await process.clock.sleep(this.#prng.unit() * 5, new AbortController().signal);
     if (this.#prng.chance(this.failureRate)) throw new OperationalError("unavailable", "a fault");

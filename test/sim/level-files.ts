@@ -7,29 +7,29 @@ type Batch = readonly StorageChange[];
 
 interface LogFile {
   readonly batches: Batch[];
-  /** A loss of power keeps at least these. */
+  /** Number of batches that are guaranteed to survive a power loss. */
   synced: number;
-  /** Ends in a truncated record: no reader finds what is written behind it. */
+  /** The log ends in a truncated record, which makes later writes unreadable. */
   isTorn: boolean;
   hasLostBatches: boolean;
 }
 
 /**
- * What LevelDB has on disk: synced tables and log files. A sync covers the newest log file only. An older
- * one is closed without a sync and removed once a table holds its contents.
+ * Models LevelDB's tables and log files. A sync covers only the newest log file. An older one is
+ * closed without a sync and removed once a table holds its contents.
  * Source: LevelDB db/db_impl.cc, `Write`, `MakeRoomForWrite`, `RecoverLogFile`.
  */
 export class LevelFiles {
   #tables = new Map<string, Uint8Array>();
   #logs: LogFile[] = [newLog()];
-  /** What the process that has it open reads. */
+  /** Contents as seen by the process that has the database open. */
   #visible = new Map<string, Uint8Array>();
 
   get visible(): ReadonlyMap<string, Uint8Array> {
     return this.#visible;
   }
 
-  /** What the least lucky loss of power would leave. */
+  /** Contents after a worst-case power loss. */
   get durable(): ReadonlyMap<string, Uint8Array> {
     return this.#replay(({ synced }) => synced);
   }
@@ -38,7 +38,7 @@ export class LevelFiles {
     return this.#logs.length > 1;
   }
 
-  /** LevelDB keeps two log files at most, and begins none for an empty one. */
+  /** LevelDB keeps at most two log files and never rotates an empty one. */
   get canSwitchLog(): boolean {
     return !this.hasOlderLog && this.#newest.batches.length > 0;
   }
@@ -51,7 +51,10 @@ export class LevelFiles {
     apply(this.#visible, batch);
   }
 
-  /** The batch may be in the log as a whole, but is not read before the next opening. */
+  /**
+   * Records a failed write. Even if it reached the log in full, it is invisible until the next
+   * `open`.
+   */
   appendFailed(batch: Batch, isWhole: boolean): void {
     const log = this.#newest;
     if (isWhole && !log.isTorn) log.batches.push(batch);
@@ -69,7 +72,10 @@ export class LevelFiles {
     for (const batch of log.batches) apply(this.#tables, batch);
   }
 
-  /** Reads the logs and writes them to tables, as LevelDB does before it accepts a call, unless `syncs` is false. */
+  /**
+   * Replays the logs. Unless `syncs` is false, also writes them to tables, as LevelDB's recovery
+   * does.
+   */
   open(syncs = true): void {
     if (this.#logs.some(({ hasLostBatches }) => hasLostBatches)) {
       throw new OperationalError("dataLoss", "Sound records follow a truncated one");
@@ -81,7 +87,7 @@ export class LevelFiles {
     this.#logs = [newLog()];
   }
 
-  /** Of each log an arbitrary part of what was not synced is lost, from its end. */
+  /** Drops a random suffix of each log's unsynced batches. */
   losePower(prng: Prng): string {
     let [survivors, unsynced] = [0, 0];
     for (const log of this.#logs) {
@@ -95,7 +101,7 @@ export class LevelFiles {
     return `${survivors} of ${unsynced}`;
   }
 
-  /** Changes contents behind LevelDB's back, for good. */
+  /** Changes the contents durably, bypassing the log. */
   edit(change: (contents: Map<string, Uint8Array>) => void): void {
     change(this.#visible);
     this.#tables = new Map(this.#visible);
@@ -128,7 +134,6 @@ function apply(contents: Map<string, Uint8Array>, batch: Batch): void {
   }
 }
 
-/** The entries of a range, in its order. */
 export function select(
   contents: ReadonlyMap<string, Uint8Array>,
   range: StorageRange,
@@ -143,7 +148,7 @@ export function select(
   return range.limit === undefined ? found : found.slice(0, range.limit);
 }
 
-/** Compares by UTF-8 bytes, which is by code point: surrogates stand for the greatest of them. */
+/** UTF-8 order is code point order, so surrogates must sort after all other code units. */
 function compareUtf8(a: string, b: string): number {
   const shared = Math.min(a.length, b.length);
   for (let index = 0; index < shared; index++) {

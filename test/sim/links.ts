@@ -1,11 +1,10 @@
 import type { Prng } from "../../src/base/prng.ts";
 import type { Simulation } from "./simulation.ts";
 
-/** What the wires between hosts are like. */
 export interface LinkOptions {
   readonly minLatencyMs: number;
   readonly maxLatencyMs: number;
-  /** How likely a packet is lost. TCP repairs it: the stream stands still for a retransmission. */
+  /** Packet loss probability. As in TCP, a loss delays the stream by `retransmitMs`. */
   readonly lossProbability: number;
   readonly retransmitMs: number;
 }
@@ -19,7 +18,7 @@ export const CALM_LINKS: LinkOptions = {
 
 const LOOPBACK_MS = 0.05;
 
-/** The hosts, which of them have power, and which way packets pass between them. */
+/** Tracks host power and directional connectivity between hosts. */
 export class Links {
   options: LinkOptions;
   readonly #sim: Simulation;
@@ -34,7 +33,7 @@ export class Links {
     this.#prng = sim.fork("links");
   }
 
-  /** Calls `listener` after every change of what passes. */
+  /** Calls `listener` after every connectivity change. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -49,7 +48,7 @@ export class Links {
     return !this.#down.has(host);
   }
 
-  /** How long one packet takes now. */
+  /** Draws the latency of one packet. */
   latencyMs(from: string, to: string): number {
     if (from === to) return LOOPBACK_MS;
     const { minLatencyMs, maxLatencyMs, lossProbability, retransmitMs } = this.options;
@@ -57,13 +56,13 @@ export class Links {
     return this.#prng.chance(lossProbability) ? travelMs + retransmitMs : travelMs;
   }
 
-  /** Packets from one host to the other no longer arrive. */
+  /** Drops packets in one direction. */
   block(from: string, to: string): void {
     this.#blocked.add(`${from}>${to}`);
     this.#changed(`block ${from} > ${to}`);
   }
 
-  /** Nothing passes between the two groups, in either direction. */
+  /** Drops packets between the two groups in both directions. */
   partition(one: readonly string[], other: readonly string[]): void {
     for (const a of one) {
       for (const b of other) {
@@ -74,20 +73,20 @@ export class Links {
     this.#changed(`partition ${one.join(",")} | ${other.join(",")}`);
   }
 
-  /** Packets between the two hosts arrive again. */
+  /** Unblocks both directions between two hosts. */
   reconnect(a: string, b: string): void {
     this.#blocked.delete(`${a}>${b}`);
     this.#blocked.delete(`${b}>${a}`);
     this.#changed(`reconnect ${a} ${b}`);
   }
 
-  /** Everything passes again between the hosts that are up. */
+  /** Unblocks all links. Hosts that are down stay down. */
   heal(): void {
     this.#blocked.clear();
     this.#changed("heal");
   }
 
-  /** Power off, or power on: a host that is down answers nothing, not even with a reset. */
+  /** Powers a host on or off. A host that is down does not even send resets. */
   setUp(host: string, up: boolean): void {
     if (up) this.#down.delete(host);
     else this.#down.add(host);

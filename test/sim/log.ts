@@ -4,7 +4,6 @@ import type { Trace } from "./trace.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
-/** One line that a process wrote. */
 export interface LogLine {
   readonly atMs: number;
   /** Process, then components: `m1#1 dispatcher`. */
@@ -14,7 +13,7 @@ export interface LogLine {
   readonly fields: LogFields;
 }
 
-/** How many lines are kept: those a person reads after a failure. */
+/** Minimum number of recent lines kept for debugging a failure. */
 const KEPT_LINES = 4000;
 const TAIL_LINES = 200;
 
@@ -51,7 +50,6 @@ export class SimLogBook {
     for (const listener of this.#listeners) listener(line);
   }
 
-  /** The last lines as text. */
   tail(count = TAIL_LINES): string {
     return this.#lines.slice(-count).map(formatLine).join("\n");
   }

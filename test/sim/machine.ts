@@ -5,13 +5,10 @@ import type { Links } from "./links.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 
-/** Runs the daemon as `process` on `machine`, until it is killed. A rejection is a bug of the daemon. */
+/** Runs the daemon as `process` on `machine` until it is killed. A rejection indicates a bug. */
 export type Daemon = (machine: SimMachine, process: SimProcess) => Promise<void>;
 
-/**
- * One machine: what outlives the daemon on it (disks, engine, power), and the daemon's process of
- * the moment.
- */
+/** A simulated machine: its disks, engine and power state, and its current daemon process. */
 export class SimMachine {
   readonly name: string;
   readonly engine: SimEngineHost;
@@ -33,10 +30,10 @@ export class SimMachine {
     this.name = name;
     this.#daemon = daemon;
     this.engine = new SimEngineHost(sim, name, engine);
-    this.disk("files"); // There is one from the start.
+    this.disk("files"); // Disk faults need at least one disk.
   }
 
-  /** The database of that name on this machine's disk. */
+  /** Returns the named database, creating it on first use. */
   disk(name: string): SimDisk {
     let disk = this.#disks.get(name);
     if (disk === undefined) {
@@ -50,12 +47,12 @@ export class SimMachine {
     return [...this.#disks.values()];
   }
 
-  /** The daemon's process, if it lives. */
+  /** The daemon's process, if it is alive. */
   get process(): SimProcess | undefined {
     return this.#process?.isAlive === true ? this.#process : undefined;
   }
 
-  /** Whether the daemon lives and is not paused. */
+  /** True if the daemon is alive and not paused. */
   get isRunning(): boolean {
     return this.process?.isPaused === false;
   }
@@ -76,7 +73,7 @@ export class SimMachine {
           if (process.isAlive) this.#sim.fail(new Error(`The daemon on ${this.name} ended`));
         },
         (error: unknown) => {
-          // A daemon ends with its disk; anything else is a bug.
+          // A daemon may exit after a disk failure. Any other exit is a bug.
           if (this.disks.some((disk) => disk.hasFailed)) process.kill();
           else this.#sim.fail(error);
         },
@@ -84,12 +81,12 @@ export class SimMachine {
     });
   }
 
-  /** SIGKILL of the daemon: its host, its disks and its containers stay as they are. */
+  /** Sends SIGKILL to the daemon. Disks and containers are unaffected. */
   kill(): void {
     this.process?.kill();
   }
 
-  /** The plug is pulled: writes that were not synced are lost, containers end, nobody hears of it. */
+  /** Cuts the power: unsynced writes may be lost, containers die, and peers get no reset. */
   losePower(): void {
     if (!this.hasPower) return;
     this.#links.setUp(this.name, false);
@@ -98,7 +95,7 @@ export class SimMachine {
     this.engine.losePower();
   }
 
-  /** Everything that a cluster has left on the disks goes; the containers too, where all is made anew. */
+  /** Erases the disks. With "everything", also removes the containers. */
   wipe(what: "state" | "everything"): void {
     if (what === "everything") this.losePower();
     else this.kill();

@@ -55,7 +55,7 @@ function serverOf(nodeId: string, role: NodeRole): Omit<ServerOptions, "routes">
   };
 }
 
-/** A manager at m1 and a worker at w1, with what the manager's handlers saw. */
+/** A manager on m1 that records its calls, and a worker on w1. */
 class World {
   readonly sim: Simulation;
   readonly network: SimNetwork;
@@ -137,7 +137,7 @@ function untilAborted(signal: AbortSignal): Promise<never> {
 const options = { signal: NEVER };
 
 test.serial(
-  "network: unary calls carry messages, metadata and identity there and answers back",
+  "network: a unary call delivers the request, metadata and caller identity, and returns the response",
   async (t) => {
     const world = new World();
     const channel = world.dialer.certified(ADDRESS);
@@ -152,58 +152,61 @@ test.serial(
   },
 );
 
-test.serial("network: a refusal keeps its code and message, and the channel goes on", async (t) => {
-  const world = new World();
-  const channel = world.dialer.certified(ADDRESS);
-
-  const error = await t.throwsAsync(() =>
-    world.sim.finish(channel.unary(UNARY, "refuse", options)),
-  );
-
-  t.like(error, { code: "alreadyExists", message: "name in use" });
-  t.is(await world.sim.finish(channel.unary(UNARY, "again", options)), "again!");
-});
-
-test.serial("network: roles decide who may call, and anyone may what is for anyone", async (t) => {
-  const world = new World();
-  const dialAs = (identity: Identity): Channel =>
-    world.network.dialer(world.worker, () => identity).certified(ADDRESS);
-  const { root } = credentialsFor(WORKER);
-  const anonymous = world.dialer.anonymous(ADDRESS, root);
-  const call = (channel: Channel, called: typeof UNARY): Promise<string> =>
-    world.sim.finish(channel.unary(called, "", options));
-
-  for (const refused of [
-    () => call(dialAs(WORKER), MANAGERS_ONLY),
-    () => call(dialAs({ ...WORKER, nodeId: "removed" }), UNARY),
-    () => call(anonymous, UNARY),
-  ]) {
-    t.like(await t.throwsAsync(refused), { code: "permissionDenied" });
-  }
-  t.is(await call(dialAs({ ...WORKER, role: NodeRole.MANAGER }), MANAGERS_ONLY), "secret");
-  t.is(await call(anonymous, ANYONE), "public");
-  t.is(await call(world.dialer.anonymous(ADDRESS), ANYONE), "public");
-});
-
 test.serial(
-  "network: a manager speaks for the caller it forwards, and nobody else does",
+  "network: an error keeps its code and message, and the channel stays usable",
   async (t) => {
     const world = new World();
-    const manager: Identity = { nodeId: "m2", role: NodeRole.MANAGER, organization: "cluster" };
-    const caller = { caller: WORKER, remoteAddress: "w1:1", metadata: {}, signal: NEVER };
-    const metadata = forwardedMetadata(caller);
+    const channel = world.dialer.certified(ADDRESS);
 
-    const channel = world.network.dialer(world.worker, () => manager).certified(ADDRESS);
-    await world.sim.finish(channel.unary(UNARY, "", { signal: NEVER, metadata }));
-    t.like(world.contexts[0], { caller: { nodeId: "w1" }, remoteAddress: "w1:1" });
-
-    const worker = world.dialer.certified(ADDRESS);
     const error = await t.throwsAsync(() =>
-      world.sim.finish(worker.unary(UNARY, "", { signal: NEVER, metadata })),
+      world.sim.finish(channel.unary(UNARY, "refuse", options)),
     );
-    t.like(error, { code: "permissionDenied" });
+
+    t.like(error, { code: "alreadyExists", message: "name in use" });
+    t.is(await world.sim.finish(channel.unary(UNARY, "again", options)), "again!");
   },
 );
+
+test.serial(
+  "network: calls are authorized by role, and public methods need no certificate",
+  async (t) => {
+    const world = new World();
+    const dialAs = (identity: Identity): Channel =>
+      world.network.dialer(world.worker, () => identity).certified(ADDRESS);
+    const { root } = credentialsFor(WORKER);
+    const anonymous = world.dialer.anonymous(ADDRESS, root);
+    const call = (channel: Channel, called: typeof UNARY): Promise<string> =>
+      world.sim.finish(channel.unary(called, "", options));
+
+    for (const refused of [
+      () => call(dialAs(WORKER), MANAGERS_ONLY),
+      () => call(dialAs({ ...WORKER, nodeId: "removed" }), UNARY),
+      () => call(anonymous, UNARY),
+    ]) {
+      t.like(await t.throwsAsync(refused), { code: "permissionDenied" });
+    }
+    t.is(await call(dialAs({ ...WORKER, role: NodeRole.MANAGER }), MANAGERS_ONLY), "secret");
+    t.is(await call(anonymous, ANYONE), "public");
+    t.is(await call(world.dialer.anonymous(ADDRESS), ANYONE), "public");
+  },
+);
+
+test.serial("network: only a manager may forward a call on behalf of another node", async (t) => {
+  const world = new World();
+  const manager: Identity = { nodeId: "m2", role: NodeRole.MANAGER, organization: "cluster" };
+  const caller = { caller: WORKER, remoteAddress: "w1:1", metadata: {}, signal: NEVER };
+  const metadata = forwardedMetadata(caller);
+
+  const channel = world.network.dialer(world.worker, () => manager).certified(ADDRESS);
+  await world.sim.finish(channel.unary(UNARY, "", { signal: NEVER, metadata }));
+  t.like(world.contexts[0], { caller: { nodeId: "w1" }, remoteAddress: "w1:1" });
+
+  const worker = world.dialer.certified(ADDRESS);
+  const error = await t.throwsAsync(() =>
+    world.sim.finish(worker.unary(UNARY, "", { signal: NEVER, metadata })),
+  );
+  t.like(error, { code: "permissionDenied" });
+});
 
 test.serial("network: a handshake needs the right root, cluster and role", async (t) => {
   const world = new World();
@@ -222,7 +225,7 @@ test.serial("network: a handshake needs the right root, cluster and role", async
   }
 });
 
-test.serial("network: a slow reader holds a server stream back", async (t) => {
+test.serial("network: a slow reader applies backpressure to a server stream", async (t) => {
   const world = new World();
   const stream = world.dialer.certified(ADDRESS).serverStream(COUNT, "1000", options);
   const iterator = stream[Symbol.asyncIterator]();
@@ -258,7 +261,7 @@ test.serial("network: leaving a server stream early ends the server's iterator",
   t.true(world.contexts[0]!.signal.aborted);
 });
 
-test.serial("network: a client stream sends many and gets one answer", async (t) => {
+test.serial("network: a client stream delivers all messages and gets one response", async (t) => {
   const world = new World();
   const send = async (): Promise<string> => {
     const stream = world.dialer.certified(ADDRESS).clientStream(JOIN, options);
@@ -271,22 +274,25 @@ test.serial("network: a client stream sends many and gets one answer", async (t)
   t.is(answer, Array.from({ length: 2 * WINDOW }, (_, number) => String(number)).join("+"));
 });
 
-test.serial("network: an aborted signal ends the call here at once and there soon", async (t) => {
-  const world = new World();
-  const controller = new AbortController();
-  const call = world.dialer.certified(ADDRESS).unary(HANG, "", { signal: controller.signal });
-  call.catch(() => undefined);
-  await world.sim.runUntil(() => world.contexts.length === 1, 100);
+test.serial(
+  "network: an abort fails the call immediately and then cancels the handler",
+  async (t) => {
+    const world = new World();
+    const controller = new AbortController();
+    const call = world.dialer.certified(ADDRESS).unary(HANG, "", { signal: controller.signal });
+    call.catch(() => undefined);
+    await world.sim.runUntil(() => world.contexts.length === 1, 100);
 
-  controller.abort();
-  const error = await t.throwsAsync(() => world.sim.finish(call, 0));
-  t.like(error, { code: "cancelled" });
-  await world.sim.advance(10);
-  t.deepEqual(world.seen, ["aborted"]);
-});
+    controller.abort();
+    const error = await t.throwsAsync(() => world.sim.finish(call, 0));
+    t.like(error, { code: "cancelled" });
+    await world.sim.advance(10);
+    t.deepEqual(world.seen, ["aborted"]);
+  },
+);
 
 test.serial(
-  "network: a killed process resets connections, its successor is reached anew",
+  "network: killing a server resets its connections, and the channel reconnects after a restart",
   async (t) => {
     const world = new World();
     const channel = world.dialer.certified(ADDRESS);
@@ -310,7 +316,7 @@ test.serial(
 );
 
 test.serial(
-  "network: a host without power is silent until the keepalive gives it up",
+  "network: a call to a powered-off host hangs until the keepalive times out",
   async (t) => {
     const world = new World();
     const call = world.dialer.certified(ADDRESS).unary(HANG, "", options);
@@ -327,42 +333,42 @@ test.serial(
   },
 );
 
-test.serial("network: messages wait for a short partition and arrive in order", async (t) => {
-  await forSeeds(t, 20, async (seed) => {
-    const world = new World(seed);
-    const stream = world.dialer.certified(ADDRESS).clientStream(JOIN, options);
-    await world.sim.finish(stream.send("0"));
-
-    world.network.links.block("w1", "m1");
-    const sending = (async (): Promise<string> => {
-      for (let number = 1; number < 10; number++) await stream.send(String(number));
-      return stream.finish();
-    })();
-    sending.catch(() => undefined);
-    await world.sim.advance(3000);
-    world.network.links.heal();
-
-    t.is(await world.sim.finish(sending, 100), "0+1+2+3+4+5+6+7+8+9");
-  });
-});
-
 test.serial(
-  "network: both ends of a connection give up when a one-way partition lasts",
+  "network: messages sent during a short partition arrive in order afterwards",
   async (t) => {
-    const world = new World();
-    const call = world.dialer.certified(ADDRESS).unary(HANG, "", options);
-    call.catch(() => undefined);
-    await world.sim.runUntil(() => world.contexts.length === 1, 100);
+    await forSeeds(t, 20, async (seed) => {
+      const world = new World(seed);
+      const stream = world.dialer.certified(ADDRESS).clientStream(JOIN, options);
+      await world.sim.finish(stream.send("0"));
 
-    world.network.links.block("m1", "w1");
-    await t.throwsAsync(() => world.sim.finish(call), { message: /Keepalive/ });
+      world.network.links.block("w1", "m1");
+      const sending = (async (): Promise<string> => {
+        for (let number = 1; number < 10; number++) await stream.send(String(number));
+        return stream.finish();
+      })();
+      sending.catch(() => undefined);
+      await world.sim.advance(3000);
+      world.network.links.heal();
 
-    await world.sim.advance(1);
-    t.deepEqual(world.seen, ["aborted"]);
+      t.is(await world.sim.finish(sending, 100), "0+1+2+3+4+5+6+7+8+9");
+    });
   },
 );
 
-test.serial("network: a call to a paused process waits for it", async (t) => {
+test.serial("network: both ends time out during a long one-way partition", async (t) => {
+  const world = new World();
+  const call = world.dialer.certified(ADDRESS).unary(HANG, "", options);
+  call.catch(() => undefined);
+  await world.sim.runUntil(() => world.contexts.length === 1, 100);
+
+  world.network.links.block("m1", "w1");
+  await t.throwsAsync(() => world.sim.finish(call), { message: /Keepalive/ });
+
+  await world.sim.advance(1);
+  t.deepEqual(world.seen, ["aborted"]);
+});
+
+test.serial("network: a call to a paused process completes when it resumes", async (t) => {
   const world = new World();
   const channel = world.dialer.certified(ADDRESS);
   await world.sim.finish(channel.unary(UNARY, "warm", options));
@@ -396,7 +402,7 @@ test.serial("network: stopping a server aborts its calls and frees the address",
   );
 });
 
-test.serial("network: the same seed gives the same trace, another one another", async (t) => {
+test.serial("network: traces are equal for the same seed and differ between seeds", async (t) => {
   const run = async (seed: number): Promise<string> => {
     const world = new World(seed);
     world.network.links.options = {

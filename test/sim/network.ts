@@ -13,14 +13,13 @@ import type { SimProcess } from "./process.ts";
 import { ServedConnection, type ServingOptions } from "./server.ts";
 import type { Simulation } from "./simulation.ts";
 
-/** What a process shows when others connect to it, and what it serves to whom. */
 export interface ServerOptions extends AuthorizationRule {
   readonly routes: readonly Route[];
-  /** Looked at in every handshake, so that a renewed certificate is shown from then on. */
+  /** Called for every handshake, so that new connections use a renewed certificate. */
   readonly credentials: () => NodeCredentials;
 }
 
-/** The same for tests in which nobody issues certificates: of one root for each organization. */
+/** Server options for tests without a CA. Credentials are derived from `identity`. */
 export interface IdentifiedServerOptions {
   readonly routes: readonly Route[];
   readonly identity: () => Identity | undefined;
@@ -34,9 +33,9 @@ interface Server extends ServingOptions {
 
 export interface NetworkOptions {
   readonly links?: LinkOptions;
-  /** After how long without a sign of life of its client a server gives a connection up. */
+  /** Time until a server closes the connection to an unreachable client. */
   readonly serverKeepaliveMs?: number;
-  /** The same for a client. */
+  /** Time until a client closes the connection to an unreachable server. */
   readonly clientKeepaliveMs?: number;
   readonly connectTimeoutMs?: number;
 }
@@ -51,8 +50,8 @@ const CONNECT_TIMEOUT_MS = 3_000;
 const EPHEMERAL_PORT = 40_000;
 
 /**
- * The network between the hosts of one simulation. `host:port` addresses name the `host` of a
- * SimProcess; messages are really encoded and decoded on their way.
+ * The network of a simulation. In `host:port`, `host` is the host of a SimProcess. Messages go
+ * through their real codecs.
  */
 export class SimNetwork {
   readonly sim: Simulation;
@@ -62,10 +61,10 @@ export class SimNetwork {
   readonly #connectTimeoutMs: number;
   readonly #servers = new Map<string, Server>();
   readonly #endpoints = new Set<Endpoint>();
-  /** Ends that hear nothing, with what stops their keepalive's time. */
+  /** Endpoints without connectivity, each with the function that cancels its keepalive timer. */
   readonly #sick = new Map<Endpoint, () => void>();
   readonly #watched = new WeakSet<SimProcess>();
-  /** What clients have shown whose certificates were good for something. */
+  /** Verified client certificates, kept for rechecking after a root change. */
   readonly #shown = new WeakMap<ServedConnection, string>();
   #nextPort = EPHEMERAL_PORT;
 
@@ -97,7 +96,7 @@ export class SimNetwork {
     return this.#serve(process, address, { ...rest, routeOf: (path) => byPath.get(path) });
   }
 
-  /** What a node listens and dials with in life, for `process`. */
+  /** Returns the simulated `RpcTransport` of `process`. */
   carrier(process: SimProcess): RpcTransport {
     return {
       listen: async (address, options) => {
@@ -130,7 +129,9 @@ export class SimNetwork {
     };
   }
 
-  /** As a server does whose root has changed. */
+  /**
+   * Closes connections whose client certificate the new root does not verify, like the real server.
+   */
   #cutUnlessVouchedFor(process: SimProcess, address: string, root: string): void {
     for (const connection of [...(this.#servers.get(address)?.connections ?? [])]) {
       const shown = this.#shown.get(connection);
@@ -139,7 +140,7 @@ export class SimNetwork {
     }
   }
 
-  /** Opens channels for `process`, which shows what `credentials` gives at each connection. */
+  /** Returns a dialer for `process` that calls `credentials` for each new connection. */
   dialer(process: SimProcess, credentials: () => NodeCredentials | Identity | undefined): Dialer {
     this.#watch(process);
     return {
@@ -148,7 +149,7 @@ export class SimNetwork {
     };
   }
 
-  /** Breaks every connection between the two hosts, or of the one host. */
+  /** Resets all connections of `host`, or only those to `other`. */
   reset(host: string, other?: string): void {
     this.sim.note(`reset connections of ${host} ${other ?? ""}`);
     for (const endpoint of [...this.#endpoints]) {
@@ -182,7 +183,7 @@ export class SimNetwork {
     return new SimChannel(process.clock, () => this.#connect(process, address, handshake()));
   }
 
-  /** TCP's and TLS's round trip, then a pair of joined ends. */
+  /** Simulates the TCP and TLS handshakes as one round trip and returns the client's endpoint. */
   #connect(process: SimProcess, address: string, handshake: Handshake): Promise<Endpoint> {
     const host = hostOf(address);
     return new Promise((resolve, reject) => {
@@ -220,14 +221,14 @@ export class SimNetwork {
     const server = this.#servers.get(address);
     if (server?.process.isAlive !== true) throw unavailable(address, "connection reset");
     const shown = server.credentials();
-    // Without a root, whoever answers is believed.
+    // Without a root, the server's certificate is not verified.
     if (root !== undefined) {
       const manager = vouchedFor(process, shown.certificate, root);
       if (manager?.role !== NodeRole.MANAGER) {
         throw unavailable(address, "the server's certificate is not that of a manager");
       }
     }
-    // A client whose certificate is worth nothing is let in as one without.
+    // A client with an invalid certificate is treated as anonymous.
     const client =
       certificate === undefined ? undefined : vouchedFor(server.process, certificate, shown.root);
     const clientAddress = `${process.host}:${this.#nextPort++}`;
@@ -257,7 +258,7 @@ export class SimNetwork {
     });
   }
 
-  /** Forgets ends that are closed and have nothing left to say. */
+  /** Drops closed endpoints that have nothing left to retransmit. */
   #prune(): void {
     for (const endpoint of this.#endpoints) {
       if (endpoint.isOpen || endpoint.lostPackets > 0) continue;
@@ -285,7 +286,9 @@ export class SimNetwork {
     this.#watchHealth();
   }
 
-  /** Starts the keepalive's time for ends that hear nothing, and stops it for the others. */
+  /**
+   * Starts the keepalive timer of endpoints without connectivity, and cancels it for the others.
+   */
   #watchHealth(): void {
     for (const endpoint of this.#endpoints) {
       if (!endpoint.isOpen) continue;
@@ -306,7 +309,7 @@ export class SimNetwork {
   }
 }
 
-/** What a client shows, if anything, and by which root it checks the server, if by any. */
+/** The client's trusted root and certificate, both optional. */
 interface Handshake {
   readonly root: string | undefined;
   readonly certificate?: string;
@@ -330,7 +333,10 @@ function completed(options: ServerOptions | IdentifiedServerOptions): ServerOpti
   };
 }
 
-/** Whom the certificate names, if the root vouches for it by `process`'s clock. */
+/**
+ * Verifies a certificate against `root` and the process's clock. Returns undefined if it is
+ * invalid.
+ */
 function vouchedFor(
   process: SimProcess,
   certificate: string,
@@ -339,7 +345,7 @@ function vouchedFor(
   try {
     return inspectText(process.clock.wallMs(), certificate, root);
   } catch {
-    return undefined; // TLS tells the peer no more than that.
+    return undefined; // TLS does not report the reason to the peer.
   }
 }
 

@@ -1,11 +1,11 @@
 /**
- * As much of nft as the scripts of this project use: tables of sets, maps and chains. It refuses what
- * the kernel would refuse, so that a script that leaves something behind is found.
+ * Models the subset of nft that Skein uses: tables, sets, maps and chains. It rejects the same
+ * commands as the kernel, which exposes scripts that leave objects behind.
  */
 export class NftModel {
   readonly #tables = new Map<string, Table>();
 
-  /** Runs a script; all of it, or nothing and an error. */
+  /** Runs a script atomically. Throws and rolls back if a line fails. */
   run(lines: readonly string[]): void {
     const before = [...this.#tables].map(([name, table]) => [name, copyOf(table)] as const);
     try {
@@ -17,7 +17,7 @@ export class NftModel {
     }
   }
 
-  /** What there is, in an order that does not tell how it came about. */
+  /** Returns a table's contents in a canonical order. */
   listing(name: string): unknown {
     const table = this.#tables.get(name);
     if (table === undefined) return undefined;
@@ -27,7 +27,7 @@ export class NftModel {
     };
   }
 
-  /** Somebody deletes a table, by hand. */
+  /** Simulates an administrator deleting a table. */
   drop(name: string): void {
     this.#tables.delete(name);
   }

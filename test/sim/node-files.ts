@@ -31,7 +31,7 @@ export class SimFiles implements MemberFiles {
     this.#files = machine.disk("files").openFiles(process);
   }
 
-  /** What this node is part of, once it is a member; cleans up after a join that was cut short. */
+  /** Loads the membership, if present. Cleans up after an interrupted join. */
   async load(): Promise<{ state: NodeState; credentials: NodeCredentials } | undefined> {
     const text = await this.#read(STATE);
     if (text === undefined) return undefined;
@@ -66,7 +66,7 @@ export class SimFiles implements MemberFiles {
     await this.#raft?.rotate();
   }
 
-  /** No simulated cluster locks its managers. */
+  /** Simulated clusters do not use autolock. */
   async setUnlockKey(): Promise<boolean> {
     return Promise.resolve(false);
   }
@@ -77,19 +77,18 @@ export class SimFiles implements MemberFiles {
     this.#machine.disk("files").erase(LOG_KEYS);
   }
 
-  /** The log itself is not kept here. */
+  /** Unlike the real state directory, this discards the old log. */
   async setRaftAside(_kept: NodeState, next: NodeState): Promise<string> {
     await this.save(next);
     await this.forgetRaft();
     return "replaced";
   }
 
-  /** Nothing of a membership stays. */
   async forget(): Promise<void> {
     for (const name of ["files", "raft", "tasks"]) this.#machine.disk(name).erase();
   }
 
-  /** In clear, unlike a real one: so checkers can look for secrets in it. */
+  /** Unencrypted, unlike the real journal, so that checkers can search it for secrets. */
   async openTasks(): Promise<Storage> {
     return this.#machine.disk("tasks").open(this.#process);
   }
@@ -99,7 +98,7 @@ export class SimFiles implements MemberFiles {
     return bytes === undefined ? undefined : new TextDecoder().decode(bytes);
   }
 
-  /** Atomic and durable, as a file that is written anew and renamed. */
+  /** Atomic and durable, like writing a temporary file and renaming it. */
   async #write(name: string, text: string): Promise<void> {
     const value = new TextEncoder().encode(text);
     await this.#files.batch([{ type: "put", key: name, value }], { sync: true });

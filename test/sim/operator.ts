@@ -31,7 +31,7 @@ import { ServiceHistory, sizeOf, type Request } from "./checkers/service-history
 import { DataBook } from "./data-book.ts";
 import type { SimProcess } from "./process.ts";
 
-/** After these nobody knows whether the change was made. */
+/** After these errors, the change may or may not have been committed. */
 const UNKNOWN_OUTCOME: ReadonlySet<ErrorCode> = new Set([
   "cancelled",
   "unknown",
@@ -44,20 +44,20 @@ const UNKNOWN_OUTCOME: ReadonlySet<ErrorCode> = new Set([
 const CALL_MS = 5_000;
 const RETRY_MS = 500;
 
-/** A person with a command line: one change after another, and a memory of what was answered. */
+/** A simulated client of the Control service that records its requests and their outcomes. */
 export class Operator {
   readonly history = new ServiceHistory();
   readonly data = new DataBook();
   readonly #process: SimProcess;
   readonly #control: () => Channel | undefined;
 
-  /** `control` gives the way to the Control service of some manager, if one can be reached. */
+  /** `control` returns a channel to any available manager. */
   constructor(process: SimProcess, control: () => Channel | undefined) {
     this.#process = process;
     this.#control = control;
   }
 
-  /** Declares a replicated service; gives it back once that is acknowledged. */
+  /** Creates a replicated service. */
   async create(
     name: string,
     replicas: number,
@@ -67,7 +67,7 @@ export class Operator {
     return this.declare(replicatedSpec(name, replicas, { command, ...container }));
   }
 
-  /** Declares any service; gives it back once that is acknowledged. */
+  /** Creates a service from a full spec. */
   async declare(spec: ServiceSpec): Promise<Service> {
     const name = spec.annotations?.name ?? "";
     const { service } = await this.#change(name, { kind: "create", size: sizeOf(spec) ?? 0 }, () =>
@@ -77,7 +77,7 @@ export class Operator {
     return service;
   }
 
-  /** Changes a service that there is. */
+  /** Updates an existing service. */
   async alter(name: string, change: (spec: ServiceSpec) => ServiceSpec): Promise<void> {
     const service = await this.find(name);
     if (service?.spec === undefined) throw new OperationalError("notFound", `No service ${name}`);
@@ -115,7 +115,7 @@ export class Operator {
     return service;
   }
 
-  /** Replaces every task of a service by its rolling update; runs a job again. */
+  /** Forces a rolling update of a service, or reruns a job. */
   async renew(name: string): Promise<void> {
     await this.alter(name, (spec) => ({
       ...spec,
@@ -132,7 +132,7 @@ export class Operator {
     await this.call(ControlService.UpdateNode, request);
   }
 
-  /** Makes a manager of a worker, or a worker of a manager. */
+  /** Promotes a worker or demotes a manager. */
   async changeRole(nodeId: string): Promise<void> {
     const { node } = await this.call(ControlService.GetNode, makeGetNodeRequest({ nodeId }));
     const { MANAGER, WORKER } = NodeRole;
@@ -153,7 +153,7 @@ export class Operator {
     return nodes.map(({ id }) => id);
   }
 
-  /** Deletes a task behind its service's back. */
+  /** Deletes a random task directly, without changing its service. */
   async removeSomeTask(prng: Prng): Promise<void> {
     const { tasks } = await this.call(ControlService.ListTasks, makeListTasksRequest());
     if (tasks.length === 0) return;
@@ -162,7 +162,9 @@ export class Operator {
     await this.call(ControlService.RemoveTask, makeRemoveTaskRequest({ taskId: id }));
   }
 
-  /** Changes something now and then, takes no for an answer, and stops when `signal` aborts. */
+  /**
+   * Runs random actions at random intervals until `signal` aborts. Failed actions are not retried.
+   */
   async work(
     workload: Workload,
     prng: Prng,
@@ -176,7 +178,7 @@ export class Operator {
     }
   }
 
-  /** Puts every node back to work; tries until that is done. */
+  /** Sets all nodes to active, retrying until that succeeds. */
   async activateAll(signal: AbortSignal): Promise<void> {
     const activate = async (): Promise<void> => {
       for (const nodeId of await this.nodeIds()) {
@@ -188,7 +190,7 @@ export class Operator {
     }
   }
 
-  /** Whether `work` was done; the world failing is only written down. */
+  /** Returns true if `work` succeeds. An OperationalError is logged instead of thrown. */
   async attempt(work: () => Promise<void>): Promise<boolean> {
     try {
       await work();
@@ -200,7 +202,7 @@ export class Operator {
     }
   }
 
-  /** A call to some manager, given up after a while: the manager may be dead. */
+  /** Calls any manager, with a timeout in case it has died. */
   call<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Request,
@@ -224,7 +226,7 @@ export class Operator {
     });
   }
 
-  /** Makes one change, and writes down what came of it. */
+  /** Runs a change and records its outcome in the history. */
   async #change<T>(name: string, request: Request, change: () => Promise<T>): Promise<T> {
     const { done, refused } = this.history.ask(name, request);
     this.#process.log.info("change", { reason: `${name}: ${JSON.stringify(request)}` });

@@ -5,9 +5,8 @@ import type { SimLog } from "./log.ts";
 import type { Simulation } from "./simulation.ts";
 
 /**
- * A program on a host. Everything that happens to it (timers, messages, disks) goes through
- * `post`, so that a paused one (SIGSTOP) sees it late and a dead one (SIGKILL) never: its code
- * stops where it stands.
+ * A simulated process. All its events (timers, messages, disk I/O) go through `post`, which defers
+ * them while it is paused (SIGSTOP) and drops them once it is dead (SIGKILL).
  */
 export class SimProcess {
   readonly sim: Simulation;
@@ -41,22 +40,22 @@ export class SimProcess {
     return this.#state === "paused";
   }
 
-  /** Runs `work` as this process: now, when it is resumed, or never. */
+  /** Runs `work` now, defers it if the process is paused, or drops it if the process is dead. */
   post(work: () => void): void {
     if (this.#state === "dead") return;
-    // What still waits from a pause goes first.
+    // Events deferred by a pause run first.
     if (this.#state === "paused" || this.#held.length > 0) this.#held.push(work);
     else this.#perform(work);
   }
 
-  /** SIGSTOP: nothing runs, the clock goes on, connections stay open. */
+  /** SIGSTOP: no code runs, but the clock advances and connections stay open. */
   pause(): void {
     assert(this.#state === "running", `Cannot pause ${this.name}: it is ${this.#state}`);
     this.sim.note(`pause ${this.name}`);
     this.#become("paused");
   }
 
-  /** SIGCONT: what was held happens now, in its order. */
+  /** SIGCONT: deferred events run in order. */
   resume(): void {
     assert(this.#state === "paused", `Cannot resume ${this.name}: it is ${this.#state}`);
     this.sim.note(`resume ${this.name}`);
@@ -84,7 +83,7 @@ export class SimProcess {
     for (const listener of [...this.#listeners]) listener(state);
   }
 
-  /** One held thing at a time, so that promises settle between them. */
+  /** Runs one deferred event per turn, so that promises settle in between. */
   #release(): void {
     if (this.#releasing) return;
     this.#releasing = true;

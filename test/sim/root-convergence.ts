@@ -2,8 +2,7 @@ import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
 
 /**
- * Why the cluster is not of one mind about whom to believe: a root that is on its way, or a node that
- * takes part and has not said that it believes in the one there is.
+ * Checks that no root rotation is in progress and that all surviving nodes trust the current root.
  */
 export function complainOfRoot(tx: ReadTx, present: ReadonlySet<string>): readonly string[] {
   const rootCa = tx.clusters.all()[0]?.rootCa;

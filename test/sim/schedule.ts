@@ -1,4 +1,4 @@
-/** One thing that will happen at a moment of virtual time. */
+/** An event at a point in virtual time. */
 export interface Scheduled {
   readonly atMs: number;
   readonly sequence: number;
@@ -6,7 +6,7 @@ export interface Scheduled {
   cancelled: boolean;
 }
 
-/** What is to happen, soonest first; things of one moment in the order they were added. */
+/** Priority queue of events, ordered by time and then by insertion. */
 export class Schedule {
   readonly #heap: Scheduled[] = [];
   #sequence = 0;
@@ -27,17 +27,16 @@ export class Schedule {
     if (item.cancelled) return;
     item.cancelled = true;
     this.#cancelledCount++;
-    // A cancelled item is skipped when its time comes; too many of them are swept out.
+    // Cancelled events are removed lazily. Compact the heap once they make up most of it.
     if (this.#cancelledCount > 1000 && this.#cancelledCount > this.#heap.length / 2) this.#sweep();
   }
 
-  /** When the next thing happens, if anything does. */
   nextAtMs(): number | undefined {
     this.#dropCancelled();
     return this.#heap[0]?.atMs;
   }
 
-  /** Takes the next thing out. A taken item counts as cancelled: cancelling it later does nothing. */
+  /** Removes and returns the next event. Cancelling it afterwards has no effect. */
   take(): Scheduled | undefined {
     this.#dropCancelled();
     const first = this.#removeFirst();

@@ -17,7 +17,6 @@ import type {
 import { CallEnd } from "./call.ts";
 import type { Endpoint, Frame } from "./connection.ts";
 
-/** What is served at the moment, and to whom. */
 export interface ServingOptions extends AuthorizationRule {
   readonly routeOf: (path: string) => Route | undefined;
 }
@@ -25,11 +24,11 @@ export interface ServingOptions extends AuthorizationRule {
 interface Served {
   readonly call: CallEnd;
   readonly controller: AbortController;
-  /** Of a stream: why it must end; absent before it was admitted. */
+  /** Returns an error if the caller has lost access. Set only for authorized streams. */
   whyRevoked?: () => OperationalError | undefined;
 }
 
-/** The server's end of one connection: checks who calls, runs handlers, sends what they give. */
+/** The server side of a connection: authorizes calls, runs handlers and sends responses. */
 export class ServedConnection {
   readonly #endpoint: Endpoint;
   readonly #options: ServingOptions;
@@ -51,7 +50,7 @@ export class ServedConnection {
     this.#endpoint.close(error);
   }
 
-  /** As a server does when nodes have lost a role. */
+  /** Ends the streams whose caller is no longer authorized, like the real server. */
   recheck(): void {
     for (const { call, controller, whyRevoked: check } of [...this.#served.values()]) {
       const reason = check?.();
@@ -122,7 +121,7 @@ export class ServedConnection {
   #finish(call: CallEnd, error?: unknown): void {
     const wanted = this.#served.delete(call.id);
     if (error !== undefined && !(error instanceof OperationalError)) {
-      // Handlers refuse with OperationalErrors; anything else is a bug.
+      // Handlers may only throw OperationalError. Anything else is a bug.
       this.#endpoint.process.sim.fail(error);
     }
     if (!wanted) return;
@@ -137,7 +136,7 @@ export class ServedConnection {
 }
 
 async function run({ method, handler }: Route, call: CallEnd, context: CallContext): Promise<void> {
-  // The kind says which handler it is: `serve` checked the pair.
+  // The casts are safe: `serve` checked that the handler matches the method kind.
   switch (method.kind) {
     case "unary": {
       const request = await readRequest(method, call);
@@ -171,7 +170,7 @@ async function forward(
   method: Method<unknown, unknown>,
   call: CallEnd,
 ): Promise<void> {
-  // Waiting for room holds the iterator back; leaving the loop early ends it.
+  // Awaiting `send` applies backpressure. If it throws, the loop closes the iterator.
   for await (const response of responses)
     await call.outgoing.send(method.response.encode(response));
 }

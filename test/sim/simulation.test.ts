@@ -23,7 +23,7 @@ test.serial(
   },
 );
 
-test.serial("simulation: promises settle to the last between two timers", async (t) => {
+test.serial("simulation: all microtasks run between two timers", async (t) => {
   const sim = new Simulation(1);
   const { clock } = sim.process("a");
   const seen: string[] = [];
@@ -39,7 +39,7 @@ test.serial("simulation: promises settle to the last between two timers", async 
   t.deepEqual(seen, ["settled", "next timer"]);
 });
 
-test.serial("simulation: a deadline passes in virtual time and leaves no timer", async (t) => {
+test.serial("simulation: a deadline expires in virtual time and leaks no timer", async (t) => {
   const sim = new Simulation(1);
   const { clock } = sim.process("a");
 
@@ -55,7 +55,7 @@ test.serial("simulation: a deadline passes in virtual time and leaves no timer",
   t.is(sim.pendingCount, 0);
 });
 
-test.serial("simulation: waiting in vain fails with the seed, the time and the log", async (t) => {
+test.serial("simulation: a timeout reports the seed, the time and the log", async (t) => {
   const sim = new Simulation(42);
   sim.process("a").log.child("raft", { term: 3 }).warn("lost leadership");
 
@@ -67,37 +67,40 @@ test.serial("simulation: waiting in vain fails with the seed, the time and the l
   t.regex(error.message, /a#1 raft +warn +lost leadership +term=3/);
 });
 
-test.serial("simulation: ambient time and chance throw, even when swallowed", async (t) => {
-  const uses: readonly (() => unknown)[] = [
-    () => Date.now(),
-    () => new Date(),
-    () => Math.random(),
-    () => performance.now(),
-    () => setTimeout(() => undefined, 1),
-    () => crypto.randomUUID(),
-    () => AbortSignal.timeout(1),
-  ];
-  for (const use of uses) {
-    const sim = new Simulation(1);
-    sim.process("a").clock.after(1, () => {
-      try {
-        use();
-      } catch {
-        // As a retry loop would.
-      }
-    });
+test.serial(
+  "simulation: using real time or randomness fails the run, even if the error is caught",
+  async (t) => {
+    const uses: readonly (() => unknown)[] = [
+      () => Date.now(),
+      () => new Date(),
+      () => Math.random(),
+      () => performance.now(),
+      () => setTimeout(() => undefined, 1),
+      () => crypto.randomUUID(),
+      () => AbortSignal.timeout(1),
+    ];
+    for (const use of uses) {
+      const sim = new Simulation(1);
+      sim.process("a").clock.after(1, () => {
+        try {
+          use();
+        } catch {
+          // Swallow the error, as a retry loop would.
+        }
+      });
 
-    await t.throwsAsync(
-      () => sim.advance(1),
-      { message: /was used while a simulation runs/ },
-      String(use),
-    );
-  }
-  t.is(typeof Date.now(), "number");
-  t.is(new Date(0).getTime(), 0);
-});
+      await t.throwsAsync(
+        () => sim.advance(1),
+        { message: /was used while a simulation runs/ },
+        String(use),
+      );
+    }
+    t.is(typeof Date.now(), "number");
+    t.is(new Date(0).getTime(), 0);
+  },
+);
 
-test.serial("simulation: an unhandled error of a process ends the run", async (t) => {
+test.serial("simulation: an uncaught error in a process fails the run", async (t) => {
   const sim = new Simulation(1);
   sim.process("a").clock.after(1, () => {
     throw new Error("boom");
@@ -106,27 +109,24 @@ test.serial("simulation: an unhandled error of a process ends the run", async (t
   await t.throwsAsync(() => sim.advance(5), { message: /boom/ });
 });
 
-test.serial(
-  "process: a paused one sees its timers late and in order, a dead one never",
-  async (t) => {
-    const sim = new Simulation(1);
-    const [paused, dead] = [sim.process("paused"), sim.process("dead")];
-    const seen: string[] = [];
+test.serial("process: timers fire in order after a pause, and never after a kill", async (t) => {
+  const sim = new Simulation(1);
+  const [paused, dead] = [sim.process("paused"), sim.process("dead")];
+  const seen: string[] = [];
 
-    for (const ms of [10, 20]) {
-      paused.clock.after(ms, () => seen.push(`paused ${ms} at ${sim.nowMs}`));
-      dead.clock.after(ms, () => seen.push(`dead ${ms}`));
-    }
-    await sim.advance(5);
-    paused.pause();
-    dead.kill();
-    await sim.advance(95);
-    paused.resume();
-    await sim.advance(0);
+  for (const ms of [10, 20]) {
+    paused.clock.after(ms, () => seen.push(`paused ${ms} at ${sim.nowMs}`));
+    dead.clock.after(ms, () => seen.push(`dead ${ms}`));
+  }
+  await sim.advance(5);
+  paused.pause();
+  dead.kill();
+  await sim.advance(95);
+  paused.resume();
+  await sim.advance(0);
 
-    t.deepEqual(seen, ["paused 10 at 100", "paused 20 at 100"]);
-  },
-);
+  t.deepEqual(seen, ["paused 10 at 100", "paused 20 at 100"]);
+});
 
 clockConformance("simulated", test.serial, () => {
   const sim = new Simulation(1);
@@ -151,17 +151,20 @@ test.serial("process: a skewed clock runs at its own rate, timers included", asy
   t.is(clock.wallMs(), sim.wallMs + 60 - 1000);
 });
 
-test.serial("simulation: chance comes from the seed, the process and its incarnation", (t) => {
-  const draw = (seed: number, name: string): string => {
-    const sim = new Simulation(seed);
-    const first = sim.process(name);
-    first.kill();
-    return `${first.entropy.bytes(8).join()} ${sim.process(name).entropy.bytes(8).join()}`;
-  };
+test.serial(
+  "simulation: entropy depends on the seed, the process name and the incarnation",
+  (t) => {
+    const draw = (seed: number, name: string): string => {
+      const sim = new Simulation(seed);
+      const first = sim.process(name);
+      first.kill();
+      return `${first.entropy.bytes(8).join()} ${sim.process(name).entropy.bytes(8).join()}`;
+    };
 
-  t.is(draw(7, "a"), draw(7, "a"));
-  t.not(draw(7, "a"), draw(8, "a"));
-  t.not(draw(7, "a"), draw(7, "b"));
-  const [one, other] = draw(7, "a").split(" ");
-  t.not(one, other);
-});
+    t.is(draw(7, "a"), draw(7, "a"));
+    t.not(draw(7, "a"), draw(8, "a"));
+    t.not(draw(7, "a"), draw(7, "b"));
+    const [one, other] = draw(7, "a").split(" ");
+    t.not(one, other);
+  },
+);

@@ -8,29 +8,29 @@ import { Schedule } from "./schedule.ts";
 import { Trace } from "./trace.ts";
 import { armTripwires } from "./tripwires.ts";
 
-// Taken before any tripwire is armed.
+// Captured before the tripwires replace it.
 const realSetImmediate = globalThis.setImmediate;
 
-// A signal that gathers so many listeners keeps what it should have let go.
+// More listeners than this on one signal indicate a leak.
 setMaxListeners(500);
 
-/** Runs every microtask that waits, and those that they make, to the last. */
+/** Drains the microtask queue. */
 function settle(): Promise<void> {
   return new Promise((resolve) => realSetImmediate(resolve));
 }
 
-/** A fixed start of time, so that certificates and timestamps look like ones. */
+/** A fixed, realistic start time for certificates and timestamps. */
 const EPOCH_MS = Date.UTC(2026, 0, 1);
 
-/** Something the simulated program did wrong, with the last of its log. */
+/** A failure of the simulated program. The message ends with the tail of the log. */
 export class SimulationFailure extends Error {
   override readonly name = "SimulationFailure";
 }
 
 /**
- * One deterministic world: virtual time, one source of chance, the processes that live in it.
- * Nothing happens but in `advance`, `runUntil` and `finish`, which run what is scheduled in order
- * of time and let every promise settle in between.
+ * A deterministic simulation with virtual time, seeded randomness and simulated processes. Time
+ * passes only in `advance`, `runUntil` and `finish`, which run scheduled events in order and drain
+ * the microtask queue after each.
  */
 export class Simulation {
   readonly seed: number;
@@ -60,7 +60,7 @@ export class Simulation {
     return EPOCH_MS + this.#nowMs;
   }
 
-  /** How many things are still to happen: 0 when every timer has been released. */
+  /** Number of scheduled events; 0 once every timer has fired or been cancelled. */
   get pendingCount(): number {
     return this.#schedule.size;
   }
@@ -69,7 +69,7 @@ export class Simulation {
     return this.#processes;
   }
 
-  /** Chance that depends on the seed and `label` only, not on who drew before. */
+  /** Returns an independent PRNG that depends only on the seed and `label`. */
   fork(label: string): Prng {
     let hash = this.seed >>> 0 || 1;
     for (let index = 0; index < label.length; index++) {
@@ -78,7 +78,7 @@ export class Simulation {
     return new Prng((hash >>> 0) + Math.floor(this.seed / 2 ** 32));
   }
 
-  /** Starts a process on `host`; what it is handed stops with it. */
+  /** Starts a process on `host`, which defaults to `name`. */
   process(name: string, options: { readonly host?: string } = {}): SimProcess {
     const incarnation = this.#processes.filter((process) => process.name === name).length + 1;
     const process = new SimProcess(this, name, options.host ?? name, incarnation);
@@ -87,43 +87,45 @@ export class Simulation {
     return process;
   }
 
-  /** Calls `run` after `delayMs` of true time; gives the function that cancels it. */
+  /** Calls `run` after `delayMs` of true time. Returns a function that cancels the call. */
   schedule(delayMs: number, run: () => void): () => void {
     assert(delayMs >= 0, `Simulation.schedule: delay out of range: ${delayMs}`);
     const item = this.#schedule.add(this.#nowMs + delayMs, run);
     return () => this.#schedule.cancel(item);
   }
 
-  /** Calls `listener` after everything that happens, when all promises have settled. */
+  /** Calls `listener` after each event, once the microtask queue is empty. */
   onTurn(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Adds to the trace and the log what the simulator itself did: faults, deaths. */
+  /** Records a simulator action, such as a fault, in the trace and the log. */
   note(text: string): void {
     this.logBook.add("sim", "info", text, {});
   }
 
-  /** Ends the run with `error`, thrown from where the scenario waits; the first one counts. */
+  /**
+   * Fails the run: the pending `advance`, `runUntil` or `finish` throws. Only the first error is
+   * kept.
+   */
   fail(error: unknown): void {
     this.#failure ??= error;
   }
 
-  /** Lets `ms` of time pass. */
   async advance(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
     await this.#run(endMs, () => false);
   }
 
-  /** Lets time pass until `condition` holds, looked at after everything that happens. */
+  /** Advances time until `condition` holds, checking it after each event. */
   async runUntil(condition: () => boolean, limitMs: number, what = "the condition"): Promise<void> {
     const endMs = this.#nowMs + limitMs;
     if (await this.#run(endMs, condition)) return;
     throw this.#failureOf(new Error(`Waited ${limitMs} ms of virtual time in vain for ${what}`));
   }
 
-  /** Lets time pass until `promise` settles, and gives its outcome. */
+  /** Advances time until `promise` settles, and returns its result. */
   async finish<T>(promise: Promise<T>, limitMs = 60_000, what = "a promise"): Promise<T> {
     let settled = false;
     const mark = (): void => {
@@ -134,12 +136,12 @@ export class Simulation {
     return promise;
   }
 
-  /** Runs until true is `condition` or `endMs` has come; tells which. */
+  /** Runs events until `condition` holds (returns true) or `endMs` is reached. */
   async #run(endMs: number, condition: () => boolean): Promise<boolean> {
     assert(!this.#running, "Simulation: already running: await the call before");
     this.#running = true;
     const disarm = armTripwires((error) => this.fail(error));
-    // A rejection that nobody handles ends a real daemon: here it ends the run.
+    // An unhandled rejection would crash a real daemon, so it fails the run.
     const onUnhandled = (reason: unknown): void => this.fail(reason);
     process.on("unhandledRejection", onUnhandled);
     const onWarning = (warning: Error): void => {

@@ -3,15 +3,15 @@ import type { SimCluster } from "./cluster.ts";
 import type { SimMachine } from "./machine.ts";
 import { addressOf } from "./node.ts";
 
-/** How long a node that can find its managers has for it. */
+/** Time for a node to reconnect without help. */
 const SEARCH_MS = 10_000;
 const MOST_ROUNDS = 10;
 const REMOVE_RETRY_MS = 1_000;
 
 /**
- * What an operator does about nodes that were away while every manager they knew of ceased to be one,
- * as docs/operations.md says: makes one of those a manager again, so that they find somebody, or has
- * them leave and join again where none of those is there.
+ * Recovers nodes whose known managers were all demoted or removed while they were offline. Follows
+ * docs/operations.md: promotes one of these former managers or, if none is left, makes the node
+ * leave and rejoin.
  */
 export async function guideStranded(cluster: SimCluster): Promise<void> {
   for (let round = 0; round < MOST_ROUNDS; round++) {
@@ -26,7 +26,7 @@ export async function guideStranded(cluster: SimCluster): Promise<void> {
   }
 }
 
-/** Nobody that it knows of is there any more: it leaves, and joins again as another. */
+/** Makes the machine leave and rejoin as a new worker. */
 async function startOver(cluster: SimCluster, machine: SimMachine): Promise<void> {
   const { sim, operator } = cluster;
   const nodeId = cluster.nodeIdOf(machine);
@@ -37,13 +37,13 @@ async function startOver(cluster: SimCluster, machine: SimMachine): Promise<void
   cluster.join(machine, "worker", sim.fork(`again ${nodeId}`));
 }
 
-/** Down, as far as the managers know, and without the address of any of them. */
+/** True if the node is not ready and has no address of a current manager. */
 function isStranded(cluster: SimCluster, machine: SimMachine): boolean {
   if (cluster.leader === undefined || isReady(cluster, machine)) return false;
   return knownTo(cluster, machine).every((known) => !isManager(cluster, known));
 }
 
-/** The machines that its agent would turn to. */
+/** Lists the machines that this machine's agent would dial. */
 function knownTo(cluster: SimCluster, machine: SimMachine): readonly SimMachine[] {
   const heard = new TextDecoder().decode(machine.disk("tasks").contents.get("managers"));
   const joined = cluster.memberOf(machine)?.state.managers ?? [];

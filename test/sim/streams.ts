@@ -1,9 +1,9 @@
 import type { OperationalError } from "../../src/base/errors.ts";
 
-/** Messages that may be under way and unread in one direction of a call. */
+/** Flow control window: the maximum number of unread messages per direction of a call. */
 export const WINDOW = 16;
 
-/** The sending half of one direction: waits while the reader has no room. */
+/** The sending half of a stream. Blocks while the window is full. */
 export class Sender {
   readonly #transmit: (bytes: Uint8Array) => void;
   #room = WINDOW;
@@ -32,7 +32,7 @@ export class Sender {
     this.#waiting.shift()?.wake();
   }
 
-  /** The reader is done: what is still sent goes nowhere. */
+  /** Drops all further messages, because the receiver has finished. */
   discard(): void {
     this.#discards = true;
     for (const { wake } of this.#waiting.splice(0)) wake();
@@ -44,7 +44,7 @@ export class Sender {
   }
 }
 
-/** The receiving half of one direction: a queue that tells the sender of every message read. */
+/** The receiving half of a stream. Grants the sender one credit per message read. */
 export class Receiver {
   readonly #onRead: () => void;
   readonly #queue: Uint8Array[] = [];
@@ -61,13 +61,13 @@ export class Receiver {
     this.#wake?.();
   }
 
-  /** What was received before may still be read; then comes the end. */
+  /** Ends the stream. Queued messages can still be read. */
   finish(): void {
     this.#end ??= {};
     this.#wake?.();
   }
 
-  /** The next read fails, whatever was received before. */
+  /** Discards queued messages and fails the next read. */
   fail(error: OperationalError): void {
     if (this.#end !== undefined && this.#queue.length === 0) return;
     this.#queue.length = 0;
@@ -75,7 +75,7 @@ export class Receiver {
     this.#wake?.();
   }
 
-  /** The next message, or nothing at the end. */
+  /** Returns the next message, or undefined at the end of the stream. */
   async next(): Promise<Uint8Array | undefined> {
     while (this.#queue.length === 0 && this.#end === undefined) {
       await new Promise<void>((resolve) => {

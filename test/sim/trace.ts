@@ -22,14 +22,14 @@ export class Trace {
     for (const byte of bytes) this.#mix(byte);
   }
 
-  /** A moment, to the microsecond. */
+  /** Hashes a timestamp with microsecond precision. */
   time(ms: number): void {
     const us = Math.round(ms * 1000);
     this.#mix(us | 0);
     this.#mix(Math.floor(us / 2 ** 32));
   }
 
-  // Source: FNV-1a, twice with different starts.
+  // Source: FNV-1a, run twice with different offset bases.
   #mix(code: number): void {
     this.#low = Math.imul(this.#low ^ code, PRIME);
     this.#high = Math.imul(this.#high ^ code, PRIME) ^ (this.#high >>> 15);

@@ -1,6 +1,6 @@
-// Ambient time and chance, which would make two runs of one seed differ. While a simulation runs
-// they throw, and the simulation remembers: code under test might swallow what was thrown.
-// ava and Node.js keep their own references from before, so they are not touched.
+// Real time and randomness would make two runs of one seed differ, so they throw during a
+// simulation. The error is also reported to the simulation, in case the code under test swallows
+// it. ava and Node.js are unaffected, because they keep references to the originals.
 
 const realDate = globalThis.Date;
 
@@ -30,9 +30,9 @@ const listeners = new Set<OnTrip>();
 let disarmAll: (() => void) | undefined;
 
 /**
- * Makes `Date.now`, `new Date()`, `Math.random`, timers and the like throw until the returned
- * function is called. Simulations of one thread may arm at once; the last to disarm takes the
- * wires down. `onTrip` hears of every trip of anyone: who tripped cannot be known.
+ * Makes `Date.now`, `new Date()`, `Math.random`, timers and similar globals throw until the
+ * returned function is called. Calls may overlap; the last one to disarm restores the globals.
+ * Every `onTrip` is called for every violation, because its source is unknown.
  */
 export function armTripwires(onTrip: OnTrip): () => void {
   listeners.add(onTrip);

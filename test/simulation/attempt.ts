@@ -2,7 +2,6 @@ import { messageOf } from "../../src/base/errors.ts";
 import type { Profile } from "./profiles.ts";
 import { SimRun, type RunPlan } from "./run.ts";
 
-/** How one run ended. */
 export interface Outcome {
   readonly run: SimRun;
   readonly error?: unknown;
@@ -18,7 +17,7 @@ export async function attempt(profile: Profile, plan: RunPlan): Promise<Outcome>
   }
 }
 
-/** What was violated: the first line of a failure, without the log behind it. */
+/** Returns the first line of a failure, without the appended log. */
 export function violationOf(error: unknown): string {
   return messageOf(error).split("\n", 1)[0] ?? "";
 }

@@ -26,7 +26,10 @@ const REPLICATED = ["job-1", "job-2", "job-3"];
 const GLOBAL = ["sweep-1", "sweep-2"];
 const MOST_ATTEMPTS = 2;
 
-/** Work that ends: well, by its task's luck, or never well, which only few attempts bear. */
+/**
+ * Draws a task that succeeds, is flaky, or always fails. Failing tasks get an attempt limit, so
+ * that the job ends.
+ */
 function work(prng: Prng): TaskSpec {
   const kind = prng.pick(["good", "good", "flaky", "bad"] as const);
   const ms = String(prng.between(0, 500));
@@ -61,7 +64,7 @@ const createSweep: Action["act"] = async (operator, prng) => {
   await operator.declare(makeServiceSpec({ annotations, task: work(prng), globalJob }));
 };
 
-/** Runs a job again, otherwise than before. */
+/** Reruns a job with a new spec. */
 const change = some(async (operator, name, prng) => {
   const [task, replicatedJob] = [work(prng), extent(prng)];
   await operator.alter(name, (spec) => ({
@@ -71,7 +74,7 @@ const change = some(async (operator, name, prng) => {
   }));
 });
 
-/** Jobs that are run, run again while they run, and removed, while nodes are drained. */
+/** Creates, reruns and removes jobs while nodes are drained. */
 export const JOBS: Workload = [
   { name: "create a job", weight: 4, act: createJob },
   { name: "create a global job", weight: 2, act: createSweep },

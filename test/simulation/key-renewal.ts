@@ -24,18 +24,18 @@ const MAX_STEP_MS = 6;
 const WRITE_WAIT_MS = 20;
 const FAULTS = ["kill", "power", "powerWhileWriting", "diskFills", "diskFails"] as const;
 const OPENING_FAULT = "powerWhileOpening";
-/** Opening takes about this long where much has to be encrypted. */
+/** Approximate time to open the stores when many records need encrypting. */
 const OPENING_MS = 20;
 const TERM = 1;
-/** A daemon whose disk failed ends this late at most. */
+/** Maximum delay between a disk failure and the daemon's exit. */
 const MAX_END_MS = 50;
-/** Behind the log in the order of keys: renewed last. */
+/** Sorts after the log's keys, so these records are re-encrypted last. */
 const NOTE = "x/";
-/** Tasks of an older release, which wrote them in clear. */
+/** Number of unencrypted tasks left by an older release. */
 const OLD_TASKS = 60;
 const TASK_TEXT = "environment of ";
 
-/** A manager's process of the moment, with its log and its journal open. */
+/** The current manager process, with its open log and journal. */
 interface Life {
   readonly process: SimProcess;
   readonly vault: KeyVault;
@@ -50,9 +50,10 @@ interface Life {
 }
 
 /**
- * One manager's log and journal while their data keys are renewed and its unlock key changes, under kills, losses of
- * power and full disks. The journal is an older release's, in clear at first. After each restart every record is
- * readable, no acknowledged entry is missing, and nothing is on the disk in clear.
+ * Rotates the data keys and the unlock key of one manager's log and journal under kills, power
+ * losses and full disks. The journal starts unencrypted, as an older release left it. After each
+ * restart, all records must be readable, no acknowledged entry may be missing, and the disk must
+ * hold no plaintext.
  */
 export class KeyRenewalSim {
   readonly #sim: Simulation;
@@ -61,11 +62,11 @@ export class KeyRenewalSim {
   readonly #tasks: SimDisk;
   /** Tasks of the older release that were not removed. */
   readonly #kept = new Set<string>();
-  /** The journal's disk still holds what the older release wrote. */
+  /** True while the journal's disk contains plaintext from the older release. */
   #isInClear = true;
   #life: Life | undefined;
   #acknowledged = 0;
-  /** The one that was set last, and those that may have been while the disk failed. */
+  /** The last confirmed unlock key, plus those whose write had an unknown outcome. */
   #unlockKeys: (Uint8Array | undefined)[] = [undefined];
   #starts = 0;
 
@@ -170,7 +171,7 @@ export class KeyRenewalSim {
     }
   }
 
-  /** Puts or removes one, as an agent does. */
+  /** Writes or deletes a task record, as an agent does. */
   #changeTask({ journal }: Life, prng: Prng): Promise<void> {
     const key = `task/${prng.below(2 * OLD_TASKS)}`;
     const isRemoved = prng.chance(0.5);
@@ -204,7 +205,7 @@ export class KeyRenewalSim {
     await store.saveSnapshot(snapshot, { index: Math.max(1, index - 5), term: TERM });
   }
 
-  /** As `StateDirectory.setUnlockKey`. */
+  /** Mirrors `StateDirectory.setUnlockKey`. */
   async #lock({ vault, keys, journal }: Life, prng: Prng): Promise<void> {
     const unlockKey = prng.chance(0.3) ? undefined : this.#draw(32);
     if (vault.isLockedBy(undefined)) {
@@ -217,7 +218,7 @@ export class KeyRenewalSim {
     this.#unlockKeys = [unlockKey];
   }
 
-  /** A process ends with its disk; any other failure is a violation. */
+  /** Stops the process if `work` hits a disk failure. Any other error fails the run. */
   #follow(life: Life, work: Promise<unknown>): void {
     work.catch((error: unknown) => {
       if (!(error instanceof StorageFailure)) this.#sim.fail(error);
@@ -270,7 +271,10 @@ export class KeyRenewalSim {
     process.kill();
   }
 
-  /** Opens log and journal as a daemon does, and checks them. Stays closed while the disk fails. */
+  /**
+   * Opens and checks the log and the journal, as a daemon does. After a disk failure they stay
+   * closed.
+   */
   async #start(run: SimRun): Promise<void> {
     const process = this.#sim.process(`manager ${++this.#starts}`);
     try {
@@ -335,7 +339,10 @@ export class KeyRenewalSim {
     };
   }
 
-  /** A purge removes what was in clear, once all of it is encrypted. */
+  /**
+   * Opens the journal's storage. Its plaintext counts as erased only after a purge that follows
+   * full encryption.
+   */
   #openTasks(process: SimProcess): Storage {
     const storage = this.#tasks.open(process);
     const purge = async (): Promise<void> => {
@@ -371,14 +378,14 @@ function isDiskFailure(error: unknown): boolean {
   return cause instanceof StorageFailure;
 }
 
-/** Stores pieces of a snapshot that is given up: deletions that are not synced. */
+/** Stages a snapshot chunk and discards it, which produces unsynced deletions. */
 async function stageAndDiscard(store: LogStore, prng: Prng): Promise<void> {
   const writer = store.stage();
   await writer.write(new Uint8Array(prng.between(1, 100)));
   await store.discard(await writer.finish());
 }
 
-/** Reads and checks all that the log holds. */
+/** Verifies all entries and the snapshot, and returns the last index. */
 async function lastIndexOf(store: LogStore): Promise<number> {
   const { entries, compacted, snapshot } = store.takeLog();
   for (const { index, data } of entries) {

@@ -1,4 +1,4 @@
-/** `npm run sim`: one seed with all its facts, or many seeds on all cores. README.md says more. */
+/** `npm run sim`: runs one seed in detail, or many seeds on all cores. See test/sim/README.md. */
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { attempt } from "./attempt.ts";
@@ -7,9 +7,9 @@ import { tellFailure, tellRun } from "./report.ts";
 import { shrink } from "./shrink.ts";
 import { runWide } from "./wide.ts";
 
-/** How many runs are spent on the shortest trace. */
+/** Maximum number of runs spent shrinking a failure. */
 const SHRINK_BUDGET = 60;
-/** More than these will be one bug. */
+/** Stop after this many failures, since they probably share one cause. */
 const MOST_FAILURES = 20;
 
 const options = new Command("sim")

@@ -9,11 +9,11 @@ import { ROOTS, watchRoots } from "./roots-workload.ts";
 import { SECRETS, watchSecrets } from "./secrets-workload.ts";
 import { CHURN, DRAINS, ROLES, UPDATES } from "./workloads.ts";
 
-/** A kind of run: what is simulated, what goes wrong, and what clients do meanwhile. */
+/** A named combination of simulated system, faults and workload. */
 export interface Profile {
   readonly name: string;
   readonly about: string;
-  /** Throws what is wrong. */
+  /** Throws on a violation. */
   readonly run: (run: SimRun) => Promise<void>;
 }
 

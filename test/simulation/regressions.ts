@@ -1,9 +1,9 @@
 import type { RunPlan } from "./run.ts";
 
-/** A run that once failed, and must never again. */
+/** A run that once exposed a bug. */
 export interface Regression extends RunPlan {
   readonly profile: string;
-  /** What it found. */
+  /** Description of the bug. */
   readonly found: string;
 }
 

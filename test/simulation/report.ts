@@ -3,7 +3,6 @@ import { replayOf, violationOf, type Outcome } from "./attempt.ts";
 import type { Profile } from "./profiles.ts";
 import type { SimRun } from "./run.ts";
 
-/** What one good run was like. */
 export function tellRun(profile: Profile, run: SimRun): string {
   const counts = Object.entries(run.counts).map(([what, count]) => `${count} ${what}`);
   return [
@@ -16,7 +15,7 @@ export function tellRun(profile: Profile, run: SimRun): string {
   ].join("\n");
 }
 
-/** What a person needs who looks for the cause of a failure. */
+/** Formats the violation, the faults that led to it and the replay command. */
 export function tellFailure(profile: Profile, { run, error }: Outcome, tail: boolean): string {
   return [
     `VIOLATION of seed ${run.seed}, profile ${profile.name}:`,

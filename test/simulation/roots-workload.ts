@@ -11,7 +11,7 @@ import { SimCertificates } from "../sim/certificates.ts";
 import type { SimCluster } from "../sim/cluster.ts";
 import { MIXED, type Action, type Workload } from "./workloads.ts";
 
-/** Has the cluster make itself another root, whether or not one is on its way. */
+/** Requests a root rotation, even if one is in progress. */
 export const rotateRoot: Action["act"] = async (operator) => {
   const { clusters } = await operator.call(ControlService.ListClusters, makeListClustersRequest());
   const cluster = must(clusters[0], "there is a cluster");
@@ -27,10 +27,10 @@ export const rotateRoot: Action["act"] = async (operator) => {
   );
 };
 
-/** A root that is replaced again and again. */
+/** The mixed workload plus frequent root rotations. */
 export const ROOTS: Workload = [...MIXED, { name: "rotate the root", weight: 4, act: rotateRoot }];
 
-/** At the end those who join are told of the root that there is. */
+/** Returns a final check that the join tokens match the current root. */
 export function watchRoots(cluster: SimCluster): () => void {
   return () => {
     const { rootCa } = must(

@@ -1,20 +1,20 @@
-/** Which run of a profile: all of it follows from this. */
+/** Parameters that fully determine a run of a profile. */
 export interface RunPlan {
   readonly seed: number;
-  /** How many steps of its faulty phase are taken; all that the seed draws when left out. */
+  /** Maximum number of steps in the fault phase. Unlimited by default. */
   readonly steps?: number;
-  /** Kinds of faults and numbers of steps that are left out; the other steps stay what they are. */
+  /** Fault kinds and step numbers to skip. The other steps are unaffected. */
   readonly omit?: readonly string[];
 }
 
-/** One run, and what is told about it. */
+/** The plan and the statistics of one run. */
 export class SimRun {
   readonly plan: RunPlan;
   /** The kinds of faults that the seed drew. */
   kinds: readonly string[] = [];
-  /** How often what happened. */
+  /** Event counts by name. */
   readonly counts: Record<string, number> = {};
-  /** Everything that happened, in 64 bits. */
+  /** 64-bit hash of the trace. */
   fingerprint = "";
   readonly #events: string[] = [];
   readonly #omit: ReadonlySet<string>;
@@ -29,12 +29,12 @@ export class SimRun {
     return this.plan.seed;
   }
 
-  /** How many steps were taken or left out. */
+  /** Number of steps so far, including skipped ones. */
   get steps(): number {
     return this.#steps;
   }
 
-  /** The faults that were caused, each with the number of its step. */
+  /** Injected faults, each with its step number. */
   get events(): readonly string[] {
     return this.#events;
   }
@@ -44,12 +44,12 @@ export class SimRun {
     return this.#steps < (this.plan.steps ?? Infinity) ? ++this.#steps : undefined;
   }
 
-  /** Whether the fault of that kind is to be caused in this step. */
+  /** Returns false if the plan omits this step or fault kind. */
   allows(step: number, kind: string): boolean {
     return !this.#omit.has(kind) && !this.#omit.has(String(step));
   }
 
-  /** A fault was caused. */
+  /** Records an injected fault. */
   happened(step: number, atMs: number, what: string): void {
     this.#events.push(`#${step} at ${atMs.toFixed(1)} ms: ${what}`);
   }

@@ -41,7 +41,7 @@ import {
   type Workload,
 } from "./workloads.ts";
 
-/** In every secret's content, and nowhere else. */
+/** Appears only in secret data, so that leaks can be found. */
 const MARK = "open-sesame";
 const SERVICES = ["web", "api", "jobs"];
 const NAMES_OF_A_KIND = 5;
@@ -71,7 +71,7 @@ const createConfig: Action["act"] = async (operator, prng) => {
   operator.data.created(`config/${config.id}`, data);
 };
 
-/** What there is, of which no answer tells a secret's content. */
+/** Lists secrets and configs, and asserts that the response contains no secret data. */
 async function list(operator: Operator): Promise<[readonly Secret[], readonly Config[]]> {
   const { secrets } = await operator.call(ControlService.ListSecrets, makeListSecretsRequest());
   for (const { spec } of secrets) assert(spec?.data.length === 0, "An answer tells a secret");
@@ -79,7 +79,7 @@ async function list(operator: Operator): Promise<[readonly Secret[], readonly Co
   return [secrets, configs];
 }
 
-/** A task with some of what there is. */
+/** Builds a task spec that uses a random subset of the existing secrets and configs. */
 async function withData(operator: Operator, prng: Prng): Promise<TaskSpec> {
   const [secrets, configs] = await list(operator);
   const someOf = <T>(all: readonly T[]): readonly T[] =>
@@ -114,7 +114,7 @@ const createService: Action["act"] = async (operator, prng) => {
       annotations: makeAnnotations({ name: prng.pick(SERVICES) }),
       task,
       replicated: makeReplicatedService({ replicas: prng.between(1, 5) }),
-      // Faults end tasks too: they are no reason to pause.
+      // Tasks killed by faults must not pause the update.
       update: makeUpdateConfig({ parallelism: prng.between(0, 2), maxFailureRatio: 1 }),
     }),
   );
@@ -143,7 +143,7 @@ const removeData: Action["act"] = async (operator, prng) => {
   operator.data.removed(name);
 };
 
-/** Secrets and configs that services use, exchange and give up. */
+/** Creates and removes secrets and configs, and changes the services that use them. */
 export const SECRETS: Workload = [
   { name: "create a secret", weight: 3, act: createSecret },
   { name: "create a config", weight: 2, act: createConfig },
@@ -157,7 +157,10 @@ export const SECRETS: Workload = [
   { name: "availability", weight: 1, act: setAvailability },
 ];
 
-/** No line of any log tells a secret; what is given back looks at what was answered, and at disks. */
+/**
+ * Fails the run if a secret is logged. Returns a final check of the acknowledged writes and the
+ * workers' disks.
+ */
 export function watchSecrets(cluster: SimCluster): () => void {
   cluster.sim.logBook.onLine((line) => {
     if (formatLine(line).includes(MARK)) cluster.sim.fail(new Error("A log tells a secret"));

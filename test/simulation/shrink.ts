@@ -3,8 +3,8 @@ import type { Profile } from "./profiles.ts";
 import type { RunPlan } from "./run.ts";
 
 /**
- * Looks for the shortest run that still fails, in at most `budget` runs: the fewest steps first, by
- * bisection, then without whole kinds of faults, then without single steps.
+ * Minimizes a failing run in at most `budget` runs: bisects the number of steps, then omits fault
+ * kinds, then single steps.
  */
 export async function shrink(profile: Profile, failed: Outcome, budget: number): Promise<Outcome> {
   let best = failed;
@@ -32,7 +32,7 @@ export async function shrink(profile: Profile, failed: Outcome, budget: number):
   return best;
 }
 
-/** The numbers of the steps in which something was broken, newest first. */
+/** Lists the steps that injected a fault, newest first. */
 function stepsOf({ run }: Outcome): readonly string[] {
   return run.events.map((event) => /^#(\d+)/.exec(event)?.[1] ?? "").reverse();
 }

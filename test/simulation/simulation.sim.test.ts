@@ -6,7 +6,7 @@ import type { RunPlan, SimRun } from "./run.ts";
 import { shrink } from "./shrink.ts";
 
 const FRESH = 2;
-/** Profiles that take much longer, or much less time. */
+/** Seed counts for unusually slow or fast profiles. */
 const FRESH_OF: Readonly<Record<string, number>> = {
   churn: 1,
   "key-renewal": 50,
@@ -61,7 +61,7 @@ for (const name of ["default", "raft-only", "raft-core"]) {
   });
 }
 
-test("simulation: the shortest failing run keeps what it needs and nothing else", async (t) => {
+test("simulation: shrinking keeps only the faults needed for the failure", async (t) => {
   const profile = {
     name: "made up",
     about: "fails when both step 5 and a storm have been",

@@ -7,11 +7,11 @@ export interface WideRun {
   readonly profile: string;
   readonly from: number;
   readonly count: number;
-  /** It ends early after so many failures. */
+  /** Stops early after this many failures. */
   readonly failures: number;
 }
 
-/** What a worker says after each seed. */
+/** Message that a worker process sends after each seed. */
 interface Verdict {
   readonly seed: number;
   readonly violation?: string;
@@ -20,8 +20,8 @@ interface Verdict {
 const PROGRESS_MS = 10_000;
 
 /**
- * Runs many seeds in `jobs` processes, tells of progress, and gives the seeds that failed, each with
- * what it violated.
+ * Runs the seeds in `jobs` processes and prints progress. Returns the failed seeds with their
+ * violations.
  */
 export async function runWide(
   wide: WideRun,
@@ -43,7 +43,7 @@ export async function runWide(
   const workers = Array.from({ length: jobs }, (_, job) => startWorker(wide, job, jobs));
   const ended = workers.map((worker) => {
     worker.on("message", (message) => {
-      const verdict = message as Verdict; // Only `serveWide` below sends.
+      const verdict = message as Verdict; // Sent by `runSeedRange`.
       done++;
       if (verdict.violation === undefined) return;
       failed.push(verdict);
@@ -72,13 +72,14 @@ function startWorker(
     new URL("worker.js", import.meta.url),
     [profile, from + job, last, jobs].map(String),
     {
-      // What dies young in a simulation is much: a larger nursery saves a tenth of the time.
+      // Simulations allocate many short-lived objects. A larger young generation saves 10 % of the
+      // time.
       execArgv: ["--enable-source-maps", "--max-semi-space-size=64"],
     },
   );
 }
 
-/** The work of one process. */
+/** Runs one worker process's share of the seeds. */
 export async function serveWide(
   name: string,
   {

@@ -1,4 +1,4 @@
-/** One process of a wide run: `worker.js PROFILE FIRST LAST STRIDE`. */
+/** Worker process of a seed sweep: `worker.js PROFILE FIRST LAST STRIDE`. */
 import { serveWide } from "./wide.ts";
 
 const [profile = "", first, last, stride] = process.argv.slice(2);

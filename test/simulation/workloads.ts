@@ -9,21 +9,20 @@ import {
 } from "../../src/model/generated/types.ts";
 import type { Operator } from "../sim/operator.ts";
 
-/** One thing that a client does. */
 export interface Action {
   readonly name: string;
-  /** How often, beside the other actions of the workload. */
+  /** Frequency relative to the workload's other actions. */
   readonly weight: number;
   readonly act: (operator: Operator, prng: Prng) => Promise<void>;
 }
 
-/** What clients do all the while. */
+/** Client actions that run during the fault phase. */
 export type Workload = readonly Action[];
 
 const MAX_SERVICES = 3;
 const { ACTIVE, PAUSE, DRAIN } = NodeSpec_Availability;
 
-/** Works on some service there may be. */
+/** Builds an action on a random service from the history. The service may no longer exist. */
 export function some(
   work: (operator: Operator, name: string, prng: Prng) => Promise<void>,
 ): Action["act"] {
@@ -48,7 +47,6 @@ export const setAvailability: Action["act"] = async (operator, prng) => {
   await operator.setAvailability(nodeId, prng.pick([ACTIVE, ACTIVE, PAUSE, DRAIN]));
 };
 
-/** A little of everything. */
 export const MIXED: Workload = [
   { name: "create", weight: 3, act: create },
   { name: "scale", weight: 4, act: scale },
@@ -59,21 +57,21 @@ export const MIXED: Workload = [
   { name: "availability", weight: 1, act: setAvailability },
 ];
 
-/** Rolling updates, one into the other. */
+/** Overlapping rolling updates. */
 export const UPDATES: Workload = [
   { name: "create", weight: 3, act: create },
   { name: "renew", weight: 5, act: renew },
   { name: "scale", weight: 2, act: scale },
 ];
 
-/** Nodes that are drained, paused and put back to work. */
+/** Drains, pauses and reactivates nodes. */
 export const DRAINS: Workload = [
   { name: "create", weight: 3, act: create },
   { name: "scale", weight: 1, act: scale },
   { name: "availability", weight: 5, act: setAvailability },
 ];
 
-/** Nodes that are promoted, demoted and drained. */
+/** Promotes, demotes and drains nodes. */
 export const ROLES: Workload = [
   { name: "create", weight: 3, act: create },
   { name: "scale", weight: 2, act: scale },
@@ -85,7 +83,7 @@ export const ROLES: Workload = [
   { name: "availability", weight: 2, act: setAvailability },
 ];
 
-/** Services that run while nodes come and go. */
+/** Service changes to run while nodes join and leave. */
 export const CHURN: Workload = [
   { name: "create", weight: 3, act: create },
   { name: "scale", weight: 3, act: scale },
@@ -93,14 +91,13 @@ export const CHURN: Workload = [
   { name: "availability", weight: 2, act: setAvailability },
 ];
 
-/** One task on every node. */
 export const GLOBAL = makeServiceSpec({
   annotations: makeAnnotations({ name: "everywhere" }),
   task: makeTaskSpec({ container: makeContainerSpec({ image: "busybox" }) }),
   global: makeGlobalService(),
 });
 
-/** The next thing to do. */
+/** Picks a random action by weight. */
 export function drawAction(workload: Workload, prng: Prng): Action {
   const total = workload.reduce((sum, { weight }) => sum + weight, 0);
   let left = prng.unit() * total;

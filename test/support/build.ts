@@ -24,9 +24,9 @@ import {
   type Task,
 } from "../../src/model/generated/types.ts";
 
-// Objects for tests: what a test does not say is as in an ordinary cluster.
+// Builders for test objects, with defaults typical of a healthy cluster.
 
-/** A node that is ready, with 4 CPUs and 8 GiB unless told otherwise. */
+/** Builds a node. By default it is ready and has 4 CPUs and 8 GiB. */
 export function node(
   id: string,
   options: {
@@ -59,7 +59,9 @@ export function node(
   });
 }
 
-/** A task of service `s` that waits for a node, wanted running, unless told otherwise. */
+/**
+ * Builds a task. By default it belongs to service `s` and is pending, with desired state running.
+ */
 export function task(
   id: string,
   options: {

@@ -1,4 +1,4 @@
-/** A question as a resolver would send it. */
+/** Encodes a DNS query. `udpSize` adds an EDNS record. */
 export function queryFor(
   name: string,
   type: number,
@@ -30,7 +30,7 @@ export interface ParsedAnswer {
   readonly ttls: readonly number[];
 }
 
-/** An answer with IPv4 addresses, whose names are pointers to the question's. */
+/** Parses a DNS response. Supports only A records whose name is a pointer to the question. */
 export function parseAnswer(bytes: Uint8Array): ParsedAnswer {
   const view = Buffer.from(bytes);
   const flags = view.readUInt16BE(2);

@@ -2,8 +2,9 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
 /**
- * Runs `script` in a process of its own that may have few file descriptors, and returns what it prints. Between
- * `exhaust()` and `recover()` no descriptor is free. `load("worker/…")` imports a module of `src`.
+ * Runs `script` in a child process with a low file descriptor limit, and returns its output.
+ * Between `exhaust()` and `recover()` no descriptor is free. `load("worker/…")` imports a module of
+ * `src`.
  */
 export async function runWithFewDescriptors(script: string): Promise<string> {
   const source = new URL("../../src/", import.meta.url).href;

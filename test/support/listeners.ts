@@ -1,4 +1,4 @@
 import { setMaxListeners } from "node:events";
 
-// As the daemon does: many wait on one signal, and each takes its listener away again.
+// Disable the leak warning, as the daemon does: many short-lived listeners share one signal.
 setMaxListeners(0);

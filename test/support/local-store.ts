@@ -3,11 +3,10 @@ import { ReplicatedStore } from "../../src/manager/replicated-store/replicated-s
 import type { WriteTx } from "../../src/manager/store/store.ts";
 import type { SimProcess } from "../sim/process.ts";
 
-/** The real store of one simulated manager, whose log has nobody to agree with. */
+/** The real store of a simulated manager, committing locally without raft. */
 export class LocalStore extends ReplicatedStore implements Proposer {
-  /** Waited for before an entry is committed: how long a quorum takes, or its refusal. */
+  /** Awaited before each commit. Replace it to simulate a slow or failing quorum. */
   commitPoint: () => Promise<void>;
-  /** How many entries were committed. */
   commitCount = 0;
   readonly #process: SimProcess;
 
@@ -27,7 +26,7 @@ export class LocalStore extends ReplicatedStore implements Proposer {
     return index;
   }
 
-  /** Sets a scene: a transaction that commits whatever the commit point says. */
+  /** Commits a transaction for test setup, bypassing `commitPoint`. */
   async write(change: (tx: WriteTx) => void): Promise<void> {
     const { commitPoint } = this;
     this.commitPoint = () => Promise.resolve();

@@ -19,12 +19,12 @@ type AnyObject = ObjectTypes[ObjectKind];
 type Rows<T> = ReadonlyMap<string, T>;
 type State = ReadonlyMap<ObjectKind, Rows<AnyObject>>;
 
-/** A store without replication: one manager's, for tests of what stands on a store. */
+/** An unreplicated in-memory `Store` for tests. */
 export class MemoryStore implements Store {
   #state: State = new Map();
   #version = 0;
   readonly #listeners = new Set<(commit: Commit) => void>();
-  /** Waited for before a commit: how long a quorum takes, or its refusal. */
+  /** Awaited before each commit. Replace it to simulate a slow or failing quorum. */
   commitPoint: () => Promise<void> = () => Promise.resolve();
   #last: Promise<unknown> = Promise.resolve();
   /** How many transactions changed something. */
@@ -48,7 +48,7 @@ export class MemoryStore implements Store {
     return () => this.#listeners.delete(listener);
   }
 
-  /** For setting a scene: commits at once. */
+  /** Commits synchronously, for test setup. */
   write(change: (tx: WriteTx) => void): void {
     this.#commit(change);
   }

@@ -1,6 +1,9 @@
 import fc from "fast-check";
 
-/** What breaks parsers: separators, quotes, escapes, names that every object has, and characters of all sizes. */
+/**
+ * Fragments that often break parsers: separators, quotes, escapes, prototype keys and multi-byte
+ * characters.
+ */
 const FRAGMENTS = [
   ...Array.from(" \t\n\r\0,;:=/\\|.-_+*%&@#!?~^<>()[]{}$`'\"0179aAzZ"),
   ...["::", "..", "--", "==", "!=", "${", "}}", "{{", "\r\n", "\uFEFF", "\u2028", "\u00A0"],
@@ -8,7 +11,7 @@ const FRAGMENTS = [
   ...["-1", "00", "0x10", "1e9", "65536", "4294967296", "9007199254740993", "99999999999999999999"],
 ];
 
-/** Replaces `length` units at a place by something; both are taken modulo what there is. */
+/** Replaces `length` units at offset `at`, which is taken modulo the input length. */
 interface Edit<T> {
   readonly at: number;
   readonly length: number;
@@ -59,10 +62,10 @@ export function nearlyBytes(valid: fc.Arbitrary<Uint8Array>): fc.Arbitrary<Uint8
   );
 }
 
-/** Long enough that work which grows with the square of the input never ends. */
+/** Long enough that a quadratic parser times out. */
 const LONG = 500_000;
 
-/** `text` with one of its parts, or one of the usual characters, repeated until it has `length`. */
+/** Returns variants of `text` in which one substring or character is repeated to fill `length`. */
 export function stretched(text: string, length = LONG): readonly string[] {
   const middle = Math.floor(text.length / 2);
   const places = [0, middle, text.length];

@@ -4,8 +4,8 @@ import { logsOf } from "../../src/system/real/leveldb/level-check.ts";
 import type { Storage } from "../../src/system/storage/storage.ts";
 
 /**
- * Records how much of the LevelDB database in `directory` is synced. LevelDB syncs tables and manifests
- * itself, and with a synced batch its newest log; Node.js' binding passes it no empty batch.
+ * Records how much of the LevelDB database in `directory` is synced. LevelDB always syncs tables
+ * and manifests, and a synced batch syncs the newest log. The Node.js binding skips empty batches.
  */
 export class PowerCut {
   readonly storage: Storage;

@@ -5,13 +5,13 @@ import test, { type ExecutionContext } from "ava";
 import fc from "fast-check";
 import { OperationalError } from "../../src/base/errors.ts";
 
-/** Inputs of a property unless it says otherwise: few enough for every change. */
+/** Default number of inputs per property, small enough for every test run. */
 const RUNS = 100;
 const SEED = 1;
 
 /**
- * Checks a property with `runs` inputs, always the same ones. `npm run fuzz` checks it for a while with new ones. A
- * failure shows the smallest input that was found, and the command that repeats it.
+ * Checks a property with `runs` inputs from a fixed seed; `npm run fuzz` uses new seeds. A failure
+ * prints the shrunk input and the replay command.
  */
 export function holds<T>(t: ExecutionContext, property: fc.IProperty<T>, runs = RUNS): void {
   finish(t, fc.check(property, parameters<T>(runs)));
@@ -26,7 +26,10 @@ export async function holdsLater<T>(
   finish(t, await fc.check(property, parameters<T>(runs)));
 }
 
-/** What `parse` returns; undefined if it rejects its input as parsers should. Other exceptions are bugs. */
+/**
+ * Returns the result of `parse`, or undefined if it throws a descriptive OperationalError. Other
+ * exceptions are bugs and propagate.
+ */
 export function unlessRejected<T>(parse: () => T): T | undefined {
   try {
     return parse();
@@ -43,7 +46,7 @@ function parameters<T>(runs: number): fc.Parameters<T> {
       ? { numRuns: runs }
       : {
           numRuns: Number.MAX_SAFE_INTEGER,
-          // It looks at no value.
+          // The cast is safe: the plugin never reads the values.
           plugins: [fc.interruptAfterTimeLimit(Number(seconds) * 1000) as fc.Plugin<T>],
         };
   return { ...limit, seed: Number(seed ?? SEED), ...(path !== undefined && { path }) };

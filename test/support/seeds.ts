@@ -3,8 +3,8 @@ import { fileURLToPath } from "node:url";
 import test, { type ExecutionContext } from "ava";
 
 /**
- * Runs `scenario` once a seed, `count` of them or as many as SEEDS says, or only SEED. A failure
- * names the command that repeats exactly that run.
+ * Runs `scenario` for `count` seeds. The environment variable SEEDS overrides the count, and SEED
+ * selects a single seed. A failure prints the replay command.
  */
 export async function forSeeds(
   t: ExecutionContext,
@@ -28,7 +28,10 @@ export function replayCommand(seed: number, title: string): string {
   return `SEED=${seed} npx ava ${file} --match='${title.replaceAll("'", "'\\\\''")}'`;
 }
 
-/** Seeds start at 1, or at SEEDS_FROM (a number or a commit), so that a nightly run can see others. */
+/**
+ * Seeds start at 1, or at a hash of SEEDS_FROM (a number or a commit), so that nightly runs cover
+ * new seeds.
+ */
 function seedsOf(title: string, count: number): readonly number[] {
   const only = process.env["SEED"];
   if (only !== undefined) return [Number(only)];

@@ -4,30 +4,29 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { BothSides, Side, Via } from "./sides.ts";
 import type { Heard } from "./neutral.ts";
 
-/** One command of the docker command line, given to both sides. */
+/** A docker CLI command that runs against both Skein and Docker. */
 export interface Command {
-  /** As typed after `docker`. `{name}` stands for what an earlier command printed. */
+  /** Arguments after `docker`. `{name}` expands to the saved output of an earlier command. */
   readonly line: string;
   readonly via?: Via;
   readonly input?: string;
-  /** Keeps what it prints under this name. */
+  /** Saves the output under this name. */
   readonly note?: string;
   /**
-   * What must be alike: all of it (unless said), the last line of the output (progress displays),
-   * what was said of errors (displays that tell how fast a side was),
-   * or the exit code alone (texts that name their product).
+   * The part to compare: everything (default), the last line (progress displays), stderr
+   * (timing-dependent output), or only the exit code (output that names the product).
    */
   readonly alike?: "all" | "lastLine" | "errors" | "code";
   /**
-   * Repeated until both sides agree. Needed for every command that shows states: two sides that agreed a moment ago
-   * may both have been starting.
+   * Retries until both sides agree. Required for every command that shows states: an earlier match
+   * may only mean that both sides were still starting.
    */
   readonly settles?: true;
-  /** The exit code that must come, where it is not zero. */
+  /** Expected exit code. Defaults to 0. */
   readonly code?: number;
 }
 
-/** Docker's own nodes have taken longer than half a minute to be ready again on a busy machine. */
+/** On a busy machine, Docker nodes can take over 30 s to become ready again. */
 const PATIENCE_MS = 150_000;
 const RETRY_MS = 250;
 
@@ -37,7 +36,7 @@ export function wordsOf(line: string): readonly string[] {
   return words.value;
 }
 
-/** How the two sides differ over a command; undefined where they do not. */
+/** Runs a command on both sides and describes the difference, if any. */
 export async function differenceOver(
   sides: BothSides,
   command: Command,
@@ -56,7 +55,8 @@ async function once(sides: BothSides, command: Command): Promise<string | undefi
   const words = wordsOf(line);
   const hear = async (side: Side): Promise<Heard> => {
     let heard = await sides.run(side, via, words, input);
-    // Managers change nodes as well, as after a change of role: whoever reads one and writes it may come too late.
+    // Managers also update nodes, for example after a role change, so a read-modify-write can
+    // conflict.
     for (let at = 0; at < 10 && heard.err.includes("update out of sequence"); at++) {
       await sleep(RETRY_MS);
       heard = await sides.run(side, via, words, input);

@@ -2,7 +2,7 @@ import type { Command } from "./command.ts";
 
 const FORMAT = "--format '{{.Name}} {{.Driver}} {{.Scope}}'";
 
-/** The cluster's networks and those of the engine that is asked, in one list. */
+/** `docker network`, which covers both swarm networks and the local engine's networks. */
 export const NETWORKS: readonly Command[] = [
   { line: "network create -d overlay --label a=b --subnet 10.99.0.0/24 net-over", alike: "code" },
   { line: "network create --label a=b --subnet 172.30.0.0/24 net-local" },
@@ -12,7 +12,7 @@ export const NETWORKS: readonly Command[] = [
   { line: "network create -d overlay --subnet nonsense bad", code: 1 },
   { line: "network create -d nonsense bad", code: 1 },
   { line: `network ls -f name=net-local -f name=net-over -f name=net-idle ${FORMAT}` },
-  // Each engine has its own, the cluster's are everywhere.
+  // Local networks are listed on one node, swarm networks on all.
   { line: `network ls -f name=net-local -f name=net-over -f name=net-idle ${FORMAT}`, via: 3 },
   { line: `network ls -f name=net-local -f name=net-over -f name=net-idle ${FORMAT}`, via: 1 },
   { line: `network ls -f scope=swarm ${FORMAT}` },

@@ -1,11 +1,10 @@
-/** What a command line printed, and how it ended. */
 export interface Heard {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
-// Each takes out what differs between any two swarms that did the same.
+// Patterns for values that differ even between identically configured swarms.
 const DIFFERENCES: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/SWMTKN-1-\w+-\w+/g, "<token>"],
   [/SWMKEY-1-[\w+/]+/g, "<key>"],
@@ -15,12 +14,12 @@ const DIFFERENCES: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/\b[0-9a-z]{25}\b/g, "<id>"],
   [/^[0-9a-z]{12}(?=\s)/gm, "<id>"],
   [/"ID":"[0-9a-z]{12}"/g, '"ID":"<id>"'],
-  // Which of equal nodes a task runs on is chance.
+  // Placement among equivalent nodes is arbitrary.
   [/@node\d/g, "@<node>"],
   [/\d{4}-\d\d-\d\d[T ][\d:.]+( ?Z| [+-]\d{4} \w+)/g, "<time>"],
   [/\b(Less than a|About a|An?|\d+) (second|minute)s?( ago)?/gi, "<ago>"],
   [/("Index": ?|Version:\s+)\d+/g, "$1<version>"],
-  // Of the machine, or of the product rather than of the swarm.
+  // Values that depend on the machine or the product.
   [/"?(HeartbeatPeriod|Heartbeat Period)"?:\s+\S+/g, "$1 <period>"],
   [/(Heartbeat period:\s+).*/g, "$1<period>"],
   [/Engine Labels:\n(\s*- io\.skein\..*\n)+/g, ""],
@@ -28,7 +27,7 @@ const DIFFERENCES: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/ $/gm, ""],
 ];
 
-/** What was heard, so that two swarms which did the same are heard alike. */
+/** Masks ids, times and host names, so that the output of two swarms can be compared. */
 export function neutral(
   { code, out, err }: Heard,
   names: readonly (readonly [name: string, instead: string])[],

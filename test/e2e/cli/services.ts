@@ -4,7 +4,7 @@ const IMAGE = "skein/busybox:1";
 const QUICK = "--no-resolve-image --stop-grace-period 1s";
 const SPEC = "'{{json .Spec}}'";
 
-/** Every flag of `service create` that stands without a network, its spec as inspect shows it. */
+/** Covers every `service create` flag that needs no network, and inspects the resulting specs. */
 const CREATE: readonly Command[] = [
   { line: `service create -q -d ${QUICK} --name plain ${IMAGE} sleep 1000`, alike: "all" },
   {
@@ -85,8 +85,8 @@ const LISTS: readonly Command[] = [
 ];
 
 /**
- * Every flag of `service update`, each seen in the spec. What is left of the environment is never more than one
- * variable: docker's command line keeps them in a map, and their order is chance.
+ * Covers every `service update` flag. Each update leaves at most one environment variable, because
+ * the docker CLI orders them randomly.
  */
 const UPDATE: readonly Command[] = [
   ...[
@@ -124,7 +124,7 @@ const UPDATE: readonly Command[] = [
   { line: "service rollback -d chores", code: 1 },
 ];
 
-/** What waits shows its progress and ends as it does against Docker. */
+/** Commands that show progress and wait for convergence. */
 const PROGRESS: readonly Command[] = [
   {
     line: `service create ${QUICK} --name web --replicas 2 --update-monitor 1s --update-failure-action pause ${IMAGE} sleep 1000`,
@@ -149,7 +149,7 @@ const PROGRESS: readonly Command[] = [
     line: `service create ${QUICK} --name each --mode global-job ${IMAGE} true`,
     alike: "lastLine",
   },
-  // A command that fails at once: the update pauses, and says so with exit 1.
+  // The tasks fail immediately, so the update pauses and the CLI exits with 1.
   {
     line: "service update --no-resolve-image --args false --restart-delay 100ms web",
     code: 1,

@@ -5,21 +5,21 @@ import { attempt, until } from "../rig/shell.ts";
 import { Daemon } from "../skein/daemon.ts";
 import { neutral, type Heard } from "./neutral.ts";
 
-/** Where a command goes: the leading manager, one that follows, or the other one that follows. */
+/** Number of the manager that receives a command. Manager 1 is the initial leader. */
 export type Via = 1 | 2 | 3;
 
 const MANAGERS = 3;
-/** What the older of both daemons speaks, so that the command line sends both the same. */
+/** The older daemon's API version, so that the CLI sends identical requests to both. */
 const API_VERSION = "1.45";
 
-/** A cluster of three managers and the way to them for the docker command line. */
+/** A cluster of three managers. */
 export interface Side {
   readonly hosts: readonly Host[];
-  /** The sockets of its managers, the first one leading at first. */
+  /** API sockets of the managers, starting with the initial leader. */
   readonly sockets: readonly string[];
 }
 
-/** Skein and Docker's own swarm mode beside each other, three managers each. */
+/** A Skein cluster and a Docker swarm side by side, with three managers each. */
 export class BothSides implements AsyncDisposable {
   readonly ours: Side;
   readonly theirs: Side;
@@ -38,7 +38,7 @@ export class BothSides implements AsyncDisposable {
     this.theirs = { hosts: others, sockets: others.map(({ socketPath }) => socketPath) };
   }
 
-  /** Six hosts, all with the same engine; neither side has a swarm yet. */
+  /** Starts six hosts with the same engine version. Neither side has a swarm yet. */
   static async up(): Promise<BothSides> {
     const rig = await Rig.up({
       hosts: Array.from({ length: 2 * MANAGERS }, () => ({ engine: "newer" }) as const),
@@ -54,7 +54,7 @@ export class BothSides implements AsyncDisposable {
     }
   }
 
-  /** As `up`, and then `form`. */
+  /** Calls `up`, then `form`. */
   static async managing(): Promise<BothSides> {
     const sides = await BothSides.up();
     try {
@@ -66,7 +66,7 @@ export class BothSides implements AsyncDisposable {
     }
   }
 
-  /** The docker command line makes a swarm of each side. */
+  /** Creates a swarm on each side with the docker CLI. */
   async form(): Promise<void> {
     await Promise.all([this.#form(this.ours), this.#form(this.theirs)]);
   }
@@ -86,7 +86,7 @@ export class BothSides implements AsyncDisposable {
     });
   }
 
-  /** Runs the docker command line against one side, as it comes. */
+  /** Runs the docker CLI against one side and returns its raw output. */
   async run(side: Side, via: Via, args: readonly string[], input?: string): Promise<Heard> {
     const socket = side.sockets[via - 1] ?? "";
     const host = side.hosts[0];
@@ -109,7 +109,7 @@ export class BothSides implements AsyncDisposable {
     return out.trimEnd();
   }
 
-  /** Starts one manager's daemon again, on both sides. */
+  /** Restarts one manager's daemon on both sides. */
   async restart(via: Via): Promise<void> {
     const daemon = this.daemons[via - 1];
     const theirs = this.theirs.hosts[via - 1];
@@ -124,14 +124,14 @@ export class BothSides implements AsyncDisposable {
     await Promise.all([ours(), others()]);
   }
 
-  /** Keeps what a command printed under a name, for `{name}` in later commands. */
+  /** Saves a command's output for `{name}` in later commands. */
   note(side: Side, name: string, { out }: Heard): void {
     const noted = this.#noted.get(side) ?? new Map<string, string>();
     noted.set(name, out.trim());
     this.#noted.set(side, noted);
   }
 
-  /** What a command gave, without what differs between any two swarms. */
+  /** Masks the values that are specific to this side. */
   neutral(side: Side, heard: Heard): Heard {
     const names = side.hosts.map(({ name }, index) => [name, `node${index + 1}`] as const);
     const addresses = side.hosts.map(

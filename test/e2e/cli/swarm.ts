@@ -39,7 +39,7 @@ export const STORED: readonly Command[] = [
   { line: "config rm config-one config-two", via: 1 },
 ];
 
-/** `docker node` over three managers, of which one is made a worker and back. */
+/** `docker node` on three managers, one of which is demoted and promoted again. */
 export const NODES: readonly Command[] = [
   {
     line: "node ls --format '{{.Hostname}} {{.Status}} {{.Availability}} {{.ManagerStatus}} {{.TLSStatus}} {{.Self}}'",
@@ -116,7 +116,7 @@ export const SWARM: readonly Command[] = [
   { line: "swarm ca --rotate --quiet", via: 1 },
   { line: "swarm ca" },
   { line: "node ls --format '{{.Hostname}} {{.Status}} {{.TLSStatus}}'", via: 3, settles: true },
-  // How far each of them is at which moment differs.
+  // The progress output depends on timing.
   { line: "swarm ca --rotate", alike: "code" },
   { line: "swarm join-token worker -q", via: 3 },
   { line: "swarm init", code: 1 },
@@ -127,13 +127,13 @@ export const SWARM: readonly Command[] = [
   { line: "swarm leave", via: 3, code: 1 },
 ];
 
-/** The key without which a manager does not start. */
+/** Enables autolock and saves the unlock key. */
 export const LOCKING: readonly Command[] = [
   { line: "swarm update --autolock" },
   { line: "swarm unlock-key -q", note: "key" },
 ];
 
-/** The third manager has started again, and nobody has given it the key yet. */
+/** Commands for the third manager, which has restarted and is still locked. */
 export const LOCKED: readonly Command[] = [
   {
     line: "info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}} {{.Swarm.Error}}'",
@@ -155,7 +155,7 @@ export const LOCKED: readonly Command[] = [
   { line: "swarm unlock", via: 3, code: 1, input: "{key}" },
 ];
 
-/** Outside of any swarm. */
+/** Commands for a node that is not in a swarm. */
 export const OUTSIDE: readonly Command[] = [
   ...["service ls", "node ls", "secret ls", "config ls", "swarm join-token worker", "swarm ca"].map(
     (line): Command => ({ line, code: 1 }),

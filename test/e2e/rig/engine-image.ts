@@ -8,7 +8,7 @@ import { HOME } from "./slots.ts";
 /** The image every engine of a rig has: busybox with all its applets. */
 export const IMAGE = "skein/busybox:1";
 
-/** Puts the image into an engine without a registry. `extraTags` are further names for it. */
+/** Imports the image into an engine without a registry, also under `extraTags`. */
 export async function importImage(
   socketPath: string,
   extraTags: readonly string[] = [],
@@ -75,7 +75,6 @@ function post(socketPath: string, path: string, body: Buffer): Promise<void> {
   });
 }
 
-/** Whether an engine answers on this socket now. */
 export function answersPing(socketPath: string): Promise<boolean> {
   return new Promise((resolve) => {
     const sent = request({ socketPath, path: "/_ping", timeout: 1000 }, (response) => {

@@ -1,12 +1,16 @@
 import test, { type ExecutionContext } from "ava";
 import { prerequisites } from "./prerequisites.ts";
 
-/** A test of a real cluster: it runs alone, because real engines share this machine. */
+/**
+ * Registers a test that uses a rig. These tests run serially, because their engines share this
+ * machine.
+ */
 export type RigTest = (title: string, body: (t: ExecutionContext) => Promise<void>) => void;
 
 /**
- * How to declare tests that need a rig. Where none can run they are skipped, with the reason in
- * their titles; with CI=true in the environment they fail, so that nobody believes they passed.
+ * Returns the function that registers rig tests. If this machine cannot run a rig, the tests are
+ * skipped with the reason in their titles. With CI=true they fail instead, so that a skip is not
+ * mistaken for a pass.
  */
 export async function rigTests(): Promise<RigTest> {
   const reason = await prerequisites();

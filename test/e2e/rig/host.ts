@@ -8,26 +8,26 @@ import { NETWORK } from "./network.ts";
 import { groupOf, joinableDirectory, killAll, startTimeOf } from "./processes.ts";
 import { attempt, environment, run, until, type Outcome, type RunOptions } from "./shell.ts";
 
-/** What it takes to find a host again from another process. */
+/** The data that another process needs to attach to a host. */
 export interface HostRecord {
   readonly slot: number;
   readonly name: string;
   readonly address: string;
   readonly directory: string;
-  /** The process that keeps the host's namespaces. */
+  /** The process that keeps the host's namespaces alive. */
   readonly anchorPid: number;
   /** Set when the engine has a root file system of its own. */
   readonly tree?: string | undefined;
 }
 
 /**
- * Makes the namespaces of a host into one and stays as their keeper. Arguments: the host's directory,
- * its name, its control group, and the root file system of its engine if that is not this machine's.
+ * Sets up a host's namespaces, then sleeps to keep them alive. Arguments: the host's directory,
+ * name and cgroup, and optionally a root file system for its engine.
  *
- * - The control groups must survive the fresh sysfs, and without a fresh sysfs the engine could not
- *   configure bridges of this network namespace.
- * - /run is the host's own: sockets and pid files are where they are in life.
- * - Names resolve to nobody at once, rather than to nobody after ten seconds.
+ * - The engine needs a fresh sysfs to configure bridges in this network namespace. The cgroup
+ *   mounts are carried over into it.
+ * - /run is private, so sockets and pid files have their usual paths.
+ * - DNS lookups fail immediately instead of timing out after ten seconds.
  */
 const BECOME_HOST = `set -e
 directory=$1 name=$2 group=$3 tree=$4 root=
@@ -60,18 +60,18 @@ fi
 echo ready
 exec sleep infinity >&-`;
 
-/** Enters a control group and a directory, then becomes the program asked for. */
+/** Enters a cgroup and a directory, then execs the remaining arguments. */
 const JOIN = 'echo $$ > "$1/cgroup.procs"; cd "$2"; shift 2; exec "$@"';
 
-/** A host of a rig: namespaces of its own with an address on the rig's network, and a Docker Engine. */
+/** A rig host: a set of namespaces with an address on the rig's network and a Docker Engine. */
 export class Host {
   readonly record: HostRecord;
   readonly name: string;
-  /** Its IPv4 address; every host and this machine reach it. */
+  /** IPv4 address, reachable from all hosts and from this machine. */
   readonly address: string;
-  /** Where its engine listens, as seen from this machine. Inside the host it is /run/docker.sock as well. */
+  /** Path of the engine's socket on this machine. Inside the host, /run/docker.sock works too. */
   readonly socketPath: string;
-  /** For the files of whatever runs on this host; the same path inside and outside. */
+  /** Directory for this host's files. The path is the same inside and outside the host. */
   readonly directory: string;
 
   constructor(record: HostRecord) {
@@ -114,23 +114,26 @@ export class Host {
   ): Promise<string[]> {
     const { anchorPid, tree, slot, name } = this.record;
     const group = await joinableDirectory(groupOf(slot, name, "daemon"));
-    // A foreign root file system has neither Node.js nor the project in it: there only the network is entered.
+    // A separate root file system contains neither Node.js nor the project, so skip its mount
+    // namespace.
     const namespaces = ["--net", "--uts", ...(tree === undefined ? ["--mount"] : [])];
     const enter = ["nsenter", "--target", String(anchorPid), ...namespaces];
     return [...enter, "sh", "-c", JOIN, "inside", group, cwd ?? process.cwd(), ...command];
   }
 
-  /** Runs a program inside this host to its end; throws unless it succeeds. */
+  /** Runs a program inside this host and returns its output. Throws if it fails. */
   async exec(command: readonly string[], options: RunOptions = {}): Promise<string> {
     return run(await this.inside(command, options), options);
   }
 
-  /** Runs a program inside this host to its end, whatever its exit code. */
+  /** Like `exec`, but returns the exit code instead of throwing. */
   async attempt(command: readonly string[], options: RunOptions = {}): Promise<Outcome> {
     return attempt(await this.inside(command, options), options);
   }
 
-  /** Starts a program inside this host; the child's pid is the program's own. */
+  /**
+   * Starts a program inside this host. The wrappers exec, so the child's pid is the program's pid.
+   */
   async spawn(
     command: readonly string[],
     {
@@ -145,14 +148,14 @@ export class Host {
     return child;
   }
 
-  /** Runs the docker command line against this host's engine; gives its output. */
+  /** Runs the docker CLI against this host's engine and returns its output. */
   async docker(...args: readonly string[]): Promise<string> {
     return run(["docker", "--host", `unix://${this.socketPath}`, ...args], {
       env: this.#cliEnvironment,
     });
   }
 
-  /** As `docker`, whatever its exit code. */
+  /** Like `docker`, but returns the exit code instead of throwing. */
   async attemptDocker(...args: readonly string[]): Promise<Outcome> {
     return attempt(["docker", "--host", `unix://${this.socketPath}`, ...args], {
       env: this.#cliEnvironment,
@@ -163,7 +166,7 @@ export class Host {
     return { DOCKER_CONFIG: join(this.directory, "docker-config") };
   }
 
-  /** Starts the engine, waits until it answers, and gives it the image if it has none. */
+  /** Starts the engine, waits until it responds, and imports the test image if necessary. */
   async startEngine(extraTags: readonly string[] = []): Promise<void> {
     const { slot, name, anchorPid } = this.record;
     const group = await joinableDirectory(groupOf(slot, name, "daemon"));
@@ -178,7 +181,7 @@ export class Host {
       ...["--exec-opt", "native.cgroupdriver=cgroupfs"],
       ...["--insecure-registry", NETWORK],
     ];
-    // The engine's own namespaces, all of them: `inside` leaves the root file system out where it differs.
+    // Unlike `inside`, always enter the mount namespace: the engine needs its root file system.
     const enter = ["--target", String(anchorPid), "--net", "--uts", "--mount"];
     const child = spawn("nsenter", [...enter, "sh", "-c", JOIN, "engine", group, "/", ...engine], {
       stdio: ["ignore", logFile, logFile],
@@ -201,12 +204,12 @@ export class Host {
     return answersPing(this.socketPath);
   }
 
-  /** Stops the engine in order; it stops its containers. */
+  /** Stops the engine gracefully, which also stops its containers. */
   async stopEngine(): Promise<void> {
     await this.#endEngine("SIGTERM");
   }
 
-  /** Kills the engine; its containers go on without it. */
+  /** Kills the engine. Its containers keep running. */
   async killEngine(): Promise<void> {
     await this.#endEngine("SIGKILL");
   }
@@ -216,7 +219,7 @@ export class Host {
     return livePidIn(this.#pidFile);
   }
 
-  /** The engine stands still: connections are accepted by the kernel and never answered. */
+  /** Freezes the engine. The kernel still accepts connections, but they get no response. */
   async pauseEngine(): Promise<void> {
     await this.#signalEngine("SIGSTOP");
   }
@@ -225,7 +228,10 @@ export class Host {
     await this.#signalEngine("SIGCONT");
   }
 
-  /** Power cut: every process on this host is gone, its disk stays. `startEngine` is the power coming back. */
+  /**
+   * Simulates a power cut: kills all processes on this host and keeps its files. Use `startEngine`
+   * to reboot.
+   */
   async crash(): Promise<void> {
     const { slot, name, anchorPid } = this.record;
     await killAll({ slot, host: name }, { except: [anchorPid] });
@@ -243,8 +249,8 @@ export class Host {
   }
 
   /**
-   * A killed engine leaves pid files behind, which the next one believes in while the number is in
-   * use: by anything at all, or by a dead process that nobody has waited for yet.
+   * Removes the pid files of a killed engine. The next engine would treat them as valid while any
+   * process, even a zombie, has that pid.
    */
   async #forgetDead(): Promise<void> {
     const containerd = `/proc/${this.record.anchorPid}/root/run/docker/containerd/containerd.pid`;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { joinableDirectory, groupOf } from "./processes.ts";
 import { environment, run } from "./shell.ts";
 
-/** What one host is called on the switch, and where. */
+/** A host's port on the switch. */
 export interface Plug {
   readonly name: string;
   readonly address: string;
@@ -11,7 +11,7 @@ export interface Plug {
   readonly anchorPid: number;
 }
 
-/** Frames that are lost on their way from one host to another, in this direction only. */
+/** Frame loss between hosts, in one direction. */
 export interface Loss {
   readonly from: readonly string[];
   readonly to: readonly string[];
@@ -27,7 +27,7 @@ const FILTER = `table bridge rig {
   chain cables { type filter hook forward priority 0; iifname @cut drop; oifname @cut drop; }
 }`;
 
-/** Where all rigs have their addresses. */
+/** Address range shared by all rigs. */
 export const NETWORK = "10.77.0.0/16";
 
 export function addressOf(slot: number, index: number): string {
@@ -35,8 +35,8 @@ export function addressOf(slot: number, index: number): string {
 }
 
 /**
- * The cable between the hosts: a bridge in a network namespace of its own, so that this machine's
- * firewall and bridge settings neither matter nor change. This machine itself is plugged in as .254.
+ * Connects the hosts through a bridge. The bridge has its own network namespace, which isolates it
+ * from this machine's firewall and bridge settings. This machine is connected as .254.
  */
 export class Switch {
   readonly #slot: number;
@@ -108,18 +108,21 @@ export class Switch {
     await Promise.all(ends);
   }
 
-  /** Pulls a host's cable: nothing gets through, and nobody is told. */
+  /** Silently drops all traffic to and from a host. */
   async cut(name: string): Promise<void> {
     await this.#filter(`add element bridge rig cut { ${name} }`);
   }
 
-  /** Plugs a host's cable in again. */
+  /** Undoes `cut`. */
   async heal(name: string): Promise<void> {
-    const add = `add element bridge rig cut { ${name} }`; // Deleting what is not there is an error.
+    const add = `add element bridge rig cut { ${name} }`; // Deleting a missing element fails.
     await this.#filter(`${add}; delete element bridge rig cut { ${name} }`);
   }
 
-  /** Lets hosts talk only to hosts of their own side; no sides at all heals. This machine reaches every one. */
+  /**
+   * Drops traffic between different sides; `[]` ends the partition. This machine still reaches all
+   * hosts.
+   */
   async partition(sides: readonly (readonly string[])[]): Promise<void> {
     const rules = sides.flatMap((side) => {
       const others = sides.filter((other) => other !== side).flat();
@@ -127,11 +130,11 @@ export class Switch {
       const names = `iifname { ${side.join(", ")} } oifname { ${others.join(", ")} }`;
       return [`add rule bridge rig sides ${names} drop`];
     });
-    // One transaction: no moment in between lets a frame through.
+    // One transaction, so that no frame passes between the flush and the new rules.
     await this.#filter(["flush chain bridge rig sides", ...rules].join("; "));
   }
 
-  /** Loses frames between hosts from now on; replaces earlier losses, and `[]` ends them. */
+  /** Replaces the frame loss rules; `[]` removes them. */
   async lose(losses: readonly Loss[]): Promise<void> {
     const rules = losses.map(({ from, to, percent }) => {
       const names = `iifname { ${from.join(", ")} } oifname { ${to.join(", ")} }`;
@@ -146,7 +149,7 @@ export class Switch {
   }
 }
 
-/** Takes away this machine's end of the cable, should it still be there. */
+/** Removes this machine's link to the switch, if present. */
 export async function removeUplink(slot: number): Promise<void> {
   await run(["ip", "link", "del", cableOf(slot)]).catch(() => undefined);
 }

@@ -8,8 +8,8 @@ import { HOME } from "./slots.ts";
 const RELEASE = "trixie";
 
 /**
- * The root file system of a newer Debian with its own Docker Engine; built once (half a minute, from
- * this machine's Debian mirror) and kept in the cache. Hosts run on throw-away layers above it.
+ * Returns the root file system of a newer Debian with its Docker Engine. It is built once (about 30
+ * s) and cached. Each host mounts a disposable overlay on top of it.
  */
 export async function newerEngineTree(): Promise<string> {
   const tree = join(HOME, "cache", `${RELEASE}-docker`);
@@ -41,14 +41,14 @@ async function build(tree: string): Promise<void> {
   await rename(draft, tree);
 }
 
-/** The mirror this machine already uses: it may have no way to another one. */
+/** Returns this machine's configured mirror, since others may be unreachable. */
 async function debianMirror(): Promise<string> {
   const sites = await run(["apt-get", "indextargets", "--format", "$(SITE)"]);
   const site = sites.split("\n").find((line) => /\/debian\/?$/.test(line));
   return site ?? "http://deb.debian.org/debian";
 }
 
-/** A directory is made by one process only; one left behind by a dead builder is taken over. */
+/** Uses an atomic mkdir as the lock. A stale lock is removed after ten minutes. */
 async function take(lock: string): Promise<boolean> {
   try {
     await mkdir(lock);

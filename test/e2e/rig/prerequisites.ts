@@ -1,7 +1,7 @@
 import { access, open, readFile } from "node:fs/promises";
 import { attempt, programDirectories, run } from "./shell.ts";
 
-/** Why no rig can run on this machine, or undefined when one can. Installs nothing. */
+/** Returns the reason if this machine cannot run a rig. Installs nothing. */
 export async function prerequisites(): Promise<string | undefined> {
   if (process.platform !== "linux") return "needs Linux";
   if (process.getuid?.() !== 0) return "needs root";
@@ -17,11 +17,11 @@ export async function prerequisites(): Promise<string | undefined> {
   return undefined;
 }
 
-/** Installs what is missing with apt-get. */
+/** Installs missing packages with apt-get. */
 export async function installMissing(): Promise<void> {
   const missing = await missingPackages();
   if (missing.length > 0) await installPackages(missing);
-  // From Debian 13 on the command line is a package of its own.
+  // Since Debian 13, the CLI is a separate package.
   if (!(await onPath("docker"))) await installPackages(["docker-cli"]);
 }
 
@@ -31,11 +31,10 @@ export async function installPackages(packages: readonly string[]): Promise<void
   const install = [...apt, "install", "-y", "--no-install-recommends", ...packages];
   const options = { env, timeoutMs: 600_000 };
   if ((await attempt(install, options)).code === 0) return;
-  await run([...apt, "update"], options); // A fresh machine has no lists, an old one has stale ones.
+  await run([...apt, "update"], options); // The package lists may be missing or stale.
   await run(install, options);
 }
 
-/** Whether a program is installed. */
 export async function onPath(program: string): Promise<boolean> {
   return (await findProgram(program)) !== undefined;
 }
@@ -58,7 +57,7 @@ async function missingPackages(): Promise<string[]> {
   return [...missing];
 }
 
-/** A busybox that needs no libraries: the image is made of it. */
+/** Finds a statically linked busybox for the test image. */
 export async function staticBusybox(): Promise<string | undefined> {
   const path = await findProgram("busybox");
   if (path === undefined) return undefined;

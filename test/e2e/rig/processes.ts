@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { mkdir, readdir, readFile, rmdir } from "node:fs/promises";
 import { until } from "./shell.ts";
 
-/** Everything a rig starts lives below this control group, and so does everything its engines start. */
+/** Parent cgroup of all rig processes, including containers. */
 const ROOT_GROUP = "skein-rig";
 
-/** When a process started, in clock ticks since boot; undefined when there is none of that id. */
+/** Returns a process's start time in clock ticks since boot, or undefined if it is not running. */
 export function startTimeOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
@@ -16,7 +16,7 @@ export function startTimeOf(pid: number): string | undefined {
   }
 }
 
-/** The control group of one host: `containers` for what its engine starts, `daemon` for the rest. */
+/** Returns a host's cgroup: `containers` for its containers, `daemon` for all other processes. */
 export function groupOf(slot: number, host: string, part: "daemon" | "containers"): string {
   return `/${ROOT_GROUP}/${slot}/${host}/${part}`;
 }
@@ -45,7 +45,7 @@ export async function killAll(
       try {
         process.kill(pid, "SIGKILL");
       } catch {
-        // It ended by itself between the look and the kill.
+        // The process has already exited.
       }
     }
     return pids.length === 0;
@@ -64,7 +64,7 @@ async function removeTree(directory: string): Promise<void> {
   for (const entry of entries) {
     if (entry.isDirectory()) await removeTree(`${directory}/${entry.name}`);
   }
-  // An empty group may stay busy for a moment after its last process; it costs nothing if it stays.
+  // An empty cgroup can stay busy briefly. Leaving it behind is harmless.
   await rmdir(directory).catch(() => undefined);
 }
 

@@ -5,7 +5,7 @@ import { attempt, run, until } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
 const PORT = 5000;
-/** Who may use a locked registry. The hash is the password's, by bcrypt. */
+/** Credentials for a locked registry. `hash` is the bcrypt hash of the password. */
 export const ACCOUNT = {
   user: "ship",
   password: "ahoy",
@@ -13,9 +13,9 @@ export const ACCOUNT = {
 };
 
 /**
- * A real image registry on a host, empty, for as long as its rig is up. Every engine of the rig
- * may push to and pull from the address it gives, `10.77.N.I:5000`; with `locked` on the next
- * port, and only those of ACCOUNT.
+ * Starts an empty image registry on a host and returns its address, `10.77.N.I:5000`. All engines
+ * of the rig can use it until the rig goes down. With `locked`, it listens on 5001 and requires
+ * ACCOUNT.
  */
 export async function startRegistry(
   host: Host,
@@ -50,7 +50,9 @@ export async function startRegistry(
   return address;
 }
 
-/** Debian's registry, unpacked into the cache: installed, it would run as a service of this machine. */
+/**
+ * Unpacks Debian's registry into the cache. Installing the package would start a system service.
+ */
 async function registryProgram(): Promise<string> {
   const tree = join(HOME, "cache", "docker-registry");
   const program = join(tree, "usr/bin/docker-registry");
@@ -68,7 +70,7 @@ async function registryProgram(): Promise<string> {
     await run(download, { cwd: draft });
   }
   await run(["sh", "-c", "dpkg -x docker-registry_*.deb ."], { cwd: draft });
-  // Another process may have been quicker: then its copy stays.
+  // If another process finished first, keep its copy.
   await rename(draft, tree).catch(() => rm(draft, { recursive: true, force: true }));
   return program;
 }

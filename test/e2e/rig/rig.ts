@@ -7,25 +7,24 @@ import { installMissing } from "./prerequisites.ts";
 import { killAll, removeGroups } from "./processes.ts";
 import { claimSlot, HOME, releaseSlot, sweepStale, takenSlots } from "./slots.ts";
 
-/** What a host should be. `engine: "newer"` is Docker Engine 26.1, `"none"` no engine at all. */
+/** `engine: "newer"` selects Docker Engine 26.1, and `"none"` starts no engine. */
 export interface HostWish {
   readonly engine?: "local" | "newer" | "none";
 }
 
 export interface RigWish {
-  /** One entry a host, named h1, h2, …; a number for that many ordinary ones. */
+  /** One entry per host (h1, h2, …), or a number of default hosts. */
   readonly hosts: number | readonly HostWish[];
-  /** Further names for the image, such as "web:2". */
+  /** Additional tags for the test image, such as "web:2". */
   readonly tags?: readonly string[];
-  /** Stays when this process ends. For rigs made by hand. */
+  /** Keeps the rig after this process exits, for manual use. */
   readonly kept?: boolean;
 }
 
 /**
- * Hosts with real Docker Engines on this one machine, on a network of their own.
+ * A set of hosts with real Docker Engines on a private network, all on this machine.
  *
- * Everything it starts belongs to this process: should that die, the next rig of anybody on this
- * machine clears away what is left.
+ * The creating process owns the rig. If that process dies, the next `Rig.up` cleans up after it.
  */
 export class Rig {
   readonly slot: number;
@@ -104,7 +103,7 @@ export class Rig {
     return host;
   }
 
-  /** Takes everything away: processes, namespaces, mounts, interfaces, files. */
+  /** Removes the rig's processes, namespaces, mounts, interfaces and files. */
   async down(): Promise<void> {
     await takeDown(this.slot);
   }
@@ -119,7 +118,7 @@ interface SavedRig {
   readonly hosts: readonly HostRecord[];
 }
 
-/** The network is gone with its namespaces, the mounts with theirs, once no process keeps them. */
+/** Killing the processes destroys their namespaces, and with them the network and the mounts. */
 async function clear(slot: number): Promise<void> {
   await killAll({ slot });
   await removeUplink(slot);

@@ -16,7 +16,10 @@ export interface Outcome {
 
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Where the system's own programs are. Not what npm adds: a package's `nft` would pass for the real one. */
+/**
+ * Returns the search path without npm's directories, where a package's `nft` could shadow the real
+ * one.
+ */
 export function programDirectories(): readonly string[] {
   const given = (process.env["PATH"] ?? "").split(":");
   const own = given.filter((directory) => !directory.includes("node_modules"));
@@ -27,7 +30,7 @@ export function environment(extra: Readonly<Record<string, string>> = {}): NodeJ
   return { ...process.env, PATH: programDirectories().join(":"), ...extra };
 }
 
-/** Runs a program to its end and tells how it went, whatever its exit code. */
+/** Runs a program and returns its exit code and output, even if it fails. */
 export function attempt(argv: readonly string[], options: RunOptions = {}): Promise<Outcome> {
   const [program = "", ...args] = argv;
   return new Promise((resolve, reject) => {
@@ -46,20 +49,20 @@ export function attempt(argv: readonly string[], options: RunOptions = {}): Prom
     child.once("close", (code, signal) => {
       resolve({ code: code ?? 128, stdout, stderr: signal ? `${stderr}[${signal}]` : stderr });
     });
-    // A program that does not read its input closes the pipe: its exit code tells the story.
+    // Ignore EPIPE from a program that does not read its input. The exit code reports failures.
     child.stdin.on("error", () => undefined);
     child.stdin.end(options.input ?? "");
   });
 }
 
-/** Runs a program that must succeed; gives its output without the last line's end. */
+/** Runs a program and returns its output without trailing whitespace. Throws if it fails. */
 export async function run(argv: readonly string[], options: RunOptions = {}): Promise<string> {
   const { code, stdout, stderr } = await attempt(argv, options);
   if (code === 0) return stdout.trimEnd();
   throw new Error(`${argv.join(" ")}: exit ${code}: ${stderr.trim() || stdout.trim()}`);
 }
 
-/** Waits until `done` is true, looking every `everyMs`; throws with `what` after `withinMs`. */
+/** Polls `done` every `everyMs` until it is true. Throws after `withinMs`, quoting `what`. */
 export async function until(
   what: string,
   done: () => boolean | Promise<boolean>,

@@ -2,27 +2,30 @@ import { link, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/p
 import { join } from "node:path";
 import { startTimeOf } from "./processes.ts";
 
-/** Where rigs live: `slots/N.json` says who owns rig N, `rigs/N` holds its files, `cache` what all share. */
+/**
+ * Root directory of all rigs: `slots/N.json` records the owner of rig N, `rigs/N` holds its files,
+ * and `cache` is shared.
+ */
 export const HOME = "/var/tmp/skein-rig";
 const SLOTS = join(HOME, "slots");
 const SLOT_COUNT = 200;
 let drafts = 0;
 
-/** Who keeps a rig: a process, or (kept) somebody who will take it down by hand. */
+/** The process that owns a rig. A `kept` rig outlives it and must be taken down manually. */
 interface Owner {
   readonly pid: number;
   readonly startTime: string;
   readonly kept: boolean;
 }
 
-/** Takes a free rig number for this process. */
+/** Claims a free rig number for this process. */
 export async function claimSlot({ kept }: { kept: boolean }): Promise<number> {
   await mkdir(SLOTS, { recursive: true });
   const draft = join(SLOTS, `draft-${process.pid}-${drafts++}`);
   await writeFile(draft, JSON.stringify(ourselves({ kept })));
   for (let slot = 0; slot < SLOT_COUNT; slot++) {
     try {
-      await link(draft, slotFile(slot)); // Fails when the slot is taken, and is never half written.
+      await link(draft, slotFile(slot)); // Atomic; fails if the slot is taken.
     } catch {
       continue;
     }
@@ -31,7 +34,7 @@ export async function claimSlot({ kept }: { kept: boolean }): Promise<number> {
       await rm(draft);
       return slot;
     }
-    await releaseSlot(slot); // Somebody is still clearing away what was here before.
+    await releaseSlot(slot); // Another process is still cleaning up this slot.
   }
   await rm(draft);
   throw new Error(`All ${SLOT_COUNT} rigs are taken: see ${SLOTS}`);
@@ -47,8 +50,8 @@ export async function takenSlots(): Promise<number[]> {
 }
 
 /**
- * Clears away rigs whose owner is gone. The claim is renamed first, so that of two sweepers only
- * one does it, and a new rig does not move in before it is done.
+ * Cleans up rigs whose owner has died. Renames the claim first, so that only one process cleans up
+ * and the slot is not reused too early.
  */
 export async function sweepStale(clear: (slot: number) => Promise<void>): Promise<void> {
   await mkdir(SLOTS, { recursive: true });
@@ -70,7 +73,7 @@ export async function sweepStale(clear: (slot: number) => Promise<void>): Promis
 
 async function isAlive(path: string): Promise<boolean> {
   const text = await readFile(path, "utf8").catch(() => "");
-  if (text === "") return true; // Just gone.
+  if (text === "") return true; // The slot was just released.
   const owner = JSON.parse(text) as Owner;
   return owner.kept || startTimeOf(owner.pid) === owner.startTime;
 }

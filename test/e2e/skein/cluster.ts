@@ -24,7 +24,7 @@ export interface NodeFacts {
   readonly ManagerStatus?: { readonly Leader?: boolean; readonly Reachability: string };
 }
 
-/** A Skein cluster on the hosts of a rig: the first ones managers, the others workers. */
+/** A Skein cluster on a rig. The first hosts are managers, the rest are workers. */
 export class Cluster {
   readonly rig: Rig;
   readonly #daemons: Daemon[];
@@ -38,7 +38,7 @@ export class Cluster {
     return this.#daemons;
   }
 
-  /** Sets up the hosts, and on the first `nodes` of them a cluster with so many managers. */
+  /** Starts a rig and creates a cluster on its first `nodes` hosts. */
   static async up(
     wish: RigWish,
     {
@@ -49,9 +49,9 @@ export class Cluster {
     }: {
       managers: number;
       nodes: number;
-      /** Of every daemon. */
+      /** Extra arguments for every daemon. */
       options?: readonly string[];
-      /** Of `skein init`. */
+      /** Extra arguments for `skein init`. */
       init?: readonly string[];
     },
   ): Promise<Cluster> {
@@ -87,7 +87,7 @@ export class Cluster {
     );
   }
 
-  /** One more worker, on the first host of the rig that is in no cluster yet. */
+  /** Adds a worker on the next unused host. */
   async add(): Promise<Daemon> {
     const host = this.rig.hosts[this.#daemons.length];
     if (!host) throw new Error("The rig has no host left");
@@ -136,7 +136,7 @@ export class Cluster {
     throw new Error("Nobody leads");
   }
 
-  /** Tasks of `service` that its managers want to run. */
+  /** Lists the tasks of `service` whose desired state is running. */
   async wanted(asked: Daemon, service: string): Promise<readonly TaskFacts[] | undefined> {
     const filters = { service: { [service]: true }, "desired-state": { running: true } };
     return asked.get<readonly TaskFacts[]>(
@@ -160,7 +160,10 @@ export class Cluster {
     return counts;
   }
 
-  /** Waits until exactly `count` tasks are wanted and all run on nodes that are ready; how long it took. */
+  /**
+   * Waits until exactly `count` tasks are desired and all run on ready nodes. Returns the elapsed
+   * milliseconds.
+   */
   async untilRunning(
     asked: Daemon,
     service: string,
@@ -187,7 +190,7 @@ export class Cluster {
     return performance.now() - from;
   }
 
-  /** The containers of a service that really run on a host, by the engine's own word. */
+  /** Lists a service's running containers according to the host's engine. */
   async containersOn(daemon: Daemon, service: string): Promise<readonly string[]> {
     const label = `label=com.docker.swarm.service.name=${service}`;
     const output = await daemon.host.docker("ps", "-q", "--no-trunc", "--filter", label);

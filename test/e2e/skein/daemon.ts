@@ -12,7 +12,7 @@ const SKEIN = resolve("build/bin/skein.js");
 /** As in deploy/skeind.service. */
 export const UNIT_NICENESS = -10;
 
-/** One skeind on one host of a rig, with the files that it leaves between two of its lives. */
+/** A skeind on a rig host. Its state directory and log persist across restarts. */
 export class Daemon {
   readonly host: Host;
   readonly socket: string;
@@ -61,7 +61,7 @@ export class Daemon {
     });
   }
 
-  /** What the daemon has logged, its last lines. */
+  /** Returns the last 40 lines of the log. */
   log(): string {
     return readFileSync(this.logFile, "utf8").split("\n").slice(-40).join("\n");
   }
@@ -74,7 +74,7 @@ export class Daemon {
     await gone;
   }
 
-  /** The whole daemon stands still, as on a machine that is suspended. */
+  /** Freezes the daemon, as if its machine were suspended. */
   pause(): void {
     this.#process?.kill("SIGSTOP");
   }
@@ -83,7 +83,6 @@ export class Daemon {
     this.#process?.kill("SIGCONT");
   }
 
-  /** Forgets everything of this node. */
   async wipe(): Promise<void> {
     await rm(this.stateDirectory, { recursive: true, force: true });
   }
@@ -94,7 +93,7 @@ export class Daemon {
     return attempt(command, { env: { SKEIN_HOST: `unix://${this.socket}` } });
   }
 
-  /** As `skein`, where it must succeed; gives its output. */
+  /** Like `skein`, but returns stdout and throws on failure. */
   async must(...args: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await this.skein(...args);
     if (code === 0) return stdout.trimEnd();
@@ -103,7 +102,7 @@ export class Daemon {
     );
   }
 
-  /** The API's answer to GET, or undefined where it is no 200 or takes over two seconds. */
+  /** Sends a GET request to the API. Returns undefined unless status 200 arrives within 2 s. */
   get<T>(path: string): Promise<T | undefined> {
     return new Promise((done) => {
       const call = request({ socketPath: this.socket, path, timeout: 2000 }, (response) => {
@@ -111,7 +110,7 @@ export class Daemon {
         response.setEncoding("utf8").on("data", (part: string) => (text += part));
         response.on("error", () => done(undefined));
         response.on("end", () => {
-          // The API's own shapes, which each test knows; _ping alone is no JSON.
+          // The caller supplies the type. Only /_ping responds with plain text ("OK").
           if (response.statusCode !== 200) done(undefined);
           else done((text.startsWith("O") ? text : JSON.parse(text)) as T);
         });

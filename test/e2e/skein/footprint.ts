@@ -1,6 +1,9 @@
 import type { Host } from "../rig/host.ts";
 
-/** What says who has which address, without the addresses: those change, and their number must not. */
+/**
+ * Masks addresses, generated names and counters. Their values may change, but their number must
+ * not.
+ */
 const ANONYMOUS: readonly (readonly [RegExp, string])[] = [
   [/(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/g, "MAC"],
   [/\b\d+\.\d+\.\d+\.\d+\b/g, "ADDRESS"],
@@ -10,7 +13,7 @@ const ANONYMOUS: readonly (readonly [RegExp, string])[] = [
   [/\[\d+:\d+\]|counter packets \d+ bytes \d+/g, ""],
 ];
 
-/** Everything of networks in a host's kernel, one line each. */
+/** Commands that list a host's network state, one object per line. */
 const LISTED: readonly (readonly string[])[] = [
   ["sh", "-c", "ip -br link | cut -d' ' -f1"],
   ["ip", "-br", "-4", "address"],
@@ -21,7 +24,7 @@ const LISTED: readonly (readonly string[])[] = [
   ["docker", "network", "ls", "--format", "{{.Name}} {{.Driver}}"],
 ];
 
-/** How often each line is there, on all of the hosts together: where a task runs does not matter. */
+/** Counts each line of network state across all hosts, so that task placement does not matter. */
 export async function footprintOf(hosts: readonly Host[]): Promise<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const host of hosts) {

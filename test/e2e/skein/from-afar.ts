@@ -7,10 +7,10 @@ import { attempt, until } from "../rig/shell.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Daemon } from "./daemon.ts";
 
-/** Gives a command a terminal. */
+/** Wraps a command so that it runs in a pseudo-terminal. */
 const terminal = (command: string): string => `script -qefc "${command}" /dev/null`;
 
-/** What is typed about a container: a line of the shell each, in which `IT` is its id or its name. */
+/** Shell commands in which `IT` is replaced with a container's id or name. */
 const TYPED: readonly string[] = [
   "docker exec IT hostname",
   "docker exec IT sh -c 'echo out; echo err >&2; exit 7'",
@@ -41,11 +41,14 @@ async function typed(line: string, socket: string, temporary: string): Promise<s
     env: { DOCKER_HOST: `unix://${socket}`, DOCKER_CONFIG: temporary, TMP: temporary },
     timeoutMs: 60_000,
   });
-  // script(1) types a NUL when its own input has ended; sometimes the terminal is there to show it.
+  // script(1) sends a NUL at the end of its input, which the terminal sometimes echoes.
   return JSON.stringify({ code, out: stdout.replaceAll("^@", ""), err: stderr });
 }
 
-/** Commands about a task's container through managers on other hosts, as straight at its engine. */
+/**
+ * Checks that container commands behave the same through remote managers as on the container's
+ * engine.
+ */
 export async function reachFromAfar(
   t: ExecutionContext,
   cluster: Cluster,
@@ -59,13 +62,13 @@ export async function reachFromAfar(
   const references = [name, id, id.slice(0, 12)];
   for (const [at, line] of TYPED.entries()) {
     const it = references[at % references.length] ?? name;
-    // Each line through one of the managers, so that each of them has to do with all kinds.
+    // Alternate between the managers, so that each handles every kind of reference.
     const daemon = through[at % through.length];
     const [straight, afar] = await Promise.all([
       typed(line.replaceAll("IT", name), worker.host.socketPath, join(temporary, "straight")),
       typed(line.replaceAll("IT", it), daemon?.socket ?? "", join(temporary, "afar")),
     ]);
-    // A manager asks by the id, whatever it was asked by.
+    // A manager always forwards the full id, even if the client used the name.
     if (afar.replaceAll(id, name) !== straight) {
       differences.push(`${line}\n  from ${daemon?.name ?? ""} ${afar}\n  straight ${straight}`);
     }
@@ -90,7 +93,7 @@ function checkAudit(t: ExecutionContext, through: readonly Daemon[], worker: Dae
   t.deepEqual(leaks, []);
 }
 
-/** A container that is no task's is reached by nobody but its own host. */
+/** Checks that a container without a task is not reachable from other nodes. */
 async function checkForeign(
   t: ExecutionContext,
   through: readonly Daemon[],

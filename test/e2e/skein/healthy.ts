@@ -4,7 +4,7 @@ import type { Daemon } from "./daemon.ts";
 
 const EVERY_MS = 100;
 
-/** How many healthy containers of a service an engine says it runs. */
+/** Counts a service's healthy containers on one engine. */
 function countOn(daemon: Daemon, service: string): Promise<number> {
   const filters = { health: ["healthy"], label: [`com.docker.swarm.service.name=${service}`] };
   const path = `/containers/json?filters=${encodeURIComponent(JSON.stringify(filters))}`;
@@ -13,7 +13,7 @@ function countOn(daemon: Daemon, service: string): Promise<number> {
       let text = "";
       response.setEncoding("utf8").on("data", (part: string) => (text += part));
       response.on("error", reject);
-      // A list, by the engine's API.
+      // The Engine API returns an array.
       response.on("end", () => resolve((JSON.parse(text) as readonly unknown[]).length));
     });
     call.on("error", reject);
@@ -27,8 +27,8 @@ export async function countHealthy(cluster: Cluster, service: string): Promise<n
 }
 
 /**
- * Counts a service's healthy containers on all hosts, over and over while `work` goes on. The hosts
- * are not asked in the same instant: what moved in between is counted once more before it is believed.
+ * Samples the number of healthy containers while `work` runs. The hosts are not queried atomically,
+ * so a moving task can be missed. Each sample is therefore the larger of two counts.
  */
 export async function healthyDuring(
   cluster: Cluster,

@@ -1,13 +1,14 @@
 import { Resolver } from "node:dns/promises";
 import { connect, isIP } from "node:net";
 
-// A program: `load-client RATE NAMESERVER HOST:PORT…` begins so many requests a second, each on a
-// connection of its own, with each target in turn, whatever becomes of those before. Names are asked of
-// the nameserver for every request. It comes to each target from the same ports again after ten seconds, as a
-// busy client does whose servers end their connections. At the end of its standard input it waits for what is
-// open and prints a `LoadReport`.
+// Usage: `load-client RATE NAMESERVER HOST:PORT…`
+//
+// Open-loop load generator: starts RATE requests per second, round-robin over the targets. Each
+// request has its own connection and DNS lookup. Source ports are reused after ten seconds, like
+// those of a busy client whose servers close first. When stdin ends, it waits for pending requests
+// and prints a `LoadReport`.
 
-/** One request that was not answered as it should be. Times are those of `Date.now()`. */
+/** A failed request. `atMs` comes from `Date.now()`. */
 export interface Failure {
   readonly atMs: number;
   readonly tookMs: number;
@@ -17,24 +18,24 @@ export interface Failure {
 
 export interface LoadReport {
   readonly count: number;
-  /** Between the first request's beginning and the last one's. */
+  /** Time between the starts of the first and the last request. */
   readonly seconds: number;
   readonly failures: readonly Failure[];
   readonly medianMs: number;
   readonly slowestMs: number;
-  /** When each of those who answered was last reached, by the time the request began. */
+  /** Start time of the last request that each server answered. */
   readonly heard: Readonly<Record<string, number>>;
 }
 
-/** What is slow on a machine that is overrun is answered by then; what was lost never is. */
+/** Long enough for an overloaded machine, so that only lost requests time out. */
 const PATIENCE_MS = 15_000;
 const [rate = "1", nameserver = "-", ...targets] = process.argv.slice(2);
 const FIRST_PORT = 20_000;
 const PORTS = Math.ceil(Number(rate) / targets.length) * 10;
 const turns = new Map<string, number>();
 /**
- * Once answers were fast, the resolver shortens its first timeout to 250 ms and doubles it with each try. Five tries
- * wait for nearly 8 s, so that a lookup survives a busy machine.
+ * After fast responses, the resolver shortens its first timeout to 250 ms and doubles it with each
+ * try. Five tries wait for nearly 8 s, so that a lookup survives a busy machine.
  */
 const resolver = new Resolver({ timeout: 2_000, tries: 5 });
 if (nameserver !== "-") resolver.setServers([nameserver]);
@@ -64,7 +65,7 @@ async function request(target: string): Promise<void> {
   times.push(performance.now() - from);
 }
 
-/** The answer's body; a name, by what the servers of these tests say. */
+/** Returns the response body, which starts with the server's name. */
 function fetchOnce(host: string, port: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const turn = turns.get(host) ?? 0;
@@ -92,7 +93,7 @@ function fetchOnce(host: string, port: number): Promise<string> {
 
 const began = performance.now();
 const everyMs = 1_000 / Number(rate);
-// One timer a request would come late; whatever is due is begun.
+// Timers fire late, so each tick starts all requests that are due.
 const timer = setInterval(() => {
   while (count * everyMs <= performance.now() - began) {
     const work = request(targets[count % targets.length] ?? "");

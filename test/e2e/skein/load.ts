@@ -6,15 +6,14 @@ const CLIENT = resolve("build/test/e2e/skein/load-client.js");
 
 export interface LoadWish {
   readonly rate: number;
-  /** `HOST:PORT` each, taken in turn. */
+  /** `HOST:PORT` addresses, used round-robin. */
   readonly targets: readonly string[];
-  /** Whom to ask for names. */
   readonly nameserver?: string;
-  /** Requests come out of this process's network namespace; out of this machine's own unless given. */
+  /** Sends requests from this process's network namespace. Defaults to this machine's namespace. */
   readonly pid?: number;
 }
 
-/** Requests that go on, from a process of their own, until `end`. */
+/** A child process that sends requests until `end` is called. */
 export class Load {
   readonly #child: ChildProcess;
   readonly #report: Promise<LoadReport>;
@@ -26,12 +25,12 @@ export class Load {
     this.#report = new Promise((done, fail) => {
       child.once("error", fail);
       child.once("close", (code) => {
-        // What our own program prints.
+        // load-client prints a LoadReport.
         if (code === 0) done(JSON.parse(text) as LoadReport);
         else fail(new Error(`The load ended with ${code ?? "a signal"}`));
       });
     });
-    // Whoever ends it hears of it.
+    // `end` reports the error.
     this.#report.catch(() => undefined);
   }
 
@@ -43,7 +42,7 @@ export class Load {
     return new Load(spawn(program, args, { stdio }));
   }
 
-  /** Begins nothing more, and tells how it went once everything is answered. */
+  /** Stops sending and returns the report once all pending requests have finished. */
   end(): Promise<LoadReport> {
     this.#child.stdin?.end();
     return this.#report;

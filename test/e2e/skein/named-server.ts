@@ -1,10 +1,10 @@
 import { createServer } from "node:http";
 import { hostname } from "node:os";
 
-// A program: answers every request with its host's name, and, once it was told to stop, with when that was.
-// Whoever began a connection later than that was led to a task that stops. It listens on for a while, and
-// for as long as somebody is connected, so that those tell of it, and those that were on their way are answered
-// however busy the machine is.
+// An HTTP server that responds with its host name and, after SIGTERM, the time of that signal. A
+// client that connected later than that time was routed to a stopping task. The server keeps
+// listening for a second and until its last connection closes, so that clients can detect this and
+// in-flight requests complete even on a busy machine.
 
 const PORT = 8080;
 const LINGERS = 10;
@@ -19,7 +19,9 @@ process.once("SIGTERM", () => {
   linger(LINGERS);
 });
 
-/** Between two timers it takes whoever has connected: also where it had no processor for longer than all of them. */
+/**
+ * Uses several short timers, so that pending connections are accepted even after a long CPU stall.
+ */
 function linger(times: number): void {
   setTimeout(() => {
     server.getConnections((_error, count) => {

@@ -4,8 +4,8 @@ import { IMAGE } from "../rig/engine-image.ts";
 const PROGRAMS = resolve("build/test/e2e/skein");
 
 /**
- * Options by which containers of the rig's image can run this machine's Node.js as /node/node, which
- * needs the machine's libraries, and the programs of a directory below /programs.
+ * Returns `--mount` options for this machine's Node.js (at /node/node), its libraries, and the
+ * directory `programs` (at /programs).
  */
 export function programMounts(programs: string): string[] {
   const mounted = [

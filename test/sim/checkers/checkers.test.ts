@@ -56,7 +56,7 @@ function withTask(fields: Parameters<typeof task>[1] = {}): MemoryStore {
   return store;
 }
 
-/** A store with a job of two slots, one at a time, in its first run. */
+/** Creates a store with a job in its first iteration: two completions, one task at a time. */
 function withJob(...tasks: readonly Task[]): MemoryStore {
   const store = checkedStore();
   const replicatedJob = makeReplicatedJob({ totalCompletions: 2, maxConcurrent: 1 });
@@ -217,7 +217,7 @@ for (const [what, [before, act, message]] of Object.entries(FORBIDDEN)) {
   });
 }
 
-test("checkers: a task's ordinary life is not found", (t) => {
+test("checkers: accept a normal task lifecycle", (t) => {
   const store = withTask();
   const { PENDING, ASSIGNED, RUNNING, SHUTDOWN } = TaskState;
 
@@ -233,7 +233,7 @@ test("checkers: a task's ordinary life is not found", (t) => {
   });
 });
 
-test("checkers: managers that apply the same commits agree, and one that applies others is found", (t) => {
+test("checkers: detect a manager whose commits diverge from the others", (t) => {
   const history = new HistoryChecker();
   const [one, same, other] = [new MemoryStore(), new MemoryStore(), new MemoryStore()];
   history.follow("m1", one);
@@ -248,7 +248,7 @@ test("checkers: managers that apply the same commits agree, and one that applies
   t.is(history.lastVersion, 1);
 });
 
-test("checkers: a term has one leader", (t) => {
+test("checkers: detect two leaders in one term", (t) => {
   const leaders = new LeaderChecker();
   leaders.observe("m1", 1);
   leaders.observe("m1", 1);
@@ -257,7 +257,7 @@ test("checkers: a term has one leader", (t) => {
   t.throws(() => leaders.observe("m3", 2), { message: /Both m2 and m3 lead in term 2/ });
 });
 
-test("checkers: a secret on a node that never needed it, or with another content, is found", (t) => {
+test("checkers: detect a secret on the wrong node or with the wrong content", (t) => {
   const data = new DataChecker();
   const store = withSecret(data);
   store.write((tx) => tx.create("task", task("t", { nodeId: "n", spec: withPass })));

@@ -5,7 +5,7 @@ import type { Task, TaskSpec } from "../../../src/model/generated/types.ts";
 import type { TaskFile } from "../../../src/model/task/task-file.ts";
 import type { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
 
-/** `secret/ID` or `config/ID` of all that a task's container refers to. */
+/** Lists a task's dependencies as `secret/ID` and `config/ID`. */
 export function needsOf(spec: TaskSpec | undefined): readonly string[] {
   const { secrets = [], configs = [] } = spec?.container ?? {};
   return [
@@ -14,7 +14,7 @@ export function needsOf(spec: TaskSpec | undefined): readonly string[] {
   ];
 }
 
-/** What a node holds, by the same names. */
+/** Lists a node's stored dependencies in the format of `needsOf`. */
 export function heldBy(held: HeldObjects): readonly string[] {
   return [
     ...[...held.secretIds].map((id) => `secret/${id}`),
@@ -23,20 +23,21 @@ export function heldBy(held: HeldObjects): readonly string[] {
 }
 
 /**
- * Of secrets and configs, whatever happens:
- * - what a service refers to is there: nothing in use is ever removed;
- * - what one holds never changes;
- * - a node is given only what some task placed on it refers to (it may keep it for a while after the
- *   last one, as its managers may not reach it), and each task's files hold what was stored.
+ * Checks the invariants of secrets and configs:
+ * - an object that a service references is never removed;
+ * - its data never changes;
+ * - a node receives only objects that one of its tasks references (it may keep them longer than
+ *   the task, since it may be unreachable);
+ * - each task's files contain the stored data.
  */
 export class DataChecker {
-  /** Of all that there ever was, by name as above. */
+  /** Data of every object ever created, keyed by `secret/ID` or `config/ID`. */
   readonly #data = new Map<string, Uint8Array>();
-  /** What tasks on each node ever referred to. */
+  /** Dependencies of all past and present tasks, by node id. */
   readonly #neededOn = new Map<string, Set<string>>();
   readonly #tasks = new Map<string, Task>();
 
-  /** A witness of the history. */
+  /** Pass this to `HistoryChecker.witness`. */
   readonly onCommit = ({ version, changes }: Commit, tx: ReadTx): void => {
     let mayDangle = false;
     for (const change of changes) {
@@ -56,7 +57,7 @@ export class DataChecker {
     }
   };
 
-  /** Looks at what is on one node, whose names were `nodeIds`. */
+  /** Checks one machine. `nodeIds` are all the ids that it has had. */
   check(
     nodeIds: readonly string[],
     files: ReadonlyMap<string, readonly TaskFile[]>,
@@ -96,7 +97,7 @@ export class DataChecker {
   }
 }
 
-/** What the store holds under such a name. */
+/** Returns the stored data of `secret/ID` or `config/ID`. */
 export function find(tx: ReadTx, need: string): Uint8Array | undefined {
   const [kind, id = ""] = need.split("/");
   const object = kind === "secret" ? tx.secrets.get(id) : tx.configs.get(id);

@@ -9,12 +9,12 @@ interface Moment {
 
 const BEGINNING: Moment = { version: 0, hash: "" };
 
-/** Hears every commit of the cluster once, from the manager that applies it first. */
+/** Called once per commit, when the first manager applies it. */
 export type CommitWitness = (commit: Commit, tx: ReadTx) => void;
 
 /**
- * State machine safety: all managers, over all their lives, go through one history. What a version
- * leads to is the same everywhere, and nobody extends the history but by its next version.
+ * Checks state machine safety across all managers and restarts: each version has the same state
+ * everywhere, and no manager skips a version when it extends the history.
  */
 export class HistoryChecker {
   /** Ascending by version. */
@@ -22,12 +22,12 @@ export class HistoryChecker {
   readonly #witnesses: CommitWitness[] = [];
   readonly #isForced: boolean;
 
-  /** The history of a forced cluster begins in the middle: with what its first manager had. */
+  /** The history of a forced cluster starts at its first manager's state, not at version 0. */
   constructor({ isForced = false }: { readonly isForced?: boolean } = {}) {
     this.#isForced = isForced;
   }
 
-  /** The newest version that anyone has applied. */
+  /** The newest version that any manager has applied. */
   get lastVersion(): number {
     return this.#last.version;
   }
@@ -36,7 +36,7 @@ export class HistoryChecker {
     this.#witnesses.push(witness);
   }
 
-  /** Follows the store of one life of `manager`, empty or as it is at `version`. */
+  /** Checks the store of one manager process, starting at `version`. */
   follow(manager: string, store: Store, version = 0): () => void {
     const hash = store.view((tx) => StateHash.of(tx));
     let at = version;
@@ -48,7 +48,7 @@ export class HistoryChecker {
     });
   }
 
-  /** Where a manager takes up: a moment of the history, or one that it alone has reached so far. */
+  /** Checks a manager's starting state against the history, or appends it if it is ahead. */
   #begin(manager: string, moment: Moment): void {
     if (moment.version === 0) return;
     const known = this.#before(moment.version);
@@ -81,7 +81,7 @@ export class HistoryChecker {
       agree(manager, moment, known);
       return;
     }
-    // A snapshot may be of an index at which nothing changed.
+    // A snapshot may be taken at an index that changed nothing.
     if (known.hash === hash) return;
     assert(
       this.#before(previous) === this.#last,
@@ -93,12 +93,14 @@ export class HistoryChecker {
     });
   }
 
-  /** Nothing is known from before the cluster was forced, which a new manager goes through as well. */
+  /**
+   * New managers also replay versions from before the cluster was forced. These cannot be checked.
+   */
   #isOlder(known: Moment): boolean {
     return this.#isForced && known === BEGINNING && this.#moments.length > 0;
   }
 
-  /** What the history says of `version`: of itself, or of the last version before it. */
+  /** Returns the last checkpoint at or before `version`. */
   #before(version: number): Moment {
     let [low, high] = [0, this.#moments.length];
     while (low < high) {

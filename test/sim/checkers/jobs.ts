@@ -6,12 +6,12 @@ import { growth, stateOf } from "./tasks.ts";
 
 type TaskChange = Extract<Change, { kind: "task" }>;
 
-/** A job's task that is still to do its work: it, or another in its place, will. */
+/** True for a job task that is still expected to complete. */
 export function isPending(task: Task): boolean {
   return task.desiredState <= TaskState.COMPLETE && !isTerminal(stateOf(task));
 }
 
-/** A job's task that did its work, and that the job counts on. */
+/** True for a completed task that counts toward its job. */
 export function isProof(task: Task): boolean {
   return task.desiredState <= TaskState.COMPLETE && stateOf(task) === TaskState.COMPLETE;
 }
@@ -24,33 +24,31 @@ export function iterationOf({
   return jobIteration?.index ?? 0;
 }
 
-/** Where a run of a job wants one completion: a slot, or a node. */
+/** Returns the task's job slot: its slot number, or its node id for a global job. */
 export function placeOf(service: Service, task: Task): string {
   return service.spec?.globalJob === undefined ? String(task.slot) : task.nodeId;
 }
 
 /**
- * What no commit may do to a job. Of one run of it
- * - never more tasks than it allows are wanted side by side, and never two in one place. Two
- *   containers may overlap all the same: of a node that is cut off nobody knows whether its task still
- *   runs when another takes its place;
- * - a place whose completion the managers know of gets no other task: work is done again only where
- *   nobody could know that it was done;
- * - a place gets no more tasks after failures than its restart policy allows;
- * - a completion is kept until the job runs anew or is removed;
- * - what is called complete did end by itself, with 0, on its machine.
+ * Checks the invariants of each job iteration:
+ * - active tasks never exceed the concurrency limit, and never share a slot (containers may still
+ *   overlap, since a partitioned node may keep running a replaced task);
+ * - a slot gets no new task once the managers know that it completed;
+ * - a slot is not retried more often than the restart policy allows;
+ * - a completed task is kept until the job is rerun or removed;
+ * - a task is reported complete only if its container exited with 0 without being stopped.
  */
 export class JobChecker {
   readonly #hasCompleted: (taskId: string) => boolean;
-  /** By service, run and place. */
+  /** Keyed by service, iteration and slot. */
   readonly #accomplished = new Set<string>();
 
-  /** `hasCompleted` is the truth: whether the task's container ended by itself, and well. */
+  /** `hasCompleted` supplies the ground truth from the simulated engines. */
   constructor(hasCompleted: (taskId: string) => boolean) {
     this.#hasCompleted = hasCompleted;
   }
 
-  /** A witness of the history. */
+  /** Pass this to `HistoryChecker.witness`. */
   readonly onCommit = ({ version, changes }: Commit, tx: ReadTx): void => {
     const serviceIds = new Set<string>();
     for (const change of changes) {
@@ -93,7 +91,7 @@ export class JobChecker {
   }
 }
 
-/** The service as it is and as it was in this commit, which may hold several transactions. */
+/** Returns all versions of the service in this commit, which may contain several transactions. */
 function versionsOf(id: string, changes: readonly Change[], tx: ReadTx): readonly Service[] {
   const versions = [tx.services.get(id)];
   for (const change of changes) {
@@ -104,7 +102,7 @@ function versionsOf(id: string, changes: readonly Change[], tx: ReadTx): readonl
   return versions.flatMap((version) => version ?? []);
 }
 
-/** A new task follows those of its place that failed: one more than its attempts may have. */
+/** Checks that a new task follows at most `maxAttempts` failed tasks in its slot. */
 function checkAttempts(
   task: Task,
   changes: readonly Change[],
@@ -117,7 +115,7 @@ function checkAttempts(
   const others = tasksInPlace(service, task, tx).filter(({ id }) => id !== task.id);
   const failed = others.filter((other) => hasFailed(other) && !isChanged(other, changes));
   const last = others.reduce<Task | undefined>(newer, undefined);
-  // A task that was moved costs no attempt, even where they are used up.
+  // Rescheduling does not count as an attempt, and is allowed even if none are left.
   if (last === undefined || !hasFailed(last)) return;
   assert(failed.length <= attempts, say(`it follows ${failed.length} that failed`));
 }
@@ -146,7 +144,7 @@ function newer(left: Task | undefined, right: Task): Task {
   return (left.meta?.version?.index ?? 0) > (right.meta?.version?.index ?? 0) ? left : right;
 }
 
-/** A commit that wants more of a job's tasks must not want more than the job allows side by side. */
+/** Checks that a commit that adds active tasks respects the job's concurrency limit. */
 function checkConcurrency(
   version: number,
   changes: readonly Change[],

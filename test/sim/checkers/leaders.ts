@@ -4,7 +4,7 @@ import { assert } from "../../../src/base/assert.ts";
 export class LeaderChecker {
   readonly #leaders = new Map<number, string>();
 
-  /** `member` says that it leads in `term`. */
+  /** Records that `member` claims leadership of `term`. */
   observe(member: string, term: number): void {
     const leader = this.#leaders.get(term) ?? member;
     assert(leader === member, `Both ${leader} and ${member} lead in term ${term}`);

@@ -38,13 +38,13 @@ for (const [title, verdict, operations] of CASES) {
   });
 }
 
-test("linearizability: has a verdict however many outcomes are unknown", (t) => {
+test("linearizability: terminates with many unknown outcomes", (t) => {
   const unknown = Array.from({ length: 40 }, (_, at) => write(1, at));
   t.true(isLinearizable(0, [...unknown, read(1, 50, 51)]));
   t.false(isLinearizable(0, [...unknown, read(2, 50, 51)]));
 });
 
-test("linearizability: has a verdict however many reads may have seen any moment", (t) => {
+test("linearizability: terminates with many overlapping reads", (t) => {
   const turns = Array.from({ length: 8 }, (_, turn) => [
     write(turn % 2, 10 * turn, 10 * turn + 1),
     ...Array.from({ length: 8 }, (_, at) => read(turn % 2, 0, 10 * turn + at + 2)),
@@ -53,7 +53,7 @@ test("linearizability: has a verdict however many reads may have seen any moment
   t.false(isLinearizable(0, [...turns, read(2, 0, 100)]));
 });
 
-test("linearizability: says what trying every order says", (t) => {
+test("linearizability: agrees with a brute-force search", (t) => {
   const operation = fc
     .record({
       isRead: fc.boolean(),
@@ -76,7 +76,7 @@ test("linearizability: says what trying every order says", (t) => {
   );
 });
 
-/** The definition, word by word. */
+/** Reference implementation that tries every order. */
 function tryAll(state: number, left: readonly Operation<number>[]): boolean {
   if (left.every(({ answeredAt }) => answeredAt === undefined)) return true;
   return left.some((operation) => {

@@ -1,27 +1,31 @@
-/** One request of a client to one object, and how it came out. */
+/** One client request to one object, with its outcome. */
 export interface Operation<S> {
-  /** `scale web to 3`: those of unknown outcome that are called the same do the same. */
+  /**
+   * For example `scale web to 3`. Unanswered operations with the same name must have the same
+   * effect.
+   */
   readonly name: string;
-  /** Changes nothing, whatever the state. */
+  /** True if the operation never changes the state. */
   readonly isRead?: boolean;
-  /** When it was asked for, on a counter that all clients share. */
+  /** Invocation time, on a logical clock shared by all clients. */
   readonly calledAt: number;
-  /** When it was answered; undefined when nobody knows whether it happened, or ever will. */
+  /** Response time, or undefined if the outcome is unknown. */
   readonly answeredAt: number | undefined;
-  /** The state after it, or why it cannot have had its answer in `state`. */
+  /** Returns the next state, or undefined if the observed response is impossible in `state`. */
   readonly apply: (state: S) => { readonly state: S } | undefined;
 }
 
-/** How many partial orders are looked at before giving up: far more than any run needs. */
+/** The search throws after this many states, far more than any run needs. */
 const MAX_LOOKS = 200_000;
 
 /**
- * Whether there is an order of the operations, each at one moment between its call and its answer,
- * in which every answer is right: operations of unknown outcome may be anywhere after their call,
- * or nowhere. Source: Wing & Gong 1993, with the memory of Lowe 2017.
+ * Searches for an order that explains all responses, with each operation taking effect between its
+ * call and its response. An unanswered operation may take effect at any time after its call, or
+ * never.
+ * Source: Wing & Gong 1993, with the memoization of Lowe 2017.
  */
 export function isLinearizable<S>(initial: S, operations: readonly Operation<S>[]): boolean {
-  // Those with an answer first: what nobody needs to have happened is tried last.
+  // Try answered operations first, since unanswered ones are optional.
   const ordered = [...operations].sort(
     (a, b) => (a.answeredAt ?? Infinity) - (b.answeredAt ?? Infinity) || a.calledAt - b.calledAt,
   );
@@ -53,7 +57,7 @@ export function isLinearizable<S>(initial: S, operations: readonly Operation<S>[
         stack.push({ done: done | bit, state: next.state });
         continue;
       }
-      // What changed nothing, or was replaced before anybody saw it, need not have happened.
+      // Prune unanswered operations that have no effect or are overwritten before any read.
       const isIdle = next.state === state;
       const replaces = without && operation.apply(without.state)?.state === next.state;
       if (isIdle || replaces === true) continue;
@@ -64,8 +68,8 @@ export function isLinearizable<S>(initial: S, operations: readonly Operation<S>[
 }
 
 /**
- * With all reads that can have had their answer now: whatever order there is with one of them later,
- * there is one with it here.
+ * Applies all reads that are possible now. This is safe: a valid order stays valid if such a read
+ * moves earlier.
  */
 function withReads<S>(ordered: readonly Operation<S>[], { done, state }: Step<S>): bigint {
   const deadline = firstAnswer(ordered, done);
@@ -80,13 +84,13 @@ interface Step<S> {
   /** A bit for each operation that has happened. */
   readonly done: bigint;
   readonly state: S;
-  /** The state before the last operation, where that is one of unknown outcome. */
+  /** The state before the last operation, if that operation is unanswered. */
   readonly without?: { readonly state: S };
 }
 
 /**
- * For each operation of unknown outcome the bit of the last one before it that does the same: which of
- * them happened makes no difference, and the one that was called first could have at least as early.
+ * Maps each unanswered operation to the bit of the previous identical one. Identical operations are
+ * interchangeable, so the search applies them only in call order.
  */
 function twinsBefore<S>(ordered: readonly Operation<S>[]): readonly (bigint | undefined)[] {
   const last = new Map<string, bigint>();
@@ -99,14 +103,17 @@ function twinsBefore<S>(ordered: readonly Operation<S>[]): readonly (bigint | un
 }
 
 /**
- * What has been looked at. Where the same answers were given and the state is the same, whoever has used up
- * more of what may have happened can go nowhere that the others cannot.
+ * Visited search states. Among states with the same value and answered operations, one that used a
+ * subset of the unanswered operations dominates the others.
  */
 class Seen {
   size = 0;
   readonly #used = new Map<string, readonly bigint[]>();
 
-  /** False where something as good was there before. `used`: of unknown outcome, that happened. */
+  /**
+   * Returns false if a visited state dominates this one. `used` is the bit set of applied
+   * unanswered operations.
+   */
   add(key: string, used: bigint): boolean {
     const before = this.#used.get(key) ?? [];
     if (before.some((other) => (other & used) === other)) return false;
@@ -116,7 +123,10 @@ class Seen {
   }
 }
 
-/** Whatever is called after this must come after what is answered at it. */
+/**
+ * Returns the earliest response time of the remaining operations. No operation called later can be
+ * next.
+ */
 function firstAnswer<S>(ordered: readonly Operation<S>[], done: bigint): number {
   const next = ordered.findIndex((_, at) => (done & (1n << BigInt(at))) === 0n);
   return ordered[next]?.answeredAt ?? Infinity;

@@ -3,44 +3,42 @@ import type { ServiceSpec } from "../../../src/model/generated/types.ts";
 import type { ReadTx } from "../../../src/manager/store/store.ts";
 import { isLinearizable, type Operation } from "./linearizability.ts";
 
-/** How large a service is declared to be: `undefined` is no service. */
+/** Declared size of a service, or `undefined` if it does not exist. */
 export type Size = number | undefined;
 
-/** Replicas, or the completions of a job; a service of every node has no size of its own. */
+/** Returns the replica count, a job's total completions, or 0 for a global service. */
 export function sizeOf(spec: ServiceSpec | undefined): Size {
   if (spec === undefined) return undefined;
   return Number(spec.replicated?.replicas ?? spec.replicatedJob?.totalCompletions ?? 0);
 }
 
-/** What a client may ask of a service. */
 export type Request =
   { readonly kind: "create" | "change"; readonly size: number } | { readonly kind: "remove" };
 
 type ServiceOperation = Operation<Size>;
 
-/** What a client was told of one request. */
+/** Callbacks that record a request's outcome. If neither is called, the outcome is unknown. */
 export interface Call {
   readonly done: () => void;
-  /** For certain: nothing happened. Without either, nobody knows. */
+  /** The request definitely had no effect. */
   readonly refused: () => void;
 }
 
 /**
- * Everything that clients asked of each service and what they were told. There must be one order of
- * it that explains every answer, and at its end what the store holds: nothing acknowledged is lost,
- * nothing refused has happened.
+ * Records all requests and responses per service. They must be linearizable and end in the stored
+ * state: no acknowledged write is lost, and no rejected write takes effect.
  */
 export class ServiceHistory {
   readonly #operations = new Map<string, Set<ServiceOperation>>();
   #now = 0;
   #count = 0;
 
-  /** Every service that was ever asked for, by name. */
+  /** Names of all services that appear in the history. */
   get names(): readonly string[] {
     return [...this.#operations.keys()];
   }
 
-  /** How many requests and looks there were. */
+  /** Number of recorded writes and reads. */
   get size(): number {
     return this.#count;
   }
@@ -62,14 +60,14 @@ export class ServiceHistory {
   }
 
   /**
-   * A client saw this. Whoever believes to lead answers from its own memory, as Swarm's managers do:
-   * a look may show the past, but never what did not happen.
+   * Records a read. As in Swarm, a deposed leader may answer from memory, so a read may be stale.
+   * It must still show a state that once existed.
    */
   saw(name: string, size: Size): void {
     this.#look(name, size, 0);
   }
 
-  /** What the store of an undisputed leader holds now explains everything that was answered. */
+  /** Checks the history against the store of a stable leader. */
   check(tx: ReadTx): void {
     for (const [name, operations] of this.#operations) {
       const size = sizeOf(tx.services.byName(name)?.spec);

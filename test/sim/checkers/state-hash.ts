@@ -16,8 +16,8 @@ const CODECS: { readonly [K in ObjectKind]: Codec<ObjectTypes[K]> } = {
 };
 
 /**
- * A fingerprint of a whole store that follows its commits at the price of the changed objects: the
- * sum of the fingerprints of its objects, in whatever order they came.
+ * Incremental hash of a store. It is the sum of the objects' hashes, so it does not depend on their
+ * order, and a commit rehashes only the changed objects.
  */
 export class StateHash {
   #sum = 0;

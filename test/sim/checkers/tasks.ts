@@ -10,7 +10,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { taskStateName } from "../../../src/model/task/task-state.ts";
 
-/** Whether its manager wants the task to run, as far as it knows of it. */
+/** True if the task's desired state is running and it has not terminated. */
 export function isWanted(task: Task): boolean {
   return task.desiredState === TaskState.RUNNING && stateOf(task) <= TaskState.RUNNING;
 }
@@ -20,20 +20,20 @@ export function stateOf(task: Task): TaskState {
 }
 
 /**
- * What no commit may do to a task: its states only grow, what it is and where it runs never
- * change, and it comes and goes once. Source: swarmkit design/tla/Tasks.tla.
+ * Checks the task invariants: states never move backwards; spec, slot and node never change; a
+ * removed task never returns. Source: swarmkit design/tla/Tasks.tla.
  */
 export class TaskChecker {
   readonly #removed = new Set<string>();
-  /** Of every task there ever was, once it had a node. */
+  /** Node id of every task ever assigned. */
   readonly #nodes = new Map<string, string>();
 
-  /** Where the task was put, if it ever was. */
+  /** Returns the node that the task was assigned to, even after the task's removal. */
   nodeOf(taskId: string): string | undefined {
     return this.#nodes.get(taskId);
   }
 
-  /** A witness of the history. */
+  /** Pass this to `HistoryChecker.witness`. */
   readonly onCommit = ({ version, changes }: Commit, tx: ReadTx): void => {
     const services = new Set<string>();
     for (const change of changes) {
@@ -81,7 +81,7 @@ function checkUpdate(before: Task, after: Task, say: (problem: string) => string
   assert(before.spec === after.spec || deepEqual(before.spec, after.spec), say("its spec changed"));
 }
 
-/** A commit that wants more of a service's tasks must not want more than the service asks for. */
+/** Checks that a commit that adds active tasks does not exceed the replica count. */
 function checkService(
   version: number,
   changes: readonly Change[],
@@ -93,8 +93,8 @@ function checkService(
   const replicas = mostReplicas(service, changes);
   const wanted = tx.tasks.ofService(serviceId).filter(isWanted);
   const wantedBefore = wanted.length - growth(changes, serviceId, isWanted);
-  // One that takes the place of another is no wish for more: where fewer are wanted since, it goes next.
-  // Nor is one that has waited for its turn, and was made before fewer were wanted.
+  // Replacements and delayed starts are exempt. After a scale-down they may exceed the new count
+  // until the next reconciliation.
   const noMore = replacementsIn(changes, serviceId) + startsIn(changes, serviceId);
   if (wanted.length <= wantedBefore + noMore) return;
   const slots = new Set(wanted.map(({ slot }) => slot));
@@ -104,7 +104,7 @@ function checkService(
   );
 }
 
-/** How many tasks of the service the changes put in the places of others. */
+/** Counts the new tasks that replace another task in the same slot. */
 function replacementsIn(changes: readonly Change[], serviceId: string): number {
   const ofService = changes.flatMap((change) =>
     change.kind === "task" && change.object.serviceId === serviceId ? [change] : [],
@@ -114,7 +114,7 @@ function replacementsIn(changes: readonly Change[], serviceId: string): number {
   return made.filter(({ object }) => over.has(object.slot)).length;
 }
 
-/** How many tasks of the service that waited for their turn are wanted to run by the changes. */
+/** Counts the delayed tasks whose desired state becomes running. */
 function startsIn(changes: readonly Change[], serviceId: string): number {
   return changes.filter(
     (change) =>
@@ -126,7 +126,7 @@ function startsIn(changes: readonly Change[], serviceId: string): number {
   ).length;
 }
 
-/** It had ended or waited for its turn, and another is wanted in its place. */
+/** True if the change shuts down a task that had terminated or was waiting to start. */
 function isOver(change: Extract<Change, { kind: "task" }>): boolean {
   if (change.action !== "update" || isWanted(change.previous)) return false;
   return isMeant(change.previous) && !isMeant(change.object);
@@ -136,7 +136,7 @@ function isMeant({ desiredState }: Task): boolean {
   return desiredState <= TaskState.RUNNING;
 }
 
-/** One commit may hold the making of tasks and, after that, a smaller wish for them. */
+/** Returns the highest replica count in the commit, which may create tasks and then scale down. */
 function mostReplicas(service: Service, changes: readonly Change[]): number {
   const specs = [service.spec];
   for (const change of changes) {
@@ -147,7 +147,7 @@ function mostReplicas(service: Service, changes: readonly Change[]): number {
   return Math.max(...specs.map((spec) => Number(spec?.replicated?.replicas ?? 0)));
 }
 
-/** How many more tasks of the service there are of which `counts` holds since the changes. */
+/** Returns the net change in the number of the service's tasks that satisfy `counts`. */
 export function growth(
   changes: readonly Change[],
   serviceId: string,
