@@ -72,7 +72,7 @@ async function measureCreates(
   for (const clients of CLIENTS) {
     const rate = await createRate(socket, `c${clients}`, clients, CREATES_MS);
     result[String(clients)] = rate;
-    print(`${name}: ${rate} creates a second with ${clients} clients`);
+    print(`${name}: ${rate} creates per second with ${clients} clients`);
   }
   await clear(socket);
   return result;
@@ -219,7 +219,7 @@ async function streamRate(agent: Agent, socketPath: string, container: string): 
     client.on("data", (part) => (bytes += part.length));
     client.on("error", reject);
     client.on("end", () => {
-      if (bytes < STREAM_BYTES) reject(new Error(`only ${bytes} bytes came`));
+      if (bytes < STREAM_BYTES) reject(new Error(`only ${bytes} bytes received`));
       else resolve();
     });
     client.write(

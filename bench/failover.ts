@@ -140,7 +140,7 @@ async function underLoad({ members }: Contender, print: (text: string) => void):
     for (const burner of burners) burner.kill("SIGKILL");
   }
   print(
-    `skein under load: ${leaders.length - 1} changes of leader, ${notReady} sightings of a node not ready`,
+    `skein under load: ${leaders.length - 1} leader changes, ${notReady} not-ready node samples`,
   );
   return {
     seconds: LOAD_MS / 1000,

@@ -26,7 +26,7 @@ const bench = BENCHES[name];
 const rounds = Number(rest[rest.indexOf("--rounds") + 1] ?? "3") || 3;
 if (!bench) {
   console.error(
-    `Which benchmark? One of: ${Object.keys(BENCHES).join(", ")}. Real engines: as root, on Debian.`,
+    `Specify a benchmark: ${Object.keys(BENCHES).join(", ")}. Real engines require root on Debian.`,
   );
   process.exit(1);
 }

@@ -34,7 +34,7 @@ class Loopback implements Dialer {
       const bytes = method.request.encode(request);
       await new Promise((resolve) => setImmediate(resolve));
       const route = this.#routes.get(address)?.find((one) => one.method.path === method.path);
-      if (!route) throw new OperationalError("unavailable", `Nobody at ${address}`);
+      if (!route) throw new OperationalError("unavailable", `No server at ${address}`);
       const handler = route.handler as UnaryHandler<Request, Response>; // The path determines the type.
       const context = { remoteAddress: "bench:1", metadata: {}, signal };
       return handler(method.request.decode(bytes), context);

@@ -171,7 +171,7 @@ async function timeFirstResponse(cluster: Cluster, print: Print): Promise<number
   const times: number[] = [];
   for (let round = 0; round < RESPONSE_ROUNDS; round++) {
     await first.must("service", "scale", "--detach", "web=0");
-    await until("nobody serves", async () => (await cluster.wanted(first, "web"))?.length === 0);
+    await until("no task is left", async () => (await cluster.wanted(first, "web"))?.length === 0);
     await until("the port is closed", async () => !(await isResponding(first.host.address)));
     await first.must("service", "scale", "--detach", "web=1");
     const each = cluster.daemons.map(async ({ host }) => {

@@ -16,7 +16,7 @@ const outputs: readonly (readonly [path: string, text: string])[] = [
 const stale = outputs.filter(([path, text]) => readIfExists(path) !== text).map(([path]) => path);
 if (process.argv.includes("--check")) {
   if (stale.length > 0) {
-    console.error(`Not what proto/ says: ${stale.join(", ")}. Run: npm run protos`);
+    console.error(`Out of date with proto/: ${stale.join(", ")}. Run: npm run protos`);
     process.exitCode = 1;
   }
 } else {

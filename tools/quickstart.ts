@@ -17,12 +17,12 @@ const COMMAND = ["sh", "-c", "while :; do echo hello; sleep 5; done"];
 const options = new Command("quickstart")
   .description("Three managers, two workers, one service: deploy, scale, kill, heal.")
   .addOption(
-    new Option("--engine <kind>", "docker sets up Docker Engine where none answers").choices([
+    new Option("--engine <kind>", "docker sets up Docker Engine if none is running").choices([
       "docker",
       "process",
     ]),
   )
-  .option("--keep", "leave the cluster running and say how to use it")
+  .option("--keep", "leave the cluster running and print usage instructions")
   .parse()
   .opts<{ readonly engine?: string; readonly keep?: true }>();
 
@@ -125,7 +125,7 @@ async function deploy({ image }: ChosenEngine): Promise<void> {
 
 async function killLeader(): Promise<Daemon> {
   const leader = await leaderOf(daemon("manager1"), daemons);
-  if (!leader) throw new Error("No manager says that it leads");
+  if (!leader) throw new Error("No manager reports a leader");
   const others = daemons.filter((one) => one !== leader && one.name.startsWith("manager"));
   print(`Killing the leader, ${leader.name}, with SIGKILL`);
   const from = performance.now();
@@ -181,7 +181,7 @@ function printUsage({ keep }: ChosenEngine): void {
     skein service scale ${SERVICE}=3
 
   Logs: ${home}/*/skeind.log
-  To end it: skein service rm ${SERVICE}; sleep 3; kill ${pids.join(" ")}; sleep 2; rm -r ${home}
+  To stop it: skein service rm ${SERVICE}; sleep 3; kill ${pids.join(" ")}; sleep 2; rm -r ${home}
 `);
   for (const one of daemons) one.process.unref();
 }

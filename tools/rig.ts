@@ -72,7 +72,7 @@ async function injectFault(verb: string, name: string): Promise<number> {
       await host.crash();
       return 0;
     default:
-      return fail("Say one of: up list exec docker cut heal kill start crash down");
+      return fail("Expected one of: up list exec docker cut heal kill start crash down");
   }
 }
 

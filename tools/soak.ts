@@ -18,12 +18,12 @@ import { readStores } from "./soak/stores.ts";
 import { readService, runWriter, type Load } from "./soak/writers.ts";
 
 const options = new Command("soak")
-  .description("kill -9 of managers under load: nothing acknowledged is lost, everyone comes back.")
-  .option("--minutes <n>", "how long", positive, 10)
-  .option("--managers <n>", "how many", positive, 3)
-  .option("--kill-every <seconds>", "from one kill to the next, on average", positive, 4)
+  .description("Kill managers under load and check that all recover without losing writes.")
+  .option("--minutes <n>", "duration", positive, 10)
+  .option("--managers <n>", "number of managers", positive, 3)
+  .option("--kill-every <seconds>", "average interval between kills", positive, 4)
   .option("--writers <n>", "clients, each with one request at a time", positive, 8)
-  .option("--seed <n>", "of what is killed when", positive, Date.now() % 1_000_000)
+  .option("--seed <n>", "seed for the kill schedule", positive, Date.now() % 1_000_000)
   .parse()
   .opts<{
     readonly minutes: number;
@@ -170,11 +170,11 @@ async function settle(): Promise<void> {
   });
   for (const name of ledger.names()) {
     for (const manager of names) {
-      const { value } = await until(`${manager} tells of ${name}`, () =>
+      const { value } = await until(`${manager} returns ${name}`, () =>
         readService(socketOf(manager), name),
       );
       const problem = ledger.check(name, value.value);
-      if (problem !== undefined) violations.push(`${manager} says: ${problem}`);
+      if (problem !== undefined) violations.push(`${manager}: ${problem}`);
     }
   }
 }

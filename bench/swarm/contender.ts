@@ -108,7 +108,7 @@ export async function listNodes(
 export async function leaderOf(members: readonly ClusterMember[]): Promise<ClusterMember> {
   const leader = (await listNodes(members))?.find((node) => node.ManagerStatus?.Leader === true);
   const member = members.find(({ host }) => host === leader?.Description.Hostname);
-  if (!member) throw new Error("nobody leads");
+  if (!member) throw new Error("no leader");
   return member;
 }
 

@@ -116,7 +116,7 @@ async function checkApiVersion(
     if (isOlderApi(version, since)) {
       refuse(
         `"--${name}" requires API version ${since}, but the daemon at ${client.host} has ${version}: ` +
-          "leave the flag out, or update the daemon",
+          "omit the flag or upgrade the daemon",
       );
     }
   }

@@ -21,7 +21,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
     return text.includes("\n") ? text : text.replaceAll("\r", "\n");
   } catch (cause) {
     const line = firstInvalidLine(bytes, encoding);
-    const message = `${file}: line ${line} is not in UTF-8: save the file in this encoding`;
+    const message = `${file}: line ${line} is not valid UTF-8: save the file as UTF-8`;
     throw new InvalidTextError("invalidArgument", message, { cause });
   }
 }

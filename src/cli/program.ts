@@ -20,14 +20,14 @@ import type { CliEnvironment } from "./cli-environment.ts";
 const PROGRAM = "skein";
 
 const HOST_HELP =
-  "Daemon to talk to: unix:///PATH or tcp://HOST:PORT " +
+  "Daemon address: unix:///PATH or tcp://HOST:PORT " +
   `(default: SKEIN_HOST, then DOCKER_HOST, then ${DEFAULT_HOST})`;
 
 const TLS_FOLDER = "(default: in DOCKER_CERT_PATH, then ~/.docker)";
 
 const FOOTER = `Start here:
   skein init                                  on the first machine
-  skein join --token TOKEN HOST:PORT          on the others, as init prints it
+  skein join --token TOKEN HOST:PORT          on the others, as printed by init
   skein service create --name web nginx       run something
   skein service ps web                        see where it runs
 
@@ -63,13 +63,10 @@ function rootCommand(cli: CliEnvironment): ParentCommand {
     summary: "Run services on a swarm of Docker hosts",
     options: [
       new Option("-H, --host <address>", HOST_HELP),
-      new Option(
-        "--tlsverify",
-        "Over TCP: use TLS, and let nobody else answer (DOCKER_TLS_VERIFY)",
-      ),
-      new Option("--tlscacert <file>", `The CA of the daemon's certificate ${TLS_FOLDER}`),
-      new Option("--tlscert <file>", `The certificate to show ${TLS_FOLDER}`),
-      new Option("--tlskey <file>", `The key of --tlscert ${TLS_FOLDER}`),
+      new Option("--tlsverify", "Use TLS and verify the daemon (DOCKER_TLS_VERIFY)"),
+      new Option("--tlscacert <file>", `CA certificate for verifying the daemon ${TLS_FOLDER}`),
+      new Option("--tlscert <file>", `Client certificate ${TLS_FOLDER}`),
+      new Option("--tlskey <file>", `Client private key ${TLS_FOLDER}`),
       new Option("-v, --version", "Print the version of this program"),
     ],
     branches: [

@@ -47,7 +47,7 @@ test("swarm update: applies each flag, and swarm inspect shows the result", asyn
 test("swarm update: rejects missing, incomplete and out-of-range settings", async (t) => {
   await using scene = await ApiScene.managing();
 
-  t.regex((await run(scene, "update")).stderr, /^nothing to update: name a setting/);
+  t.regex((await run(scene, "update")).stderr, /^nothing to update: specify a setting/);
   t.regex((await run(scene, "update", "--log-opt", "a=b")).stderr, /^--log-opt needs --log-driver/);
   const short = await run(scene, "update", "--cert-expiry", "1m");
   t.is(short.code, 1);

@@ -24,7 +24,7 @@ test("decodeText: decodes UTF-8, UTF-16 with a byte order mark, and CR line endi
 });
 
 test("decodeText: rejects other encodings and reports the line number", (t) => {
-  const message = "vars.env: line 2 is not in UTF-8: save the file in this encoding";
+  const message = "vars.env: line 2 is not valid UTF-8: save the file as UTF-8";
   t.throws(() => decodeText(Buffer.from("A=1\nB=é\n", "latin1"), "vars.env"), { message });
 });
 
@@ -40,7 +40,7 @@ test("parseDotEnv: rejects an unclosed quote and reports the line number", (t) =
 
 test("parseEnvironmentFile: rejects an invalid name without quoting the line", (t) => {
   for (const line of ["export A=secret", "A =secret", "=secret", "A secret"]) {
-    const message = "web.env: line 3 must be NAME=value, without blanks in or behind the name";
+    const message = "web.env: line 3 must be NAME=value, with no whitespace in or after the name";
     t.throws(() => parseEnvironmentFile(`# a\nB=c d\n${line}\n`, "web.env", {}), { message }, line);
   }
 });
@@ -48,7 +48,7 @@ test("parseEnvironmentFile: rejects an invalid name without quoting the line", (
 test("readYaml: rejects non-scalar and empty keys", (t) => {
   for (const key of ["? [a, b]\n", "? {a: b}\n", "", "? *a\n"]) {
     const read = readYaml(`x: &a b\n${key}: c\n`, "compose.yaml");
-    t.regex(read.ok ? "" : read.error, /^compose\.yaml:2:\d+: a key must be a text$/, key);
+    t.regex(read.ok ? "" : read.error, /^compose\.yaml:2:\d+: a key must be a string$/, key);
   }
   t.true(readYaml("NULL: a\n80: b\n", "compose.yaml").ok);
 });

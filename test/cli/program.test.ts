@@ -97,7 +97,7 @@ test("skein: reports plain-text errors and non-JSON responses", async (t) => {
   const html = await skein(["node", "ls"], { routes: { "GET /nodes": { text: "<html>" } } });
 
   t.is(plain.stderr, "Error response from daemon: bad gateway\n");
-  t.regex(html.stderr, /^Cannot read the daemon's answer to GET \/nodes: it is not JSON/);
+  t.regex(html.stderr, /^Cannot read the daemon's response to GET \/nodes: it is not JSON/);
 });
 
 test("skein: an interrupted request exits with 130", async (t) => {

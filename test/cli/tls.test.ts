@@ -73,7 +73,7 @@ test("tls: rejects a daemon certificate from another CA with a clear error", asy
     environmentWith({ DOCKER_CERT_PATH: client.directory }),
   );
   await t.throwsAsync(nameOf(host, tls.ok ? tls.value : undefined), {
-    message: /do not trust each other: .*Look at --tlscacert/,
+    message: /TLS verification between .* failed: .*Check --tlscacert/,
   });
   close();
 });
@@ -86,7 +86,7 @@ test("tls: is off by default, and the error for a missing file includes its path
   const missing = await clientTls({ tlsverify: true }, environmentWith({ HOME: "/nowhere" }));
   t.regex(
     missing.ok ? "" : missing.error,
-    /^--tlscacert \/nowhere\/\.docker\/ca\.pem: it cannot be read/,
+    /^--tlscacert \/nowhere\/\.docker\/ca\.pem: cannot read the file/,
   );
 });
 

@@ -42,7 +42,7 @@ test("Failures: the summary contains only failed checks and tests, with their ou
 
   t.deepEqual(failures.summary(), [
     "",
-    "what failed",
+    "failures",
     "  ✘ lint",
     "  src/a.ts: no such name",
     "  ✘ b › breaks",

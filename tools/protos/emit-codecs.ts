@@ -2,7 +2,7 @@ import { isOptional, wrappedScalar } from "./emit-types.ts";
 import { fieldName, isIdField, isWideField, typeName } from "./names.ts";
 import type { Definition, Field, Message } from "./schema.ts";
 
-const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Never edited.
+const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
 import type { Reader, Writer } from "protobufjs/minimal.js";
 import type * as model from "../../model/generated/types.ts";
 import type { Codec } from "../../system/rpc.ts";

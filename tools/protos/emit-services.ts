@@ -1,7 +1,7 @@
 import { typeName } from "./names.ts";
 import type { Definition, Service, ServiceMethod } from "./schema.ts";
 
-const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Never edited.
+const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
 import type * as model from "../../model/generated/types.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import type { ClientStreamMethod, ServerStreamMethod, UnaryMethod } from "../../system/rpc.ts";
@@ -26,7 +26,8 @@ function emitService({ name, methods }: Service): string {
 
 function emitMethod(service: string, method: ServiceMethod): string {
   const { name, request, response, requestStream, responseStream, authorized } = method;
-  if (requestStream && responseStream) throw new Error(`${name}: both sides stream`);
+  if (requestStream && responseStream)
+    throw new Error(`${name}: bidirectional streaming is not supported`);
   const kind = requestStream ? "clientStream" : responseStream ? "serverStream" : "unary";
   const type = `${kind.charAt(0).toUpperCase()}${kind.slice(1)}Method`;
   const roles =

@@ -1,7 +1,7 @@
 import { fieldName, isIdField, isWideField, typeName } from "./names.ts";
 import type { Definition, Enum, Field, Message } from "./schema.ts";
 
-const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Never edited.
+const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
 import type { Integer } from "../../base/integer.ts";
 `;
 
@@ -36,7 +36,7 @@ function emitInterface({ name, fields }: Message): string {
     const also = optional ? " | undefined" : "";
     return `${note}  readonly ${fieldName(field)}${mark}: ${tsType(name, field)}${also};`;
   });
-  rows.push("  /** Fields a newer peer sent and we do not know, kept as they came. */");
+  rows.push("  /** Unknown fields from a newer peer, preserved for re-encoding. */");
   rows.push("  readonly unknownFields?: Uint8Array | undefined;");
   return `export interface ${typeName(name)} {\n${rows.join("\n")}\n}\n`;
 }
@@ -45,7 +45,7 @@ function emitMaker({ name, fields }: Message): string {
   const type = typeName(name);
   const required = fields.filter((field) => !isOptional(field));
   const rows = required.map((field) => `    ${fieldName(field)}: ${zeroOf(name, field)},`);
-  return `/** A ${type} with everything absent or zero but what is given. */
+  return `/** Creates a ${type}. Omitted fields are absent or zero. */
 export function make${type}(fields: Partial<${type}> = {}): ${type} {
   return {\n${rows.join("\n")}\n    ...fields,\n  };\n}\n`;
 }

@@ -112,7 +112,8 @@ function serviceOf(service: protobuf.Service): Service {
   const methods = service.methodsArray.map((method): ServiceMethod => {
     const options: Record<string, unknown> = method.options ?? {};
     const authorized = options["(skein.v1.authorized)"];
-    if (typeof authorized !== "string") throw new Error(`${method.fullName}: who may call it?`);
+    if (typeof authorized !== "string")
+      throw new Error(`${method.fullName}: missing the authorized option`);
     if (!method.resolvedRequestType || !method.resolvedResponseType) {
       throw new Error(`${method.fullName}: unresolved types`);
     }

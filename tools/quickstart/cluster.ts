@@ -14,7 +14,7 @@ export async function until<T>(
     const value = await poll();
     const ms = performance.now() - from;
     if (value !== undefined) return { value, ms };
-    if (ms > LIMIT_MS) throw new Error(`Not within ${LIMIT_MS / 1000} s: ${description}`);
+    if (ms > LIMIT_MS) throw new Error(`Timed out after ${LIMIT_MS / 1000} s: ${description}`);
     await new Promise((wait) => setTimeout(wait, POLL_MS));
   }
 }

@@ -40,9 +40,7 @@ export async function chooseEngine(
   const hasDocker = (await get(SOCKET, "/_ping")) !== undefined;
   if (requestedKind === "process" || (requestedKind === undefined && !hasDocker)) {
     if (!hasDocker) {
-      print(
-        "No Docker Engine answers here, so tasks run as plain processes of this machine: no image, no",
-      );
+      print("No Docker Engine is running, so tasks run as plain local processes: no image, no");
       print(
         "isolation. For real containers: npm run quickstart -- --engine docker (as root, on Debian)",
       );
@@ -91,7 +89,7 @@ async function startPrivateEngine(home: string): Promise<PrivateEngine> {
     if (process.getuid?.() !== 0 || !existsSync("/usr/bin/apt-get")) {
       throw new Error(
         "--engine docker installs Docker Engine from Debian's packages, which needs root and apt-get. " +
-          "Run it as root on Debian or Ubuntu, or start a Docker Engine yourself, or leave the option away",
+          "Run it as root on Debian or Ubuntu, or start a Docker Engine yourself, or omit the option",
       );
     }
     print(
@@ -107,7 +105,7 @@ async function startPrivateEngine(home: string): Promise<PrivateEngine> {
   const directory = join(home, "engine");
   mkdirSync(directory, { recursive: true });
   const socket = join(directory, "docker.sock");
-  print("Starting a Docker Engine of our own, apart from any other on this machine");
+  print("Starting a separate Docker Engine for the quickstart");
   const log = openSync(join(directory, "dockerd.log"), "a");
   const engine = spawn(
     "dockerd",
@@ -148,7 +146,7 @@ const docker = (socket: string, args: readonly string[]): string =>
 function importImage(socket: string): void {
   const busybox = ["/bin/busybox", "/usr/bin/busybox"].find((path) => existsSync(path));
   if (busybox === undefined) {
-    print("This machine has no busybox to make an image of; pulling one");
+    print("busybox is not installed; pulling its image");
     docker(socket, ["pull", "-q", "busybox:latest"]);
     docker(socket, ["tag", "busybox:latest", IMAGE]);
     return;

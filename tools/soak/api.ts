@@ -35,7 +35,7 @@ export function call(
         response.on("end", () => resolve({ status: response.statusCode ?? 0, text: answer }));
       },
     );
-    sending.on("timeout", () => sending.destroy(new Error("no answer in time")));
+    sending.on("timeout", () => sending.destroy(new Error("request timed out")));
     sending.on("error", fail);
     sending.end(text);
   });

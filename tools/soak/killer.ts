@@ -68,7 +68,7 @@ async function untilManager(daemon: Daemon, fromMs: number): Promise<void> {
     if (swarm?.LocalNodeState === "active" && swarm.ControlAvailable) return;
     const state = swarm ? `${swarm.LocalNodeState} ${swarm.Error}` : "does not answer";
     if (swarm?.LocalNodeState === "error" || performance.now() - fromMs > RECOVERY_TIMEOUT_MS) {
-      throw new Error(`${daemon.name} was killed and is no manager again: ${state}`);
+      throw new Error(`${daemon.name} did not recover as a manager: ${state}`);
     }
     await pause(POLL_MS);
   }

@@ -61,6 +61,6 @@ export class Failures {
   }
 
   summary(): readonly string[] {
-    return this.#failed.length === 0 ? [] : ["", "what failed", ...this.#failed.flat()];
+    return this.#failed.length === 0 ? [] : ["", "failures", ...this.#failed.flat()];
   }
 }

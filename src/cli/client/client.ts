@@ -117,7 +117,7 @@ export class EngineClient {
     } catch (cause) {
       throw new OperationalError(
         "internal",
-        `Cannot read the daemon's answer to ${call.method} ${call.path}: it is not JSON. Is ${this.host} a Skein or Docker daemon?`,
+        `Cannot read the daemon's response to ${call.method} ${call.path}: it is not JSON. Is ${this.host} a Skein or Docker daemon?`,
         { cause },
       );
     }
@@ -206,7 +206,7 @@ export class EngineClient {
     if (this.#tls && isTlsError(cause)) {
       return new OperationalError(
         "unauthenticated",
-        `The daemon at ${this.host} and this client do not trust each other: ${messageOf(cause)}. Look at --tlscacert, --tlscert and --tlskey`,
+        `TLS verification between this client and the daemon at ${this.host} failed: ${messageOf(cause)}. Check --tlscacert, --tlscert and --tlskey`,
         { cause },
       );
     }
@@ -262,7 +262,7 @@ async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
   for await (const chunk of incoming as AsyncIterable<Buffer>) {
     bytes += chunk.length;
     if (bytes > MAX_RESPONSE_BYTES) {
-      throw new OperationalError("resourceExhausted", "The daemon's answer is too long to read");
+      throw new OperationalError("resourceExhausted", "The daemon's response is too large");
     }
     chunks.push(chunk);
   }
@@ -277,7 +277,7 @@ async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
 
 function responseError({ status, reason, text }: ApiResponse, call: ApiRequest): OperationalError {
   const message =
-    messageIn(text) ?? (text.trim() || `${call.method} ${call.path} was answered with ${status}`);
+    messageIn(text) ?? (text.trim() || `${call.method} ${call.path} returned status ${status}`);
   return new OperationalError(
     codeOfStatus(status),
     `Error response from daemon: ${message.trim()}`,

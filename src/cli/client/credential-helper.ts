@@ -49,5 +49,5 @@ function parseHelperOutput(program: string, stdout: string): Readonly<Record<str
   } catch {
     // Reported below.
   }
-  throw new Error(`${program} failed: its answer is not a JSON object`);
+  throw new Error(`${program} failed: its output is not a JSON object`);
 }

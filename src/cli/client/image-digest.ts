@@ -69,7 +69,9 @@ async function queryRegistry(
     } catch (error) {
       if (errorCodeOf(error) === "cancelled" || !RATE_LIMITED.test(messageOf(error))) throw error;
     }
-    stderr.write(`The registry of ${image} limits requests: retrying in ${retryInMs / 1000} s\n`);
+    stderr.write(
+      `The registry of ${image} is rate limiting requests: retrying in ${retryInMs / 1000} s\n`,
+    );
     await clock.sleep(retryInMs, interrupt);
   }
   return client.get<Distribution>(`/distribution/${image}/json`, {}, headers);

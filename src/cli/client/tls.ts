@@ -44,7 +44,7 @@ export async function clientTls(
       contents[member] = await readFile(path);
     } catch (error) {
       return err(
-        `--${flag} ${path}: it cannot be read: ${messageOf(error)}. Name the file by --${flag}, or its folder by DOCKER_CERT_PATH`,
+        `--${flag} ${path}: cannot read the file: ${messageOf(error)}. Specify the file with --${flag}, or its directory with DOCKER_CERT_PATH`,
       );
     }
   }

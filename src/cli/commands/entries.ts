@@ -10,7 +10,7 @@ export interface Entry {
 
 const START = "Set up a swarm:";
 const RUN = "Run services:";
-const NODES = "Look after nodes:";
+const NODES = "Manage nodes:";
 const OTHER = "About this installation:";
 
 /**
@@ -26,19 +26,19 @@ export const ENTRIES: readonly Entry[] = [
   },
   {
     name: "join",
-    summary: "Make this node part of a swarm",
+    summary: "Join a swarm as a worker or manager",
     heading: START,
     load: async () => (await import("./swarm/join.ts")).join,
   },
   {
     name: "join-token",
-    summary: "Print or rotate the tokens that nodes join with",
+    summary: "Print or rotate the join tokens",
     heading: START,
     load: async () => (await import("./swarm/join-token.ts")).joinToken,
   },
   {
     name: "leave",
-    summary: "Take this node out of its swarm",
+    summary: "Leave the swarm",
     heading: START,
     load: async () => (await import("./swarm/leave.ts")).leave,
   },
@@ -56,19 +56,19 @@ export const ENTRIES: readonly Entry[] = [
   },
   {
     name: "explain",
-    summary: "Say why a service or a task is as it is",
+    summary: "Explain the current state of a service or task",
     heading: RUN,
     load: async () => (await import("./explain.ts")).explain,
   },
   {
     name: "secret",
-    summary: "Keep passwords and keys for services",
+    summary: "Manage passwords and keys for services",
     heading: RUN,
     load: async () => (await import("./objects/secret.ts")).secret,
   },
   {
     name: "config",
-    summary: "Keep configuration files for services",
+    summary: "Manage configuration files for services",
     heading: RUN,
     load: async () => (await import("./objects/config.ts")).config,
   },
@@ -86,19 +86,19 @@ export const ENTRIES: readonly Entry[] = [
   },
   {
     name: "swarm",
-    summary: "Change the settings of the swarm; set it up by the names docker gives",
+    summary: "Manage the swarm, with the same subcommands as 'docker swarm'",
     heading: START,
     load: async () => (await import("./swarm/swarm.ts")).swarm,
   },
   {
     name: "info",
-    summary: "Describe this node and its part in the swarm",
+    summary: "Display information about this node and its swarm",
     heading: OTHER,
     load: async () => (await import("./info.ts")).info,
   },
   {
     name: "version",
-    summary: "Print the versions of this program and of the daemon",
+    summary: "Print the client and daemon versions",
     heading: OTHER,
     load: async () => (await import("./version.ts")).version,
   },

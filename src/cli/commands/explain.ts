@@ -16,19 +16,19 @@ interface Explanation {
 export const explain = defineCommand({
   name: "explain",
   usage: "[OPTIONS] SERVICE|TASK [SERVICE|TASK...]",
-  summary: "Say why a service or a task is as it is",
+  summary: "Explain the current state of a service or task",
   details:
-    "Where it stands and since when, why tasks were made, moved or stopped, what a pending one waits " +
-    "for with how many nodes each filter ruled out, and what comes next. A task is named by its ID or " +
-    "as 'service ps' prints it: SERVICE.SLOT.",
+    "Shows the current state and its age, why tasks were created, moved or stopped, and what " +
+    "happens next. For a pending task, shows how many nodes each filter ruled out. Specify a " +
+    "task by ID or as SERVICE.SLOT, as printed by 'service ps'.",
   examples: [
-    ["skein explain web", "A service, and those of its tasks that do not run"],
+    ["skein explain web", "Explain a service and its tasks that are not running"],
     ["skein explain web.3", "The newest task of a slot"],
     ["skein explain --format json web", "For a script"],
   ],
   seeAlso: [
     "skein service ps     list the tasks with their errors",
-    "skein service logs   read what the containers printed",
+    "skein service logs   show the containers' output",
   ],
   arity: { least: 1, most: Infinity },
   flags: { format: textFlag("format", "Print with a Go template, or json", { short: "f" }) },
@@ -41,7 +41,7 @@ export const explain = defineCommand({
           throw cause;
         }
         throw new ExitError(
-          `the daemon at ${client.host} cannot explain: it is not skeind, or an older one`,
+          `the daemon at ${client.host} does not support explain: it is not skeind, or it is too old`,
           undefined,
           { cause },
         );

@@ -8,9 +8,9 @@ import { renderValue } from "../format/inspect.ts";
 export const info = defineCommand({
   name: "info",
   usage: "[OPTIONS]",
-  summary: "Describe this node and its part in the swarm",
+  summary: "Display information about this node and its swarm",
   examples: [
-    ["skein info", "For people"],
+    ["skein info", "Human-readable output"],
     ["skein info --format '{{.Swarm.LocalNodeState}}'", "One value, for a script"],
   ],
   seeAlso: ["skein node ls   list the nodes of the swarm, on a manager"],

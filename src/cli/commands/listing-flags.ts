@@ -14,7 +14,7 @@ export const LISTING_FLAGS = {
 
 export const TASK_LISTING_FLAGS = {
   ...LISTING_FLAGS,
-  noTrunc: switchFlag("no-trunc", "Do not cut IDs, images and errors short"),
+  noTrunc: switchFlag("no-trunc", "Do not truncate IDs, images and errors"),
   noResolve: switchFlag("no-resolve", "Show IDs instead of names"),
 } as const;
 

@@ -8,7 +8,7 @@ import { SKEIN_VERSION } from "../../base/version.ts";
 export const version = defineCommand({
   name: "version",
   usage: "[OPTIONS]",
-  summary: "Print the versions of this program and of the daemon",
+  summary: "Print the client and daemon versions",
   examples: [
     ["skein version", "Print both"],
     ["skein version --format '{{.Server.Version}}'", "Print one value, for a script"],

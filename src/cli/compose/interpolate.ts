@@ -72,7 +72,7 @@ class Interpolator {
     }
     const name = this.#name();
     if (name === undefined) {
-      return err(`"$${next}" is no variable: write "$$" for a dollar, or "\${NAME}"`);
+      return err(`"$${next}" is not a variable: write "$$" for a dollar, or "\${NAME}"`);
     }
     return ok(this.#value(name));
   }
@@ -85,7 +85,7 @@ class Interpolator {
     const [operator] = /^(?::?[-?+]|\})/.exec(this.#text.slice(this.#at)) ?? [];
     if (operator === undefined) {
       return err(
-        `after "\${${name}" stands no "}": use \${${name}}, \${${name}:-default} or \${${name}:?message}`,
+        `missing "}" after "\${${name}": use \${${name}}, \${${name}:-default} or \${${name}:?message}`,
       );
     }
     if (operator === "}") {
@@ -149,7 +149,7 @@ export function interpolateAll(
         return node;
       }
       for (const name of replaced.value.unset) {
-        report.warn(node.at, path, `variable ${name} is not set: a blank stands in its place`);
+        report.warn(node.at, path, `variable ${name} is not set: using an empty string`);
       }
       return { ...node, ...scalarAt(node.at, replaced.value.text) };
     }

@@ -29,7 +29,7 @@ const SECTIONS = new Set(["services", "networks", "volumes", "secrets", "configs
 /** Service names become part of hostnames. */
 function serviceNameProblem(name: string): string | undefined {
   if (/^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(name)) return undefined;
-  return "is no name for a service: use letters, digits, dots, dashes and underscores";
+  return "is not a valid service name: use letters, digits, dots, dashes and underscores";
 }
 
 const file = record(
@@ -44,8 +44,8 @@ const file = record(
   },
   {
     refused: {
-      include: "name each file with -c",
-      models: "run the model as a service of its own",
+      include: "pass each file with -c",
+      models: "run the model as a separate service",
     },
   },
 );
@@ -56,7 +56,7 @@ export function loadCompose(files: readonly Located[], options: LoadOptions): Lo
   let merged: LocatedMap | undefined;
   for (const each of files) {
     if (each.kind !== "map") {
-      report.error(each.at, "", 'is no Compose file: it must be a map with the key "services"');
+      report.error(each.at, "", 'is not a Compose file: it must be a map with the key "services"');
       continue;
     }
     const replaced = options.lookup ? interpolateSections(each, options.lookup, report) : each;
@@ -68,7 +68,7 @@ export function loadCompose(files: readonly Located[], options: LoadOptions): Lo
   const model = activeModel(document, options.profiles, report);
   if (report.errors.length === 0) {
     if (model.services.size === 0)
-      report.error(at, "services", "has none: name one, with its image");
+      report.error(at, "services", "is empty: define at least one service");
     checkReferences(model, report);
   }
   return { model, merged, errors: report.errors, warnings: report.warnings };
@@ -93,7 +93,7 @@ function activeModel(
     ([name, { at, profiles: serviceProfiles = [] }]) => {
       if (serviceProfiles.length === 0 || profiles.includes("*")) return true;
       if (serviceProfiles.some((profile) => profiles.includes(profile))) return true;
-      const message = `is left out: none of its profiles (${serviceProfiles.join(", ")}) is chosen with --profile`;
+      const message = `is skipped: none of its profiles (${serviceProfiles.join(", ")}) is enabled with --profile`;
       report.warn(at, `services.${name}`, message);
       return false;
     },

@@ -25,7 +25,7 @@ const longPort = record(
     name: text,
     host_ip: text,
   },
-  { ignored: { app_protocol: "services of a swarm do not look into their traffic" } },
+  { ignored: { app_protocol: "a swarm does not inspect traffic" } },
 );
 
 /** Reads ports in short or long syntax, expanding ranges. */
@@ -53,7 +53,11 @@ function readLongPort(node: Located, context: FieldContext): readonly PublishedP
   if (ip !== undefined) warnHostIpIgnored(ip, at, context);
   const range = published === undefined || published === "" ? undefined : portRange(published);
   if (target > MAX_PORT || (published && range?.length !== 1)) {
-    context.report.error(at, context.path, `ports are single numbers from 1 to ${MAX_PORT} here`);
+    context.report.error(
+      at,
+      context.path,
+      `the long syntax requires single ports from 1 to ${MAX_PORT}`,
+    );
     return [];
   }
   return [
@@ -75,7 +79,7 @@ function readShortPort(raw: string, at: Position, context: FieldContext): readon
     rest.length > 0 ||
     !PROTOCOLS.includes(protocol)
   ) {
-    context.report.error(at, context.path, `${JSON.stringify(raw)} is no port: ${REMEDY}`);
+    context.report.error(at, context.path, `${JSON.stringify(raw)} is not a valid port: ${REMEDY}`);
     return [];
   }
   if (ip !== undefined) warnHostIpIgnored(ip, at, context);
@@ -90,7 +94,7 @@ function readShortPort(raw: string, at: Position, context: FieldContext): readon
   if (published && targets.length === 1)
     return published.map((publishedPort) => port(only, publishedPort));
   if (published && published.length !== targets.length) {
-    const message = `the ranges of ${JSON.stringify(raw)} differ in length: make them alike`;
+    const message = `the ranges of ${JSON.stringify(raw)} differ in length: use ranges of equal length`;
     context.report.error(at, context.path, message);
     return [];
   }
@@ -98,11 +102,7 @@ function readShortPort(raw: string, at: Position, context: FieldContext): readon
 }
 
 function warnHostIpIgnored(ip: string, at: Position, { report, path }: FieldContext): void {
-  report.warn(
-    at,
-    path,
-    `the address ${ip} is left out: services listen on all addresses of a node`,
-  );
+  report.warn(at, path, `the address ${ip} is ignored: services listen on all addresses of a node`);
 }
 
 function portRange(raw: string): readonly number[] | undefined {

@@ -37,7 +37,7 @@ const ipam = record({
   config: list(
     record(
       { subnet: text, gateway: text, ip_range: text },
-      { ignored: { aux_addresses: "addresses are given by the swarm" } },
+      { ignored: { aux_addresses: "addresses are assigned by the swarm" } },
     ),
   ),
   options: mapOf(text),
@@ -81,7 +81,7 @@ function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read
     );
     const [other] = others;
     if (other !== undefined) {
-      const message = `cannot be set here: what is external is not made by this stack`;
+      const message = `cannot be set here: external resources are not created by this stack`;
       context.report.error(keyAt(value, other), `${context.path}.${other}`, message);
     }
     return value;
@@ -106,7 +106,7 @@ function readSecretOrConfig(
     const message =
       sources.length === 0
         ? "has no data: set file, environment or content, or external: true"
-        : `takes its data from ${sources.join(" and ")}: leave one`;
+        : `takes its data from ${sources.join(" and ")}: set only one`;
     const [, second] = sources;
     context.report.error(second ? keyAt(value, second) : value.at, context.path, message);
   }

@@ -51,10 +51,10 @@ const networkUse = record(
   { aliases: list(text), driver_opts: mapOf(text) },
   {
     ignored: {
-      ipv4_address: "addresses are given by the swarm",
-      ipv6_address: "addresses are given by the swarm",
-      link_local_ips: "addresses are given by the swarm",
-      mac_address: "addresses are given by the swarm",
+      ipv4_address: "addresses are assigned by the swarm",
+      ipv6_address: "addresses are assigned by the swarm",
+      link_local_ips: "addresses are assigned by the swarm",
+      mac_address: "addresses are assigned by the swarm",
       priority: "networks of a task have no order",
       gw_priority: "networks of a task have no order",
       interface_name: "interfaces are named by the engine",
@@ -99,7 +99,7 @@ const extraHosts: Read<readonly (readonly [host: string, address: string])[]> = 
     const raw = text(item, itemContext);
     const [, host, address] = /^([^:=]+)[:=](.+)$/.exec(raw ?? "") ?? [];
     if (host !== undefined && address !== undefined) return [host, stripBrackets(address)] as const;
-    const message = 'is no entry of a hosts file: use "HOST:IP", such as "db:10.0.0.5"';
+    const message = 'is not a valid hosts entry: use "HOST:IP", such as "db:10.0.0.5"';
     if (raw !== undefined) itemContext.report.error(item.at, itemContext.path, message);
     return undefined;
   })(node, context);
@@ -158,7 +158,7 @@ const restart: Read<string> = (node, context) => {
 
 const RESOURCES_HINT = "use deploy.resources";
 const NETWORK_HINT = "services reach each other by name on a network they share";
-const ISOLATION_HINT = "a swarm's containers keep apart from their node";
+const ISOLATION_HINT = "swarm containers are isolated from their node";
 
 /** Source: Compose Specification, services; docker, cli/compose/types. */
 export const service = record(
@@ -205,7 +205,7 @@ export const service = record(
   {
     ignored: {
       annotations: "use labels",
-      attach: "it is for docker compose",
+      attach: "only docker compose supports it",
       build: "build and push the image first: nodes pull it",
       cgroup: ISOLATION_HINT,
       cgroup_parent: ISOLATION_HINT,
@@ -214,8 +214,8 @@ export const service = record(
       cpu_count: RESOURCES_HINT,
       cpu_percent: RESOURCES_HINT,
       cpus: RESOURCES_HINT,
-      depends_on: "services start together: make each wait for what it needs",
-      develop: "it is for docker compose",
+      depends_on: "services start together: make each wait for its dependencies",
+      develop: "only docker compose supports it",
       device_cgroup_rules: ISOLATION_HINT,
       devices: "declare the device as a generic resource of its nodes",
       domainname: "use hostname",
@@ -225,17 +225,17 @@ export const service = record(
       ipc: ISOLATION_HINT,
       label_file: "use labels",
       links: NETWORK_HINT,
-      mac_address: "addresses are given by the swarm",
+      mac_address: "addresses are assigned by the swarm",
       mem_reservation: RESOURCES_HINT,
       mem_swappiness: RESOURCES_HINT,
-      network_mode: "use networks; the networks host and none can be named there as external ones",
+      network_mode: "use networks; declare host or none as an external network",
       oom_kill_disable: RESOURCES_HINT,
       pid: ISOLATION_HINT,
       pids_limit: RESOURCES_HINT,
       platform: "use deploy.placement.constraints with node.platform.arch",
       post_start: "services of a swarm have no such hook",
       pre_stop: "services of a swarm have no such hook",
-      privileged: "use cap_add for what is needed",
+      privileged: "use cap_add for specific capabilities",
       pull_policy: "use --resolve-image",
       runtime: "containers run in their engine's default runtime",
       scale: "use deploy.replicas",
@@ -257,8 +257,8 @@ export const service = record(
       extends: "use YAML anchors, or several files",
       mem_limit: RESOURCES_HINT,
       memswap_limit: RESOURCES_HINT,
-      models: "run the model as a service of its own",
-      provider: "run it as a service of its own",
+      models: "run the model as a separate service",
+      provider: "run it as a separate service",
       volume_driver: "name the driver in the top-level volumes",
       volumes_from: "name the volume in the top-level volumes, and use it from each service",
     },

@@ -14,7 +14,7 @@ import {
   type RecordOf,
 } from "./read.ts";
 
-const HOST_PATH_HINT = "nodes are prepared by their owner: the path must be there where tasks run";
+const HOST_PATH_HINT = "the path must already exist on every node that runs a task";
 
 const longVolume = record(
   {
@@ -98,7 +98,11 @@ function shortVolume(raw: string, at: Position, context: FieldContext): VolumeUs
   const parts = splitPaths(raw);
   const [first = "", second, options, ...rest] = parts;
   if (rest.length > 0 || parts.some((part) => part === "")) {
-    context.report.error(at, context.path, `${JSON.stringify(raw)} is no volume: ${REMEDY}`);
+    context.report.error(
+      at,
+      context.path,
+      `${JSON.stringify(raw)} is not a valid volume: ${REMEDY}`,
+    );
     return undefined;
   }
   if (second === undefined) return { at, type: "volume", target: first };
@@ -113,13 +117,13 @@ function shortVolume(raw: string, at: Position, context: FieldContext): VolumeUs
       context.report.warn(
         at,
         context.path,
-        `option ${option} is left out: a swarm does not relabel files`,
+        `option ${option} is ignored: a swarm does not relabel files`,
       );
     } else if (option !== "rw") {
       context.report.error(
         at,
         context.path,
-        `option ${JSON.stringify(option)} is not known: ${REMEDY}`,
+        `option ${JSON.stringify(option)} is unknown: ${REMEDY}`,
       );
     }
   }
@@ -150,7 +154,7 @@ export const tmpfs = oneOrMany<VolumeUse>((node, context) => {
     if (size?.ok === true) use = { ...use, size: size.value };
     else if (key === "mode" && /^[0-7]+$/.test(value)) use = { ...use, mode: parseInt(value, 8) };
     else {
-      const message = `option ${JSON.stringify(option)} is left out: size=64m and mode=1777 are known`;
+      const message = `option ${JSON.stringify(option)} is ignored: only size and mode are supported`;
       context.report.warn(node.at, context.path, message);
     }
   }

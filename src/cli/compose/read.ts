@@ -57,7 +57,7 @@ function describeValue(node: Located): string {
 /** Reads the source text of a string, number or boolean. */
 export const text: Read<string> = (node, context) => {
   if (node.kind === "scalar" && node.value !== null) return node.text;
-  reportError(node, context, `must be a text, not ${describeValue(node)}`);
+  reportError(node, context, `must be a string, not ${describeValue(node)}`);
   return undefined;
 };
 
@@ -233,13 +233,13 @@ export function record<const F extends Fields>(
         const field = isNull(value) ? undefined : readField(value, fieldContext);
         if (field !== undefined) values[key] = field;
       } else if (Object.hasOwn(ignored, key)) {
-        context.report.warn(keyAt, fieldContext.path, `is left out: ${ignored[key] ?? ""}`);
+        context.report.warn(keyAt, fieldContext.path, `is ignored: ${ignored[key] ?? ""}`);
       } else if (Object.hasOwn(refused, key)) {
         context.report.error(keyAt, fieldContext.path, `is not supported: ${refused[key] ?? ""}`);
       } else if (!key.startsWith("x-")) {
         const closest = nearest(key, known);
         const remedy = closest === undefined ? "remove it" : `did you mean ${closest}?`;
-        context.report.error(keyAt, fieldContext.path, `is not a key of Compose here: ${remedy}`);
+        context.report.error(keyAt, fieldContext.path, `is not a valid key: ${remedy}`);
       }
     }
     // The cast below is safe: each value came from the reader for its key.

@@ -30,7 +30,7 @@ function checkNames(
     if (name !== undefined && model[kind].has(name)) return;
     const closest = name === undefined ? undefined : nearest(name, [...model[kind].keys()]);
     const problem =
-      name === undefined ? "one without a source" : `undefined ${JSON.stringify(name)}`;
+      name === undefined ? "entry without a source" : `undefined ${JSON.stringify(name)}`;
     const remedy =
       closest === undefined ? `add it to the top-level ${kind}` : `did you mean ${closest}?`;
     report.error(at, `${path}.${kind}`, `${problem}: ${remedy}`);
@@ -88,7 +88,7 @@ function checkTargets(service: ComposeService, path: string, report: Report): vo
     const seen = new Set<string>();
     for (const use of uses) {
       const [name, at] = target(use);
-      const message = `two of them have the target ${JSON.stringify(name)}: give each its own`;
+      const message = `duplicate target ${JSON.stringify(name)}: targets must be unique`;
       if (seen.has(name)) report.error(at, `${path}.${key}`, message);
       seen.add(name);
     }

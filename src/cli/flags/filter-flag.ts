@@ -8,7 +8,7 @@ export type Filters = readonly (readonly [key: string, value: string])[];
 export function filterFlag(keys: readonly string[]): Flag<Filters> {
   return listFlag(
     "filter",
-    `Show only what matches KEY=VALUE; keys: ${keys.join(", ")}`,
+    `Filter by KEY=VALUE; keys: ${keys.join(", ")}`,
     (text) => {
       const parsed = parseFilter(text);
       if (!parsed.ok) return parsed;

@@ -46,7 +46,7 @@ export const WAIT_FLAGS = {
   quiet: switchFlag("quiet", "Do not show progress", { short: "q", ...WAIT }),
   timeout: durationFlag(
     "timeout",
-    "Stop waiting after this time and exit with 1; the operation goes on",
+    "Stop waiting after this time and exit with 1; the operation continues",
     WAIT,
   ),
 } as const;
@@ -64,7 +64,7 @@ export const COMMON_SERVICE_FLAGS = {
     ...CONTAINER,
   }),
   hostname: textFlag("hostname", "Hostname of the containers; may be a template", CONTAINER),
-  user: textFlag("user", "User name or id, with a group if wanted: <name|uid>[:<group|gid>]", {
+  user: textFlag("user", "User and optional group: <name|uid>[:<group|gid>]", {
     short: "u",
     ...CONTAINER,
   }),
@@ -75,7 +75,7 @@ export const COMMON_SERVICE_FLAGS = {
   tty: switchFlag("tty", "Allocate a pseudo-TTY", { short: "t", ...CONTAINER }),
   readOnly: switchFlag("read-only", "Mount the root file system read only", CONTAINER),
   init: switchFlag("init", "Run an init that forwards signals and reaps processes", CONTAINER),
-  stopSignal: textFlag("stop-signal", "Signal that asks a container to stop", CONTAINER),
+  stopSignal: textFlag("stop-signal", "Signal to stop a container", CONTAINER),
   stopGracePeriod: durationFlag(
     "stop-grace-period",
     "Time to wait before a stopping container is killed (default 10s)",
@@ -84,11 +84,11 @@ export const COMMON_SERVICE_FLAGS = {
   logDriver: textFlag("log-driver", "Logging driver", CONTAINER),
   logOpt: listFlag("log-opt", "Logging driver option (key=value)", parseLabel, CONTAINER),
 
-  capAdd: listFlag("cap-add", "Give a Linux capability", parseCapability, {
+  capAdd: listFlag("cap-add", "Add a Linux capability", parseCapability, {
     ...CONTAINER,
     since: "1.41",
   }),
-  capDrop: listFlag("cap-drop", "Take a Linux capability", parseCapability, {
+  capDrop: listFlag("cap-drop", "Drop a Linux capability", parseCapability, {
     ...CONTAINER,
     since: "1.41",
   }),
@@ -99,11 +99,10 @@ export const COMMON_SERVICE_FLAGS = {
     parseCredentialSpec,
     { takes: "source", ...CONTAINER },
   ),
-  oomScoreAdj: integerFlag(
-    "oom-score-adj",
-    "How soon the kernel kills when memory is short (-1000 to 1000)",
-    { ...CONTAINER, since: "1.46" },
-  ),
+  oomScoreAdj: integerFlag("oom-score-adj", "OOM killer score adjustment (-1000 to 1000)", {
+    ...CONTAINER,
+    since: "1.46",
+  }),
 
   limitCpu: cpusFlag("limit-cpu", "CPUs a task may use", RESOURCES),
   limitMemory: bytesFlag("limit-memory", "Memory a task may use", RESOURCES),
@@ -116,7 +115,7 @@ export const COMMON_SERVICE_FLAGS = {
 
   replicasMaxPerNode: countFlag(
     "replicas-max-per-node",
-    "Most tasks of the service on one node (0: no limit)",
+    "Maximum number of tasks per node (0: no limit)",
     { ...PLACEMENT, since: "1.40" },
   ),
 
@@ -138,17 +137,21 @@ export const COMMON_SERVICE_FLAGS = {
   ),
   restartWindow: durationFlag(
     "restart-window",
-    "Time in which the attempts are counted (0: forever)",
+    "Window for counting restart attempts (0: unlimited)",
     RESTART,
   ),
 
   healthCmd: textFlag("health-cmd", "Command that checks health", HEALTH),
   healthInterval: durationFlag("health-interval", "Time between checks", HEALTH),
-  healthTimeout: durationFlag("health-timeout", "Time that one check may take", HEALTH),
-  healthRetries: integerFlag("health-retries", "Failures in a row that mean unhealthy", HEALTH),
+  healthTimeout: durationFlag("health-timeout", "Timeout of one check", HEALTH),
+  healthRetries: integerFlag(
+    "health-retries",
+    "Consecutive failures needed to report unhealthy",
+    HEALTH,
+  ),
   healthStartPeriod: durationFlag(
     "health-start-period",
-    "Time for starting up, in which failures do not count",
+    "Startup period during which failures do not count",
     HEALTH,
   ),
   healthStartInterval: durationFlag(
@@ -173,21 +176,26 @@ export const COMMON_SERVICE_FLAGS = {
   updateDelay: durationFlag("update-delay", "Time between replacements (default 0s)", UPDATE),
   updateMonitor: durationFlag(
     "update-monitor",
-    "Time after each replacement in which a failure counts (default 5s)",
+    "Time to monitor each updated task for failure (default 5s)",
     UPDATE,
   ),
   updateFailureAction: choiceFlag(
     "update-failure-action",
-    "What to do when too many fail, default pause",
+    "Action when too many tasks fail, default pause",
     ["pause", "continue", "rollback"],
     UPDATE,
   ),
   updateMaxFailureRatio: ratioFlag(
     "update-max-failure-ratio",
-    "Share of tasks that may fail (default 0)",
+    "Fraction of tasks that may fail (default 0)",
     UPDATE,
   ),
-  updateOrder: choiceFlag("update-order", "Which comes first, default stop-first", ORDERS, UPDATE),
+  updateOrder: choiceFlag(
+    "update-order",
+    "Order of operations, default stop-first",
+    ORDERS,
+    UPDATE,
+  ),
 
   rollbackParallelism: countFlag(
     "rollback-parallelism",
@@ -197,28 +205,28 @@ export const COMMON_SERVICE_FLAGS = {
   rollbackDelay: durationFlag("rollback-delay", "Time between rollbacks (default 0s)", ROLLBACK),
   rollbackMonitor: durationFlag(
     "rollback-monitor",
-    "Time after each rollback in which a failure counts (default 5s)",
+    "Time to monitor each rolled-back task for failure (default 5s)",
     ROLLBACK,
   ),
   rollbackFailureAction: choiceFlag(
     "rollback-failure-action",
-    "What to do when too many fail, default pause",
+    "Action when too many tasks fail, default pause",
     ["pause", "continue"],
     ROLLBACK,
   ),
   rollbackMaxFailureRatio: ratioFlag(
     "rollback-max-failure-ratio",
-    "Share of tasks that may fail (default 0)",
+    "Fraction of tasks that may fail (default 0)",
     ROLLBACK,
   ),
   rollbackOrder: choiceFlag(
     "rollback-order",
-    "Which comes first, default stop-first",
+    "Order of operations, default stop-first",
     ORDERS,
     ROLLBACK,
   ),
 
-  noResolveImage: switchFlag("no-resolve-image", "Do not ask the registry for the image's digest"),
+  noResolveImage: switchFlag("no-resolve-image", "Do not query the registry for the image digest"),
   withRegistryAuth: switchFlag(
     "with-registry-auth",
     "Send the registry's credentials from docker's config.json to the nodes",
@@ -228,7 +236,7 @@ export const COMMON_SERVICE_FLAGS = {
 
 export const CREATE_FLAGS = {
   name: textFlag("name", "Name of the service"),
-  mode: choiceFlag("mode", "How many tasks there are, default replicated", [
+  mode: choiceFlag("mode", "Service mode, default replicated", [
     "replicated",
     "global",
     "replicated-job",
@@ -241,25 +249,25 @@ export const CREATE_FLAGS = {
     ...CONTAINER,
   }),
   envFile: listFlag("env-file", "File of environment variables", ok<string>, CONTAINER),
-  group: listFlag("group", "Further group of the user", ok<string>, CONTAINER),
+  group: listFlag("group", "Supplementary user group", ok<string>, CONTAINER),
   sysctl: listFlag("sysctl", "Kernel parameter (key=value)", parseLabel, {
     ...CONTAINER,
     since: "1.40",
   }),
-  ulimit: listFlag("ulimit", "Limit of a process: name=soft[:hard]", parseUlimit, {
+  ulimit: listFlag("ulimit", "Process limit: name=soft[:hard]", parseUlimit, {
     takes: "ulimit",
     ...CONTAINER,
     since: "1.41",
   }),
-  network: listFlag("network", "Network to be on: NAME, or name=…,alias=…", parseNetworkFlag, {
+  network: listFlag("network", "Network to attach: NAME, or name=…,alias=…", parseNetworkFlag, {
     takes: "network",
     ...NETWORK,
   }),
-  secret: listFlag("secret", "Secret to show: NAME, or source=…,target=…", parseFileFlag, {
+  secret: listFlag("secret", "Secret to mount: NAME, or source=…,target=…", parseFileFlag, {
     takes: "secret",
     ...STORAGE,
   }),
-  config: listFlag("config", "Config to show: NAME, or source=…,target=…", parseFileFlag, {
+  config: listFlag("config", "Config to mount: NAME, or source=…,target=…", parseFileFlag, {
     takes: "config",
     ...STORAGE,
   }),
@@ -274,7 +282,7 @@ export const CREATE_FLAGS = {
   dnsSearch: listFlag("dns-search", "DNS search domain", ok<string>, NETWORK),
   genericResource: listFlag(
     "generic-resource",
-    "What a node must have free: kind=count or kind=name",
+    "Generic resource to reserve: kind=count or kind=name",
     parseGenericResource,
     RESOURCES,
   ),
@@ -286,13 +294,13 @@ export const CREATE_FLAGS = {
   ),
   constraint: listFlag(
     "constraint",
-    "What a node must be: node.role==manager, node.labels.disk!=ssd",
+    "Placement constraint: node.role==manager, node.labels.disk!=ssd",
     ok<string>,
     PLACEMENT,
   ),
   placementPref: listFlag(
     "placement-pref",
-    "What to spread tasks over: spread=node.labels.zone",
+    "Placement preference: spread=node.labels.zone",
     parsePreference,
     { takes: "pref", ...PLACEMENT },
   ),

@@ -30,8 +30,8 @@ export const UPDATE_FLAGS = {
   ...COMMON_SERVICE_FLAGS,
   envAdd: listFlag("env-add", "Add or update a variable (NAME=value)", parseEnvironment, CONTAINER),
   envRm: listFlag("env-rm", "Remove a variable", ok<string>, CONTAINER),
-  groupAdd: listFlag("group-add", "Add a group of the user", ok<string>, CONTAINER),
-  groupRm: listFlag("group-rm", "Remove a group of the user", ok<string>, CONTAINER),
+  groupAdd: listFlag("group-add", "Add a supplementary group", ok<string>, CONTAINER),
+  groupRm: listFlag("group-rm", "Remove a supplementary group", ok<string>, CONTAINER),
   sysctlAdd: listFlag("sysctl-add", "Add a kernel parameter (key=value)", parseLabel, {
     ...CONTAINER,
     since: "1.40",
@@ -79,13 +79,13 @@ export const UPDATE_FLAGS = {
   dnsSearchRm: listFlag("dns-search-rm", "Remove a DNS search domain", ok<string>, NETWORK),
   genericResourceAdd: listFlag(
     "generic-resource-add",
-    "Add what a node must have free: kind=count or kind=name",
+    "Add a generic resource: kind=count or kind=name",
     parseGenericResource,
     RESOURCES,
   ),
   genericResourceRm: listFlag(
     "generic-resource-rm",
-    "Remove it by its kind",
+    "Remove a generic resource by kind",
     ok<string>,
     RESOURCES,
   ),

@@ -32,7 +32,7 @@ function unixTimestamp(iso: string, fraction: string, text: string): Result<stri
 
 function invalidTime(text: string): Result<string, string> {
   return err(
-    `invalid value for "since": "${text}" is no time: use "42m" for 42 minutes ago, or "2013-01-02T13:23:37Z"`,
+    `invalid value for "since": "${text}" is not a valid time: use "42m" for 42 minutes ago, or "2013-01-02T13:23:37Z"`,
   );
 }
 

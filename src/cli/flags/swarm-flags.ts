@@ -7,7 +7,7 @@ export const AVAILABILITIES = ["active", "pause", "drain"] as const;
 export const ADDRESS_FLAGS = {
   advertiseAddr: textFlag(
     "advertise-addr",
-    "Address that other nodes reach this one at: <ip|interface>[:port]",
+    "Address advertised to other nodes: <ip|interface>[:port]",
   ),
   listenAddr: valueFlag(
     "listen-addr",
@@ -21,7 +21,7 @@ export const ADDRESS_FLAGS = {
   ),
   availability: choiceFlag(
     "availability",
-    "Whether this node takes tasks at first, default active",
+    "Initial availability of the node, default active",
     AVAILABILITIES,
   ),
 } as const;

@@ -156,5 +156,5 @@ function rankOf(state: string): number {
 /** Describes why a slot is not running. Returns undefined if there is no known error. */
 export function slotProblem({ state, error, earlierError }: SlotView): string | undefined {
   if (error !== undefined) return `${state}: ${error}`;
-  return earlierError === undefined ? undefined : `${state} (task before it: ${earlierError})`;
+  return earlierError === undefined ? undefined : `${state} (previous task: ${earlierError})`;
 }

@@ -72,7 +72,7 @@ function namesOf(nodes: readonly Node[]): string {
 
 function interruptedError({ program }: CommandContext, cause: unknown): ExitError {
   return new ExitError(
-    `Operation continuing in background.\nUse '${program} node ls' to check progress: TLS STATUS says Ready of nodes that are done.`,
+    `Operation continuing in background.\nUse '${program} node ls' to check progress: TLS STATUS is Ready for rotated nodes.`,
     EXIT.interrupted,
     { cause },
   );

@@ -201,7 +201,7 @@ function describeShortfall(assessment: Assessment | undefined): string {
   if (assessment === undefined) return "the daemon did not answer";
   const { done, wanted, slots, converged, isJob } = assessment;
   if (converged) return "all tasks run, but not yet for the whole monitor period";
-  if (wanted === undefined) return "no tasks were made: does a node meet the constraints?";
+  if (wanted === undefined) return "no tasks were created: does a node meet the constraints?";
   const count = `${done} out of ${wanted} tasks ${isJob ? "complete" : "running"}`;
   const reasons = new Set(slots.flatMap((slot) => slotProblem(slot) ?? []));
   return [count, ...reasons].join("; ");

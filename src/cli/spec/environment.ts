@@ -55,7 +55,7 @@ export function parseEnvironmentFile(
     if (line === "" || line.startsWith("#")) return [];
     // Do not quote the line in the error: it may contain a password.
     if (!/^[^=\s]+(?:=|$)/.test(line)) {
-      const message = `${file}: line ${index + 1} must be NAME=value, without blanks in or behind the name`;
+      const message = `${file}: line ${index + 1} must be NAME=value, with no whitespace in or after the name`;
       throw new InvalidTextError("invalidArgument", message);
     }
     const variable = withInheritedValue(line, callerEnv);

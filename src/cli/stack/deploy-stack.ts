@@ -111,7 +111,7 @@ async function findExternals(
   for (const name of await missingExternalNetworks(client, stack, model)) {
     const [key = "", network] =
       [...model.networks].find(([each, one]) => scopedName(stack, each, one) === name) ?? [];
-    const message = `network ${name} is not there: create it with docker network create -d overlay`;
+    const message = `network ${name} does not exist: create it with docker network create -d overlay`;
     if (network) report.error(network.at, `networks.${key}`, message);
   }
   if (report.errors.length > 0) throw new ExitError(report.errors.map(findingText).join("\n"));
@@ -125,7 +125,7 @@ function reportMissing(
   { name, desired }: { readonly name: string; readonly desired: ComposeSecretOrConfig },
 ): void {
   const one = kind.slice(0, -1);
-  const message = `${one} ${name} is not there: create it with skein ${one} create ${name} FILE`;
+  const message = `${one} ${name} does not exist: create it with skein ${one} create ${name} FILE`;
   report.error(desired.at, `${kind}.${key}`, message);
 }
 

@@ -44,7 +44,10 @@ export function readYaml(text: string, file: string): Result<Located, string> {
       throw new YamlError(position, explain(parseError.message, text, position.line));
     }
     if (second?.contents) {
-      throw new YamlError(at(second.range[0]), "a second document begins: one file holds one");
+      throw new YamlError(
+        at(second.range[0]),
+        "found a second document: only one is allowed per file",
+      );
     }
     return ok(new Converter(at).convert(document.contents, 0).value);
   } catch (error) {
@@ -93,7 +96,7 @@ function explain(message: string, text: string, line: number): string {
   const lines = text.split("\n").slice(Math.max(0, line - 2), line + 1);
   const hasNoBreakSpace = lines.some((each) => each.includes("\u00A0"));
   return hasNoBreakSpace
-    ? `${message}: here is a no-break space, as in text from web pages: type an ordinary one`
+    ? `${message}: found a no-break space (common in text copied from web pages): replace it with a normal space`
     : message;
 }
 
@@ -139,7 +142,7 @@ class Converter {
     const target = this.#anchors.get(source);
     if (!target) {
       const problem = this.#anchors.has(source)
-        ? "is inside the value that it names"
+        ? "refers to a value that contains it"
         : "has no anchor before it";
       throw new YamlError(at, `the alias *${source} ${problem}`);
     }
@@ -147,7 +150,7 @@ class Converter {
     if (this.#aliasedNodes <= MAX_ALIASED_NODES) return target;
     throw new YamlError(
       at,
-      `the file is too large: its aliases repeat each other, up to *${source}`,
+      `the file is too large: alias expansion exceeds the limit at *${source}`,
     );
   }
 
@@ -178,7 +181,7 @@ class Converter {
       if (!isPair(pair)) continue;
       const keyAt = this.#positionOf(pair.key);
       const key = keyOf(pair.key);
-      if (key === "") throw new YamlError(keyAt, "a key must be a text");
+      if (key === "") throw new YamlError(keyAt, "a key must be a string");
       const converted: ConvertedNode = pair.value
         ? this.convert(pair.value, depth + 1)
         : { value: { kind: "scalar", at: keyAt, value: null, text: "" }, size: 1 };

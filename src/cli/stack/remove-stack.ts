@@ -106,8 +106,8 @@ async function waitForTasks(
     lastCount = waiting.length;
     if (timeout !== undefined && clock.monotonicMs() - startMs >= timeout / NS_PER_MS) {
       throw new ExitError(
-        `${tasksText(lastCount)} of stack ${stack} still run after ${formatDuration(timeout)}: ` +
-          `its networks, secrets and configs are left; run '${program} stack rm ${stack}' again later`,
+        `${tasksText(lastCount)} of stack ${stack} still running after ${formatDuration(timeout)}: ` +
+          `its networks, secrets and configs were not removed; run '${program} stack rm ${stack}' again later`,
       );
     }
     await clock.sleep(POLL_MS, interrupt);

@@ -105,7 +105,7 @@ async function dataOf(
   try {
     return await cli.readFile(resolve(folder, expandHome(file, cli)));
   } catch {
-    const message = `cannot read ${file}: is it there, and may this user read it?`;
+    const message = `cannot read ${file}: check that it exists and is readable`;
     report.error(keyAt(stored, "file"), `${path}.file`, message);
     return undefined;
   }
@@ -144,11 +144,7 @@ async function environmentOf(
 }
 
 function reportMissing(report: Report, at: Position, field: string, path: string): void {
-  report.error(
-    at,
-    field,
-    `cannot read ${path}: is it there? A file that need not be has required: false`,
-  );
+  report.error(at, field, `cannot read ${path}: check that it exists, or set required: false`);
 }
 
 async function readOptional(cli: CliEnvironment, path: string): Promise<string | undefined> {

@@ -80,7 +80,7 @@ async function readSources(
       sources.push({ name: path, path, text: await cli.readTextFile(path) });
     } catch (cause) {
       if (cause instanceof InvalidTextError) throw cause;
-      const message = `cannot read the Compose file ${path}: is it there, and may this user read it?`;
+      const message = `cannot read the Compose file ${path}: check that it exists and is readable`;
       throw new ExitError(message, undefined, { cause });
     }
   }
@@ -96,7 +96,7 @@ async function readDefault(cli: CliEnvironment): Promise<SourceFile> {
     }
   }
   throw new ExitError(
-    `no Compose file here: name one with --compose-file, or call it ${DEFAULT_FILES[0] ?? ""}`,
+    `no Compose file found: specify one with --compose-file, or create ${DEFAULT_FILES[0] ?? ""}`,
   );
 }
 
@@ -116,7 +116,9 @@ async function variables(
     } catch (cause) {
       if (cause instanceof InvalidTextError) throw cause;
       if (files === undefined) continue; // The default .env is optional.
-      throw new ExitError(`cannot read --env-file ${path}: is it there?`, undefined, { cause });
+      throw new ExitError(`cannot read --env-file ${path}: check that it exists`, undefined, {
+        cause,
+      });
     }
   }
   return (name) => ownValue(cli.env, name) ?? fromFiles.get(name);

@@ -76,7 +76,7 @@ export async function createNetworks(
   }
   if (missing.size > 0) {
     warn(
-      `this daemon does not make networks yet: ${[...missing].join(", ")} is left out, and services ` +
+      `this daemon cannot create networks: skipping ${[...missing].join(", ")}, so services ` +
         "reach each other only by published ports",
     );
   }

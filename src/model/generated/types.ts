@@ -1,4 +1,4 @@
-// Generated from proto/ by tools/protos.ts (npm run protos). Never edited.
+// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
 import type { Integer } from "../../base/integer.ts";
 
 const NOTHING: readonly never[] = Object.freeze([]);
@@ -6,11 +6,11 @@ const NO_ENTRIES: Readonly<Record<string, never>> = Object.freeze({});
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export interface AnnounceStopRequest {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AnnounceStopRequest with everything absent or zero but what is given. */
+/** Creates a AnnounceStopRequest. Omitted fields are absent or zero. */
 export function makeAnnounceStopRequest(fields: Partial<AnnounceStopRequest> = {}): AnnounceStopRequest {
   return {
 
@@ -19,11 +19,11 @@ export function makeAnnounceStopRequest(fields: Partial<AnnounceStopRequest> = {
 }
 
 export interface AnnounceStopResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AnnounceStopResponse with everything absent or zero but what is given. */
+/** Creates a AnnounceStopResponse. Omitted fields are absent or zero. */
 export function makeAnnounceStopResponse(fields: Partial<AnnounceStopResponse> = {}): AnnounceStopResponse {
   return {
 
@@ -34,11 +34,11 @@ export function makeAnnounceStopResponse(fields: Partial<AnnounceStopResponse> =
 export interface ExplainRequest {
   readonly taskId: string;
   readonly serviceId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ExplainRequest with everything absent or zero but what is given. */
+/** Creates a ExplainRequest. Omitted fields are absent or zero. */
 export function makeExplainRequest(fields: Partial<ExplainRequest> = {}): ExplainRequest {
   return {
     taskId: "",
@@ -49,11 +49,11 @@ export function makeExplainRequest(fields: Partial<ExplainRequest> = {}): Explai
 
 export interface ExplainResponse {
   readonly sentences: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ExplainResponse with everything absent or zero but what is given. */
+/** Creates a ExplainResponse. Omitted fields are absent or zero. */
 export function makeExplainResponse(fields: Partial<ExplainResponse> = {}): ExplainResponse {
   return {
     sentences: NOTHING,
@@ -63,11 +63,11 @@ export function makeExplainResponse(fields: Partial<ExplainResponse> = {}): Expl
 
 export interface WatchOverlaysRequest {
   readonly sessionId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A WatchOverlaysRequest with everything absent or zero but what is given. */
+/** Creates a WatchOverlaysRequest. Omitted fields are absent or zero. */
 export function makeWatchOverlaysRequest(fields: Partial<WatchOverlaysRequest> = {}): WatchOverlaysRequest {
   return {
     sessionId: "",
@@ -87,11 +87,11 @@ export interface OverlayChange {
   readonly removedEndpoints: readonly string[];
   readonly removedServices: readonly string[];
   readonly checks: readonly OverlayCheck[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlayChange with everything absent or zero but what is given. */
+/** Creates a OverlayChange. Omitted fields are absent or zero. */
 export function makeOverlayChange(fields: Partial<OverlayChange> = {}): OverlayChange {
   return {
     version: 0,
@@ -112,11 +112,11 @@ export function makeOverlayChange(fields: Partial<OverlayChange> = {}): OverlayC
 export interface OverlayCheck {
   readonly id: string;
   readonly networkId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlayCheck with everything absent or zero but what is given. */
+/** Creates a OverlayCheck. Omitted fields are absent or zero. */
 export function makeOverlayCheck(fields: Partial<OverlayCheck> = {}): OverlayCheck {
   return {
     id: "",
@@ -137,11 +137,11 @@ export interface OverlayNetwork {
   readonly encrypted: boolean;
   readonly ingress: boolean;
   readonly tunnelPort: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlayNetwork with everything absent or zero but what is given. */
+/** Creates a OverlayNetwork. Omitted fields are absent or zero. */
 export function makeOverlayNetwork(fields: Partial<OverlayNetwork> = {}): OverlayNetwork {
   return {
     id: "",
@@ -165,11 +165,11 @@ export interface OverlayPeer {
   readonly nodeAddress: string;
   readonly gateways: readonly string[];
   readonly publicKey: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlayPeer with everything absent or zero but what is given. */
+/** Creates a OverlayPeer. Omitted fields are absent or zero. */
 export function makeOverlayPeer(fields: Partial<OverlayPeer> = {}): OverlayPeer {
   return {
     networkId: "",
@@ -192,11 +192,11 @@ export interface OverlayEndpoint {
   readonly aliases: readonly string[];
   readonly hostname: string;
   readonly serving: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlayEndpoint with everything absent or zero but what is given. */
+/** Creates a OverlayEndpoint. Omitted fields are absent or zero. */
 export function makeOverlayEndpoint(fields: Partial<OverlayEndpoint> = {}): OverlayEndpoint {
   return {
     networkId: "",
@@ -223,11 +223,11 @@ export interface OverlayService {
   readonly affinitySeconds: number;
   readonly localFirst: boolean;
   readonly proxyProtocol: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlayService with everything absent or zero but what is given. */
+/** Creates a OverlayService. Omitted fields are absent or zero. */
 export function makeOverlayService(fields: Partial<OverlayService> = {}): OverlayService {
   return {
     networkId: "",
@@ -247,11 +247,11 @@ export interface OverlayPort {
   readonly protocol: string;
   readonly published: number;
   readonly target: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlayPort with everything absent or zero but what is given. */
+/** Creates a OverlayPort. Omitted fields are absent or zero. */
 export function makeOverlayPort(fields: Partial<OverlayPort> = {}): OverlayPort {
   return {
     protocol: "",
@@ -265,11 +265,11 @@ export interface OverlaysAppliedRequest {
   readonly sessionId: string;
   readonly version: number;
   readonly failed: Readonly<Record<string, string>>;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlaysAppliedRequest with everything absent or zero but what is given. */
+/** Creates a OverlaysAppliedRequest. Omitted fields are absent or zero. */
 export function makeOverlaysAppliedRequest(fields: Partial<OverlaysAppliedRequest> = {}): OverlaysAppliedRequest {
   return {
     sessionId: "",
@@ -280,11 +280,11 @@ export function makeOverlaysAppliedRequest(fields: Partial<OverlaysAppliedReques
 }
 
 export interface OverlaysAppliedResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OverlaysAppliedResponse with everything absent or zero but what is given. */
+/** Creates a OverlaysAppliedResponse. Omitted fields are absent or zero. */
 export function makeOverlaysAppliedResponse(fields: Partial<OverlaysAppliedResponse> = {}): OverlaysAppliedResponse {
   return {
 
@@ -296,11 +296,11 @@ export interface NetworkCheckedRequest {
   readonly sessionId: string;
   readonly checkId: string;
   readonly findings: readonly NetworkFinding[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkCheckedRequest with everything absent or zero but what is given. */
+/** Creates a NetworkCheckedRequest. Omitted fields are absent or zero. */
 export function makeNetworkCheckedRequest(fields: Partial<NetworkCheckedRequest> = {}): NetworkCheckedRequest {
   return {
     sessionId: "",
@@ -311,11 +311,11 @@ export function makeNetworkCheckedRequest(fields: Partial<NetworkCheckedRequest>
 }
 
 export interface NetworkCheckedResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkCheckedResponse with everything absent or zero but what is given. */
+/** Creates a NetworkCheckedResponse. Omitted fields are absent or zero. */
 export function makeNetworkCheckedResponse(fields: Partial<NetworkCheckedResponse> = {}): NetworkCheckedResponse {
   return {
 
@@ -325,11 +325,11 @@ export function makeNetworkCheckedResponse(fields: Partial<NetworkCheckedRespons
 
 export interface CheckNetworkRequest {
   readonly networkId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CheckNetworkRequest with everything absent or zero but what is given. */
+/** Creates a CheckNetworkRequest. Omitted fields are absent or zero. */
 export function makeCheckNetworkRequest(fields: Partial<CheckNetworkRequest> = {}): CheckNetworkRequest {
   return {
     networkId: "",
@@ -339,11 +339,11 @@ export function makeCheckNetworkRequest(fields: Partial<CheckNetworkRequest> = {
 
 export interface CheckNetworkResponse {
   readonly nodes: readonly NodeFindings[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CheckNetworkResponse with everything absent or zero but what is given. */
+/** Creates a CheckNetworkResponse. Omitted fields are absent or zero. */
 export function makeCheckNetworkResponse(fields: Partial<CheckNetworkResponse> = {}): CheckNetworkResponse {
   return {
     nodes: NOTHING,
@@ -354,11 +354,11 @@ export function makeCheckNetworkResponse(fields: Partial<CheckNetworkResponse> =
 export interface NodeFindings {
   readonly nodeId: string;
   readonly findings: readonly NetworkFinding[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeFindings with everything absent or zero but what is given. */
+/** Creates a NodeFindings. Omitted fields are absent or zero. */
 export function makeNodeFindings(fields: Partial<NodeFindings> = {}): NodeFindings {
   return {
     nodeId: "",
@@ -372,11 +372,11 @@ export interface NetworkFinding {
   readonly subject: string;
   readonly ok: boolean;
   readonly detail: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkFinding with everything absent or zero but what is given. */
+/** Creates a NetworkFinding. Omitted fields are absent or zero. */
 export function makeNetworkFinding(fields: Partial<NetworkFinding> = {}): NetworkFinding {
   return {
     kind: "",
@@ -388,11 +388,11 @@ export function makeNetworkFinding(fields: Partial<NetworkFinding> = {}): Networ
 }
 
 export interface ListenPassagesRequest {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListenPassagesRequest with everything absent or zero but what is given. */
+/** Creates a ListenPassagesRequest. Omitted fields are absent or zero. */
 export function makeListenPassagesRequest(fields: Partial<ListenPassagesRequest> = {}): ListenPassagesRequest {
   return {
 
@@ -406,11 +406,11 @@ export interface PassageCall {
   readonly containerId: string;
   readonly managerId: string;
   readonly client: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PassageCall with everything absent or zero but what is given. */
+/** Creates a PassageCall. Omitted fields are absent or zero. */
 export function makePassageCall(fields: Partial<PassageCall> = {}): PassageCall {
   return {
     passageId: "",
@@ -425,11 +425,11 @@ export function makePassageCall(fields: Partial<PassageCall> = {}): PassageCall 
 export interface ReceivePassageRequest {
   readonly passageId: string;
   readonly refusal: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ReceivePassageRequest with everything absent or zero but what is given. */
+/** Creates a ReceivePassageRequest. Omitted fields are absent or zero. */
 export function makeReceivePassageRequest(fields: Partial<ReceivePassageRequest> = {}): ReceivePassageRequest {
   return {
     passageId: "",
@@ -442,11 +442,11 @@ export interface PassageBytes {
   readonly passageId: string;
   readonly opened?: PassageOpened | undefined;
   readonly data: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PassageBytes with everything absent or zero but what is given. */
+/** Creates a PassageBytes. Omitted fields are absent or zero. */
 export function makePassageBytes(fields: Partial<PassageBytes> = {}): PassageBytes {
   return {
     passageId: "",
@@ -459,11 +459,11 @@ export interface OpenPassageRequest {
   readonly container: string;
   readonly taskId: string;
   readonly client: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OpenPassageRequest with everything absent or zero but what is given. */
+/** Creates a OpenPassageRequest. Omitted fields are absent or zero. */
 export function makeOpenPassageRequest(fields: Partial<OpenPassageRequest> = {}): OpenPassageRequest {
   return {
     container: "",
@@ -480,11 +480,11 @@ export interface PassageOpened {
   readonly taskId: string;
   readonly taskName: string;
   readonly containerId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PassageOpened with everything absent or zero but what is given. */
+/** Creates a PassageOpened. Omitted fields are absent or zero. */
 export function makePassageOpened(fields: Partial<PassageOpened> = {}): PassageOpened {
   return {
     passageId: "",
@@ -498,11 +498,11 @@ export function makePassageOpened(fields: Partial<PassageOpened> = {}): PassageO
 }
 
 export interface PassageEnd {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PassageEnd with everything absent or zero but what is given. */
+/** Creates a PassageEnd. Omitted fields are absent or zero. */
 export function makePassageEnd(fields: Partial<PassageEnd> = {}): PassageEnd {
   return {
 
@@ -512,11 +512,11 @@ export function makePassageEnd(fields: Partial<PassageEnd> = {}): PassageEnd {
 
 export interface RaftFrame {
   readonly messages: readonly RaftpbMessage[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftFrame with everything absent or zero but what is given. */
+/** Creates a RaftFrame. Omitted fields are absent or zero. */
 export function makeRaftFrame(fields: Partial<RaftFrame> = {}): RaftFrame {
   return {
     messages: NOTHING,
@@ -525,11 +525,11 @@ export function makeRaftFrame(fields: Partial<RaftFrame> = {}): RaftFrame {
 }
 
 export interface RaftFramesCarried {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftFramesCarried with everything absent or zero but what is given. */
+/** Creates a RaftFramesCarried. Omitted fields are absent or zero. */
 export function makeRaftFramesCarried(fields: Partial<RaftFramesCarried> = {}): RaftFramesCarried {
   return {
 
@@ -539,11 +539,11 @@ export function makeRaftFramesCarried(fields: Partial<RaftFramesCarried> = {}): 
 
 export interface RaftProbe {
   readonly from: bigint;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftProbe with everything absent or zero but what is given. */
+/** Creates a RaftProbe. Omitted fields are absent or zero. */
 export function makeRaftProbe(fields: Partial<RaftProbe> = {}): RaftProbe {
   return {
     from: 0n,
@@ -553,11 +553,11 @@ export function makeRaftProbe(fields: Partial<RaftProbe> = {}): RaftProbe {
 
 export interface RaftProbeAnswer {
   readonly formerManagers: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftProbeAnswer with everything absent or zero but what is given. */
+/** Creates a RaftProbeAnswer. Omitted fields are absent or zero. */
 export function makeRaftProbeAnswer(fields: Partial<RaftProbeAnswer> = {}): RaftProbeAnswer {
   return {
     formerManagers: NOTHING,
@@ -568,11 +568,11 @@ export function makeRaftProbeAnswer(fields: Partial<RaftProbeAnswer> = {}): Raft
 export interface RaftEpoch {
   readonly epoch: number;
   readonly address: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftEpoch with everything absent or zero but what is given. */
+/** Creates a RaftEpoch. Omitted fields are absent or zero. */
 export function makeRaftEpoch(fields: Partial<RaftEpoch> = {}): RaftEpoch {
   return {
     epoch: 0,
@@ -583,11 +583,11 @@ export function makeRaftEpoch(fields: Partial<RaftEpoch> = {}): RaftEpoch {
 
 export interface NodeCertificateStatusRequest {
   readonly nodeId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeCertificateStatusRequest with everything absent or zero but what is given. */
+/** Creates a NodeCertificateStatusRequest. Omitted fields are absent or zero. */
 export function makeNodeCertificateStatusRequest(fields: Partial<NodeCertificateStatusRequest> = {}): NodeCertificateStatusRequest {
   return {
     nodeId: "",
@@ -598,11 +598,11 @@ export function makeNodeCertificateStatusRequest(fields: Partial<NodeCertificate
 export interface NodeCertificateStatusResponse {
   readonly status?: IssuanceStatus | undefined;
   readonly certificate?: Certificate | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeCertificateStatusResponse with everything absent or zero but what is given. */
+/** Creates a NodeCertificateStatusResponse. Omitted fields are absent or zero. */
 export function makeNodeCertificateStatusResponse(fields: Partial<NodeCertificateStatusResponse> = {}): NodeCertificateStatusResponse {
   return {
 
@@ -616,11 +616,11 @@ export interface IssueNodeCertificateRequest {
   readonly csr: Uint8Array;
   readonly token: string;
   readonly availability: NodeSpec_Availability;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A IssueNodeCertificateRequest with everything absent or zero but what is given. */
+/** Creates a IssueNodeCertificateRequest. Omitted fields are absent or zero. */
 export function makeIssueNodeCertificateRequest(fields: Partial<IssueNodeCertificateRequest> = {}): IssueNodeCertificateRequest {
   return {
     role: 0,
@@ -634,11 +634,11 @@ export function makeIssueNodeCertificateRequest(fields: Partial<IssueNodeCertifi
 export interface IssueNodeCertificateResponse {
   readonly nodeId: string;
   readonly nodeMembership: NodeSpec_Membership;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A IssueNodeCertificateResponse with everything absent or zero but what is given. */
+/** Creates a IssueNodeCertificateResponse. Omitted fields are absent or zero. */
 export function makeIssueNodeCertificateResponse(fields: Partial<IssueNodeCertificateResponse> = {}): IssueNodeCertificateResponse {
   return {
     nodeId: "",
@@ -648,11 +648,11 @@ export function makeIssueNodeCertificateResponse(fields: Partial<IssueNodeCertif
 }
 
 export interface GetRootCACertificateRequest {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetRootCACertificateRequest with everything absent or zero but what is given. */
+/** Creates a GetRootCACertificateRequest. Omitted fields are absent or zero. */
 export function makeGetRootCACertificateRequest(fields: Partial<GetRootCACertificateRequest> = {}): GetRootCACertificateRequest {
   return {
 
@@ -662,11 +662,11 @@ export function makeGetRootCACertificateRequest(fields: Partial<GetRootCACertifi
 
 export interface GetRootCACertificateResponse {
   readonly certificate: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetRootCACertificateResponse with everything absent or zero but what is given. */
+/** Creates a GetRootCACertificateResponse. Omitted fields are absent or zero. */
 export function makeGetRootCACertificateResponse(fields: Partial<GetRootCACertificateResponse> = {}): GetRootCACertificateResponse {
   return {
     certificate: NO_BYTES,
@@ -675,11 +675,11 @@ export function makeGetRootCACertificateResponse(fields: Partial<GetRootCACertif
 }
 
 export interface GetUnlockKeyRequest {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetUnlockKeyRequest with everything absent or zero but what is given. */
+/** Creates a GetUnlockKeyRequest. Omitted fields are absent or zero. */
 export function makeGetUnlockKeyRequest(fields: Partial<GetUnlockKeyRequest> = {}): GetUnlockKeyRequest {
   return {
 
@@ -690,11 +690,11 @@ export function makeGetUnlockKeyRequest(fields: Partial<GetUnlockKeyRequest> = {
 export interface GetUnlockKeyResponse {
   readonly unlockKey: Uint8Array;
   readonly version?: Version | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetUnlockKeyResponse with everything absent or zero but what is given. */
+/** Creates a GetUnlockKeyResponse. Omitted fields are absent or zero. */
 export function makeGetUnlockKeyResponse(fields: Partial<GetUnlockKeyResponse> = {}): GetUnlockKeyResponse {
   return {
     unlockKey: NO_BYTES,
@@ -707,11 +707,11 @@ export interface NodeSpec {
   readonly desiredRole: NodeRole;
   readonly membership: NodeSpec_Membership;
   readonly availability: NodeSpec_Availability;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeSpec with everything absent or zero but what is given. */
+/** Creates a NodeSpec. Omitted fields are absent or zero. */
 export function makeNodeSpec(fields: Partial<NodeSpec> = {}): NodeSpec {
   return {
     desiredRole: 0,
@@ -746,11 +746,11 @@ export interface ServiceSpec {
   /** Deprecated in the protocol. */
   readonly networks: readonly NetworkAttachmentConfig[];
   readonly endpoint?: EndpointSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ServiceSpec with everything absent or zero but what is given. */
+/** Creates a ServiceSpec. Omitted fields are absent or zero. */
 export function makeServiceSpec(fields: Partial<ServiceSpec> = {}): ServiceSpec {
   return {
     networks: NOTHING,
@@ -760,11 +760,11 @@ export function makeServiceSpec(fields: Partial<ServiceSpec> = {}): ServiceSpec 
 
 export interface ReplicatedService {
   readonly replicas: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ReplicatedService with everything absent or zero but what is given. */
+/** Creates a ReplicatedService. Omitted fields are absent or zero. */
 export function makeReplicatedService(fields: Partial<ReplicatedService> = {}): ReplicatedService {
   return {
     replicas: 0,
@@ -773,11 +773,11 @@ export function makeReplicatedService(fields: Partial<ReplicatedService> = {}): 
 }
 
 export interface GlobalService {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GlobalService with everything absent or zero but what is given. */
+/** Creates a GlobalService. Omitted fields are absent or zero. */
 export function makeGlobalService(fields: Partial<GlobalService> = {}): GlobalService {
   return {
 
@@ -788,11 +788,11 @@ export function makeGlobalService(fields: Partial<GlobalService> = {}): GlobalSe
 export interface ReplicatedJob {
   readonly maxConcurrent: Integer;
   readonly totalCompletions: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ReplicatedJob with everything absent or zero but what is given. */
+/** Creates a ReplicatedJob. Omitted fields are absent or zero. */
 export function makeReplicatedJob(fields: Partial<ReplicatedJob> = {}): ReplicatedJob {
   return {
     maxConcurrent: 0,
@@ -802,11 +802,11 @@ export function makeReplicatedJob(fields: Partial<ReplicatedJob> = {}): Replicat
 }
 
 export interface GlobalJob {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GlobalJob with everything absent or zero but what is given. */
+/** Creates a GlobalJob. Omitted fields are absent or zero. */
 export function makeGlobalJob(fields: Partial<GlobalJob> = {}): GlobalJob {
   return {
 
@@ -825,11 +825,11 @@ export interface TaskSpec {
   readonly networks: readonly NetworkAttachmentConfig[];
   readonly forceUpdate: Integer;
   readonly resourceReferences: readonly ResourceReference[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A TaskSpec with everything absent or zero but what is given. */
+/** Creates a TaskSpec. Omitted fields are absent or zero. */
 export function makeTaskSpec(fields: Partial<TaskSpec> = {}): TaskSpec {
   return {
     networks: NOTHING,
@@ -842,11 +842,11 @@ export function makeTaskSpec(fields: Partial<TaskSpec> = {}): TaskSpec {
 export interface ResourceReference {
   readonly resourceId: string;
   readonly resourceType: ResourceType;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ResourceReference with everything absent or zero but what is given. */
+/** Creates a ResourceReference. Omitted fields are absent or zero. */
 export function makeResourceReference(fields: Partial<ResourceReference> = {}): ResourceReference {
   return {
     resourceId: "",
@@ -858,11 +858,11 @@ export function makeResourceReference(fields: Partial<ResourceReference> = {}): 
 export interface GenericRuntimeSpec {
   readonly kind: string;
   readonly payload?: Any | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GenericRuntimeSpec with everything absent or zero but what is given. */
+/** Creates a GenericRuntimeSpec. Omitted fields are absent or zero. */
 export function makeGenericRuntimeSpec(fields: Partial<GenericRuntimeSpec> = {}): GenericRuntimeSpec {
   return {
     kind: "",
@@ -872,11 +872,11 @@ export function makeGenericRuntimeSpec(fields: Partial<GenericRuntimeSpec> = {})
 
 export interface NetworkAttachmentSpec {
   readonly containerId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkAttachmentSpec with everything absent or zero but what is given. */
+/** Creates a NetworkAttachmentSpec. Omitted fields are absent or zero. */
 export function makeNetworkAttachmentSpec(fields: Partial<NetworkAttachmentSpec> = {}): NetworkAttachmentSpec {
   return {
     containerId: "",
@@ -915,11 +915,11 @@ export interface ContainerSpec {
   readonly capabilityDrop: readonly string[];
   readonly ulimits: readonly ContainerSpec_Ulimit[];
   readonly oomScoreAdj: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ContainerSpec with everything absent or zero but what is given. */
+/** Creates a ContainerSpec. Omitted fields are absent or zero. */
 export function makeContainerSpec(fields: Partial<ContainerSpec> = {}): ContainerSpec {
   return {
     image: "",
@@ -959,11 +959,11 @@ export type ContainerSpec_Isolation = (typeof ContainerSpec_Isolation)[keyof typ
 
 export interface ContainerSpec_PullOptions {
   readonly registryAuth: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ContainerSpec_PullOptions with everything absent or zero but what is given. */
+/** Creates a ContainerSpec_PullOptions. Omitted fields are absent or zero. */
 export function makeContainerSpec_PullOptions(fields: Partial<ContainerSpec_PullOptions> = {}): ContainerSpec_PullOptions {
   return {
     registryAuth: "",
@@ -975,11 +975,11 @@ export interface ContainerSpec_DNSConfig {
   readonly nameservers: readonly string[];
   readonly search: readonly string[];
   readonly options: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ContainerSpec_DNSConfig with everything absent or zero but what is given. */
+/** Creates a ContainerSpec_DNSConfig. Omitted fields are absent or zero. */
 export function makeContainerSpec_DNSConfig(fields: Partial<ContainerSpec_DNSConfig> = {}): ContainerSpec_DNSConfig {
   return {
     nameservers: NOTHING,
@@ -993,11 +993,11 @@ export interface ContainerSpec_Ulimit {
   readonly name: string;
   readonly soft: Integer;
   readonly hard: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ContainerSpec_Ulimit with everything absent or zero but what is given. */
+/** Creates a ContainerSpec_Ulimit. Omitted fields are absent or zero. */
 export function makeContainerSpec_Ulimit(fields: Partial<ContainerSpec_Ulimit> = {}): ContainerSpec_Ulimit {
   return {
     name: "",
@@ -1010,11 +1010,11 @@ export function makeContainerSpec_Ulimit(fields: Partial<ContainerSpec_Ulimit> =
 export interface EndpointSpec {
   readonly mode: EndpointSpec_ResolutionMode;
   readonly ports: readonly PortConfig[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A EndpointSpec with everything absent or zero but what is given. */
+/** Creates a EndpointSpec. Omitted fields are absent or zero. */
 export function makeEndpointSpec(fields: Partial<EndpointSpec> = {}): EndpointSpec {
   return {
     mode: 0,
@@ -1038,11 +1038,11 @@ export interface NetworkSpec {
   readonly attachable: boolean;
   readonly ingress: boolean;
   readonly network?: string | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkSpec with everything absent or zero but what is given. */
+/** Creates a NetworkSpec. Omitted fields are absent or zero. */
 export function makeNetworkSpec(fields: Partial<NetworkSpec> = {}): NetworkSpec {
   return {
     ipv6Enabled: false,
@@ -1063,11 +1063,11 @@ export interface ClusterSpec {
   readonly caConfig?: CAConfig | undefined;
   readonly taskDefaults?: TaskDefaults | undefined;
   readonly encryptionConfig?: EncryptionConfig | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ClusterSpec with everything absent or zero but what is given. */
+/** Creates a ClusterSpec. Omitted fields are absent or zero. */
 export function makeClusterSpec(fields: Partial<ClusterSpec> = {}): ClusterSpec {
   return {
 
@@ -1080,11 +1080,11 @@ export interface SecretSpec {
   readonly data: Uint8Array;
   readonly templating?: Driver | undefined;
   readonly driver?: Driver | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SecretSpec with everything absent or zero but what is given. */
+/** Creates a SecretSpec. Omitted fields are absent or zero. */
 export function makeSecretSpec(fields: Partial<SecretSpec> = {}): SecretSpec {
   return {
     data: NO_BYTES,
@@ -1096,11 +1096,11 @@ export interface ConfigSpec {
   readonly annotations?: Annotations | undefined;
   readonly data: Uint8Array;
   readonly templating?: Driver | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ConfigSpec with everything absent or zero but what is given. */
+/** Creates a ConfigSpec. Omitted fields are absent or zero. */
 export function makeConfigSpec(fields: Partial<ConfigSpec> = {}): ConfigSpec {
   return {
     data: NO_BYTES,
@@ -1117,11 +1117,11 @@ export interface VolumeSpec {
   readonly accessibilityRequirements?: TopologyRequirement | undefined;
   readonly capacityRange?: CapacityRange | undefined;
   readonly availability: VolumeSpec_VolumeAvailability;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeSpec with everything absent or zero but what is given. */
+/** Creates a VolumeSpec. Omitted fields are absent or zero. */
 export function makeVolumeSpec(fields: Partial<VolumeSpec> = {}): VolumeSpec {
   return {
     group: "",
@@ -1172,11 +1172,11 @@ export type NodeRole = (typeof NodeRole)[keyof typeof NodeRole];
 
 export interface Version {
   readonly index: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Version with everything absent or zero but what is given. */
+/** Creates a Version. Omitted fields are absent or zero. */
 export function makeVersion(fields: Partial<Version> = {}): Version {
   return {
     index: 0,
@@ -1187,11 +1187,11 @@ export function makeVersion(fields: Partial<Version> = {}): Version {
 export interface IndexEntry {
   readonly key: string;
   readonly val: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A IndexEntry with everything absent or zero but what is given. */
+/** Creates a IndexEntry. Omitted fields are absent or zero. */
 export function makeIndexEntry(fields: Partial<IndexEntry> = {}): IndexEntry {
   return {
     key: "",
@@ -1204,11 +1204,11 @@ export interface Annotations {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly indices: readonly IndexEntry[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Annotations with everything absent or zero but what is given. */
+/** Creates a Annotations. Omitted fields are absent or zero. */
 export function makeAnnotations(fields: Partial<Annotations> = {}): Annotations {
   return {
     name: "",
@@ -1221,11 +1221,11 @@ export function makeAnnotations(fields: Partial<Annotations> = {}): Annotations 
 export interface NamedGenericResource {
   readonly kind: string;
   readonly value: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NamedGenericResource with everything absent or zero but what is given. */
+/** Creates a NamedGenericResource. Omitted fields are absent or zero. */
 export function makeNamedGenericResource(fields: Partial<NamedGenericResource> = {}): NamedGenericResource {
   return {
     kind: "",
@@ -1237,11 +1237,11 @@ export function makeNamedGenericResource(fields: Partial<NamedGenericResource> =
 export interface DiscreteGenericResource {
   readonly kind: string;
   readonly value: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A DiscreteGenericResource with everything absent or zero but what is given. */
+/** Creates a DiscreteGenericResource. Omitted fields are absent or zero. */
 export function makeDiscreteGenericResource(fields: Partial<DiscreteGenericResource> = {}): DiscreteGenericResource {
   return {
     kind: "",
@@ -1253,11 +1253,11 @@ export function makeDiscreteGenericResource(fields: Partial<DiscreteGenericResou
 export interface GenericResource {
   readonly namedResourceSpec?: NamedGenericResource | undefined;
   readonly discreteResourceSpec?: DiscreteGenericResource | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GenericResource with everything absent or zero but what is given. */
+/** Creates a GenericResource. Omitted fields are absent or zero. */
 export function makeGenericResource(fields: Partial<GenericResource> = {}): GenericResource {
   return {
 
@@ -1269,11 +1269,11 @@ export interface Resources {
   readonly nanoCpus: Integer;
   readonly memoryBytes: Integer;
   readonly generic: readonly GenericResource[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Resources with everything absent or zero but what is given. */
+/** Creates a Resources. Omitted fields are absent or zero. */
 export function makeResources(fields: Partial<Resources> = {}): Resources {
   return {
     nanoCpus: 0,
@@ -1288,11 +1288,11 @@ export interface ResourceRequirements {
   readonly reservations?: Resources | undefined;
   readonly swapBytes?: Integer | undefined;
   readonly memorySwappiness?: Integer | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ResourceRequirements with everything absent or zero but what is given. */
+/** Creates a ResourceRequirements. Omitted fields are absent or zero. */
 export function makeResourceRequirements(fields: Partial<ResourceRequirements> = {}): ResourceRequirements {
   return {
 
@@ -1303,11 +1303,11 @@ export function makeResourceRequirements(fields: Partial<ResourceRequirements> =
 export interface Platform {
   readonly architecture: string;
   readonly os: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Platform with everything absent or zero but what is given. */
+/** Creates a Platform. Omitted fields are absent or zero. */
 export function makePlatform(fields: Partial<Platform> = {}): Platform {
   return {
     architecture: "",
@@ -1319,11 +1319,11 @@ export function makePlatform(fields: Partial<Platform> = {}): Platform {
 export interface PluginDescription {
   readonly type: string;
   readonly name: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PluginDescription with everything absent or zero but what is given. */
+/** Creates a PluginDescription. Omitted fields are absent or zero. */
 export function makePluginDescription(fields: Partial<PluginDescription> = {}): PluginDescription {
   return {
     type: "",
@@ -1336,11 +1336,11 @@ export interface EngineDescription {
   readonly engineVersion: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly plugins: readonly PluginDescription[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A EngineDescription with everything absent or zero but what is given. */
+/** Creates a EngineDescription. Omitted fields are absent or zero. */
 export function makeEngineDescription(fields: Partial<EngineDescription> = {}): EngineDescription {
   return {
     engineVersion: "",
@@ -1358,11 +1358,11 @@ export interface NodeDescription {
   readonly tlsInfo?: NodeTLSInfo | undefined;
   readonly fips: boolean;
   readonly csiInfo: readonly NodeCSIInfo[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeDescription with everything absent or zero but what is given. */
+/** Creates a NodeDescription. Omitted fields are absent or zero. */
 export function makeNodeDescription(fields: Partial<NodeDescription> = {}): NodeDescription {
   return {
     hostname: "",
@@ -1376,11 +1376,11 @@ export interface NodeTLSInfo {
   readonly trustRoot: Uint8Array;
   readonly certIssuerSubject: Uint8Array;
   readonly certIssuerPublicKey: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeTLSInfo with everything absent or zero but what is given. */
+/** Creates a NodeTLSInfo. Omitted fields are absent or zero. */
 export function makeNodeTLSInfo(fields: Partial<NodeTLSInfo> = {}): NodeTLSInfo {
   return {
     trustRoot: NO_BYTES,
@@ -1395,11 +1395,11 @@ export interface NodeCSIInfo {
   readonly nodeId: string;
   readonly maxVolumesPerNode: Integer;
   readonly accessibleTopology?: Topology | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeCSIInfo with everything absent or zero but what is given. */
+/** Creates a NodeCSIInfo. Omitted fields are absent or zero. */
 export function makeNodeCSIInfo(fields: Partial<NodeCSIInfo> = {}): NodeCSIInfo {
   return {
     pluginName: "",
@@ -1413,11 +1413,11 @@ export interface RaftMemberStatus {
   readonly leader: boolean;
   readonly reachability: RaftMemberStatus_Reachability;
   readonly message: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftMemberStatus with everything absent or zero but what is given. */
+/** Creates a RaftMemberStatus. Omitted fields are absent or zero. */
 export function makeRaftMemberStatus(fields: Partial<RaftMemberStatus> = {}): RaftMemberStatus {
   return {
     leader: false,
@@ -1438,11 +1438,11 @@ export interface NodeStatus {
   readonly state: NodeStatus_State;
   readonly message: string;
   readonly addr: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NodeStatus with everything absent or zero but what is given. */
+/** Creates a NodeStatus. Omitted fields are absent or zero. */
 export function makeNodeStatus(fields: Partial<NodeStatus> = {}): NodeStatus {
   return {
     state: 0,
@@ -1462,11 +1462,11 @@ export type NodeStatus_State = (typeof NodeStatus_State)[keyof typeof NodeStatus
 
 export interface Image {
   readonly reference: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Image with everything absent or zero but what is given. */
+/** Creates a Image. Omitted fields are absent or zero. */
 export function makeImage(fields: Partial<Image> = {}): Image {
   return {
     reference: "",
@@ -1483,11 +1483,11 @@ export interface Mount {
   readonly bindOptions?: Mount_BindOptions | undefined;
   readonly volumeOptions?: Mount_VolumeOptions | undefined;
   readonly tmpfsOptions?: Mount_TmpfsOptions | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Mount with everything absent or zero but what is given. */
+/** Creates a Mount. Omitted fields are absent or zero. */
 export function makeMount(fields: Partial<Mount> = {}): Mount {
   return {
     type: 0,
@@ -1522,11 +1522,11 @@ export interface Mount_BindOptions {
   readonly createmountpoint: boolean;
   readonly readonlynonrecursive: boolean;
   readonly readonlyforcerecursive: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Mount_BindOptions with everything absent or zero but what is given. */
+/** Creates a Mount_BindOptions. Omitted fields are absent or zero. */
 export function makeMount_BindOptions(fields: Partial<Mount_BindOptions> = {}): Mount_BindOptions {
   return {
     propagation: 0,
@@ -1553,11 +1553,11 @@ export interface Mount_VolumeOptions {
   readonly labels: Readonly<Record<string, string>>;
   readonly driverConfig?: Driver | undefined;
   readonly subpath: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Mount_VolumeOptions with everything absent or zero but what is given. */
+/** Creates a Mount_VolumeOptions. Omitted fields are absent or zero. */
 export function makeMount_VolumeOptions(fields: Partial<Mount_VolumeOptions> = {}): Mount_VolumeOptions {
   return {
     nocopy: false,
@@ -1571,11 +1571,11 @@ export interface Mount_TmpfsOptions {
   readonly sizeBytes: Integer;
   readonly mode: number;
   readonly options: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Mount_TmpfsOptions with everything absent or zero but what is given. */
+/** Creates a Mount_TmpfsOptions. Omitted fields are absent or zero. */
 export function makeMount_TmpfsOptions(fields: Partial<Mount_TmpfsOptions> = {}): Mount_TmpfsOptions {
   return {
     sizeBytes: 0,
@@ -1590,11 +1590,11 @@ export interface RestartPolicy {
   readonly delay?: Duration | undefined;
   readonly maxAttempts: Integer;
   readonly window?: Duration | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RestartPolicy with everything absent or zero but what is given. */
+/** Creates a RestartPolicy. Omitted fields are absent or zero. */
 export function makeRestartPolicy(fields: Partial<RestartPolicy> = {}): RestartPolicy {
   return {
     condition: 0,
@@ -1617,11 +1617,11 @@ export interface UpdateConfig {
   readonly monitor?: Duration | undefined;
   readonly maxFailureRatio: number;
   readonly order: UpdateConfig_UpdateOrder;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateConfig with everything absent or zero but what is given. */
+/** Creates a UpdateConfig. Omitted fields are absent or zero. */
 export function makeUpdateConfig(fields: Partial<UpdateConfig> = {}): UpdateConfig {
   return {
     parallelism: 0,
@@ -1650,11 +1650,11 @@ export interface UpdateStatus {
   readonly startedAt?: Timestamp | undefined;
   readonly completedAt?: Timestamp | undefined;
   readonly message: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateStatus with everything absent or zero but what is given. */
+/** Creates a UpdateStatus. Omitted fields are absent or zero. */
 export function makeUpdateStatus(fields: Partial<UpdateStatus> = {}): UpdateStatus {
   return {
     state: 0,
@@ -1678,11 +1678,11 @@ export interface ContainerStatus {
   readonly containerId: string;
   readonly pid: number;
   readonly exitCode: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ContainerStatus with everything absent or zero but what is given. */
+/** Creates a ContainerStatus. Omitted fields are absent or zero. */
 export function makeContainerStatus(fields: Partial<ContainerStatus> = {}): ContainerStatus {
   return {
     containerId: "",
@@ -1694,11 +1694,11 @@ export function makeContainerStatus(fields: Partial<ContainerStatus> = {}): Cont
 
 export interface PortStatus {
   readonly ports: readonly PortConfig[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PortStatus with everything absent or zero but what is given. */
+/** Creates a PortStatus. Omitted fields are absent or zero. */
 export function makePortStatus(fields: Partial<PortStatus> = {}): PortStatus {
   return {
     ports: NOTHING,
@@ -1715,11 +1715,11 @@ export interface TaskStatus {
   readonly portStatus?: PortStatus | undefined;
   readonly appliedBy: string;
   readonly appliedAt?: Timestamp | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A TaskStatus with everything absent or zero but what is given. */
+/** Creates a TaskStatus. Omitted fields are absent or zero. */
 export function makeTaskStatus(fields: Partial<TaskStatus> = {}): TaskStatus {
   return {
     state: 0,
@@ -1735,11 +1735,11 @@ export interface NetworkAttachmentConfig {
   readonly aliases: readonly string[];
   readonly addresses: readonly string[];
   readonly driverAttachmentOpts: Readonly<Record<string, string>>;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkAttachmentConfig with everything absent or zero but what is given. */
+/** Creates a NetworkAttachmentConfig. Omitted fields are absent or zero. */
 export function makeNetworkAttachmentConfig(fields: Partial<NetworkAttachmentConfig> = {}): NetworkAttachmentConfig {
   return {
     target: "",
@@ -1756,11 +1756,11 @@ export interface IPAMConfig {
   readonly range: string;
   readonly gateway: string;
   readonly reserved: Readonly<Record<string, string>>;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A IPAMConfig with everything absent or zero but what is given. */
+/** Creates a IPAMConfig. Omitted fields are absent or zero. */
 export function makeIPAMConfig(fields: Partial<IPAMConfig> = {}): IPAMConfig {
   return {
     family: 0,
@@ -1785,11 +1785,11 @@ export interface PortConfig {
   readonly targetPort: number;
   readonly publishedPort: number;
   readonly publishMode: PortConfig_PublishMode;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PortConfig with everything absent or zero but what is given. */
+/** Creates a PortConfig. Omitted fields are absent or zero. */
 export function makePortConfig(fields: Partial<PortConfig> = {}): PortConfig {
   return {
     name: "",
@@ -1817,11 +1817,11 @@ export type PortConfig_PublishMode = (typeof PortConfig_PublishMode)[keyof typeo
 export interface Driver {
   readonly name: string;
   readonly options: Readonly<Record<string, string>>;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Driver with everything absent or zero but what is given. */
+/** Creates a Driver. Omitted fields are absent or zero. */
 export function makeDriver(fields: Partial<Driver> = {}): Driver {
   return {
     name: "",
@@ -1833,11 +1833,11 @@ export function makeDriver(fields: Partial<Driver> = {}): Driver {
 export interface IPAMOptions {
   readonly driver?: Driver | undefined;
   readonly configs: readonly IPAMConfig[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A IPAMOptions with everything absent or zero but what is given. */
+/** Creates a IPAMOptions. Omitted fields are absent or zero. */
 export function makeIPAMOptions(fields: Partial<IPAMOptions> = {}): IPAMOptions {
   return {
     configs: NOTHING,
@@ -1848,11 +1848,11 @@ export function makeIPAMOptions(fields: Partial<IPAMOptions> = {}): IPAMOptions 
 export interface Peer {
   readonly nodeId: string;
   readonly addr: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Peer with everything absent or zero but what is given. */
+/** Creates a Peer. Omitted fields are absent or zero. */
 export function makePeer(fields: Partial<Peer> = {}): Peer {
   return {
     nodeId: "",
@@ -1864,11 +1864,11 @@ export function makePeer(fields: Partial<Peer> = {}): Peer {
 export interface WeightedPeer {
   readonly peer?: Peer | undefined;
   readonly weight: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A WeightedPeer with everything absent or zero but what is given. */
+/** Creates a WeightedPeer. Omitted fields are absent or zero. */
 export function makeWeightedPeer(fields: Partial<WeightedPeer> = {}): WeightedPeer {
   return {
     weight: 0,
@@ -1879,11 +1879,11 @@ export function makeWeightedPeer(fields: Partial<WeightedPeer> = {}): WeightedPe
 export interface IssuanceStatus {
   readonly state: IssuanceStatus_State;
   readonly err: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A IssuanceStatus with everything absent or zero but what is given. */
+/** Creates a IssuanceStatus. Omitted fields are absent or zero. */
 export function makeIssuanceStatus(fields: Partial<IssuanceStatus> = {}): IssuanceStatus {
   return {
     state: 0,
@@ -1904,11 +1904,11 @@ export type IssuanceStatus_State = (typeof IssuanceStatus_State)[keyof typeof Is
 
 export interface AcceptancePolicy {
   readonly policies: readonly AcceptancePolicy_RoleAdmissionPolicy[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AcceptancePolicy with everything absent or zero but what is given. */
+/** Creates a AcceptancePolicy. Omitted fields are absent or zero. */
 export function makeAcceptancePolicy(fields: Partial<AcceptancePolicy> = {}): AcceptancePolicy {
   return {
     policies: NOTHING,
@@ -1920,11 +1920,11 @@ export interface AcceptancePolicy_RoleAdmissionPolicy {
   readonly role: NodeRole;
   readonly autoaccept: boolean;
   readonly secret?: AcceptancePolicy_RoleAdmissionPolicy_Secret | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AcceptancePolicy_RoleAdmissionPolicy with everything absent or zero but what is given. */
+/** Creates a AcceptancePolicy_RoleAdmissionPolicy. Omitted fields are absent or zero. */
 export function makeAcceptancePolicy_RoleAdmissionPolicy(fields: Partial<AcceptancePolicy_RoleAdmissionPolicy> = {}): AcceptancePolicy_RoleAdmissionPolicy {
   return {
     role: 0,
@@ -1936,11 +1936,11 @@ export function makeAcceptancePolicy_RoleAdmissionPolicy(fields: Partial<Accepta
 export interface AcceptancePolicy_RoleAdmissionPolicy_Secret {
   readonly data: Uint8Array;
   readonly alg: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AcceptancePolicy_RoleAdmissionPolicy_Secret with everything absent or zero but what is given. */
+/** Creates a AcceptancePolicy_RoleAdmissionPolicy_Secret. Omitted fields are absent or zero. */
 export function makeAcceptancePolicy_RoleAdmissionPolicy_Secret(fields: Partial<AcceptancePolicy_RoleAdmissionPolicy_Secret> = {}): AcceptancePolicy_RoleAdmissionPolicy_Secret {
   return {
     data: NO_BYTES,
@@ -1954,11 +1954,11 @@ export interface ExternalCA {
   readonly url: string;
   readonly options: Readonly<Record<string, string>>;
   readonly caCert: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ExternalCA with everything absent or zero but what is given. */
+/** Creates a ExternalCA. Omitted fields are absent or zero. */
 export function makeExternalCA(fields: Partial<ExternalCA> = {}): ExternalCA {
   return {
     protocol: 0,
@@ -1980,11 +1980,11 @@ export interface CAConfig {
   readonly signingCaCert: Uint8Array;
   readonly signingCaKey: Uint8Array;
   readonly forceRotate: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CAConfig with everything absent or zero but what is given. */
+/** Creates a CAConfig. Omitted fields are absent or zero. */
 export function makeCAConfig(fields: Partial<CAConfig> = {}): CAConfig {
   return {
     externalCas: NOTHING,
@@ -1997,11 +1997,11 @@ export function makeCAConfig(fields: Partial<CAConfig> = {}): CAConfig {
 
 export interface OrchestrationConfig {
   readonly taskHistoryRetentionLimit: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A OrchestrationConfig with everything absent or zero but what is given. */
+/** Creates a OrchestrationConfig. Omitted fields are absent or zero. */
 export function makeOrchestrationConfig(fields: Partial<OrchestrationConfig> = {}): OrchestrationConfig {
   return {
     taskHistoryRetentionLimit: 0,
@@ -2011,11 +2011,11 @@ export function makeOrchestrationConfig(fields: Partial<OrchestrationConfig> = {
 
 export interface TaskDefaults {
   readonly logDriver?: Driver | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A TaskDefaults with everything absent or zero but what is given. */
+/** Creates a TaskDefaults. Omitted fields are absent or zero. */
 export function makeTaskDefaults(fields: Partial<TaskDefaults> = {}): TaskDefaults {
   return {
 
@@ -2025,11 +2025,11 @@ export function makeTaskDefaults(fields: Partial<TaskDefaults> = {}): TaskDefaul
 
 export interface DispatcherConfig {
   readonly heartbeatPeriod?: Duration | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A DispatcherConfig with everything absent or zero but what is given. */
+/** Creates a DispatcherConfig. Omitted fields are absent or zero. */
 export function makeDispatcherConfig(fields: Partial<DispatcherConfig> = {}): DispatcherConfig {
   return {
 
@@ -2043,11 +2043,11 @@ export interface RaftConfig {
   readonly logEntriesForSlowFollowers: Integer;
   readonly heartbeatTick: number;
   readonly electionTick: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftConfig with everything absent or zero but what is given. */
+/** Creates a RaftConfig. Omitted fields are absent or zero. */
 export function makeRaftConfig(fields: Partial<RaftConfig> = {}): RaftConfig {
   return {
     snapshotInterval: 0,
@@ -2061,11 +2061,11 @@ export function makeRaftConfig(fields: Partial<RaftConfig> = {}): RaftConfig {
 
 export interface EncryptionConfig {
   readonly autoLockManagers: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A EncryptionConfig with everything absent or zero but what is given. */
+/** Creates a EncryptionConfig. Omitted fields are absent or zero. */
 export function makeEncryptionConfig(fields: Partial<EncryptionConfig> = {}): EncryptionConfig {
   return {
     autoLockManagers: false,
@@ -2075,11 +2075,11 @@ export function makeEncryptionConfig(fields: Partial<EncryptionConfig> = {}): En
 
 export interface SpreadOver {
   readonly spreadDescriptor: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SpreadOver with everything absent or zero but what is given. */
+/** Creates a SpreadOver. Omitted fields are absent or zero. */
 export function makeSpreadOver(fields: Partial<SpreadOver> = {}): SpreadOver {
   return {
     spreadDescriptor: "",
@@ -2089,11 +2089,11 @@ export function makeSpreadOver(fields: Partial<SpreadOver> = {}): SpreadOver {
 
 export interface PlacementPreference {
   readonly spread?: SpreadOver | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PlacementPreference with everything absent or zero but what is given. */
+/** Creates a PlacementPreference. Omitted fields are absent or zero. */
 export function makePlacementPreference(fields: Partial<PlacementPreference> = {}): PlacementPreference {
   return {
 
@@ -2106,11 +2106,11 @@ export interface Placement {
   readonly preferences: readonly PlacementPreference[];
   readonly platforms: readonly Platform[];
   readonly maxReplicas: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Placement with everything absent or zero but what is given. */
+/** Creates a Placement. Omitted fields are absent or zero. */
 export function makePlacement(fields: Partial<Placement> = {}): Placement {
   return {
     constraints: NOTHING,
@@ -2124,11 +2124,11 @@ export function makePlacement(fields: Partial<Placement> = {}): Placement {
 export interface JoinTokens {
   readonly worker: string;
   readonly manager: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A JoinTokens with everything absent or zero but what is given. */
+/** Creates a JoinTokens. Omitted fields are absent or zero. */
 export function makeJoinTokens(fields: Partial<JoinTokens> = {}): JoinTokens {
   return {
     worker: "",
@@ -2144,11 +2144,11 @@ export interface RootCA {
   readonly joinTokens?: JoinTokens | undefined;
   readonly rootRotation?: RootRotation | undefined;
   readonly lastForcedRotation: Integer;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RootCA with everything absent or zero but what is given. */
+/** Creates a RootCA. Omitted fields are absent or zero. */
 export function makeRootCA(fields: Partial<RootCA> = {}): RootCA {
   return {
     caKey: NO_BYTES,
@@ -2165,11 +2165,11 @@ export interface Certificate {
   readonly status?: IssuanceStatus | undefined;
   readonly certificate: Uint8Array;
   readonly cn: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Certificate with everything absent or zero but what is given. */
+/** Creates a Certificate. Omitted fields are absent or zero. */
 export function makeCertificate(fields: Partial<Certificate> = {}): Certificate {
   return {
     role: 0,
@@ -2185,11 +2185,11 @@ export interface EncryptionKey {
   readonly algorithm: EncryptionKey_Algorithm;
   readonly key: Uint8Array;
   readonly lamportTime: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A EncryptionKey with everything absent or zero but what is given. */
+/** Creates a EncryptionKey. Omitted fields are absent or zero. */
 export function makeEncryptionKey(fields: Partial<EncryptionKey> = {}): EncryptionKey {
   return {
     subsystem: "",
@@ -2210,11 +2210,11 @@ export interface ManagerStatus {
   readonly addr: string;
   readonly leader: boolean;
   readonly reachability: RaftMemberStatus_Reachability;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ManagerStatus with everything absent or zero but what is given. */
+/** Creates a ManagerStatus. Omitted fields are absent or zero. */
 export function makeManagerStatus(fields: Partial<ManagerStatus> = {}): ManagerStatus {
   return {
     raftId: 0n,
@@ -2230,11 +2230,11 @@ export interface FileTarget {
   readonly uid: string;
   readonly gid: string;
   readonly mode: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A FileTarget with everything absent or zero but what is given. */
+/** Creates a FileTarget. Omitted fields are absent or zero. */
 export function makeFileTarget(fields: Partial<FileTarget> = {}): FileTarget {
   return {
     name: "",
@@ -2246,11 +2246,11 @@ export function makeFileTarget(fields: Partial<FileTarget> = {}): FileTarget {
 }
 
 export interface RuntimeTarget {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RuntimeTarget with everything absent or zero but what is given. */
+/** Creates a RuntimeTarget. Omitted fields are absent or zero. */
 export function makeRuntimeTarget(fields: Partial<RuntimeTarget> = {}): RuntimeTarget {
   return {
 
@@ -2262,11 +2262,11 @@ export interface SecretReference {
   readonly secretId: string;
   readonly secretName: string;
   readonly file?: FileTarget | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SecretReference with everything absent or zero but what is given. */
+/** Creates a SecretReference. Omitted fields are absent or zero. */
 export function makeSecretReference(fields: Partial<SecretReference> = {}): SecretReference {
   return {
     secretId: "",
@@ -2280,11 +2280,11 @@ export interface ConfigReference {
   readonly configName: string;
   readonly file?: FileTarget | undefined;
   readonly runtime?: RuntimeTarget | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ConfigReference with everything absent or zero but what is given. */
+/** Creates a ConfigReference. Omitted fields are absent or zero. */
 export function makeConfigReference(fields: Partial<ConfigReference> = {}): ConfigReference {
   return {
     configId: "",
@@ -2295,11 +2295,11 @@ export function makeConfigReference(fields: Partial<ConfigReference> = {}): Conf
 
 export interface BlacklistedCertificate {
   readonly expiry?: Timestamp | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A BlacklistedCertificate with everything absent or zero but what is given. */
+/** Creates a BlacklistedCertificate. Omitted fields are absent or zero. */
 export function makeBlacklistedCertificate(fields: Partial<BlacklistedCertificate> = {}): BlacklistedCertificate {
   return {
 
@@ -2314,11 +2314,11 @@ export interface HealthConfig {
   readonly retries: number;
   readonly startPeriod?: Duration | undefined;
   readonly startInterval?: Duration | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A HealthConfig with everything absent or zero but what is given. */
+/** Creates a HealthConfig. Omitted fields are absent or zero. */
 export function makeHealthConfig(fields: Partial<HealthConfig> = {}): HealthConfig {
   return {
     test: NOTHING,
@@ -2331,11 +2331,11 @@ export interface MaybeEncryptedRecord {
   readonly algorithm: MaybeEncryptedRecord_Algorithm;
   readonly data: Uint8Array;
   readonly nonce: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A MaybeEncryptedRecord with everything absent or zero but what is given. */
+/** Creates a MaybeEncryptedRecord. Omitted fields are absent or zero. */
 export function makeMaybeEncryptedRecord(fields: Partial<MaybeEncryptedRecord> = {}): MaybeEncryptedRecord {
   return {
     algorithm: 0,
@@ -2356,11 +2356,11 @@ export interface RootRotation {
   readonly caCert: Uint8Array;
   readonly caKey: Uint8Array;
   readonly crossSignedCaCert: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RootRotation with everything absent or zero but what is given. */
+/** Creates a RootRotation. Omitted fields are absent or zero. */
 export function makeRootRotation(fields: Partial<RootRotation> = {}): RootRotation {
   return {
     caCert: NO_BYTES,
@@ -2376,11 +2376,11 @@ export interface Privileges {
   readonly seccomp?: Privileges_SeccompOpts | undefined;
   readonly apparmor?: Privileges_AppArmorOpts | undefined;
   readonly noNewPrivileges: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Privileges with everything absent or zero but what is given. */
+/** Creates a Privileges. Omitted fields are absent or zero. */
 export function makePrivileges(fields: Partial<Privileges> = {}): Privileges {
   return {
     noNewPrivileges: false,
@@ -2392,11 +2392,11 @@ export interface Privileges_CredentialSpec {
   readonly file?: string | undefined;
   readonly registry?: string | undefined;
   readonly config?: string | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Privileges_CredentialSpec with everything absent or zero but what is given. */
+/** Creates a Privileges_CredentialSpec. Omitted fields are absent or zero. */
 export function makePrivileges_CredentialSpec(fields: Partial<Privileges_CredentialSpec> = {}): Privileges_CredentialSpec {
   return {
 
@@ -2410,11 +2410,11 @@ export interface Privileges_SELinuxContext {
   readonly role: string;
   readonly type: string;
   readonly level: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Privileges_SELinuxContext with everything absent or zero but what is given. */
+/** Creates a Privileges_SELinuxContext. Omitted fields are absent or zero. */
 export function makePrivileges_SELinuxContext(fields: Partial<Privileges_SELinuxContext> = {}): Privileges_SELinuxContext {
   return {
     disable: false,
@@ -2429,11 +2429,11 @@ export function makePrivileges_SELinuxContext(fields: Partial<Privileges_SELinux
 export interface Privileges_SeccompOpts {
   readonly mode: Privileges_SeccompOpts_SeccompMode;
   readonly profile: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Privileges_SeccompOpts with everything absent or zero but what is given. */
+/** Creates a Privileges_SeccompOpts. Omitted fields are absent or zero. */
 export function makePrivileges_SeccompOpts(fields: Partial<Privileges_SeccompOpts> = {}): Privileges_SeccompOpts {
   return {
     mode: 0,
@@ -2451,11 +2451,11 @@ export type Privileges_SeccompOpts_SeccompMode = (typeof Privileges_SeccompOpts_
 
 export interface Privileges_AppArmorOpts {
   readonly mode: Privileges_AppArmorOpts_AppArmorMode;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Privileges_AppArmorOpts with everything absent or zero but what is given. */
+/** Creates a Privileges_AppArmorOpts. Omitted fields are absent or zero. */
 export function makePrivileges_AppArmorOpts(fields: Partial<Privileges_AppArmorOpts> = {}): Privileges_AppArmorOpts {
   return {
     mode: 0,
@@ -2472,11 +2472,11 @@ export type Privileges_AppArmorOpts_AppArmorMode = (typeof Privileges_AppArmorOp
 export interface JobStatus {
   readonly jobIteration?: Version | undefined;
   readonly lastExecution?: Timestamp | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A JobStatus with everything absent or zero but what is given. */
+/** Creates a JobStatus. Omitted fields are absent or zero. */
 export function makeJobStatus(fields: Partial<JobStatus> = {}): JobStatus {
   return {
 
@@ -2489,11 +2489,11 @@ export interface VolumeAccessMode {
   readonly sharing: VolumeAccessMode_Sharing;
   readonly block?: VolumeAccessMode_BlockVolume | undefined;
   readonly mount?: VolumeAccessMode_MountVolume | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeAccessMode with everything absent or zero but what is given. */
+/** Creates a VolumeAccessMode. Omitted fields are absent or zero. */
 export function makeVolumeAccessMode(fields: Partial<VolumeAccessMode> = {}): VolumeAccessMode {
   return {
     scope: 0,
@@ -2517,11 +2517,11 @@ export const VolumeAccessMode_Sharing = {
 export type VolumeAccessMode_Sharing = (typeof VolumeAccessMode_Sharing)[keyof typeof VolumeAccessMode_Sharing];
 
 export interface VolumeAccessMode_BlockVolume {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeAccessMode_BlockVolume with everything absent or zero but what is given. */
+/** Creates a VolumeAccessMode_BlockVolume. Omitted fields are absent or zero. */
 export function makeVolumeAccessMode_BlockVolume(fields: Partial<VolumeAccessMode_BlockVolume> = {}): VolumeAccessMode_BlockVolume {
   return {
 
@@ -2532,11 +2532,11 @@ export function makeVolumeAccessMode_BlockVolume(fields: Partial<VolumeAccessMod
 export interface VolumeAccessMode_MountVolume {
   readonly fsType: string;
   readonly mountFlags: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeAccessMode_MountVolume with everything absent or zero but what is given. */
+/** Creates a VolumeAccessMode_MountVolume. Omitted fields are absent or zero. */
 export function makeVolumeAccessMode_MountVolume(fields: Partial<VolumeAccessMode_MountVolume> = {}): VolumeAccessMode_MountVolume {
   return {
     fsType: "",
@@ -2548,11 +2548,11 @@ export function makeVolumeAccessMode_MountVolume(fields: Partial<VolumeAccessMod
 export interface VolumeSecret {
   readonly key: string;
   readonly secret: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeSecret with everything absent or zero but what is given. */
+/** Creates a VolumeSecret. Omitted fields are absent or zero. */
 export function makeVolumeSecret(fields: Partial<VolumeSecret> = {}): VolumeSecret {
   return {
     key: "",
@@ -2566,11 +2566,11 @@ export interface VolumePublishStatus {
   readonly state: VolumePublishStatus_State;
   readonly publishContext: Readonly<Record<string, string>>;
   readonly message: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumePublishStatus with everything absent or zero but what is given. */
+/** Creates a VolumePublishStatus. Omitted fields are absent or zero. */
 export function makeVolumePublishStatus(fields: Partial<VolumePublishStatus> = {}): VolumePublishStatus {
   return {
     nodeId: "",
@@ -2594,11 +2594,11 @@ export interface VolumeInfo {
   readonly volumeContext: Readonly<Record<string, string>>;
   readonly volumeId: string;
   readonly accessibleTopology: readonly Topology[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeInfo with everything absent or zero but what is given. */
+/** Creates a VolumeInfo. Omitted fields are absent or zero. */
 export function makeVolumeInfo(fields: Partial<VolumeInfo> = {}): VolumeInfo {
   return {
     capacityBytes: 0,
@@ -2612,11 +2612,11 @@ export function makeVolumeInfo(fields: Partial<VolumeInfo> = {}): VolumeInfo {
 export interface CapacityRange {
   readonly requiredBytes: number;
   readonly limitBytes: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CapacityRange with everything absent or zero but what is given. */
+/** Creates a CapacityRange. Omitted fields are absent or zero. */
 export function makeCapacityRange(fields: Partial<CapacityRange> = {}): CapacityRange {
   return {
     requiredBytes: 0,
@@ -2633,11 +2633,11 @@ export interface VolumeAssignment {
   readonly publishContext: Readonly<Record<string, string>>;
   readonly accessMode?: VolumeAccessMode | undefined;
   readonly secrets: readonly VolumeSecret[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeAssignment with everything absent or zero but what is given. */
+/** Creates a VolumeAssignment. Omitted fields are absent or zero. */
 export function makeVolumeAssignment(fields: Partial<VolumeAssignment> = {}): VolumeAssignment {
   return {
     id: "",
@@ -2653,11 +2653,11 @@ export interface VolumeAttachment {
   readonly id: string;
   readonly source: string;
   readonly target: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeAttachment with everything absent or zero but what is given. */
+/** Creates a VolumeAttachment. Omitted fields are absent or zero. */
 export function makeVolumeAttachment(fields: Partial<VolumeAttachment> = {}): VolumeAttachment {
   return {
     id: "",
@@ -2670,11 +2670,11 @@ export function makeVolumeAttachment(fields: Partial<VolumeAttachment> = {}): Vo
 export interface TopologyRequirement {
   readonly requisite: readonly Topology[];
   readonly preferred: readonly Topology[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A TopologyRequirement with everything absent or zero but what is given. */
+/** Creates a TopologyRequirement. Omitted fields are absent or zero. */
 export function makeTopologyRequirement(fields: Partial<TopologyRequirement> = {}): TopologyRequirement {
   return {
     requisite: NOTHING,
@@ -2685,11 +2685,11 @@ export function makeTopologyRequirement(fields: Partial<TopologyRequirement> = {
 
 export interface Topology {
   readonly segments: Readonly<Record<string, string>>;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Topology with everything absent or zero but what is given. */
+/** Creates a Topology. Omitted fields are absent or zero. */
 export function makeTopology(fields: Partial<Topology> = {}): Topology {
   return {
     segments: NO_ENTRIES,
@@ -2701,11 +2701,11 @@ export interface VolumeCapability {
   readonly block?: VolumeCapability_BlockVolume | undefined;
   readonly mount?: VolumeCapability_MountVolume | undefined;
   readonly accessMode?: VolumeCapability_AccessMode | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeCapability with everything absent or zero but what is given. */
+/** Creates a VolumeCapability. Omitted fields are absent or zero. */
 export function makeVolumeCapability(fields: Partial<VolumeCapability> = {}): VolumeCapability {
   return {
 
@@ -2714,11 +2714,11 @@ export function makeVolumeCapability(fields: Partial<VolumeCapability> = {}): Vo
 }
 
 export interface VolumeCapability_BlockVolume {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeCapability_BlockVolume with everything absent or zero but what is given. */
+/** Creates a VolumeCapability_BlockVolume. Omitted fields are absent or zero. */
 export function makeVolumeCapability_BlockVolume(fields: Partial<VolumeCapability_BlockVolume> = {}): VolumeCapability_BlockVolume {
   return {
 
@@ -2729,11 +2729,11 @@ export function makeVolumeCapability_BlockVolume(fields: Partial<VolumeCapabilit
 export interface VolumeCapability_MountVolume {
   readonly fsType: string;
   readonly mountFlags: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeCapability_MountVolume with everything absent or zero but what is given. */
+/** Creates a VolumeCapability_MountVolume. Omitted fields are absent or zero. */
 export function makeVolumeCapability_MountVolume(fields: Partial<VolumeCapability_MountVolume> = {}): VolumeCapability_MountVolume {
   return {
     fsType: "",
@@ -2744,11 +2744,11 @@ export function makeVolumeCapability_MountVolume(fields: Partial<VolumeCapabilit
 
 export interface VolumeCapability_AccessMode {
   readonly mode: VolumeCapability_AccessMode_Mode;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A VolumeCapability_AccessMode with everything absent or zero but what is given. */
+/** Creates a VolumeCapability_AccessMode. Omitted fields are absent or zero. */
 export function makeVolumeCapability_AccessMode(fields: Partial<VolumeCapability_AccessMode> = {}): VolumeCapability_AccessMode {
   return {
     mode: 0,
@@ -2768,11 +2768,11 @@ export type VolumeCapability_AccessMode_Mode = (typeof VolumeCapability_AccessMo
 
 export interface GetNodeRequest {
   readonly nodeId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetNodeRequest with everything absent or zero but what is given. */
+/** Creates a GetNodeRequest. Omitted fields are absent or zero. */
 export function makeGetNodeRequest(fields: Partial<GetNodeRequest> = {}): GetNodeRequest {
   return {
     nodeId: "",
@@ -2782,11 +2782,11 @@ export function makeGetNodeRequest(fields: Partial<GetNodeRequest> = {}): GetNod
 
 export interface GetNodeResponse {
   readonly node?: Node | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetNodeResponse with everything absent or zero but what is given. */
+/** Creates a GetNodeResponse. Omitted fields are absent or zero. */
 export function makeGetNodeResponse(fields: Partial<GetNodeResponse> = {}): GetNodeResponse {
   return {
 
@@ -2796,11 +2796,11 @@ export function makeGetNodeResponse(fields: Partial<GetNodeResponse> = {}): GetN
 
 export interface ListNodesRequest {
   readonly filters?: ListNodesRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListNodesRequest with everything absent or zero but what is given. */
+/** Creates a ListNodesRequest. Omitted fields are absent or zero. */
 export function makeListNodesRequest(fields: Partial<ListNodesRequest> = {}): ListNodesRequest {
   return {
 
@@ -2816,11 +2816,11 @@ export interface ListNodesRequest_Filters {
   readonly memberships: readonly NodeSpec_Membership[];
   readonly roles: readonly NodeRole[];
   readonly namePrefixes: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListNodesRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListNodesRequest_Filters. Omitted fields are absent or zero. */
 export function makeListNodesRequest_Filters(fields: Partial<ListNodesRequest_Filters> = {}): ListNodesRequest_Filters {
   return {
     names: NOTHING,
@@ -2836,11 +2836,11 @@ export function makeListNodesRequest_Filters(fields: Partial<ListNodesRequest_Fi
 
 export interface ListNodesResponse {
   readonly nodes: readonly Node[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListNodesResponse with everything absent or zero but what is given. */
+/** Creates a ListNodesResponse. Omitted fields are absent or zero. */
 export function makeListNodesResponse(fields: Partial<ListNodesResponse> = {}): ListNodesResponse {
   return {
     nodes: NOTHING,
@@ -2852,11 +2852,11 @@ export interface UpdateNodeRequest {
   readonly nodeId: string;
   readonly nodeVersion?: Version | undefined;
   readonly spec?: NodeSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateNodeRequest with everything absent or zero but what is given. */
+/** Creates a UpdateNodeRequest. Omitted fields are absent or zero. */
 export function makeUpdateNodeRequest(fields: Partial<UpdateNodeRequest> = {}): UpdateNodeRequest {
   return {
     nodeId: "",
@@ -2866,11 +2866,11 @@ export function makeUpdateNodeRequest(fields: Partial<UpdateNodeRequest> = {}): 
 
 export interface UpdateNodeResponse {
   readonly node?: Node | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateNodeResponse with everything absent or zero but what is given. */
+/** Creates a UpdateNodeResponse. Omitted fields are absent or zero. */
 export function makeUpdateNodeResponse(fields: Partial<UpdateNodeResponse> = {}): UpdateNodeResponse {
   return {
 
@@ -2881,11 +2881,11 @@ export function makeUpdateNodeResponse(fields: Partial<UpdateNodeResponse> = {})
 export interface RemoveNodeRequest {
   readonly nodeId: string;
   readonly force: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveNodeRequest with everything absent or zero but what is given. */
+/** Creates a RemoveNodeRequest. Omitted fields are absent or zero. */
 export function makeRemoveNodeRequest(fields: Partial<RemoveNodeRequest> = {}): RemoveNodeRequest {
   return {
     nodeId: "",
@@ -2895,11 +2895,11 @@ export function makeRemoveNodeRequest(fields: Partial<RemoveNodeRequest> = {}): 
 }
 
 export interface RemoveNodeResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveNodeResponse with everything absent or zero but what is given. */
+/** Creates a RemoveNodeResponse. Omitted fields are absent or zero. */
 export function makeRemoveNodeResponse(fields: Partial<RemoveNodeResponse> = {}): RemoveNodeResponse {
   return {
 
@@ -2909,11 +2909,11 @@ export function makeRemoveNodeResponse(fields: Partial<RemoveNodeResponse> = {})
 
 export interface GetTaskRequest {
   readonly taskId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetTaskRequest with everything absent or zero but what is given. */
+/** Creates a GetTaskRequest. Omitted fields are absent or zero. */
 export function makeGetTaskRequest(fields: Partial<GetTaskRequest> = {}): GetTaskRequest {
   return {
     taskId: "",
@@ -2923,11 +2923,11 @@ export function makeGetTaskRequest(fields: Partial<GetTaskRequest> = {}): GetTas
 
 export interface GetTaskResponse {
   readonly task?: Task | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetTaskResponse with everything absent or zero but what is given. */
+/** Creates a GetTaskResponse. Omitted fields are absent or zero. */
 export function makeGetTaskResponse(fields: Partial<GetTaskResponse> = {}): GetTaskResponse {
   return {
 
@@ -2937,11 +2937,11 @@ export function makeGetTaskResponse(fields: Partial<GetTaskResponse> = {}): GetT
 
 export interface RemoveTaskRequest {
   readonly taskId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveTaskRequest with everything absent or zero but what is given. */
+/** Creates a RemoveTaskRequest. Omitted fields are absent or zero. */
 export function makeRemoveTaskRequest(fields: Partial<RemoveTaskRequest> = {}): RemoveTaskRequest {
   return {
     taskId: "",
@@ -2950,11 +2950,11 @@ export function makeRemoveTaskRequest(fields: Partial<RemoveTaskRequest> = {}): 
 }
 
 export interface RemoveTaskResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveTaskResponse with everything absent or zero but what is given. */
+/** Creates a RemoveTaskResponse. Omitted fields are absent or zero. */
 export function makeRemoveTaskResponse(fields: Partial<RemoveTaskResponse> = {}): RemoveTaskResponse {
   return {
 
@@ -2964,11 +2964,11 @@ export function makeRemoveTaskResponse(fields: Partial<RemoveTaskResponse> = {})
 
 export interface ListTasksRequest {
   readonly filters?: ListTasksRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListTasksRequest with everything absent or zero but what is given. */
+/** Creates a ListTasksRequest. Omitted fields are absent or zero. */
 export function makeListTasksRequest(fields: Partial<ListTasksRequest> = {}): ListTasksRequest {
   return {
 
@@ -2986,11 +2986,11 @@ export interface ListTasksRequest_Filters {
   readonly namePrefixes: readonly string[];
   readonly runtimes: readonly string[];
   readonly upToDate: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListTasksRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListTasksRequest_Filters. Omitted fields are absent or zero. */
 export function makeListTasksRequest_Filters(fields: Partial<ListTasksRequest_Filters> = {}): ListTasksRequest_Filters {
   return {
     names: NOTHING,
@@ -3008,11 +3008,11 @@ export function makeListTasksRequest_Filters(fields: Partial<ListTasksRequest_Fi
 
 export interface ListTasksResponse {
   readonly tasks: readonly Task[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListTasksResponse with everything absent or zero but what is given. */
+/** Creates a ListTasksResponse. Omitted fields are absent or zero. */
 export function makeListTasksResponse(fields: Partial<ListTasksResponse> = {}): ListTasksResponse {
   return {
     tasks: NOTHING,
@@ -3022,11 +3022,11 @@ export function makeListTasksResponse(fields: Partial<ListTasksResponse> = {}): 
 
 export interface CreateServiceRequest {
   readonly spec?: ServiceSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateServiceRequest with everything absent or zero but what is given. */
+/** Creates a CreateServiceRequest. Omitted fields are absent or zero. */
 export function makeCreateServiceRequest(fields: Partial<CreateServiceRequest> = {}): CreateServiceRequest {
   return {
 
@@ -3036,11 +3036,11 @@ export function makeCreateServiceRequest(fields: Partial<CreateServiceRequest> =
 
 export interface CreateServiceResponse {
   readonly service?: Service | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateServiceResponse with everything absent or zero but what is given. */
+/** Creates a CreateServiceResponse. Omitted fields are absent or zero. */
 export function makeCreateServiceResponse(fields: Partial<CreateServiceResponse> = {}): CreateServiceResponse {
   return {
 
@@ -3051,11 +3051,11 @@ export function makeCreateServiceResponse(fields: Partial<CreateServiceResponse>
 export interface GetServiceRequest {
   readonly serviceId: string;
   readonly insertDefaults: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetServiceRequest with everything absent or zero but what is given. */
+/** Creates a GetServiceRequest. Omitted fields are absent or zero. */
 export function makeGetServiceRequest(fields: Partial<GetServiceRequest> = {}): GetServiceRequest {
   return {
     serviceId: "",
@@ -3066,11 +3066,11 @@ export function makeGetServiceRequest(fields: Partial<GetServiceRequest> = {}): 
 
 export interface GetServiceResponse {
   readonly service?: Service | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetServiceResponse with everything absent or zero but what is given. */
+/** Creates a GetServiceResponse. Omitted fields are absent or zero. */
 export function makeGetServiceResponse(fields: Partial<GetServiceResponse> = {}): GetServiceResponse {
   return {
 
@@ -3083,11 +3083,11 @@ export interface UpdateServiceRequest {
   readonly serviceVersion?: Version | undefined;
   readonly spec?: ServiceSpec | undefined;
   readonly rollback: UpdateServiceRequest_Rollback;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateServiceRequest with everything absent or zero but what is given. */
+/** Creates a UpdateServiceRequest. Omitted fields are absent or zero. */
 export function makeUpdateServiceRequest(fields: Partial<UpdateServiceRequest> = {}): UpdateServiceRequest {
   return {
     serviceId: "",
@@ -3104,11 +3104,11 @@ export type UpdateServiceRequest_Rollback = (typeof UpdateServiceRequest_Rollbac
 
 export interface UpdateServiceResponse {
   readonly service?: Service | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateServiceResponse with everything absent or zero but what is given. */
+/** Creates a UpdateServiceResponse. Omitted fields are absent or zero. */
 export function makeUpdateServiceResponse(fields: Partial<UpdateServiceResponse> = {}): UpdateServiceResponse {
   return {
 
@@ -3118,11 +3118,11 @@ export function makeUpdateServiceResponse(fields: Partial<UpdateServiceResponse>
 
 export interface RemoveServiceRequest {
   readonly serviceId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveServiceRequest with everything absent or zero but what is given. */
+/** Creates a RemoveServiceRequest. Omitted fields are absent or zero. */
 export function makeRemoveServiceRequest(fields: Partial<RemoveServiceRequest> = {}): RemoveServiceRequest {
   return {
     serviceId: "",
@@ -3131,11 +3131,11 @@ export function makeRemoveServiceRequest(fields: Partial<RemoveServiceRequest> =
 }
 
 export interface RemoveServiceResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveServiceResponse with everything absent or zero but what is given. */
+/** Creates a RemoveServiceResponse. Omitted fields are absent or zero. */
 export function makeRemoveServiceResponse(fields: Partial<RemoveServiceResponse> = {}): RemoveServiceResponse {
   return {
 
@@ -3145,11 +3145,11 @@ export function makeRemoveServiceResponse(fields: Partial<RemoveServiceResponse>
 
 export interface ListServicesRequest {
   readonly filters?: ListServicesRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListServicesRequest with everything absent or zero but what is given. */
+/** Creates a ListServicesRequest. Omitted fields are absent or zero. */
 export function makeListServicesRequest(fields: Partial<ListServicesRequest> = {}): ListServicesRequest {
   return {
 
@@ -3163,11 +3163,11 @@ export interface ListServicesRequest_Filters {
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
   readonly runtimes: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListServicesRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListServicesRequest_Filters. Omitted fields are absent or zero. */
 export function makeListServicesRequest_Filters(fields: Partial<ListServicesRequest_Filters> = {}): ListServicesRequest_Filters {
   return {
     names: NOTHING,
@@ -3181,11 +3181,11 @@ export function makeListServicesRequest_Filters(fields: Partial<ListServicesRequ
 
 export interface ListServicesResponse {
   readonly services: readonly Service[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListServicesResponse with everything absent or zero but what is given. */
+/** Creates a ListServicesResponse. Omitted fields are absent or zero. */
 export function makeListServicesResponse(fields: Partial<ListServicesResponse> = {}): ListServicesResponse {
   return {
     services: NOTHING,
@@ -3195,11 +3195,11 @@ export function makeListServicesResponse(fields: Partial<ListServicesResponse> =
 
 export interface ListServiceStatusesRequest {
   readonly services: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListServiceStatusesRequest with everything absent or zero but what is given. */
+/** Creates a ListServiceStatusesRequest. Omitted fields are absent or zero. */
 export function makeListServiceStatusesRequest(fields: Partial<ListServiceStatusesRequest> = {}): ListServiceStatusesRequest {
   return {
     services: NOTHING,
@@ -3209,11 +3209,11 @@ export function makeListServiceStatusesRequest(fields: Partial<ListServiceStatus
 
 export interface ListServiceStatusesResponse {
   readonly statuses: readonly ListServiceStatusesResponse_ServiceStatus[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListServiceStatusesResponse with everything absent or zero but what is given. */
+/** Creates a ListServiceStatusesResponse. Omitted fields are absent or zero. */
 export function makeListServiceStatusesResponse(fields: Partial<ListServiceStatusesResponse> = {}): ListServiceStatusesResponse {
   return {
     statuses: NOTHING,
@@ -3226,11 +3226,11 @@ export interface ListServiceStatusesResponse_ServiceStatus {
   readonly desiredTasks: number;
   readonly runningTasks: number;
   readonly completedTasks: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListServiceStatusesResponse_ServiceStatus with everything absent or zero but what is given. */
+/** Creates a ListServiceStatusesResponse_ServiceStatus. Omitted fields are absent or zero. */
 export function makeListServiceStatusesResponse_ServiceStatus(fields: Partial<ListServiceStatusesResponse_ServiceStatus> = {}): ListServiceStatusesResponse_ServiceStatus {
   return {
     serviceId: "",
@@ -3243,11 +3243,11 @@ export function makeListServiceStatusesResponse_ServiceStatus(fields: Partial<Li
 
 export interface CreateNetworkRequest {
   readonly spec?: NetworkSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateNetworkRequest with everything absent or zero but what is given. */
+/** Creates a CreateNetworkRequest. Omitted fields are absent or zero. */
 export function makeCreateNetworkRequest(fields: Partial<CreateNetworkRequest> = {}): CreateNetworkRequest {
   return {
 
@@ -3257,11 +3257,11 @@ export function makeCreateNetworkRequest(fields: Partial<CreateNetworkRequest> =
 
 export interface CreateNetworkResponse {
   readonly network?: Network | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateNetworkResponse with everything absent or zero but what is given. */
+/** Creates a CreateNetworkResponse. Omitted fields are absent or zero. */
 export function makeCreateNetworkResponse(fields: Partial<CreateNetworkResponse> = {}): CreateNetworkResponse {
   return {
 
@@ -3273,11 +3273,11 @@ export interface GetNetworkRequest {
   readonly name: string;
   readonly networkId: string;
   readonly appdata?: Any | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetNetworkRequest with everything absent or zero but what is given. */
+/** Creates a GetNetworkRequest. Omitted fields are absent or zero. */
 export function makeGetNetworkRequest(fields: Partial<GetNetworkRequest> = {}): GetNetworkRequest {
   return {
     name: "",
@@ -3288,11 +3288,11 @@ export function makeGetNetworkRequest(fields: Partial<GetNetworkRequest> = {}): 
 
 export interface GetNetworkResponse {
   readonly network?: Network | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetNetworkResponse with everything absent or zero but what is given. */
+/** Creates a GetNetworkResponse. Omitted fields are absent or zero. */
 export function makeGetNetworkResponse(fields: Partial<GetNetworkResponse> = {}): GetNetworkResponse {
   return {
 
@@ -3303,11 +3303,11 @@ export function makeGetNetworkResponse(fields: Partial<GetNetworkResponse> = {})
 export interface RemoveNetworkRequest {
   readonly name: string;
   readonly networkId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveNetworkRequest with everything absent or zero but what is given. */
+/** Creates a RemoveNetworkRequest. Omitted fields are absent or zero. */
 export function makeRemoveNetworkRequest(fields: Partial<RemoveNetworkRequest> = {}): RemoveNetworkRequest {
   return {
     name: "",
@@ -3317,11 +3317,11 @@ export function makeRemoveNetworkRequest(fields: Partial<RemoveNetworkRequest> =
 }
 
 export interface RemoveNetworkResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveNetworkResponse with everything absent or zero but what is given. */
+/** Creates a RemoveNetworkResponse. Omitted fields are absent or zero. */
 export function makeRemoveNetworkResponse(fields: Partial<RemoveNetworkResponse> = {}): RemoveNetworkResponse {
   return {
 
@@ -3332,11 +3332,11 @@ export function makeRemoveNetworkResponse(fields: Partial<RemoveNetworkResponse>
 export interface ListNetworksRequest {
   readonly filters?: ListNetworksRequest_Filters | undefined;
   readonly appdata?: Any | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListNetworksRequest with everything absent or zero but what is given. */
+/** Creates a ListNetworksRequest. Omitted fields are absent or zero. */
 export function makeListNetworksRequest(fields: Partial<ListNetworksRequest> = {}): ListNetworksRequest {
   return {
 
@@ -3349,11 +3349,11 @@ export interface ListNetworksRequest_Filters {
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListNetworksRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListNetworksRequest_Filters. Omitted fields are absent or zero. */
 export function makeListNetworksRequest_Filters(fields: Partial<ListNetworksRequest_Filters> = {}): ListNetworksRequest_Filters {
   return {
     names: NOTHING,
@@ -3366,11 +3366,11 @@ export function makeListNetworksRequest_Filters(fields: Partial<ListNetworksRequ
 
 export interface ListNetworksResponse {
   readonly networks: readonly Network[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListNetworksResponse with everything absent or zero but what is given. */
+/** Creates a ListNetworksResponse. Omitted fields are absent or zero. */
 export function makeListNetworksResponse(fields: Partial<ListNetworksResponse> = {}): ListNetworksResponse {
   return {
     networks: NOTHING,
@@ -3380,11 +3380,11 @@ export function makeListNetworksResponse(fields: Partial<ListNetworksResponse> =
 
 export interface GetClusterRequest {
   readonly clusterId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetClusterRequest with everything absent or zero but what is given. */
+/** Creates a GetClusterRequest. Omitted fields are absent or zero. */
 export function makeGetClusterRequest(fields: Partial<GetClusterRequest> = {}): GetClusterRequest {
   return {
     clusterId: "",
@@ -3394,11 +3394,11 @@ export function makeGetClusterRequest(fields: Partial<GetClusterRequest> = {}): 
 
 export interface GetClusterResponse {
   readonly cluster?: Cluster | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetClusterResponse with everything absent or zero but what is given. */
+/** Creates a GetClusterResponse. Omitted fields are absent or zero. */
 export function makeGetClusterResponse(fields: Partial<GetClusterResponse> = {}): GetClusterResponse {
   return {
 
@@ -3408,11 +3408,11 @@ export function makeGetClusterResponse(fields: Partial<GetClusterResponse> = {})
 
 export interface ListClustersRequest {
   readonly filters?: ListClustersRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListClustersRequest with everything absent or zero but what is given. */
+/** Creates a ListClustersRequest. Omitted fields are absent or zero. */
 export function makeListClustersRequest(fields: Partial<ListClustersRequest> = {}): ListClustersRequest {
   return {
 
@@ -3425,11 +3425,11 @@ export interface ListClustersRequest_Filters {
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListClustersRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListClustersRequest_Filters. Omitted fields are absent or zero. */
 export function makeListClustersRequest_Filters(fields: Partial<ListClustersRequest_Filters> = {}): ListClustersRequest_Filters {
   return {
     names: NOTHING,
@@ -3442,11 +3442,11 @@ export function makeListClustersRequest_Filters(fields: Partial<ListClustersRequ
 
 export interface ListClustersResponse {
   readonly clusters: readonly Cluster[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListClustersResponse with everything absent or zero but what is given. */
+/** Creates a ListClustersResponse. Omitted fields are absent or zero. */
 export function makeListClustersResponse(fields: Partial<ListClustersResponse> = {}): ListClustersResponse {
   return {
     clusters: NOTHING,
@@ -3458,11 +3458,11 @@ export interface KeyRotation {
   readonly workerJoinToken: boolean;
   readonly managerJoinToken: boolean;
   readonly managerUnlockKey: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A KeyRotation with everything absent or zero but what is given. */
+/** Creates a KeyRotation. Omitted fields are absent or zero. */
 export function makeKeyRotation(fields: Partial<KeyRotation> = {}): KeyRotation {
   return {
     workerJoinToken: false,
@@ -3477,11 +3477,11 @@ export interface UpdateClusterRequest {
   readonly clusterVersion?: Version | undefined;
   readonly spec?: ClusterSpec | undefined;
   readonly rotation?: KeyRotation | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateClusterRequest with everything absent or zero but what is given. */
+/** Creates a UpdateClusterRequest. Omitted fields are absent or zero. */
 export function makeUpdateClusterRequest(fields: Partial<UpdateClusterRequest> = {}): UpdateClusterRequest {
   return {
     clusterId: "",
@@ -3491,11 +3491,11 @@ export function makeUpdateClusterRequest(fields: Partial<UpdateClusterRequest> =
 
 export interface UpdateClusterResponse {
   readonly cluster?: Cluster | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateClusterResponse with everything absent or zero but what is given. */
+/** Creates a UpdateClusterResponse. Omitted fields are absent or zero. */
 export function makeUpdateClusterResponse(fields: Partial<UpdateClusterResponse> = {}): UpdateClusterResponse {
   return {
 
@@ -3505,11 +3505,11 @@ export function makeUpdateClusterResponse(fields: Partial<UpdateClusterResponse>
 
 export interface GetSecretRequest {
   readonly secretId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetSecretRequest with everything absent or zero but what is given. */
+/** Creates a GetSecretRequest. Omitted fields are absent or zero. */
 export function makeGetSecretRequest(fields: Partial<GetSecretRequest> = {}): GetSecretRequest {
   return {
     secretId: "",
@@ -3519,11 +3519,11 @@ export function makeGetSecretRequest(fields: Partial<GetSecretRequest> = {}): Ge
 
 export interface GetSecretResponse {
   readonly secret?: Secret | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetSecretResponse with everything absent or zero but what is given. */
+/** Creates a GetSecretResponse. Omitted fields are absent or zero. */
 export function makeGetSecretResponse(fields: Partial<GetSecretResponse> = {}): GetSecretResponse {
   return {
 
@@ -3535,11 +3535,11 @@ export interface UpdateSecretRequest {
   readonly secretId: string;
   readonly secretVersion?: Version | undefined;
   readonly spec?: SecretSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateSecretRequest with everything absent or zero but what is given. */
+/** Creates a UpdateSecretRequest. Omitted fields are absent or zero. */
 export function makeUpdateSecretRequest(fields: Partial<UpdateSecretRequest> = {}): UpdateSecretRequest {
   return {
     secretId: "",
@@ -3549,11 +3549,11 @@ export function makeUpdateSecretRequest(fields: Partial<UpdateSecretRequest> = {
 
 export interface UpdateSecretResponse {
   readonly secret?: Secret | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateSecretResponse with everything absent or zero but what is given. */
+/** Creates a UpdateSecretResponse. Omitted fields are absent or zero. */
 export function makeUpdateSecretResponse(fields: Partial<UpdateSecretResponse> = {}): UpdateSecretResponse {
   return {
 
@@ -3563,11 +3563,11 @@ export function makeUpdateSecretResponse(fields: Partial<UpdateSecretResponse> =
 
 export interface ListSecretsRequest {
   readonly filters?: ListSecretsRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListSecretsRequest with everything absent or zero but what is given. */
+/** Creates a ListSecretsRequest. Omitted fields are absent or zero. */
 export function makeListSecretsRequest(fields: Partial<ListSecretsRequest> = {}): ListSecretsRequest {
   return {
 
@@ -3580,11 +3580,11 @@ export interface ListSecretsRequest_Filters {
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListSecretsRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListSecretsRequest_Filters. Omitted fields are absent or zero. */
 export function makeListSecretsRequest_Filters(fields: Partial<ListSecretsRequest_Filters> = {}): ListSecretsRequest_Filters {
   return {
     names: NOTHING,
@@ -3597,11 +3597,11 @@ export function makeListSecretsRequest_Filters(fields: Partial<ListSecretsReques
 
 export interface ListSecretsResponse {
   readonly secrets: readonly Secret[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListSecretsResponse with everything absent or zero but what is given. */
+/** Creates a ListSecretsResponse. Omitted fields are absent or zero. */
 export function makeListSecretsResponse(fields: Partial<ListSecretsResponse> = {}): ListSecretsResponse {
   return {
     secrets: NOTHING,
@@ -3611,11 +3611,11 @@ export function makeListSecretsResponse(fields: Partial<ListSecretsResponse> = {
 
 export interface CreateSecretRequest {
   readonly spec?: SecretSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateSecretRequest with everything absent or zero but what is given. */
+/** Creates a CreateSecretRequest. Omitted fields are absent or zero. */
 export function makeCreateSecretRequest(fields: Partial<CreateSecretRequest> = {}): CreateSecretRequest {
   return {
 
@@ -3625,11 +3625,11 @@ export function makeCreateSecretRequest(fields: Partial<CreateSecretRequest> = {
 
 export interface CreateSecretResponse {
   readonly secret?: Secret | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateSecretResponse with everything absent or zero but what is given. */
+/** Creates a CreateSecretResponse. Omitted fields are absent or zero. */
 export function makeCreateSecretResponse(fields: Partial<CreateSecretResponse> = {}): CreateSecretResponse {
   return {
 
@@ -3639,11 +3639,11 @@ export function makeCreateSecretResponse(fields: Partial<CreateSecretResponse> =
 
 export interface RemoveSecretRequest {
   readonly secretId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveSecretRequest with everything absent or zero but what is given. */
+/** Creates a RemoveSecretRequest. Omitted fields are absent or zero. */
 export function makeRemoveSecretRequest(fields: Partial<RemoveSecretRequest> = {}): RemoveSecretRequest {
   return {
     secretId: "",
@@ -3652,11 +3652,11 @@ export function makeRemoveSecretRequest(fields: Partial<RemoveSecretRequest> = {
 }
 
 export interface RemoveSecretResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveSecretResponse with everything absent or zero but what is given. */
+/** Creates a RemoveSecretResponse. Omitted fields are absent or zero. */
 export function makeRemoveSecretResponse(fields: Partial<RemoveSecretResponse> = {}): RemoveSecretResponse {
   return {
 
@@ -3666,11 +3666,11 @@ export function makeRemoveSecretResponse(fields: Partial<RemoveSecretResponse> =
 
 export interface GetConfigRequest {
   readonly configId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetConfigRequest with everything absent or zero but what is given. */
+/** Creates a GetConfigRequest. Omitted fields are absent or zero. */
 export function makeGetConfigRequest(fields: Partial<GetConfigRequest> = {}): GetConfigRequest {
   return {
     configId: "",
@@ -3680,11 +3680,11 @@ export function makeGetConfigRequest(fields: Partial<GetConfigRequest> = {}): Ge
 
 export interface GetConfigResponse {
   readonly config?: Config | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetConfigResponse with everything absent or zero but what is given. */
+/** Creates a GetConfigResponse. Omitted fields are absent or zero. */
 export function makeGetConfigResponse(fields: Partial<GetConfigResponse> = {}): GetConfigResponse {
   return {
 
@@ -3696,11 +3696,11 @@ export interface UpdateConfigRequest {
   readonly configId: string;
   readonly configVersion?: Version | undefined;
   readonly spec?: ConfigSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateConfigRequest with everything absent or zero but what is given. */
+/** Creates a UpdateConfigRequest. Omitted fields are absent or zero. */
 export function makeUpdateConfigRequest(fields: Partial<UpdateConfigRequest> = {}): UpdateConfigRequest {
   return {
     configId: "",
@@ -3710,11 +3710,11 @@ export function makeUpdateConfigRequest(fields: Partial<UpdateConfigRequest> = {
 
 export interface UpdateConfigResponse {
   readonly config?: Config | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateConfigResponse with everything absent or zero but what is given. */
+/** Creates a UpdateConfigResponse. Omitted fields are absent or zero. */
 export function makeUpdateConfigResponse(fields: Partial<UpdateConfigResponse> = {}): UpdateConfigResponse {
   return {
 
@@ -3724,11 +3724,11 @@ export function makeUpdateConfigResponse(fields: Partial<UpdateConfigResponse> =
 
 export interface ListConfigsRequest {
   readonly filters?: ListConfigsRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListConfigsRequest with everything absent or zero but what is given. */
+/** Creates a ListConfigsRequest. Omitted fields are absent or zero. */
 export function makeListConfigsRequest(fields: Partial<ListConfigsRequest> = {}): ListConfigsRequest {
   return {
 
@@ -3741,11 +3741,11 @@ export interface ListConfigsRequest_Filters {
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListConfigsRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListConfigsRequest_Filters. Omitted fields are absent or zero. */
 export function makeListConfigsRequest_Filters(fields: Partial<ListConfigsRequest_Filters> = {}): ListConfigsRequest_Filters {
   return {
     names: NOTHING,
@@ -3758,11 +3758,11 @@ export function makeListConfigsRequest_Filters(fields: Partial<ListConfigsReques
 
 export interface ListConfigsResponse {
   readonly configs: readonly Config[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListConfigsResponse with everything absent or zero but what is given. */
+/** Creates a ListConfigsResponse. Omitted fields are absent or zero. */
 export function makeListConfigsResponse(fields: Partial<ListConfigsResponse> = {}): ListConfigsResponse {
   return {
     configs: NOTHING,
@@ -3772,11 +3772,11 @@ export function makeListConfigsResponse(fields: Partial<ListConfigsResponse> = {
 
 export interface CreateConfigRequest {
   readonly spec?: ConfigSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateConfigRequest with everything absent or zero but what is given. */
+/** Creates a CreateConfigRequest. Omitted fields are absent or zero. */
 export function makeCreateConfigRequest(fields: Partial<CreateConfigRequest> = {}): CreateConfigRequest {
   return {
 
@@ -3786,11 +3786,11 @@ export function makeCreateConfigRequest(fields: Partial<CreateConfigRequest> = {
 
 export interface CreateConfigResponse {
   readonly config?: Config | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateConfigResponse with everything absent or zero but what is given. */
+/** Creates a CreateConfigResponse. Omitted fields are absent or zero. */
 export function makeCreateConfigResponse(fields: Partial<CreateConfigResponse> = {}): CreateConfigResponse {
   return {
 
@@ -3800,11 +3800,11 @@ export function makeCreateConfigResponse(fields: Partial<CreateConfigResponse> =
 
 export interface RemoveConfigRequest {
   readonly configId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveConfigRequest with everything absent or zero but what is given. */
+/** Creates a RemoveConfigRequest. Omitted fields are absent or zero. */
 export function makeRemoveConfigRequest(fields: Partial<RemoveConfigRequest> = {}): RemoveConfigRequest {
   return {
     configId: "",
@@ -3813,11 +3813,11 @@ export function makeRemoveConfigRequest(fields: Partial<RemoveConfigRequest> = {
 }
 
 export interface RemoveConfigResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveConfigResponse with everything absent or zero but what is given. */
+/** Creates a RemoveConfigResponse. Omitted fields are absent or zero. */
 export function makeRemoveConfigResponse(fields: Partial<RemoveConfigResponse> = {}): RemoveConfigResponse {
   return {
 
@@ -3828,11 +3828,11 @@ export function makeRemoveConfigResponse(fields: Partial<RemoveConfigResponse> =
 export interface CreateExtensionRequest {
   readonly annotations?: Annotations | undefined;
   readonly description: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateExtensionRequest with everything absent or zero but what is given. */
+/** Creates a CreateExtensionRequest. Omitted fields are absent or zero. */
 export function makeCreateExtensionRequest(fields: Partial<CreateExtensionRequest> = {}): CreateExtensionRequest {
   return {
     description: "",
@@ -3842,11 +3842,11 @@ export function makeCreateExtensionRequest(fields: Partial<CreateExtensionReques
 
 export interface CreateExtensionResponse {
   readonly extension?: Extension | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateExtensionResponse with everything absent or zero but what is given. */
+/** Creates a CreateExtensionResponse. Omitted fields are absent or zero. */
 export function makeCreateExtensionResponse(fields: Partial<CreateExtensionResponse> = {}): CreateExtensionResponse {
   return {
 
@@ -3856,11 +3856,11 @@ export function makeCreateExtensionResponse(fields: Partial<CreateExtensionRespo
 
 export interface RemoveExtensionRequest {
   readonly extensionId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveExtensionRequest with everything absent or zero but what is given. */
+/** Creates a RemoveExtensionRequest. Omitted fields are absent or zero. */
 export function makeRemoveExtensionRequest(fields: Partial<RemoveExtensionRequest> = {}): RemoveExtensionRequest {
   return {
     extensionId: "",
@@ -3869,11 +3869,11 @@ export function makeRemoveExtensionRequest(fields: Partial<RemoveExtensionReques
 }
 
 export interface RemoveExtensionResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveExtensionResponse with everything absent or zero but what is given. */
+/** Creates a RemoveExtensionResponse. Omitted fields are absent or zero. */
 export function makeRemoveExtensionResponse(fields: Partial<RemoveExtensionResponse> = {}): RemoveExtensionResponse {
   return {
 
@@ -3883,11 +3883,11 @@ export function makeRemoveExtensionResponse(fields: Partial<RemoveExtensionRespo
 
 export interface GetExtensionRequest {
   readonly extensionId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetExtensionRequest with everything absent or zero but what is given. */
+/** Creates a GetExtensionRequest. Omitted fields are absent or zero. */
 export function makeGetExtensionRequest(fields: Partial<GetExtensionRequest> = {}): GetExtensionRequest {
   return {
     extensionId: "",
@@ -3897,11 +3897,11 @@ export function makeGetExtensionRequest(fields: Partial<GetExtensionRequest> = {
 
 export interface GetExtensionResponse {
   readonly extension?: Extension | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetExtensionResponse with everything absent or zero but what is given. */
+/** Creates a GetExtensionResponse. Omitted fields are absent or zero. */
 export function makeGetExtensionResponse(fields: Partial<GetExtensionResponse> = {}): GetExtensionResponse {
   return {
 
@@ -3913,11 +3913,11 @@ export interface CreateResourceRequest {
   readonly annotations?: Annotations | undefined;
   readonly kind: string;
   readonly payload?: Any | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateResourceRequest with everything absent or zero but what is given. */
+/** Creates a CreateResourceRequest. Omitted fields are absent or zero. */
 export function makeCreateResourceRequest(fields: Partial<CreateResourceRequest> = {}): CreateResourceRequest {
   return {
     kind: "",
@@ -3927,11 +3927,11 @@ export function makeCreateResourceRequest(fields: Partial<CreateResourceRequest>
 
 export interface CreateResourceResponse {
   readonly resource?: Resource | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateResourceResponse with everything absent or zero but what is given. */
+/** Creates a CreateResourceResponse. Omitted fields are absent or zero. */
 export function makeCreateResourceResponse(fields: Partial<CreateResourceResponse> = {}): CreateResourceResponse {
   return {
 
@@ -3941,11 +3941,11 @@ export function makeCreateResourceResponse(fields: Partial<CreateResourceRespons
 
 export interface RemoveResourceRequest {
   readonly resourceId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveResourceRequest with everything absent or zero but what is given. */
+/** Creates a RemoveResourceRequest. Omitted fields are absent or zero. */
 export function makeRemoveResourceRequest(fields: Partial<RemoveResourceRequest> = {}): RemoveResourceRequest {
   return {
     resourceId: "",
@@ -3954,11 +3954,11 @@ export function makeRemoveResourceRequest(fields: Partial<RemoveResourceRequest>
 }
 
 export interface RemoveResourceResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveResourceResponse with everything absent or zero but what is given. */
+/** Creates a RemoveResourceResponse. Omitted fields are absent or zero. */
 export function makeRemoveResourceResponse(fields: Partial<RemoveResourceResponse> = {}): RemoveResourceResponse {
   return {
 
@@ -3971,11 +3971,11 @@ export interface UpdateResourceRequest {
   readonly resourceVersion?: Version | undefined;
   readonly annotations?: Annotations | undefined;
   readonly payload?: Any | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateResourceRequest with everything absent or zero but what is given. */
+/** Creates a UpdateResourceRequest. Omitted fields are absent or zero. */
 export function makeUpdateResourceRequest(fields: Partial<UpdateResourceRequest> = {}): UpdateResourceRequest {
   return {
     resourceId: "",
@@ -3985,11 +3985,11 @@ export function makeUpdateResourceRequest(fields: Partial<UpdateResourceRequest>
 
 export interface UpdateResourceResponse {
   readonly resource?: Resource | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateResourceResponse with everything absent or zero but what is given. */
+/** Creates a UpdateResourceResponse. Omitted fields are absent or zero. */
 export function makeUpdateResourceResponse(fields: Partial<UpdateResourceResponse> = {}): UpdateResourceResponse {
   return {
 
@@ -3999,11 +3999,11 @@ export function makeUpdateResourceResponse(fields: Partial<UpdateResourceRespons
 
 export interface GetResourceRequest {
   readonly resourceId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetResourceRequest with everything absent or zero but what is given. */
+/** Creates a GetResourceRequest. Omitted fields are absent or zero. */
 export function makeGetResourceRequest(fields: Partial<GetResourceRequest> = {}): GetResourceRequest {
   return {
     resourceId: "",
@@ -4013,11 +4013,11 @@ export function makeGetResourceRequest(fields: Partial<GetResourceRequest> = {})
 
 export interface GetResourceResponse {
   readonly resource?: Resource | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetResourceResponse with everything absent or zero but what is given. */
+/** Creates a GetResourceResponse. Omitted fields are absent or zero. */
 export function makeGetResourceResponse(fields: Partial<GetResourceResponse> = {}): GetResourceResponse {
   return {
 
@@ -4027,11 +4027,11 @@ export function makeGetResourceResponse(fields: Partial<GetResourceResponse> = {
 
 export interface ListResourcesRequest {
   readonly filters?: ListResourcesRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListResourcesRequest with everything absent or zero but what is given. */
+/** Creates a ListResourcesRequest. Omitted fields are absent or zero. */
 export function makeListResourcesRequest(fields: Partial<ListResourcesRequest> = {}): ListResourcesRequest {
   return {
 
@@ -4045,11 +4045,11 @@ export interface ListResourcesRequest_Filters {
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
   readonly kind: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListResourcesRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListResourcesRequest_Filters. Omitted fields are absent or zero. */
 export function makeListResourcesRequest_Filters(fields: Partial<ListResourcesRequest_Filters> = {}): ListResourcesRequest_Filters {
   return {
     names: NOTHING,
@@ -4063,11 +4063,11 @@ export function makeListResourcesRequest_Filters(fields: Partial<ListResourcesRe
 
 export interface ListResourcesResponse {
   readonly resources: readonly Resource[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListResourcesResponse with everything absent or zero but what is given. */
+/** Creates a ListResourcesResponse. Omitted fields are absent or zero. */
 export function makeListResourcesResponse(fields: Partial<ListResourcesResponse> = {}): ListResourcesResponse {
   return {
     resources: NOTHING,
@@ -4077,11 +4077,11 @@ export function makeListResourcesResponse(fields: Partial<ListResourcesResponse>
 
 export interface CreateVolumeRequest {
   readonly spec?: VolumeSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateVolumeRequest with everything absent or zero but what is given. */
+/** Creates a CreateVolumeRequest. Omitted fields are absent or zero. */
 export function makeCreateVolumeRequest(fields: Partial<CreateVolumeRequest> = {}): CreateVolumeRequest {
   return {
 
@@ -4091,11 +4091,11 @@ export function makeCreateVolumeRequest(fields: Partial<CreateVolumeRequest> = {
 
 export interface CreateVolumeResponse {
   readonly volume?: Volume | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A CreateVolumeResponse with everything absent or zero but what is given. */
+/** Creates a CreateVolumeResponse. Omitted fields are absent or zero. */
 export function makeCreateVolumeResponse(fields: Partial<CreateVolumeResponse> = {}): CreateVolumeResponse {
   return {
 
@@ -4105,11 +4105,11 @@ export function makeCreateVolumeResponse(fields: Partial<CreateVolumeResponse> =
 
 export interface GetVolumeRequest {
   readonly volumeId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetVolumeRequest with everything absent or zero but what is given. */
+/** Creates a GetVolumeRequest. Omitted fields are absent or zero. */
 export function makeGetVolumeRequest(fields: Partial<GetVolumeRequest> = {}): GetVolumeRequest {
   return {
     volumeId: "",
@@ -4119,11 +4119,11 @@ export function makeGetVolumeRequest(fields: Partial<GetVolumeRequest> = {}): Ge
 
 export interface GetVolumeResponse {
   readonly volume?: Volume | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A GetVolumeResponse with everything absent or zero but what is given. */
+/** Creates a GetVolumeResponse. Omitted fields are absent or zero. */
 export function makeGetVolumeResponse(fields: Partial<GetVolumeResponse> = {}): GetVolumeResponse {
   return {
 
@@ -4135,11 +4135,11 @@ export interface UpdateVolumeRequest {
   readonly volumeId: string;
   readonly volumeVersion?: Version | undefined;
   readonly spec?: VolumeSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateVolumeRequest with everything absent or zero but what is given. */
+/** Creates a UpdateVolumeRequest. Omitted fields are absent or zero. */
 export function makeUpdateVolumeRequest(fields: Partial<UpdateVolumeRequest> = {}): UpdateVolumeRequest {
   return {
     volumeId: "",
@@ -4149,11 +4149,11 @@ export function makeUpdateVolumeRequest(fields: Partial<UpdateVolumeRequest> = {
 
 export interface UpdateVolumeResponse {
   readonly volume?: Volume | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateVolumeResponse with everything absent or zero but what is given. */
+/** Creates a UpdateVolumeResponse. Omitted fields are absent or zero. */
 export function makeUpdateVolumeResponse(fields: Partial<UpdateVolumeResponse> = {}): UpdateVolumeResponse {
   return {
 
@@ -4163,11 +4163,11 @@ export function makeUpdateVolumeResponse(fields: Partial<UpdateVolumeResponse> =
 
 export interface ListVolumesRequest {
   readonly filters?: ListVolumesRequest_Filters | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListVolumesRequest with everything absent or zero but what is given. */
+/** Creates a ListVolumesRequest. Omitted fields are absent or zero. */
 export function makeListVolumesRequest(fields: Partial<ListVolumesRequest> = {}): ListVolumesRequest {
   return {
 
@@ -4182,11 +4182,11 @@ export interface ListVolumesRequest_Filters {
   readonly namePrefixes: readonly string[];
   readonly groups: readonly string[];
   readonly drivers: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListVolumesRequest_Filters with everything absent or zero but what is given. */
+/** Creates a ListVolumesRequest_Filters. Omitted fields are absent or zero. */
 export function makeListVolumesRequest_Filters(fields: Partial<ListVolumesRequest_Filters> = {}): ListVolumesRequest_Filters {
   return {
     names: NOTHING,
@@ -4201,11 +4201,11 @@ export function makeListVolumesRequest_Filters(fields: Partial<ListVolumesReques
 
 export interface ListVolumesResponse {
   readonly volumes: readonly Volume[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListVolumesResponse with everything absent or zero but what is given. */
+/** Creates a ListVolumesResponse. Omitted fields are absent or zero. */
 export function makeListVolumesResponse(fields: Partial<ListVolumesResponse> = {}): ListVolumesResponse {
   return {
     volumes: NOTHING,
@@ -4216,11 +4216,11 @@ export function makeListVolumesResponse(fields: Partial<ListVolumesResponse> = {
 export interface RemoveVolumeRequest {
   readonly volumeId: string;
   readonly force: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveVolumeRequest with everything absent or zero but what is given. */
+/** Creates a RemoveVolumeRequest. Omitted fields are absent or zero. */
 export function makeRemoveVolumeRequest(fields: Partial<RemoveVolumeRequest> = {}): RemoveVolumeRequest {
   return {
     volumeId: "",
@@ -4230,11 +4230,11 @@ export function makeRemoveVolumeRequest(fields: Partial<RemoveVolumeRequest> = {
 }
 
 export interface RemoveVolumeResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RemoveVolumeResponse with everything absent or zero but what is given. */
+/** Creates a RemoveVolumeResponse. Omitted fields are absent or zero. */
 export function makeRemoveVolumeResponse(fields: Partial<RemoveVolumeResponse> = {}): RemoveVolumeResponse {
   return {
 
@@ -4246,11 +4246,11 @@ export interface Meta {
   readonly version?: Version | undefined;
   readonly createdAt?: Timestamp | undefined;
   readonly updatedAt?: Timestamp | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Meta with everything absent or zero but what is given. */
+/** Creates a Meta. Omitted fields are absent or zero. */
 export function makeMeta(fields: Partial<Meta> = {}): Meta {
   return {
 
@@ -4271,11 +4271,11 @@ export interface Node {
   readonly role: NodeRole;
   readonly attachments: readonly NetworkAttachment[];
   readonly vxlanUdpPort: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Node with everything absent or zero but what is given. */
+/** Creates a Node. Omitted fields are absent or zero. */
 export function makeNode(fields: Partial<Node> = {}): Node {
   return {
     id: "",
@@ -4297,11 +4297,11 @@ export interface Service {
   readonly updateStatus?: UpdateStatus | undefined;
   readonly jobStatus?: JobStatus | undefined;
   readonly pendingDelete: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Service with everything absent or zero but what is given. */
+/** Creates a Service. Omitted fields are absent or zero. */
 export function makeService(fields: Partial<Service> = {}): Service {
   return {
     id: "",
@@ -4314,11 +4314,11 @@ export interface Endpoint {
   readonly spec?: EndpointSpec | undefined;
   readonly ports: readonly PortConfig[];
   readonly virtualIps: readonly Endpoint_VirtualIP[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Endpoint with everything absent or zero but what is given. */
+/** Creates a Endpoint. Omitted fields are absent or zero. */
 export function makeEndpoint(fields: Partial<Endpoint> = {}): Endpoint {
   return {
     ports: NOTHING,
@@ -4330,11 +4330,11 @@ export function makeEndpoint(fields: Partial<Endpoint> = {}): Endpoint {
 export interface Endpoint_VirtualIP {
   readonly networkId: string;
   readonly addr: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Endpoint_VirtualIP with everything absent or zero but what is given. */
+/** Creates a Endpoint_VirtualIP. Omitted fields are absent or zero. */
 export function makeEndpoint_VirtualIP(fields: Partial<Endpoint_VirtualIP> = {}): Endpoint_VirtualIP {
   return {
     networkId: "",
@@ -4361,11 +4361,11 @@ export interface Task {
   readonly assignedGenericResources: readonly GenericResource[];
   readonly jobIteration?: Version | undefined;
   readonly volumes: readonly VolumeAttachment[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Task with everything absent or zero but what is given. */
+/** Creates a Task. Omitted fields are absent or zero. */
 export function makeTask(fields: Partial<Task> = {}): Task {
   return {
     id: "",
@@ -4385,11 +4385,11 @@ export interface NetworkAttachment {
   readonly addresses: readonly string[];
   readonly aliases: readonly string[];
   readonly driverAttachmentOpts: Readonly<Record<string, string>>;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkAttachment with everything absent or zero but what is given. */
+/** Creates a NetworkAttachment. Omitted fields are absent or zero. */
 export function makeNetworkAttachment(fields: Partial<NetworkAttachment> = {}): NetworkAttachment {
   return {
     addresses: NOTHING,
@@ -4407,11 +4407,11 @@ export interface Network {
   readonly ipam?: IPAMOptions | undefined;
   readonly pendingDelete: boolean;
   readonly extra?: Any | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Network with everything absent or zero but what is given. */
+/** Creates a Network. Omitted fields are absent or zero. */
 export function makeNetwork(fields: Partial<Network> = {}): Network {
   return {
     id: "",
@@ -4433,11 +4433,11 @@ export interface Cluster {
   readonly defaultAddressPool: readonly string[];
   readonly subnetSize: number;
   readonly vxlanUdpPort: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Cluster with everything absent or zero but what is given. */
+/** Creates a Cluster. Omitted fields are absent or zero. */
 export function makeCluster(fields: Partial<Cluster> = {}): Cluster {
   return {
     id: "",
@@ -4458,11 +4458,11 @@ export interface Secret {
   readonly meta?: Meta | undefined;
   readonly spec?: SecretSpec | undefined;
   readonly internal: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Secret with everything absent or zero but what is given. */
+/** Creates a Secret. Omitted fields are absent or zero. */
 export function makeSecret(fields: Partial<Secret> = {}): Secret {
   return {
     id: "",
@@ -4475,11 +4475,11 @@ export interface Config {
   readonly id: string;
   readonly meta?: Meta | undefined;
   readonly spec?: ConfigSpec | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Config with everything absent or zero but what is given. */
+/** Creates a Config. Omitted fields are absent or zero. */
 export function makeConfig(fields: Partial<Config> = {}): Config {
   return {
     id: "",
@@ -4493,11 +4493,11 @@ export interface Resource {
   readonly annotations?: Annotations | undefined;
   readonly kind: string;
   readonly payload?: Any | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Resource with everything absent or zero but what is given. */
+/** Creates a Resource. Omitted fields are absent or zero. */
 export function makeResource(fields: Partial<Resource> = {}): Resource {
   return {
     id: "",
@@ -4511,11 +4511,11 @@ export interface Extension {
   readonly meta?: Meta | undefined;
   readonly annotations?: Annotations | undefined;
   readonly description: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Extension with everything absent or zero but what is given. */
+/** Creates a Extension. Omitted fields are absent or zero. */
 export function makeExtension(fields: Partial<Extension> = {}): Extension {
   return {
     id: "",
@@ -4531,11 +4531,11 @@ export interface Volume {
   readonly publishStatus: readonly VolumePublishStatus[];
   readonly volumeInfo?: VolumeInfo | undefined;
   readonly pendingDelete: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Volume with everything absent or zero but what is given. */
+/** Creates a Volume. Omitted fields are absent or zero. */
 export function makeVolume(fields: Partial<Volume> = {}): Volume {
   return {
     id: "",
@@ -4548,11 +4548,11 @@ export function makeVolume(fields: Partial<Volume> = {}): Volume {
 export interface SessionRequest {
   readonly description?: NodeDescription | undefined;
   readonly sessionId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SessionRequest with everything absent or zero but what is given. */
+/** Creates a SessionRequest. Omitted fields are absent or zero. */
 export function makeSessionRequest(fields: Partial<SessionRequest> = {}): SessionRequest {
   return {
     sessionId: "",
@@ -4566,11 +4566,11 @@ export interface SessionMessage {
   readonly managers: readonly WeightedPeer[];
   readonly networkBootstrapKeys: readonly EncryptionKey[];
   readonly rootCa: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SessionMessage with everything absent or zero but what is given. */
+/** Creates a SessionMessage. Omitted fields are absent or zero. */
 export function makeSessionMessage(fields: Partial<SessionMessage> = {}): SessionMessage {
   return {
     sessionId: "",
@@ -4583,11 +4583,11 @@ export function makeSessionMessage(fields: Partial<SessionMessage> = {}): Sessio
 
 export interface HeartbeatRequest {
   readonly sessionId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A HeartbeatRequest with everything absent or zero but what is given. */
+/** Creates a HeartbeatRequest. Omitted fields are absent or zero. */
 export function makeHeartbeatRequest(fields: Partial<HeartbeatRequest> = {}): HeartbeatRequest {
   return {
     sessionId: "",
@@ -4597,11 +4597,11 @@ export function makeHeartbeatRequest(fields: Partial<HeartbeatRequest> = {}): He
 
 export interface HeartbeatResponse {
   readonly period?: Duration | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A HeartbeatResponse with everything absent or zero but what is given. */
+/** Creates a HeartbeatResponse. Omitted fields are absent or zero. */
 export function makeHeartbeatResponse(fields: Partial<HeartbeatResponse> = {}): HeartbeatResponse {
   return {
 
@@ -4612,11 +4612,11 @@ export function makeHeartbeatResponse(fields: Partial<HeartbeatResponse> = {}): 
 export interface UpdateTaskStatusRequest {
   readonly sessionId: string;
   readonly updates: readonly UpdateTaskStatusRequest_TaskStatusUpdate[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateTaskStatusRequest with everything absent or zero but what is given. */
+/** Creates a UpdateTaskStatusRequest. Omitted fields are absent or zero. */
 export function makeUpdateTaskStatusRequest(fields: Partial<UpdateTaskStatusRequest> = {}): UpdateTaskStatusRequest {
   return {
     sessionId: "",
@@ -4628,11 +4628,11 @@ export function makeUpdateTaskStatusRequest(fields: Partial<UpdateTaskStatusRequ
 export interface UpdateTaskStatusRequest_TaskStatusUpdate {
   readonly taskId: string;
   readonly status?: TaskStatus | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateTaskStatusRequest_TaskStatusUpdate with everything absent or zero but what is given. */
+/** Creates a UpdateTaskStatusRequest_TaskStatusUpdate. Omitted fields are absent or zero. */
 export function makeUpdateTaskStatusRequest_TaskStatusUpdate(fields: Partial<UpdateTaskStatusRequest_TaskStatusUpdate> = {}): UpdateTaskStatusRequest_TaskStatusUpdate {
   return {
     taskId: "",
@@ -4641,11 +4641,11 @@ export function makeUpdateTaskStatusRequest_TaskStatusUpdate(fields: Partial<Upd
 }
 
 export interface UpdateTaskStatusResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateTaskStatusResponse with everything absent or zero but what is given. */
+/** Creates a UpdateTaskStatusResponse. Omitted fields are absent or zero. */
 export function makeUpdateTaskStatusResponse(fields: Partial<UpdateTaskStatusResponse> = {}): UpdateTaskStatusResponse {
   return {
 
@@ -4656,11 +4656,11 @@ export function makeUpdateTaskStatusResponse(fields: Partial<UpdateTaskStatusRes
 export interface UpdateVolumeStatusRequest {
   readonly sessionId: string;
   readonly updates: readonly UpdateVolumeStatusRequest_VolumeStatusUpdate[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateVolumeStatusRequest with everything absent or zero but what is given. */
+/** Creates a UpdateVolumeStatusRequest. Omitted fields are absent or zero. */
 export function makeUpdateVolumeStatusRequest(fields: Partial<UpdateVolumeStatusRequest> = {}): UpdateVolumeStatusRequest {
   return {
     sessionId: "",
@@ -4672,11 +4672,11 @@ export function makeUpdateVolumeStatusRequest(fields: Partial<UpdateVolumeStatus
 export interface UpdateVolumeStatusRequest_VolumeStatusUpdate {
   readonly id: string;
   readonly unpublished: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateVolumeStatusRequest_VolumeStatusUpdate with everything absent or zero but what is given. */
+/** Creates a UpdateVolumeStatusRequest_VolumeStatusUpdate. Omitted fields are absent or zero. */
 export function makeUpdateVolumeStatusRequest_VolumeStatusUpdate(fields: Partial<UpdateVolumeStatusRequest_VolumeStatusUpdate> = {}): UpdateVolumeStatusRequest_VolumeStatusUpdate {
   return {
     id: "",
@@ -4686,11 +4686,11 @@ export function makeUpdateVolumeStatusRequest_VolumeStatusUpdate(fields: Partial
 }
 
 export interface UpdateVolumeStatusResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A UpdateVolumeStatusResponse with everything absent or zero but what is given. */
+/** Creates a UpdateVolumeStatusResponse. Omitted fields are absent or zero. */
 export function makeUpdateVolumeStatusResponse(fields: Partial<UpdateVolumeStatusResponse> = {}): UpdateVolumeStatusResponse {
   return {
 
@@ -4700,11 +4700,11 @@ export function makeUpdateVolumeStatusResponse(fields: Partial<UpdateVolumeStatu
 
 export interface TasksRequest {
   readonly sessionId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A TasksRequest with everything absent or zero but what is given. */
+/** Creates a TasksRequest. Omitted fields are absent or zero. */
 export function makeTasksRequest(fields: Partial<TasksRequest> = {}): TasksRequest {
   return {
     sessionId: "",
@@ -4714,11 +4714,11 @@ export function makeTasksRequest(fields: Partial<TasksRequest> = {}): TasksReque
 
 export interface TasksMessage {
   readonly tasks: readonly Task[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A TasksMessage with everything absent or zero but what is given. */
+/** Creates a TasksMessage. Omitted fields are absent or zero. */
 export function makeTasksMessage(fields: Partial<TasksMessage> = {}): TasksMessage {
   return {
     tasks: NOTHING,
@@ -4728,11 +4728,11 @@ export function makeTasksMessage(fields: Partial<TasksMessage> = {}): TasksMessa
 
 export interface AssignmentsRequest {
   readonly sessionId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AssignmentsRequest with everything absent or zero but what is given. */
+/** Creates a AssignmentsRequest. Omitted fields are absent or zero. */
 export function makeAssignmentsRequest(fields: Partial<AssignmentsRequest> = {}): AssignmentsRequest {
   return {
     sessionId: "",
@@ -4745,11 +4745,11 @@ export interface Assignment {
   readonly secret?: Secret | undefined;
   readonly config?: Config | undefined;
   readonly volume?: VolumeAssignment | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Assignment with everything absent or zero but what is given. */
+/** Creates a Assignment. Omitted fields are absent or zero. */
 export function makeAssignment(fields: Partial<Assignment> = {}): Assignment {
   return {
 
@@ -4760,11 +4760,11 @@ export function makeAssignment(fields: Partial<Assignment> = {}): Assignment {
 export interface AssignmentChange {
   readonly assignment?: Assignment | undefined;
   readonly action: AssignmentChange_AssignmentAction;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AssignmentChange with everything absent or zero but what is given. */
+/** Creates a AssignmentChange. Omitted fields are absent or zero. */
 export function makeAssignmentChange(fields: Partial<AssignmentChange> = {}): AssignmentChange {
   return {
     action: 0,
@@ -4783,11 +4783,11 @@ export interface AssignmentsMessage {
   readonly appliesTo: string;
   readonly resultsIn: string;
   readonly changes: readonly AssignmentChange[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AssignmentsMessage with everything absent or zero but what is given. */
+/** Creates a AssignmentsMessage. Omitted fields are absent or zero. */
 export function makeAssignmentsMessage(fields: Partial<AssignmentsMessage> = {}): AssignmentsMessage {
   return {
     type: 0,
@@ -4806,11 +4806,11 @@ export type AssignmentsMessage_Type = (typeof AssignmentsMessage_Type)[keyof typ
 
 export interface HealthCheckRequest {
   readonly service: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A HealthCheckRequest with everything absent or zero but what is given. */
+/** Creates a HealthCheckRequest. Omitted fields are absent or zero. */
 export function makeHealthCheckRequest(fields: Partial<HealthCheckRequest> = {}): HealthCheckRequest {
   return {
     service: "",
@@ -4820,11 +4820,11 @@ export function makeHealthCheckRequest(fields: Partial<HealthCheckRequest> = {})
 
 export interface HealthCheckResponse {
   readonly status: HealthCheckResponse_ServingStatus;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A HealthCheckResponse with everything absent or zero but what is given. */
+/** Creates a HealthCheckResponse. Omitted fields are absent or zero. */
 export function makeHealthCheckResponse(fields: Partial<HealthCheckResponse> = {}): HealthCheckResponse {
   return {
     status: 0,
@@ -4851,11 +4851,11 @@ export interface LogSubscriptionOptions {
   readonly follow: boolean;
   readonly tail: number;
   readonly since?: Timestamp | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LogSubscriptionOptions with everything absent or zero but what is given. */
+/** Creates a LogSubscriptionOptions. Omitted fields are absent or zero. */
 export function makeLogSubscriptionOptions(fields: Partial<LogSubscriptionOptions> = {}): LogSubscriptionOptions {
   return {
     streams: NOTHING,
@@ -4869,11 +4869,11 @@ export interface LogSelector {
   readonly serviceIds: readonly string[];
   readonly nodeIds: readonly string[];
   readonly taskIds: readonly string[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LogSelector with everything absent or zero but what is given. */
+/** Creates a LogSelector. Omitted fields are absent or zero. */
 export function makeLogSelector(fields: Partial<LogSelector> = {}): LogSelector {
   return {
     serviceIds: NOTHING,
@@ -4887,11 +4887,11 @@ export interface LogContext {
   readonly serviceId: string;
   readonly nodeId: string;
   readonly taskId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LogContext with everything absent or zero but what is given. */
+/** Creates a LogContext. Omitted fields are absent or zero. */
 export function makeLogContext(fields: Partial<LogContext> = {}): LogContext {
   return {
     serviceId: "",
@@ -4904,11 +4904,11 @@ export function makeLogContext(fields: Partial<LogContext> = {}): LogContext {
 export interface LogAttr {
   readonly key: string;
   readonly value: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LogAttr with everything absent or zero but what is given. */
+/** Creates a LogAttr. Omitted fields are absent or zero. */
 export function makeLogAttr(fields: Partial<LogAttr> = {}): LogAttr {
   return {
     key: "",
@@ -4923,11 +4923,11 @@ export interface LogMessage {
   readonly stream: LogStream;
   readonly data: Uint8Array;
   readonly attrs: readonly LogAttr[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LogMessage with everything absent or zero but what is given. */
+/** Creates a LogMessage. Omitted fields are absent or zero. */
 export function makeLogMessage(fields: Partial<LogMessage> = {}): LogMessage {
   return {
     stream: 0,
@@ -4940,11 +4940,11 @@ export function makeLogMessage(fields: Partial<LogMessage> = {}): LogMessage {
 export interface SubscribeLogsRequest {
   readonly selector?: LogSelector | undefined;
   readonly options?: LogSubscriptionOptions | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SubscribeLogsRequest with everything absent or zero but what is given. */
+/** Creates a SubscribeLogsRequest. Omitted fields are absent or zero. */
 export function makeSubscribeLogsRequest(fields: Partial<SubscribeLogsRequest> = {}): SubscribeLogsRequest {
   return {
 
@@ -4954,11 +4954,11 @@ export function makeSubscribeLogsRequest(fields: Partial<SubscribeLogsRequest> =
 
 export interface SubscribeLogsMessage {
   readonly messages: readonly LogMessage[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SubscribeLogsMessage with everything absent or zero but what is given. */
+/** Creates a SubscribeLogsMessage. Omitted fields are absent or zero. */
 export function makeSubscribeLogsMessage(fields: Partial<SubscribeLogsMessage> = {}): SubscribeLogsMessage {
   return {
     messages: NOTHING,
@@ -4967,11 +4967,11 @@ export function makeSubscribeLogsMessage(fields: Partial<SubscribeLogsMessage> =
 }
 
 export interface ListenSubscriptionsRequest {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ListenSubscriptionsRequest with everything absent or zero but what is given. */
+/** Creates a ListenSubscriptionsRequest. Omitted fields are absent or zero. */
 export function makeListenSubscriptionsRequest(fields: Partial<ListenSubscriptionsRequest> = {}): ListenSubscriptionsRequest {
   return {
 
@@ -4984,11 +4984,11 @@ export interface SubscriptionMessage {
   readonly selector?: LogSelector | undefined;
   readonly options?: LogSubscriptionOptions | undefined;
   readonly close: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SubscriptionMessage with everything absent or zero but what is given. */
+/** Creates a SubscriptionMessage. Omitted fields are absent or zero. */
 export function makeSubscriptionMessage(fields: Partial<SubscriptionMessage> = {}): SubscriptionMessage {
   return {
     id: "",
@@ -5001,11 +5001,11 @@ export interface PublishLogsMessage {
   readonly subscriptionId: string;
   readonly messages: readonly LogMessage[];
   readonly close: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PublishLogsMessage with everything absent or zero but what is given. */
+/** Creates a PublishLogsMessage. Omitted fields are absent or zero. */
 export function makePublishLogsMessage(fields: Partial<PublishLogsMessage> = {}): PublishLogsMessage {
   return {
     subscriptionId: "",
@@ -5016,11 +5016,11 @@ export function makePublishLogsMessage(fields: Partial<PublishLogsMessage> = {})
 }
 
 export interface PublishLogsResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A PublishLogsResponse with everything absent or zero but what is given. */
+/** Creates a PublishLogsResponse. Omitted fields are absent or zero. */
 export function makePublishLogsResponse(fields: Partial<PublishLogsResponse> = {}): PublishLogsResponse {
   return {
 
@@ -5041,11 +5041,11 @@ export interface RaftMember {
   readonly nodeId: string;
   readonly addr: string;
   readonly status?: RaftMemberStatus | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftMember with everything absent or zero but what is given. */
+/** Creates a RaftMember. Omitted fields are absent or zero. */
 export function makeRaftMember(fields: Partial<RaftMember> = {}): RaftMember {
   return {
     raftId: 0n,
@@ -5057,11 +5057,11 @@ export function makeRaftMember(fields: Partial<RaftMember> = {}): RaftMember {
 
 export interface JoinRequest {
   readonly addr: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A JoinRequest with everything absent or zero but what is given. */
+/** Creates a JoinRequest. Omitted fields are absent or zero. */
 export function makeJoinRequest(fields: Partial<JoinRequest> = {}): JoinRequest {
   return {
     addr: "",
@@ -5073,11 +5073,11 @@ export interface JoinResponse {
   readonly raftId: bigint;
   readonly members: readonly RaftMember[];
   readonly removedMembers: readonly bigint[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A JoinResponse with everything absent or zero but what is given. */
+/** Creates a JoinResponse. Omitted fields are absent or zero. */
 export function makeJoinResponse(fields: Partial<JoinResponse> = {}): JoinResponse {
   return {
     raftId: 0n,
@@ -5089,11 +5089,11 @@ export function makeJoinResponse(fields: Partial<JoinResponse> = {}): JoinRespon
 
 export interface LeaveRequest {
   readonly node?: RaftMember | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LeaveRequest with everything absent or zero but what is given. */
+/** Creates a LeaveRequest. Omitted fields are absent or zero. */
 export function makeLeaveRequest(fields: Partial<LeaveRequest> = {}): LeaveRequest {
   return {
 
@@ -5102,11 +5102,11 @@ export function makeLeaveRequest(fields: Partial<LeaveRequest> = {}): LeaveReque
 }
 
 export interface LeaveResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LeaveResponse with everything absent or zero but what is given. */
+/** Creates a LeaveResponse. Omitted fields are absent or zero. */
 export function makeLeaveResponse(fields: Partial<LeaveResponse> = {}): LeaveResponse {
   return {
 
@@ -5116,11 +5116,11 @@ export function makeLeaveResponse(fields: Partial<LeaveResponse> = {}): LeaveRes
 
 export interface ProcessRaftMessageRequest {
   readonly message?: RaftpbMessage | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ProcessRaftMessageRequest with everything absent or zero but what is given. */
+/** Creates a ProcessRaftMessageRequest. Omitted fields are absent or zero. */
 export function makeProcessRaftMessageRequest(fields: Partial<ProcessRaftMessageRequest> = {}): ProcessRaftMessageRequest {
   return {
 
@@ -5129,11 +5129,11 @@ export function makeProcessRaftMessageRequest(fields: Partial<ProcessRaftMessage
 }
 
 export interface ProcessRaftMessageResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ProcessRaftMessageResponse with everything absent or zero but what is given. */
+/** Creates a ProcessRaftMessageResponse. Omitted fields are absent or zero. */
 export function makeProcessRaftMessageResponse(fields: Partial<ProcessRaftMessageResponse> = {}): ProcessRaftMessageResponse {
   return {
 
@@ -5143,11 +5143,11 @@ export function makeProcessRaftMessageResponse(fields: Partial<ProcessRaftMessag
 
 export interface StreamRaftMessageRequest {
   readonly message?: RaftpbMessage | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A StreamRaftMessageRequest with everything absent or zero but what is given. */
+/** Creates a StreamRaftMessageRequest. Omitted fields are absent or zero. */
 export function makeStreamRaftMessageRequest(fields: Partial<StreamRaftMessageRequest> = {}): StreamRaftMessageRequest {
   return {
 
@@ -5156,11 +5156,11 @@ export function makeStreamRaftMessageRequest(fields: Partial<StreamRaftMessageRe
 }
 
 export interface StreamRaftMessageResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A StreamRaftMessageResponse with everything absent or zero but what is given. */
+/** Creates a StreamRaftMessageResponse. Omitted fields are absent or zero. */
 export function makeStreamRaftMessageResponse(fields: Partial<StreamRaftMessageResponse> = {}): StreamRaftMessageResponse {
   return {
 
@@ -5170,11 +5170,11 @@ export function makeStreamRaftMessageResponse(fields: Partial<StreamRaftMessageR
 
 export interface ResolveAddressRequest {
   readonly raftId: bigint;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ResolveAddressRequest with everything absent or zero but what is given. */
+/** Creates a ResolveAddressRequest. Omitted fields are absent or zero. */
 export function makeResolveAddressRequest(fields: Partial<ResolveAddressRequest> = {}): ResolveAddressRequest {
   return {
     raftId: 0n,
@@ -5184,11 +5184,11 @@ export function makeResolveAddressRequest(fields: Partial<ResolveAddressRequest>
 
 export interface ResolveAddressResponse {
   readonly addr: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ResolveAddressResponse with everything absent or zero but what is given. */
+/** Creates a ResolveAddressResponse. Omitted fields are absent or zero. */
 export function makeResolveAddressResponse(fields: Partial<ResolveAddressResponse> = {}): ResolveAddressResponse {
   return {
     addr: "",
@@ -5199,11 +5199,11 @@ export function makeResolveAddressResponse(fields: Partial<ResolveAddressRespons
 export interface InternalRaftRequest {
   readonly id: bigint;
   readonly action: readonly StoreAction[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A InternalRaftRequest with everything absent or zero but what is given. */
+/** Creates a InternalRaftRequest. Omitted fields are absent or zero. */
 export function makeInternalRaftRequest(fields: Partial<InternalRaftRequest> = {}): InternalRaftRequest {
   return {
     id: 0n,
@@ -5224,11 +5224,11 @@ export interface StoreAction {
   readonly extension?: Extension | undefined;
   readonly config?: Config | undefined;
   readonly volume?: Volume | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A StoreAction with everything absent or zero but what is given. */
+/** Creates a StoreAction. Omitted fields are absent or zero. */
 export function makeStoreAction(fields: Partial<StoreAction> = {}): StoreAction {
   return {
     action: 0,
@@ -5239,11 +5239,11 @@ export function makeStoreAction(fields: Partial<StoreAction> = {}): StoreAction 
 export interface AttachNetworkRequest {
   readonly config?: NetworkAttachmentConfig | undefined;
   readonly containerId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AttachNetworkRequest with everything absent or zero but what is given. */
+/** Creates a AttachNetworkRequest. Omitted fields are absent or zero. */
 export function makeAttachNetworkRequest(fields: Partial<AttachNetworkRequest> = {}): AttachNetworkRequest {
   return {
     containerId: "",
@@ -5253,11 +5253,11 @@ export function makeAttachNetworkRequest(fields: Partial<AttachNetworkRequest> =
 
 export interface AttachNetworkResponse {
   readonly attachmentId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A AttachNetworkResponse with everything absent or zero but what is given. */
+/** Creates a AttachNetworkResponse. Omitted fields are absent or zero. */
 export function makeAttachNetworkResponse(fields: Partial<AttachNetworkResponse> = {}): AttachNetworkResponse {
   return {
     attachmentId: "",
@@ -5267,11 +5267,11 @@ export function makeAttachNetworkResponse(fields: Partial<AttachNetworkResponse>
 
 export interface DetachNetworkRequest {
   readonly attachmentId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A DetachNetworkRequest with everything absent or zero but what is given. */
+/** Creates a DetachNetworkRequest. Omitted fields are absent or zero. */
 export function makeDetachNetworkRequest(fields: Partial<DetachNetworkRequest> = {}): DetachNetworkRequest {
   return {
     attachmentId: "",
@@ -5280,11 +5280,11 @@ export function makeDetachNetworkRequest(fields: Partial<DetachNetworkRequest> =
 }
 
 export interface DetachNetworkResponse {
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A DetachNetworkResponse with everything absent or zero but what is given. */
+/** Creates a DetachNetworkResponse. Omitted fields are absent or zero. */
 export function makeDetachNetworkResponse(fields: Partial<DetachNetworkResponse> = {}): DetachNetworkResponse {
   return {
 
@@ -5303,11 +5303,11 @@ export interface StoreSnapshot {
   readonly extensions: readonly Extension[];
   readonly configs: readonly Config[];
   readonly volumes: readonly Volume[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A StoreSnapshot with everything absent or zero but what is given. */
+/** Creates a StoreSnapshot. Omitted fields are absent or zero. */
 export function makeStoreSnapshot(fields: Partial<StoreSnapshot> = {}): StoreSnapshot {
   return {
     nodes: NOTHING,
@@ -5327,11 +5327,11 @@ export function makeStoreSnapshot(fields: Partial<StoreSnapshot> = {}): StoreSna
 export interface ClusterSnapshot {
   readonly members: readonly RaftMember[];
   readonly removed: readonly bigint[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A ClusterSnapshot with everything absent or zero but what is given. */
+/** Creates a ClusterSnapshot. Omitted fields are absent or zero. */
 export function makeClusterSnapshot(fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot {
   return {
     members: NOTHING,
@@ -5344,11 +5344,11 @@ export interface Snapshot {
   readonly version: Snapshot_Version;
   readonly membership?: ClusterSnapshot | undefined;
   readonly store?: StoreSnapshot | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Snapshot with everything absent or zero but what is given. */
+/** Creates a Snapshot. Omitted fields are absent or zero. */
 export function makeSnapshot(fields: Partial<Snapshot> = {}): Snapshot {
   return {
     version: 0,
@@ -5380,11 +5380,11 @@ export interface StoreObject {
   readonly extension?: Extension | undefined;
   readonly config?: Config | undefined;
   readonly volume?: Volume | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A StoreObject with everything absent or zero but what is given. */
+/** Creates a StoreObject. Omitted fields are absent or zero. */
 export function makeStoreObject(fields: Partial<StoreObject> = {}): StoreObject {
   return {
 
@@ -5395,11 +5395,11 @@ export function makeStoreObject(fields: Partial<StoreObject> = {}): StoreObject 
 export interface SelectBySlot {
   readonly serviceId: string;
   readonly slot: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SelectBySlot with everything absent or zero but what is given. */
+/** Creates a SelectBySlot. Omitted fields are absent or zero. */
 export function makeSelectBySlot(fields: Partial<SelectBySlot> = {}): SelectBySlot {
   return {
     serviceId: "",
@@ -5412,11 +5412,11 @@ export interface SelectByCustom {
   readonly kind: string;
   readonly index: string;
   readonly value: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SelectByCustom with everything absent or zero but what is given. */
+/** Creates a SelectByCustom. Omitted fields are absent or zero. */
 export function makeSelectByCustom(fields: Partial<SelectByCustom> = {}): SelectByCustom {
   return {
     kind: "",
@@ -5443,11 +5443,11 @@ export interface SelectBy {
   readonly referencedSecretId?: string | undefined;
   readonly referencedConfigId?: string | undefined;
   readonly kind?: string | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A SelectBy with everything absent or zero but what is given. */
+/** Creates a SelectBy. Omitted fields are absent or zero. */
 export function makeSelectBy(fields: Partial<SelectBy> = {}): SelectBy {
   return {
 
@@ -5459,11 +5459,11 @@ export interface WatchRequest {
   readonly entries: readonly WatchRequest_WatchEntry[];
   readonly resumeFrom?: Version | undefined;
   readonly includeOldObject: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A WatchRequest with everything absent or zero but what is given. */
+/** Creates a WatchRequest. Omitted fields are absent or zero. */
 export function makeWatchRequest(fields: Partial<WatchRequest> = {}): WatchRequest {
   return {
     entries: NOTHING,
@@ -5476,11 +5476,11 @@ export interface WatchRequest_WatchEntry {
   readonly kind: string;
   readonly action: WatchActionKind;
   readonly filters: readonly SelectBy[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A WatchRequest_WatchEntry with everything absent or zero but what is given. */
+/** Creates a WatchRequest_WatchEntry. Omitted fields are absent or zero. */
 export function makeWatchRequest_WatchEntry(fields: Partial<WatchRequest_WatchEntry> = {}): WatchRequest_WatchEntry {
   return {
     kind: "",
@@ -5493,11 +5493,11 @@ export function makeWatchRequest_WatchEntry(fields: Partial<WatchRequest_WatchEn
 export interface WatchMessage {
   readonly events: readonly WatchMessage_Event[];
   readonly version?: Version | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A WatchMessage with everything absent or zero but what is given. */
+/** Creates a WatchMessage. Omitted fields are absent or zero. */
 export function makeWatchMessage(fields: Partial<WatchMessage> = {}): WatchMessage {
   return {
     events: NOTHING,
@@ -5509,11 +5509,11 @@ export interface WatchMessage_Event {
   readonly action: WatchActionKind;
   readonly object?: StoreObject | undefined;
   readonly oldObject?: StoreObject | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A WatchMessage_Event with everything absent or zero but what is given. */
+/** Creates a WatchMessage_Event. Omitted fields are absent or zero. */
 export function makeWatchMessage_Event(fields: Partial<WatchMessage_Event> = {}): WatchMessage_Event {
   return {
     action: 0,
@@ -5524,11 +5524,11 @@ export function makeWatchMessage_Event(fields: Partial<WatchMessage_Event> = {})
 export interface Any {
   readonly typeUrl: string;
   readonly value: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Any with everything absent or zero but what is given. */
+/** Creates a Any. Omitted fields are absent or zero. */
 export function makeAny(fields: Partial<Any> = {}): Any {
   return {
     typeUrl: "",
@@ -5540,11 +5540,11 @@ export function makeAny(fields: Partial<Any> = {}): Any {
 export interface Duration {
   readonly seconds: number;
   readonly nanos: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Duration with everything absent or zero but what is given. */
+/** Creates a Duration. Omitted fields are absent or zero. */
 export function makeDuration(fields: Partial<Duration> = {}): Duration {
   return {
     seconds: 0,
@@ -5556,11 +5556,11 @@ export function makeDuration(fields: Partial<Duration> = {}): Duration {
 export interface Timestamp {
   readonly seconds: number;
   readonly nanos: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A Timestamp with everything absent or zero but what is given. */
+/** Creates a Timestamp. Omitted fields are absent or zero. */
 export function makeTimestamp(fields: Partial<Timestamp> = {}): Timestamp {
   return {
     seconds: 0,
@@ -5578,11 +5578,11 @@ export interface LibnetworkEndpointRecord {
   readonly aliases: readonly string[];
   readonly taskAliases: readonly string[];
   readonly serviceDisabled: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LibnetworkEndpointRecord with everything absent or zero but what is given. */
+/** Creates a LibnetworkEndpointRecord. Omitted fields are absent or zero. */
 export function makeLibnetworkEndpointRecord(fields: Partial<LibnetworkEndpointRecord> = {}): LibnetworkEndpointRecord {
   return {
     name: "",
@@ -5601,11 +5601,11 @@ export interface LibnetworkPeerRecord {
   readonly endpointIp: string;
   readonly endpointMac: string;
   readonly tunnelEndpointIp: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A LibnetworkPeerRecord with everything absent or zero but what is given. */
+/** Creates a LibnetworkPeerRecord. Omitted fields are absent or zero. */
 export function makeLibnetworkPeerRecord(fields: Partial<LibnetworkPeerRecord> = {}): LibnetworkPeerRecord {
   return {
     endpointIp: "",
@@ -5618,11 +5618,11 @@ export function makeLibnetworkPeerRecord(fields: Partial<LibnetworkPeerRecord> =
 export interface NetworkdbGossipMessage {
   readonly type: NetworkdbGossipMessage_Type;
   readonly data: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbGossipMessage with everything absent or zero but what is given. */
+/** Creates a NetworkdbGossipMessage. Omitted fields are absent or zero. */
 export function makeNetworkdbGossipMessage(fields: Partial<NetworkdbGossipMessage> = {}): NetworkdbGossipMessage {
   return {
     type: 0,
@@ -5646,11 +5646,11 @@ export interface NetworkdbNodeEvent {
   readonly type: NetworkdbNodeEvent_Type;
   readonly lTime: number;
   readonly nodeName: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbNodeEvent with everything absent or zero but what is given. */
+/** Creates a NetworkdbNodeEvent. Omitted fields are absent or zero. */
 export function makeNetworkdbNodeEvent(fields: Partial<NetworkdbNodeEvent> = {}): NetworkdbNodeEvent {
   return {
     type: 0,
@@ -5672,11 +5672,11 @@ export interface NetworkdbNetworkEvent {
   readonly lTime: number;
   readonly nodeName: string;
   readonly networkId: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbNetworkEvent with everything absent or zero but what is given. */
+/** Creates a NetworkdbNetworkEvent. Omitted fields are absent or zero. */
 export function makeNetworkdbNetworkEvent(fields: Partial<NetworkdbNetworkEvent> = {}): NetworkdbNetworkEvent {
   return {
     type: 0,
@@ -5699,11 +5699,11 @@ export interface NetworkdbNetworkEntry {
   readonly lTime: number;
   readonly nodeName: string;
   readonly leaving: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbNetworkEntry with everything absent or zero but what is given. */
+/** Creates a NetworkdbNetworkEntry. Omitted fields are absent or zero. */
 export function makeNetworkdbNetworkEntry(fields: Partial<NetworkdbNetworkEntry> = {}): NetworkdbNetworkEntry {
   return {
     networkId: "",
@@ -5718,11 +5718,11 @@ export interface NetworkdbNetworkPushPull {
   readonly lTime: number;
   readonly networks: readonly NetworkdbNetworkEntry[];
   readonly nodeName: string;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbNetworkPushPull with everything absent or zero but what is given. */
+/** Creates a NetworkdbNetworkPushPull. Omitted fields are absent or zero. */
 export function makeNetworkdbNetworkPushPull(fields: Partial<NetworkdbNetworkPushPull> = {}): NetworkdbNetworkPushPull {
   return {
     lTime: 0,
@@ -5734,11 +5734,11 @@ export function makeNetworkdbNetworkPushPull(fields: Partial<NetworkdbNetworkPus
 
 export interface NetworkdbCompoundMessage {
   readonly messages: readonly NetworkdbCompoundMessage_SimpleMessage[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbCompoundMessage with everything absent or zero but what is given. */
+/** Creates a NetworkdbCompoundMessage. Omitted fields are absent or zero. */
 export function makeNetworkdbCompoundMessage(fields: Partial<NetworkdbCompoundMessage> = {}): NetworkdbCompoundMessage {
   return {
     messages: NOTHING,
@@ -5748,11 +5748,11 @@ export function makeNetworkdbCompoundMessage(fields: Partial<NetworkdbCompoundMe
 
 export interface NetworkdbCompoundMessage_SimpleMessage {
   readonly payload: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbCompoundMessage_SimpleMessage with everything absent or zero but what is given. */
+/** Creates a NetworkdbCompoundMessage_SimpleMessage. Omitted fields are absent or zero. */
 export function makeNetworkdbCompoundMessage_SimpleMessage(fields: Partial<NetworkdbCompoundMessage_SimpleMessage> = {}): NetworkdbCompoundMessage_SimpleMessage {
   return {
     payload: NO_BYTES,
@@ -5769,11 +5769,11 @@ export interface NetworkdbTableEvent {
   readonly key: string;
   readonly value: Uint8Array;
   readonly residualReapTime: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbTableEvent with everything absent or zero but what is given. */
+/** Creates a NetworkdbTableEvent. Omitted fields are absent or zero. */
 export function makeNetworkdbTableEvent(fields: Partial<NetworkdbTableEvent> = {}): NetworkdbTableEvent {
   return {
     type: 0,
@@ -5802,11 +5802,11 @@ export interface NetworkdbBulkSyncMessage {
   readonly nodeName: string;
   readonly networks: readonly string[];
   readonly payload: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A NetworkdbBulkSyncMessage with everything absent or zero but what is given. */
+/** Creates a NetworkdbBulkSyncMessage. Omitted fields are absent or zero. */
 export function makeNetworkdbBulkSyncMessage(fields: Partial<NetworkdbBulkSyncMessage> = {}): NetworkdbBulkSyncMessage {
   return {
     lTime: 0,
@@ -5873,11 +5873,11 @@ export interface RaftpbEntry {
   readonly index: number;
   readonly type: RaftpbEntryType;
   readonly data: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbEntry with everything absent or zero but what is given. */
+/** Creates a RaftpbEntry. Omitted fields are absent or zero. */
 export function makeRaftpbEntry(fields: Partial<RaftpbEntry> = {}): RaftpbEntry {
   return {
     term: 0,
@@ -5892,11 +5892,11 @@ export interface RaftpbSnapshotMetadata {
   readonly confState?: RaftpbConfState | undefined;
   readonly index: number;
   readonly term: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbSnapshotMetadata with everything absent or zero but what is given. */
+/** Creates a RaftpbSnapshotMetadata. Omitted fields are absent or zero. */
 export function makeRaftpbSnapshotMetadata(fields: Partial<RaftpbSnapshotMetadata> = {}): RaftpbSnapshotMetadata {
   return {
     index: 0,
@@ -5908,11 +5908,11 @@ export function makeRaftpbSnapshotMetadata(fields: Partial<RaftpbSnapshotMetadat
 export interface RaftpbSnapshot {
   readonly data: Uint8Array;
   readonly metadata?: RaftpbSnapshotMetadata | undefined;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbSnapshot with everything absent or zero but what is given. */
+/** Creates a RaftpbSnapshot. Omitted fields are absent or zero. */
 export function makeRaftpbSnapshot(fields: Partial<RaftpbSnapshot> = {}): RaftpbSnapshot {
   return {
     data: NO_BYTES,
@@ -5935,11 +5935,11 @@ export interface RaftpbMessage {
   readonly rejectHint: number;
   readonly context: Uint8Array;
   readonly responses: readonly RaftpbMessage[];
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbMessage with everything absent or zero but what is given. */
+/** Creates a RaftpbMessage. Omitted fields are absent or zero. */
 export function makeRaftpbMessage(fields: Partial<RaftpbMessage> = {}): RaftpbMessage {
   return {
     type: 0,
@@ -5963,11 +5963,11 @@ export interface RaftpbHardState {
   readonly term: number;
   readonly vote: bigint;
   readonly commit: number;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbHardState with everything absent or zero but what is given. */
+/** Creates a RaftpbHardState. Omitted fields are absent or zero. */
 export function makeRaftpbHardState(fields: Partial<RaftpbHardState> = {}): RaftpbHardState {
   return {
     term: 0,
@@ -5983,11 +5983,11 @@ export interface RaftpbConfState {
   readonly votersOutgoing: readonly bigint[];
   readonly learnersNext: readonly bigint[];
   readonly autoLeave: boolean;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbConfState with everything absent or zero but what is given. */
+/** Creates a RaftpbConfState. Omitted fields are absent or zero. */
 export function makeRaftpbConfState(fields: Partial<RaftpbConfState> = {}): RaftpbConfState {
   return {
     voters: NOTHING,
@@ -6004,11 +6004,11 @@ export interface RaftpbConfChange {
   readonly nodeId: bigint;
   readonly context: Uint8Array;
   readonly id: bigint;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbConfChange with everything absent or zero but what is given. */
+/** Creates a RaftpbConfChange. Omitted fields are absent or zero. */
 export function makeRaftpbConfChange(fields: Partial<RaftpbConfChange> = {}): RaftpbConfChange {
   return {
     type: 0,
@@ -6022,11 +6022,11 @@ export function makeRaftpbConfChange(fields: Partial<RaftpbConfChange> = {}): Ra
 export interface RaftpbConfChangeSingle {
   readonly type: RaftpbConfChangeType;
   readonly nodeId: bigint;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbConfChangeSingle with everything absent or zero but what is given. */
+/** Creates a RaftpbConfChangeSingle. Omitted fields are absent or zero. */
 export function makeRaftpbConfChangeSingle(fields: Partial<RaftpbConfChangeSingle> = {}): RaftpbConfChangeSingle {
   return {
     type: 0,
@@ -6039,11 +6039,11 @@ export interface RaftpbConfChangeV2 {
   readonly transition: RaftpbConfChangeTransition;
   readonly changes: readonly RaftpbConfChangeSingle[];
   readonly context: Uint8Array;
-  /** Fields a newer peer sent and we do not know, kept as they came. */
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** A RaftpbConfChangeV2 with everything absent or zero but what is given. */
+/** Creates a RaftpbConfChangeV2. Omitted fields are absent or zero. */
 export function makeRaftpbConfChangeV2(fields: Partial<RaftpbConfChangeV2> = {}): RaftpbConfChangeV2 {
   return {
     transition: 0,

@@ -1,4 +1,4 @@
-// Generated from proto/ by tools/protos.ts (npm run protos). Never edited.
+// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
 import type * as model from "../../model/generated/types.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import type { ClientStreamMethod, ServerStreamMethod, UnaryMethod } from "../../system/rpc.ts";

@@ -65,5 +65,5 @@ test("explain: reports a daemon that does not support it", async (t) => {
   const { code, stderr } = await skein(["explain", "web"]);
 
   t.is(code, 1);
-  t.regex(stderr, /cannot explain: it is not skeind, or an older one/);
+  t.regex(stderr, /does not support explain: it is not skeind, or it is too old/);
 });

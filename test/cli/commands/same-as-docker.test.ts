@@ -15,7 +15,7 @@ const service = JSON.parse(
 ) as Service;
 
 for (const { args, body } of readPosts("docker-create")) {
-  test(`service create: posts what docker posts for ${args.join(" ")}`, async (t) => {
+  test(`service create: sends the same request as Docker for ${args.join(" ")}`, async (t) => {
     const line = ["service", "create", "-d", "--no-resolve-image", "--name", "zz", ...args];
     const { code, stdout, stderr, daemon } = await skein(line, {
       routes: { "POST /services/create": { json: { ID: "new" }, status: 201 } },
@@ -30,7 +30,7 @@ for (const { args, body } of readPosts("docker-create")) {
 }
 
 for (const { args, body } of readPosts("docker-update")) {
-  test(`service update: posts what docker posts for ${args.join(" ")}`, async (t) => {
+  test(`service update: sends the same request as Docker for ${args.join(" ")}`, async (t) => {
     const { code, stdout, stderr, daemon } = await skein(
       ["service", "update", "-d", ...args, "zz"],
       {

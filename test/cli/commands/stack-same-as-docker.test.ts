@@ -60,7 +60,7 @@ const ROUTES: Routes = {
 };
 
 for (const { files: names, posts } of recorded) {
-  test(`stack deploy: posts what docker posts for ${names.join(" and ")}`, async (t) => {
+  test(`stack deploy: sends the same request as Docker for ${names.join(" and ")}`, async (t) => {
     const { code, stderr, daemon } = await skein(
       [
         ...["stack", "deploy", "-d", "--resolve-image", "never"],

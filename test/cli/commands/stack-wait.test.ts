@@ -101,7 +101,7 @@ test("stack deploy: skips networks with a warning if the daemon has no network A
   const created = daemon.requests.filter(({ path }) => path === "/services/create");
 
   t.is(code, 0);
-  t.regex(stderr, /this daemon does not make networks yet: shop_default is left out/);
+  t.regex(stderr, /this daemon cannot create networks: skipping shop_default/);
   t.is(created.length, 2);
   t.notRegex(JSON.stringify(created), /shop_default/);
 });
@@ -176,6 +176,6 @@ test("stack rm --timeout: keeps the secrets and exits with 1 if tasks are still 
   });
 
   t.is(code, 1);
-  t.regex(stderr, /1 task of stack shop still run after 5s/);
+  t.regex(stderr, /1 task of stack shop still running after 5s/);
   t.false(daemon.calls.includes("DELETE /secrets/s1"));
 });

@@ -50,12 +50,12 @@ const REFUSED: Readonly<Record<string, RegExp>> = {
   "${NONE:?set it}": /required variable NONE is missing a value: set it/,
   "${EMPTY:?}": /required variable EMPTY is missing a value/,
   "${NONE?}": /required variable NONE/,
-  "${A": /stands no "}"/,
+  "${A": /missing "}"/,
   "${A:-x": /never closed/,
   "${}": /not followed by the name/,
   $5: /write "\$\$" for a dollar/,
-  "cost: $": /is no variable/,
-  "${A!x}": /stands no "}"/,
+  "cost: $": /is not a variable/,
+  "${A!x}": /missing "}"/,
   "${NONE:-${A}": /never closed/,
 };
 

@@ -7,7 +7,7 @@ import { service } from "../../../src/cli/compose/read-service.ts";
 const tables = readFileSync("docs/stacks.md", "utf8");
 
 for (const [section, reader] of Object.entries({ service, deploy })) {
-  test(`docs/stacks.md: says what happens to every key of a ${section}`, (t) => {
+  test(`docs/stacks.md: documents every ${section} key`, (t) => {
     const keys = keysOf(reader);
     const missing = keys.filter((key) => !tables.includes(`\`${key}\``));
 

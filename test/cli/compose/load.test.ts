@@ -183,7 +183,7 @@ function port(target: number, published: number | undefined, protocol = "tcp"): 
 }
 
 for (const [source, read] of VALID_SERVICES) {
-  test(`loadCompose: ${source}`, (t) => {
+  test(`loadCompose: parses ${source}`, (t) => {
     const { image, ...rest } = withoutPositions(serviceOf(source)) as Record<string, unknown>;
 
     t.is(image, "nginx");
@@ -192,10 +192,7 @@ for (const [source, read] of VALID_SERVICES) {
 }
 
 const INVALID_SERVICES: readonly (readonly [written: string, message: RegExp])[] = [
-  [
-    "imag: x",
-    /^compose.yaml:3:5: services.web.imag: is not a key of Compose here: did you mean image\?$/,
-  ],
+  ["imag: x", /^compose.yaml:3:5: services.web.imag: is not a valid key: did you mean image\?$/],
   [
     "deploy: {replica: 1}",
     /^compose.yaml:3:14: services.web.deploy.replica: .* did you mean replicas\?$/,
@@ -224,8 +221,11 @@ const INVALID_SERVICES: readonly (readonly [written: string, message: RegExp])[]
   ["deploy: {resources: {limits: {cpus: x}}}", /limits.cpus: it is not a number of CPUs/],
   ["deploy: [a]", /services.web.deploy: must be a map, not a list/],
   ["ports: 80", /services.web.ports: must be a list/],
-  ["ports: ['80:80', 'web']", /^compose.yaml:3:22: services.web.ports.1: "web" is no port/],
-  ["ports: ['70000:80']", /"70000:80" is no port/],
+  [
+    "ports: ['80:80', 'web']",
+    /^compose.yaml:3:22: services.web.ports.1: "web" is not a valid port/,
+  ],
+  ["ports: ['70000:80']", /"70000:80" is not a valid port/],
   ["ports: ['80-82:80-81']", /differ in length/],
   ["ports: [{published: 80}]", /ports.0.target: is missing/],
   ["ports: [{target: 80, mode: hosts}]", /ports.0.mode: must be one of ingress, host/],
@@ -233,17 +233,17 @@ const INVALID_SERVICES: readonly (readonly [written: string, message: RegExp])[]
     "volumes: ['vx:/a']",
     /^compose.yaml:3:15: services.web.volumes: undefined "vx": did you mean vv\?/,
   ],
-  ["volumes: ['vv:/a:rx']", /option "rx" is not known/],
-  ["volumes: ['vv:/a', 'vv:/a']", /two of them have the target "\/a"/],
-  ["volumes: ['a:b:c:d']", /"a:b:c:d" is no volume/],
+  ["volumes: ['vv:/a:rx']", /option "rx" is unknown/],
+  ["volumes: ['vv:/a', 'vv:/a']", /duplicate target "\/a"/],
+  ["volumes: ['a:b:c:d']", /"a:b:c:d" is not a valid volume/],
   ["volumes: [{type: bind, target: /a}]", /a bind mount needs a source/],
   ["volumes: [{target: /a}]", /volumes.0.type: is missing/],
   [
     "secrets: [nope]",
     /^compose.yaml:3:15: services.web.secrets: undefined "nope": add it to the top-level secrets/,
   ],
-  ["secrets: [{target: x}]", /one without a source/],
-  ["secrets: [s, {source: s, target: s}]", /two of them have the target "s"/],
+  ["secrets: [{target: x}]", /entry without a source/],
+  ["secrets: [s, {source: s, target: s}]", /duplicate target "s"/],
   ["networks: [m]", /services.web.networks: undefined "m": did you mean n\?/],
   ["environment: [=x]", /environment.0: has no name before "="/],
   ["environment: text", /environment: must be a map, or a list of "KEY=value", not "text"/],
@@ -257,7 +257,7 @@ const INVALID_SERVICES: readonly (readonly [written: string, message: RegExp])[]
     /^compose.yaml:3:35: services.web.healthcheck.disable: disable and test cannot be set/,
   ],
   ["tty: maybe", /tty: must be true or false, not "maybe"/],
-  ["extra_hosts: [nowhere]", /extra_hosts.0: is no entry of a hosts file/],
+  ["extra_hosts: [nowhere]", /extra_hosts.0: is not a valid hosts entry/],
   ["ulimits: {nofile: x}", /ulimits.nofile: must be a whole number/],
   ["restart: sometimes", /restart: must be no, always, on-failure\[:N\] or unless-stopped/],
   ["extends: {service: x}", /extends: is not supported: use YAML anchors/],
@@ -266,7 +266,7 @@ const INVALID_SERVICES: readonly (readonly [written: string, message: RegExp])[]
     "user: '${WHO:?say who}'",
     /^compose.yaml:3:11: services.web.user: required variable WHO is missing a value: say who/,
   ],
-  ["user: '${WHO'", /user: after "\$\{WHO" stands no "}"/],
+  ["user: '${WHO'", /user: missing "}" after "\$\{WHO"/],
 ];
 
 for (const [source, message] of INVALID_SERVICES) {
@@ -279,15 +279,15 @@ for (const [source, message] of INVALID_SERVICES) {
 }
 
 const INVALID_FILES: readonly (readonly [written: string, message: RegExp])[] = [
-  ["- a", /^compose.yaml:1:1: is no Compose file/],
-  ["version: '3'", /services: has none/],
-  ["servces: {}", /servces: is not a key of Compose here: did you mean services\?/],
+  ["- a", /^compose.yaml:1:1: is not a Compose file/],
+  ["version: '3'", /services: is empty/],
+  ["servces: {}", /servces: is not a valid key: did you mean services\?/],
   ["services: {web: }", /services.web: is empty/],
   ["services: {web: {build: .}}", /services.web: has no image/],
-  ["services: {'we b': {image: x}}", /is no name for a service/],
+  ["services: {'we b': {image: x}}", /is not a valid service name/],
   [
     "services: {web: {image: x}}\ninclude: [a]",
-    /^compose.yaml:2:1: include: is not supported: name each file with -c/,
+    /^compose.yaml:2:1: include: is not supported: pass each file with -c/,
   ],
   [
     "services: {web: {image: x}}\nsecrets: {s: {}}",
@@ -299,9 +299,12 @@ const INVALID_FILES: readonly (readonly [written: string, message: RegExp])[] = 
   ],
   [
     "services: {web: {image: x}}\nsecrets: {s: {external: true, file: a}}",
-    /secrets.s.file: cannot be set here: what is external/,
+    /secrets.s.file: cannot be set here: external resources/,
   ],
-  ["services: {web: {image: x}}\nnetworks: {n: {subnet: 1}}", /networks.n.subnet: is not a key/],
+  [
+    "services: {web: {image: x}}\nnetworks: {n: {subnet: 1}}",
+    /networks.n.subnet: is not a valid key/,
+  ],
 ];
 
 for (const [source, message] of INVALID_FILES) {
@@ -316,10 +319,10 @@ test("loadCompose: unsupported keys produce a warning with an alternative", (t) 
   t.deepEqual(
     findingsOf(serviceText("build: ., container_name: x, depends_on: [y], privileged: true")),
     [
-      "compose.yaml:3:5: services.web.build: is left out: build and push the image first: nodes pull it",
-      "compose.yaml:3:15: services.web.container_name: is left out: tasks are named by the swarm, such as web.1.x",
-      "compose.yaml:3:34: services.web.depends_on: is left out: services start together: make each wait for what it needs",
-      "compose.yaml:3:51: services.web.privileged: is left out: use cap_add for what is needed",
+      "compose.yaml:3:5: services.web.build: is ignored: build and push the image first: nodes pull it",
+      "compose.yaml:3:15: services.web.container_name: is ignored: tasks are named by the swarm, such as web.1.x",
+      "compose.yaml:3:34: services.web.depends_on: is ignored: services start together: make each wait for its dependencies",
+      "compose.yaml:3:51: services.web.privileged: is ignored: use cap_add for specific capabilities",
     ],
   );
 });
@@ -337,7 +340,7 @@ test("loadCompose: reports all errors at once, each with its position", (t) => {
 
 test("loadCompose: warns about an unset variable", (t) => {
   t.deepEqual(findingsOf(serviceText("user: $NOBODY")), [
-    "compose.yaml:3:11: services.web.user: variable NOBODY is not set: a blank stands in its place",
+    "compose.yaml:3:11: services.web.user: variable NOBODY is not set: using an empty string",
   ]);
 });
 
@@ -365,7 +368,7 @@ test("loadCompose: includes a service with profiles only if one of them is activ
   t.deepEqual(names([]), ["a"]);
   t.deepEqual(names(["q"]), ["a", "b"]);
   t.deepEqual(names(["*"]), ["a", "b"]);
-  t.regex(findingsOf(text)[0] ?? "", /services.b: is left out: none of its profiles \(p, q\)/);
+  t.regex(findingsOf(text)[0] ?? "", /services.b: is skipped: none of its profiles \(p, q\)/);
 });
 
 test("readYaml: with merge keys, explicit keys win, then the first alias", (t) => {
@@ -387,7 +390,7 @@ const INVALID_YAML: readonly (readonly [text: string, message: RegExp])[] = [
   ["", /^f:1:1: .*empty/],
   ["a: [", /^f:1:5: /],
   ["a: 1\na: 2", /^f:2:1: "a" is already defined at line 1$/],
-  ["a: &a [*a]", /^f:1:8: the alias \*a is inside the value that it names$/],
+  ["a: &a [*a]", /^f:1:8: the alias \*a refers to a value that contains it$/],
   ["a:\n\t- b", /^f:2:1: /],
   ["a: *nowhere", /nowhere/],
   ["a: {b: ${C}}", /^f:1:9: .*put values with "\$\{…\}" in quotes/],
@@ -395,7 +398,7 @@ const INVALID_YAML: readonly (readonly [text: string, message: RegExp])[] = [
 ];
 
 for (const [text, message] of INVALID_YAML) {
-  test(`readYaml: refuses ${JSON.stringify(text)} with its place`, (t) => {
+  test(`readYaml: refuses ${JSON.stringify(text)} and reports the position`, (t) => {
     const read = readYaml(text, "f");
 
     t.false(read.ok);
@@ -413,6 +416,6 @@ test("readYaml: rejects exponential alias expansion", (t) => {
 
   t.regex(
     read.ok ? "" : read.error,
-    /^bomb.yaml:\d+:\d+: the file is too large: its aliases repeat each other, up to \*a\d$/,
+    /^bomb.yaml:\d+:\d+: the file is too large: alias expansion exceeds the limit at \*a\d$/,
   );
 });

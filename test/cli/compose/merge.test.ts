@@ -16,8 +16,8 @@ function merged(earlier: string, later: string): unknown {
 
 const CASES: readonly (readonly [title: string, earlier: string, later: string, one: object])[] = [
   ["a value is replaced", "image: a", "image: b", { image: "b" }],
-  ["what only one says stays", "image: a", "user: b", { image: "a", user: "b" }],
-  ["a key with nothing after it says nothing", "image: a", "image: ", { image: "a" }],
+  ["keys set in only one file are kept", "image: a", "user: b", { image: "a", user: "b" }],
+  ["an empty value does not override", "image: a", "image: ", { image: "a" }],
   [
     "maps are merged",
     "deploy: {replicas: 1, mode: x}",
@@ -25,7 +25,7 @@ const CASES: readonly (readonly [title: string, earlier: string, later: string, 
     { deploy: { replicas: 2, mode: "x" } },
   ],
   ["lists are joined", "dns: [a]", "dns: [b]", { dns: ["a", "b"] }],
-  ["one and many are joined", "dns: a", "dns: [b]", { dns: ["a", "b"] }],
+  ["a scalar and a list are concatenated", "dns: a", "dns: [b]", { dns: ["a", "b"] }],
   ["a command is replaced", "command: [a, b]", "command: [c]", { command: ["c"] }],
   ["an entrypoint is replaced", "entrypoint: [a]", "entrypoint: [c]", { entrypoint: ["c"] }],
   [
@@ -53,38 +53,43 @@ const CASES: readonly (readonly [title: string, earlier: string, later: string, 
     { networks: { a: null, b: { aliases: ["x"] } } },
   ],
   [
-    "volumes of one target: the later one",
+    "volumes with the same target are replaced",
     "volumes: ['aa:/x', 'bb:/y']",
     "volumes: [{type: volume, source: c, target: /x}]",
     { volumes: [{ type: "volume", source: "c", target: "/x" }, "bb:/y"] },
   ],
   [
-    "ports that are the same are one",
+    "identical ports are deduplicated",
     "ports: ['80:80', '81:81']",
     "ports: ['80:80', {target: 81, published: 81}]",
     { ports: ["80:80", { target: 81, published: 81 }] },
   ],
   [
-    "ports that differ are both there",
+    "different ports are all kept",
     "ports: ['80:80']",
     "ports: ['80:80/udp', '8080:80']",
     { ports: ["80:80", "80:80/udp", "8080:80"] },
   ],
   [
-    "secrets of one target: the later one",
+    "secrets with the same target are replaced",
     "secrets: [a, {source: b, target: x}]",
     "secrets: [{source: c, target: x}]",
     { secrets: ["a", { source: "c", target: "x" }] },
   ],
-  ["!override replaces", "ports: ['80:80']", "ports: !override ['81:81']", { ports: ["81:81"] }],
+  [
+    "!override replaces a list",
+    "ports: ['80:80']",
+    "ports: !override ['81:81']",
+    { ports: ["81:81"] },
+  ],
   [
     "!override replaces a map",
     "deploy: {replicas: 1, mode: x}",
     "deploy: !override {replicas: 2}",
     { deploy: { replicas: 2 } },
   ],
-  ["!reset takes away", "ports: ['80:80'], image: a", "ports: !reset []", { image: "a" }],
-  ["!reset takes a single value away", "user: a, image: b", "user: !reset null", { image: "b" }],
+  ["!reset removes a list", "ports: ['80:80'], image: a", "ports: !reset []", { image: "a" }],
+  ["!reset removes a scalar", "user: a, image: b", "user: !reset null", { image: "b" }],
 ];
 
 for (const [title, earlier, later, one] of CASES) {

@@ -16,7 +16,7 @@ const EXPECTED_WARNINGS: Readonly<Record<string, readonly string[]>> = {
 };
 
 for (const stack of STACKS) {
-  test(`loadCompose: ${stack} is read whole`, (t) => {
+  test(`loadCompose: ${stack} loads without errors`, (t) => {
     const document = yaml(readFileSync(`${FOLDER}/${stack}`, "utf8"), stack);
     const loaded = loadCompose([document], { lookup: (name) => ENV[name], profiles: [] });
 

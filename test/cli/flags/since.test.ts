@@ -19,10 +19,11 @@ const SINCE: readonly (readonly [text: string, seconds: string | undefined])[] =
 ];
 
 for (const [text, seconds] of SINCE) {
-  test(`since: reads ${text}`, (t) => {
+  test(`sinceQuery: handles ${text}`, (t) => {
     const result = sinceQuery(text, NOW_MS);
 
-    if (seconds === undefined) t.regex(result.ok ? "" : result.error, /is no time: use "42m"/);
+    if (seconds === undefined)
+      t.regex(result.ok ? "" : result.error, /is not a valid time: use "42m"/);
     else t.deepEqual(result, { ok: true, value: seconds });
   });
 }
@@ -61,7 +62,9 @@ test("framesOf: rejects a malformed or truncated stream", async (t) => {
   };
 
   await t.throwsAsync(read("plain text from a TTY"), { message: /it is not Docker's format/ });
-  await t.throwsAsync(read("\u0001\0\0\0\0\0\0\u0009hi"), { message: /broke off within a line/ });
+  await t.throwsAsync(read("\u0001\0\0\0\0\0\0\u0009hi"), {
+    message: /ended in the middle of a line/,
+  });
 });
 
 async function* cut(bytes: Buffer, size: number): AsyncGenerator<Uint8Array> {

@@ -298,7 +298,7 @@ const TABLES: readonly (readonly [string, (text: string) => Result<unknown, stri
 ];
 
 for (const [name, parse, rows] of TABLES) {
-  test(`${name}: reads what docker reads, and says what is wrong with the rest`, (t) => {
+  test(`${name}: accepts Docker's syntax and explains invalid input`, (t) => {
     for (const [text, expected] of rows) {
       const parsed = parse(text);
       if (expected instanceof RegExp) {

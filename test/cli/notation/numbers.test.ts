@@ -105,7 +105,7 @@ const TABLES: readonly (readonly [string, (text: string) => Result<number, strin
 ];
 
 for (const [name, parse, table] of TABLES) {
-  test(`${name}: reads what docker reads and refuses the rest with a remedy`, (t) => {
+  test(`${name}: accepts Docker's syntax and explains invalid input`, (t) => {
     for (const [text, expected] of Object.entries(table)) {
       const parsed = parse(text);
       if (parsed.ok) t.is(expected, parsed.value, JSON.stringify(text));

@@ -65,7 +65,7 @@ test("assess: a slot reports the error of its current or previous task", (t) => 
     slots.map((slot) => slotProblem(slot)),
     [
       "pending: no suitable node (1 node not available)",
-      "ready (task before it: task: non-zero exit (3))",
+      "ready (previous task: task: non-zero exit (3))",
     ],
   );
 });

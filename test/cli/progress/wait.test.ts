@@ -150,7 +150,7 @@ for (const [state, message] of [
   ["paused", "service update paused: too many failures"],
   ["rollback_paused", "service rollback paused: too many failures"],
 ] as const) {
-  test(`waiting: an update that is ${state} ends it with 1`, async (t) => {
+  test(`waitForService: update state ${state} exits with 1`, async (t) => {
     const { code, stderr } = await runStages([
       { fromMs: 0, tasks: [] },
       { fromMs: 1000, service: status(state, "too many failures"), tasks: [] },
@@ -317,7 +317,7 @@ for (const [operand, message] of [
   ["web=x", "web: invalid replicas value x: it is not a whole number: use digits only, such as 3"],
   ["web", "invalid scale specifier 'web': use SERVICE=REPLICAS, such as web=3"],
 ] as const) {
-  test(`scale: refuses ${operand} before it asks the daemon`, async (t) => {
+  test(`scale: refuses ${operand} without contacting the daemon`, async (t) => {
     const { code, stderr, daemon } = await skein(["service", "scale", operand]);
 
     t.is(code, 1);

@@ -25,8 +25,8 @@ const CONFIGS: DataKind<Config> = {
   row: configRow,
   pretty: configPretty,
   removalDetails:
-    "A config that a service uses cannot be removed. To change one, create the new one under another " +
-    "name and let the services change over.",
+    "A config cannot be removed while a service uses it. To change a config, create a new one " +
+    "with a different name and update the services.",
 };
 
 const create = defineCommand({
@@ -34,24 +34,25 @@ const create = defineCommand({
   usage: "[OPTIONS] CONFIG file|-",
   summary: "Create a config from a file or STDIN",
   details:
-    "The content, at most 1000 KiB, is a file in the containers of the services that name the config. " +
-    "Managers show it to whoever may ask them: keep passwords in secrets.",
+    "The content (at most 1000 KiB) is mounted as a file in the containers of services that " +
+    "use the config. Anyone with API access to a manager can read it, so store passwords in " +
+    "secrets.",
   examples: [
     ["skein config create site nginx.conf", "From a file"],
     [
       "skein service create --config source=site,target=/etc/nginx/nginx.conf nginx",
-      "Use it, under a path of your choice",
+      "Mount the config at a custom path",
     ],
     [
       "skein config create --template-driver golang motd motd.tmpl",
-      "Fill in {{.Service.Name}} and the like for each task",
+      "Expand placeholders such as {{.Service.Name}} for each task",
     ],
   ],
   seeAlso: ["skein secret create   for passwords and keys"],
   arity: { least: 2, most: 2 },
   flags: {
     label: listFlag("label", "Label of the config (key=value)", parseLabel, { short: "l" }),
-    templateDriver: textFlag("template-driver", 'Fill in templates in the content: "golang"', {
+    templateDriver: textFlag("template-driver", 'Template driver for the content: "golang"', {
       since: "1.37",
     }),
   },
@@ -64,7 +65,7 @@ const create = defineCommand({
 
 export const config: CommandGroup = {
   name: "config",
-  summary: "Keep configuration files for services",
+  summary: "Manage configuration files for services",
   commands: [create, inspectCommand(CONFIGS), listCommand(CONFIGS), removeCommand(CONFIGS)].map(
     entryOf,
   ),

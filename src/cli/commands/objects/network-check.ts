@@ -18,20 +18,20 @@ const OVERLAY = "overlay";
 export const check = defineCommand({
   name: "check",
   usage: "[OPTIONS] [NETWORK...]",
-  summary: "Have every node look at networks that it carries",
+  summary: "Check networks on every node that uses them",
   details:
-    "Each node says whether the network is up, whether it reaches the other nodes through it and with " +
-    "packets of full size, what services' names mean and how many tasks are behind their virtual " +
-    "addresses, and whether the rules of its containers are as it left them. Without a name all networks are " +
-    "looked at. Exits with 1 where something is wrong.",
+    "Each node checks that the network is up, that other nodes are reachable with full-size " +
+    "packets, and that its containers' rules are intact. It also reports how service names " +
+    "resolve and how many tasks are behind each virtual IP. Checks all overlay networks by " +
+    "default. Exits with 1 if it finds a problem.",
   examples: [
     ["skein network check back", "One network, from all of its nodes"],
-    ["skein network check --quiet", "Only what is wrong, in any network"],
+    ["skein network check --quiet", "Check all networks and show only problems"],
   ],
-  seeAlso: ["skein network inspect   show what was asked for"],
+  seeAlso: ["skein network inspect   show the configuration"],
   arity: { least: 0, most: Infinity },
   flags: {
-    quiet: switchFlag("quiet", "Only what is wrong", { short: "q" }),
+    quiet: switchFlag("quiet", "Show only problems", { short: "q" }),
     format: textFlag("format", "Print with a Go template, or json"),
   },
   run: async ({ client, stdout }, { quiet = false, format }, names) => {
@@ -85,5 +85,5 @@ function rowsOf(
 }
 
 function problemsError(count: number): ExitError {
-  return new ExitError(count === 1 ? "1 thing is wrong" : `${count} things are wrong`);
+  return new ExitError(count === 1 ? "1 problem found" : `${count} problems found`);
 }

@@ -19,14 +19,14 @@ const list = defineCommand({
   summary: "List the swarm's networks",
   examples: [
     ["skein network ls", "All networks"],
-    ["skein network ls --filter label=tier=back", "Those with a label"],
+    ["skein network ls --filter label=tier=back", "Filter by label"],
   ],
-  seeAlso: ["skein network inspect   show one of them"],
+  seeAlso: ["skein network inspect   show details"],
   arity: { least: 0, most: 0 },
   flags: {
     filter: filterFlag(["dangling", "driver", "id", "label", "name", "scope", "type"]),
     ...LISTING_FLAGS,
-    noTrunc: switchFlag("no-trunc", "Do not cut IDs short"),
+    noTrunc: switchFlag("no-trunc", "Do not truncate IDs"),
   },
   run: async ({ client, stdout }, { filter, quiet = false, format, noTrunc = false }) => {
     const found = await client.get<NetworkResource[]>("/networks", {
@@ -42,24 +42,24 @@ const create = defineCommand({
   usage: "[OPTIONS] NETWORK",
   summary: "Create a network that spans the swarm's nodes",
   details:
-    "Services that name the network reach each other on it by name, on whatever nodes they run. Without " +
-    "--subnet it gets one from the swarm's address pools, which docs of init say how to choose.",
+    "Services on the same network reach each other by name, across nodes. Without --subnet, a " +
+    "subnet is allocated from the swarm's address pools (see 'init --default-addr-pool').",
   examples: [
     ["skein network create back", "A network with addresses from the swarm's pools"],
-    ["skein service create --network back --name db postgres", "Put a service on it"],
-    ["skein network create --subnet 10.9.0.0/16 large", "Room for many tasks"],
+    ["skein service create --network back --name db postgres", "Attach a service"],
+    ["skein network create --subnet 10.9.0.0/16 large", "Use a large subnet for many tasks"],
     ["skein network create --ipv6 dual", "With IPv6 addresses as well"],
   ],
   seeAlso: ["skein network ls   list all networks"],
   arity: { least: 1, most: 1 },
   flags: {
-    attachable: switchFlag("attachable", "Let containers outside of services join it"),
+    attachable: switchFlag("attachable", "Allow standalone containers to attach"),
     driver: textFlag("driver", "Driver of the network (default overlay)", { short: "d" }),
-    gateway: listFlag("gateway", "Gateway of the subnet at the same place", parseAddress),
-    ingress: switchFlag("ingress", "Make it the network of the routing mesh"),
-    internal: switchFlag("internal", "Let nothing in or out"),
-    ipRange: listFlag("ip-range", "Part of the subnet to give addresses from", parseSubnet),
-    ipv6: switchFlag("ipv6", "Give IPv6 addresses as well"),
+    gateway: listFlag("gateway", "Gateway for the corresponding --subnet", parseAddress),
+    ingress: switchFlag("ingress", "Create the routing mesh network"),
+    internal: switchFlag("internal", "Block traffic to and from the outside"),
+    ipRange: listFlag("ip-range", "Allocate addresses from this sub-range", parseSubnet),
+    ipv6: switchFlag("ipv6", "Enable IPv6"),
     label: listFlag("label", "Label of the network (key=value)", parseLabel),
     opt: listFlag("opt", "Option for the driver (key=value), such as encrypted", parseLabel, {
       short: "o",
@@ -68,8 +68,9 @@ const create = defineCommand({
   },
   run: async ({ client, stdout }, flags, [name = ""]) => {
     const { subnet = [], gateway = [], ipRange = [], label = [], opt = [] } = flags;
-    if (gateway.length > subnet.length) refuse("every --gateway needs a --subnet that it is in");
-    if (ipRange.length > subnet.length) refuse("every --ip-range needs a --subnet that it is in");
+    if (gateway.length > subnet.length) refuse("every --gateway needs a --subnet that contains it");
+    if (ipRange.length > subnet.length)
+      refuse("every --ip-range needs a --subnet that contains it");
     const config = subnet.map((Subnet, at) => ({
       Subnet,
       ...(gateway[at] !== undefined && { Gateway: gateway[at] }),
@@ -116,9 +117,9 @@ const remove = defineCommand({
   aliases: ["remove"],
   usage: "NETWORK [NETWORK...]",
   summary: "Remove one or more networks",
-  details: "A network that a service is on, or a task that has not ended, cannot be removed.",
-  examples: [["skein network rm old", "Remove a network that nobody is on"]],
-  seeAlso: ["skein service update   --network-rm takes a service off a network"],
+  details: "A network cannot be removed while a service or an active task uses it.",
+  examples: [["skein network rm old", "Remove an unused network"]],
+  seeAlso: ["skein service update   --network-rm detaches a service from a network"],
   arity: { least: 1, most: Infinity },
   flags: {},
   run: async ({ client, stdout }, _flags, names) => {

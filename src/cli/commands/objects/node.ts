@@ -35,7 +35,7 @@ const list = defineCommand({
   aliases: ["list"],
   usage: "[OPTIONS]",
   summary: "List nodes in the swarm",
-  details: "The node that answers is marked with *.",
+  details: "The current node is marked with *.",
   examples: [
     ["skein node ls", "All nodes"],
     ["skein node ls --filter role=manager", "The managers"],
@@ -43,7 +43,7 @@ const list = defineCommand({
   ],
   seeAlso: [
     "skein node ps        list the tasks of a node",
-    "skein node inspect   show all that is known of a node",
+    "skein node inspect   show the details of a node",
   ],
   arity: { least: 0, most: 0 },
   flags: {
@@ -67,14 +67,14 @@ const inspect = defineCommand({
   usage: "[OPTIONS] self|NODE [NODE...]",
   summary: "Display detailed information on one or more nodes",
   examples: [
-    ["skein node inspect --pretty self", "The node that answers, for people"],
+    ["skein node inspect --pretty self", "Show the current node in human-readable form"],
     ["skein node inspect --format '{{.Status.Addr}}' worker1", "One value, for a script"],
   ],
   seeAlso: ["skein node update   change labels, role or availability"],
   arity: { least: 1, most: ANY_NUMBER },
   flags: {
     format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
-    pretty: switchFlag("pretty", "Print for people to read"),
+    pretty: switchFlag("pretty", "Print in a human-readable format"),
   },
   run: async ({ client, stdout }, { format, pretty = false }, names) => {
     if (pretty && format !== undefined)
@@ -94,16 +94,16 @@ const update = defineCommand({
   usage: "[OPTIONS] NODE",
   summary: "Update a node",
   details:
-    "A drained node keeps no tasks: they start on other nodes. A paused one keeps what it has and " +
-    "gets no more.",
+    "Draining a node moves its tasks to other nodes. A paused node keeps its tasks but " +
+    "receives no new ones.",
   examples: [
-    ["skein node update --availability drain worker1", "Empty a node before maintenance"],
+    ["skein node update --availability drain worker1", "Drain a node before maintenance"],
     [
       "skein node update --availability drain --wait --timeout 5m worker1",
-      "The same in a script: goes on when the node is empty",
+      "Drain a node and wait until it is empty",
     ],
-    ["skein node update --availability active worker1", "Let it take tasks again"],
-    ["skein node update --label-add disk=ssd worker1", "Give services something to ask for"],
+    ["skein node update --availability active worker1", "Allow new tasks again"],
+    ["skein node update --label-add disk=ssd worker1", "Add a label for placement constraints"],
   ],
   seeAlso: [
     "skein node promote      make a worker a manager",
@@ -111,7 +111,7 @@ const update = defineCommand({
   ],
   arity: { least: 1, most: 1 },
   flags: {
-    availability: choiceFlag("availability", "Whether the node takes tasks", AVAILABILITIES),
+    availability: choiceFlag("availability", "Availability of the node", AVAILABILITIES),
     role: choiceFlag("role", "Role of the node", ROLES),
     labelAdd: listFlag("label-add", "Add or update a node label (key=value)", parseLabel),
     labelRm: listFlag("label-rm", "Remove a node label", ok<string>),
@@ -140,8 +140,8 @@ const promote = defineCommand({
   name: "promote",
   usage: "NODE [NODE...]",
   summary: "Promote one or more nodes to manager in the swarm",
-  details: "Keep an odd number of managers: three survive the loss of one, five of two.",
-  examples: [["skein node promote worker1 worker2", "Make two workers managers"]],
+  details: "Use an odd number of managers: three tolerate one failure, and five tolerate two.",
+  examples: [["skein node promote worker1 worker2", "Promote two workers"]],
   seeAlso: ["skein node demote   make a manager a worker"],
   arity: { least: 1, most: ANY_NUMBER },
   flags: {},
@@ -156,11 +156,11 @@ const demote = defineCommand({
   name: "demote",
   usage: "NODE [NODE...]",
   summary: "Demote one or more nodes from manager in the swarm",
-  details: "The node goes on running tasks as a worker.",
+  details: "The node keeps running tasks as a worker.",
   examples: [["skein node demote manager3", "Make a manager a worker"]],
   seeAlso: [
     "skein node promote   make a worker a manager",
-    "skein node rm        remove a node that is gone for good",
+    "skein node rm        remove a node permanently",
   ],
   arity: { least: 1, most: ANY_NUMBER },
   flags: {},
@@ -176,8 +176,8 @@ const ps = defineCommand({
   usage: "[OPTIONS] [NODE...]",
   summary: "List tasks running on one or more nodes, defaults to current node",
   examples: [
-    ["skein node ps", "The tasks of the node that answers"],
-    ["skein node ps --filter desired-state=running worker1", "Without those that ended"],
+    ["skein node ps", "Tasks of the current node"],
+    ["skein node ps --filter desired-state=running worker1", "Hide finished tasks"],
   ],
   seeAlso: ["skein service ps   list the tasks of a service"],
   arity: { least: 0, most: ANY_NUMBER },
@@ -200,14 +200,15 @@ const remove = defineCommand({
   aliases: ["remove"],
   usage: "[OPTIONS] NODE [NODE...]",
   summary: "Remove one or more nodes from the swarm",
-  details: "The node must be down: let it leave first. A manager must be demoted before.",
+  details:
+    "The node must be down, so run 'leave' on it first. Demote a manager before removing it.",
   examples: [
-    ["skein node rm worker1", "Forget a node that left"],
-    ["skein node rm --force worker1", "Also one that is still up: it can do nothing more here"],
+    ["skein node rm worker1", "Remove a node that has left"],
+    ["skein node rm --force worker1", "Remove a running node and revoke its access"],
   ],
   seeAlso: [
-    "skein leave         what to run on the node itself first",
-    "skein node demote   what to run for a manager",
+    "skein leave         run this on the node first",
+    "skein node demote   demote a manager first",
   ],
   arity: { least: 1, most: ANY_NUMBER },
   flags: { force: switchFlag("force", "Remove a node that is not down", { short: "f" }) },

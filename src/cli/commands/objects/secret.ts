@@ -25,8 +25,8 @@ const SECRETS: DataKind<Secret> = {
   row: secretRow,
   pretty: secretPretty,
   removalDetails:
-    "A secret that a service uses cannot be removed. To replace one, create the new one under another " +
-    "name and let the services change over.",
+    "A secret cannot be removed while a service uses it. To rotate a secret, create a new one " +
+    "with a different name and update the services.",
 };
 
 const create = defineCommand({
@@ -34,35 +34,36 @@ const create = defineCommand({
   usage: "[OPTIONS] SECRET [file|-]",
   summary: "Create a secret from a file or STDIN as content",
   details:
-    "The content, at most 500 KiB, is kept in the swarm's encrypted log and sent only to nodes that " +
-    "run tasks with the secret, where it is a file in memory. It can never be read back from here.",
+    "The content (at most 500 KiB) is stored in the swarm's encrypted log. It is sent only to " +
+    "nodes whose tasks use it, and mounted there as an in-memory file. The API never returns " +
+    "it.",
   examples: [
     ["skein secret create tls-key server.key", "From a file"],
-    ["skein secret create db-password -", "From what is piped in: no file holds it"],
+    ["skein secret create db-password -", "From stdin, without writing a file"],
     [
       "skein service create --name db --secret db-password postgres",
-      "Use it: /run/secrets/db-password",
+      "Mount the secret at /run/secrets/db-password",
     ],
     [
       "skein service create --secret source=tls-key,target=key.pem,uid=33,mode=0400 nginx",
       "Choose the file's name, owner and mode",
     ],
   ],
-  seeAlso: ["skein config create   for files that are no secret"],
+  seeAlso: ["skein config create   for non-sensitive files"],
   arity: { least: 1, most: 2 },
   flags: {
     label: listFlag("label", "Label of the secret (key=value)", parseLabel, { short: "l" }),
-    driver: textFlag("driver", "Driver that has the secret", { short: "d", since: "1.31" }),
-    templateDriver: textFlag("template-driver", 'Fill in templates in the content: "golang"', {
+    driver: textFlag("driver", "Secret driver", { short: "d", since: "1.31" }),
+    templateDriver: textFlag("template-driver", 'Template driver for the content: "golang"', {
       since: "1.37",
     }),
   },
   run: async (context, { label = [], driver, templateDriver }, [name = "", file]) => {
     if (driver !== undefined && file !== undefined) {
-      refuse("When using secret driver secret data must be empty: leave out the file");
+      refuse("When using secret driver secret data must be empty: omit the file");
     }
     if (driver === undefined && file === undefined) {
-      refuse('secret file is required: name one, or "-" to read what is piped in');
+      refuse('secret file is required: specify a file, or "-" for stdin');
     }
     const data = file === undefined ? undefined : await readData(context, file);
     const request = { name, data, labels: label, templateDriver, driver };
@@ -72,7 +73,7 @@ const create = defineCommand({
 
 export const secret: CommandGroup = {
   name: "secret",
-  summary: "Keep passwords and keys for services",
+  summary: "Manage passwords and keys for services",
   commands: [create, inspectCommand(SECRETS), listCommand(SECRETS), removeCommand(SECRETS)].map(
     entryOf,
   ),

@@ -40,7 +40,7 @@ export function listCommand<T extends HasId>(kind: DataKind<T>): CommandDefiniti
     summary: `List ${name}s`,
     examples: [
       [`skein ${name} ls`, `All ${name}s`],
-      [`skein ${name} ls --filter label=tier=front`, "Those with a label"],
+      [`skein ${name} ls --filter label=tier=front`, "Filter by label"],
       [`skein ${name} ls --format '{{.Name}}'`, "One column, for a script"],
     ],
     seeAlso: [`skein ${name} inspect   show one of them`],
@@ -62,14 +62,14 @@ export function inspectCommand<T extends HasId>(kind: DataKind<T>): CommandDefin
     usage: `[OPTIONS] ${operand} [${operand}...]`,
     summary: `Display detailed information on one or more ${name}s`,
     examples: [
-      [`skein ${name} inspect --pretty site`, "For people"],
+      [`skein ${name} inspect --pretty site`, "Human-readable output"],
       [`skein ${name} inspect --format '{{.ID}}' site`, "One value, for a script"],
     ],
     seeAlso: [`skein ${name} ls   list all ${name}s`],
     arity: { least: 1, most: Infinity },
     flags: {
       format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
-      pretty: switchFlag("pretty", "Print for people to read"),
+      pretty: switchFlag("pretty", "Print in a human-readable format"),
     },
     run: async ({ client, stdout }, { format, pretty = false }, names) => {
       if (pretty && format !== undefined) {
@@ -148,7 +148,7 @@ export async function readData(context: CommandContext, file: string): Promise<U
   try {
     return await context.readFile(file);
   } catch {
-    return refuse(`error reading from ${file}: is it there, and may this user read it?`);
+    return refuse(`error reading from ${file}: check that it exists and is readable`);
   }
 }
 

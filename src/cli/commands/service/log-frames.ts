@@ -37,7 +37,7 @@ export async function* framesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
   if (rest.length > 0) {
     throw new OperationalError(
       "unavailable",
-      "The daemon's stream of logs broke off within a line",
+      "The daemon's log stream ended in the middle of a line",
     );
   }
 }
@@ -45,6 +45,6 @@ export async function* framesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
 function malformedStreamError(): OperationalError {
   return new OperationalError(
     "internal",
-    "Cannot read the daemon's stream of logs: it is not Docker's format",
+    "Cannot read the daemon's log stream: it is not Docker's format",
   );
 }

@@ -61,9 +61,7 @@ export class LogLines {
   async #prefix(details: ReadonlyMap<string, string>): Promise<string> {
     const [nodeId, serviceId, taskId] = ["node.id", "service.id", "task.id"].map((key) => {
       const id = details.get(`${CONTEXT}.${key}`);
-      return (
-        id ?? refuse(`a line of the logs does not say its ${key}: use --raw to see it as it is`)
-      );
+      return id ?? refuse(`a log line has no ${key} attribute: use --raw to print it unformatted`);
     });
     const key = `${nodeId} ${taskId}`;
     const cached = this.#prefixes.get(key);

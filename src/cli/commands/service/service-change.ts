@@ -64,7 +64,7 @@ export const remove = defineCommand({
   aliases: ["remove"],
   usage: "SERVICE [SERVICE...]",
   summary: "Remove one or more services",
-  details: "The tasks are stopped. This cannot be undone, and it does not ask.",
+  details: "Stops the tasks. This cannot be undone, and there is no confirmation prompt.",
   examples: [["skein service rm web api", "Remove two services"]],
   seeAlso: ["skein service scale   web=0 stops the tasks and keeps the service"],
   arity: { least: 1, most: Infinity },

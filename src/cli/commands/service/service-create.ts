@@ -26,11 +26,11 @@ export const create = defineCommand({
     ],
     [
       "skein service create --name db --constraint node.labels.disk==ssd --reserve-memory 1g postgres",
-      "Only where there is room and a fast disk",
+      "Require an SSD and 1 GiB of memory",
     ],
     [
       "skein service create --name api --update-parallelism 2 --update-failure-action rollback api:1",
-      "Say how later updates go",
+      "Set the update policy",
     ],
   ],
   seeAlso: [
@@ -82,9 +82,13 @@ async function readEnvironmentFiles(
       variables.push(...parseEnvironmentFile(await cli.readTextFile(path), path, cli.env));
     } catch (cause) {
       if (cause instanceof InvalidTextError) throw cause;
-      throw new OperationalError("notFound", `Cannot read --env-file ${path}: is it there?`, {
-        cause,
-      });
+      throw new OperationalError(
+        "notFound",
+        `Cannot read --env-file ${path}: check that it exists`,
+        {
+          cause,
+        },
+      );
     }
   }
   return variables;

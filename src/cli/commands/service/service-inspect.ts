@@ -15,8 +15,8 @@ export const inspect = defineCommand({
   usage: "[OPTIONS] SERVICE [SERVICE...]",
   summary: "Display detailed information on one or more services",
   examples: [
-    ["skein service inspect --pretty web", "For people; shows how far an update is"],
-    ["skein service inspect web", "All of it, as JSON"],
+    ["skein service inspect --pretty web", "Human-readable output, including the update status"],
+    ["skein service inspect web", "Full details as JSON"],
     [
       "skein service inspect --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}' web",
       "One value, for a script",
@@ -29,7 +29,7 @@ export const inspect = defineCommand({
   arity: { least: 1, most: Infinity },
   flags: {
     format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
-    pretty: switchFlag("pretty", "Print for people to read"),
+    pretty: switchFlag("pretty", "Print in a human-readable format"),
   },
   run: async ({ client, stdout, clock }, { format, pretty = false }, names) => {
     if (pretty && format !== undefined) {

@@ -21,13 +21,13 @@ export const list = defineCommand({
   usage: "[OPTIONS]",
   summary: "List services",
   examples: [
-    ["skein service ls", "All services, with how many of their tasks run"],
-    ["skein service ls --filter mode=global", "Those of one mode"],
+    ["skein service ls", "All services with their task counts"],
+    ["skein service ls --filter mode=global", "Filter by mode"],
     ["skein service ls --format '{{.Name}} {{.Replicas}}'", "Two columns, for a script"],
   ],
   seeAlso: [
     "skein service ps        list the tasks of a service",
-    "skein service create    create one",
+    "skein service create    create a service",
   ],
   arity: { least: 0, most: 0 },
   flags: { filter: filterFlag(["id", "label", "mode", "name", "runtime"]), ...LISTING_FLAGS },
@@ -49,12 +49,12 @@ export const ps = defineCommand({
   usage: "[OPTIONS] SERVICE [SERVICE...]",
   summary: "List the tasks of one or more services",
   details:
-    "Below a task stand the earlier ones of its slot, marked with \\_. ERROR says why a task failed, " +
-    "or why it is pending.",
+    "Earlier tasks of a slot are listed below the current task, marked with \\_. ERROR shows " +
+    "why a task failed or is pending.",
   examples: [
-    ["skein service ps web", "All tasks, with those that ended"],
-    ["skein service ps --filter desired-state=running web", "Only those that should run"],
-    ["skein service ps --no-trunc web", "With whole errors"],
+    ["skein service ps web", "All tasks, including finished ones"],
+    ["skein service ps --filter desired-state=running web", "Only tasks that should be running"],
+    ["skein service ps --no-trunc web", "Show full error messages"],
   ],
   seeAlso: [
     "skein node ps           list the tasks of a node",

@@ -12,17 +12,17 @@ import { LogLines } from "./log-lines.ts";
 import { servicePath } from "../../client/services.ts";
 
 const FLAGS = {
-  details: switchFlag("details", "Show what the logging driver knows of a line besides"),
-  follow: switchFlag("follow", "Go on with new lines as they are printed", { short: "f" }),
+  details: switchFlag("details", "Show extra attributes from the logging driver"),
+  follow: switchFlag("follow", "Follow log output", { short: "f" }),
   noResolve: switchFlag("no-resolve", "Show IDs instead of names"),
-  noTaskIds: switchFlag("no-task-ids", "Leave out the tasks' IDs"),
-  noTrunc: switchFlag("no-trunc", "Do not cut the tasks' IDs short"),
-  raw: switchFlag("raw", "Print the lines as the containers did, with nothing before them"),
-  since: textFlag("since", 'Begin at a time ("2026-01-02T13:23:37Z") or this long ago ("42m")'),
-  tail: textFlag("tail", "Begin with this many lines of each task's end (default all)", {
+  noTaskIds: switchFlag("no-task-ids", "Omit task IDs"),
+  noTrunc: switchFlag("no-trunc", "Do not truncate task IDs"),
+  raw: switchFlag("raw", "Print lines without a prefix"),
+  since: textFlag("since", 'Show logs since a time ("2026-01-02T13:23:37Z" or "42m")'),
+  tail: textFlag("tail", "Number of recent lines to show per task (default all)", {
     short: "n",
   }),
-  timestamps: switchFlag("timestamps", "Put its time in front of each line", { short: "t" }),
+  timestamps: switchFlag("timestamps", "Show timestamps", { short: "t" }),
 } as const;
 
 type LogFlags = FlagValues<typeof FLAGS>;
@@ -32,21 +32,21 @@ export const logs = defineCommand({
   usage: "[OPTIONS] SERVICE|TASK",
   summary: "Fetch the logs of a service or task",
   details:
-    "Lines of all tasks, also of those that ended, as far as their nodes still have them. What is " +
-    "missing is said on stderr. Following goes on over tasks that move and leaders that change; Ctrl-C " +
-    "ends it.",
+    "Shows the logs of all tasks, including finished tasks whose logs are still on their " +
+    "nodes. Missing logs are reported on stderr. --follow continues across rescheduled tasks " +
+    "and leader changes until you press Ctrl-C.",
   examples: [
-    ["skein service logs web", "All that its tasks printed"],
+    ["skein service logs web", "Logs of all tasks"],
     [
       "skein service logs --follow --tail 10 web",
       "The last ten lines of each task, then the new ones",
     ],
-    ["skein service logs --since 5m --timestamps web", "What happened in the last five minutes"],
-    ["skein service logs --raw --no-trunc job", "Nothing but the lines, for a script"],
+    ["skein service logs --since 5m --timestamps web", "Logs of the last five minutes"],
+    ["skein service logs --raw --no-trunc job", "Raw output for a script"],
   ],
   seeAlso: [
-    "skein service ps   the IDs of the tasks, to read the logs of one",
-    "skein explain      why a task has printed nothing",
+    "skein service ps   find the ID of a task",
+    "skein explain      find out why a task has no output",
   ],
   arity: { least: 1, most: 1 },
   flags: FLAGS,

@@ -16,17 +16,18 @@ export const update = defineCommand({
   usage: "[OPTIONS] SERVICE",
   summary: "Update a service",
   details:
-    "Changes what the flags name and nothing else, replaces the tasks as the service's update policy " +
-    "says, and waits until the new ones run. Exits with 1 when the update is paused or rolled back.",
+    "Changes only the specified settings, replaces tasks according to the update policy, and " +
+    "waits until the new tasks are running. Exits with 1 if the update is paused or rolled " +
+    "back.",
   examples: [
-    ["skein service update --image nginx:1.27 web", "A new version, task by task"],
+    ["skein service update --image nginx:1.27 web", "Roll out a new image"],
     ["skein service update --env-add DEBUG=1 --env-rm TRACE web", "Change variables"],
     ["skein service update --publish-add 8443:443 --publish-rm 80 web", "Change published ports"],
     ["skein service update --force web", "Replace the tasks although nothing changed"],
   ],
   seeAlso: [
-    "skein service rollback   go back to what was before",
-    "skein service inspect    --pretty shows how far an update is",
+    "skein service rollback   undo the last update",
+    "skein service inspect    --pretty shows the update status",
     "skein service scale      change only the number of tasks",
   ],
   arity: { least: 1, most: 1 },
@@ -60,7 +61,8 @@ export const rollback = defineCommand({
   usage: "[OPTIONS] SERVICE",
   summary: "Revert changes to a service's configuration",
   details:
-    "Goes back to the specification before the last update. Twice takes you to where you were.",
+    "Restores the specification from before the last update. A second rollback undoes the " +
+    "first.",
   examples: [
     ["skein service rollback web", "Undo the last update and wait"],
     ["skein service rollback --detach web", "Do not wait"],

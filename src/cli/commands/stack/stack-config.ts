@@ -8,21 +8,21 @@ import { STACK_FILE_FLAGS } from "./stack-flags.ts";
 export const config = defineCommand({
   name: "config",
   usage: "[OPTIONS]",
-  summary: "Print what Compose files amount to",
-  details: "Reads and checks the files as deploy does, and prints them as one, variables replaced.",
+  summary: "Print the merged and interpolated Compose files",
+  details: "Validates the files like 'stack deploy' and prints the result as one document.",
   examples: [
-    ["skein stack config -c compose.yaml -c production.yaml", "Two files as one"],
+    ["skein stack config -c compose.yaml -c production.yaml", "Merge two files"],
     [
       "skein stack config -c compose.yaml --format json",
-      "As JSON; exits with 1 if a file is wrong",
+      "Print JSON; exits with 1 if a file is invalid",
     ],
   ],
-  seeAlso: ["skein stack deploy   deploy them"],
+  seeAlso: ["skein stack deploy   deploy the files"],
   arity: { least: 0, most: 0 },
   flags: {
     ...STACK_FILE_FLAGS,
-    skipInterpolation: switchFlag("skip-interpolation", "Leave variables as they are written"),
-    format: choiceFlag("format", "How to print, default yaml", ["yaml", "json"]),
+    skipInterpolation: switchFlag("skip-interpolation", "Do not expand variables"),
+    format: choiceFlag("format", "Output format, default yaml", ["yaml", "json"]),
   },
   run: async (context, flags) => {
     const { merged } = await readStackFiles(context, flags);

@@ -12,15 +12,15 @@ export const deploy = defineCommand({
   usage: "[OPTIONS] STACK",
   summary: "Deploy a stack, or update it",
   details:
-    "Makes the swarm have what Compose files say, and waits until it runs. What a secret or config " +
-    "holds may change: it is made anew under another name, and the services that use it are updated. " +
-    "Services that are as they should be are left alone. Everything that is wrong with the files is " +
-    "told, with its line, before anything is changed.",
+    "Creates or updates the objects in the Compose files and waits until the services are " +
+    "running. A changed secret or config is created under a new name, and the services that " +
+    "use it are updated. Unchanged services are skipped. All errors in the files are " +
+    "reported, with line numbers, before anything is changed.",
   examples: [
-    ["skein stack deploy -c compose.yaml shop", "Deploy, or update what has changed"],
+    ["skein stack deploy -c compose.yaml shop", "Deploy or update a stack"],
     [
       "skein stack deploy -c compose.yaml -c production.yaml shop",
-      "With a second file over the first",
+      "Override settings with a second file",
     ],
     [
       "skein stack deploy -c compose.yaml --prune --timeout 5m shop",
@@ -29,7 +29,7 @@ export const deploy = defineCommand({
     ["skein stack deploy -c - shop", "From standard input"],
   ],
   seeAlso: [
-    "skein stack config    see what the files amount to",
+    "skein stack config    print the merged files",
     "skein stack ps        see where the tasks run, and why some do not",
     "skein stack rm        remove the stack",
   ],
@@ -38,13 +38,13 @@ export const deploy = defineCommand({
     ...STACK_FILE_FLAGS,
     prune: switchFlag(
       "prune",
-      "Remove services, secrets and configs that the files no longer name",
+      "Remove services, secrets and configs that are no longer in the files",
     ),
-    resolveImage: choiceFlag(
-      "resolve-image",
-      "When to ask the registry for an image's digest, default always",
-      ["always", "changed", "never"],
-    ),
+    resolveImage: choiceFlag("resolve-image", "When to resolve image digests, default always", [
+      "always",
+      "changed",
+      "never",
+    ]),
     withRegistryAuth: switchFlag(
       "with-registry-auth",
       "Send the registry's credentials from docker's config.json to the nodes",

@@ -6,22 +6,17 @@ import { listFlag } from "../../flags/flag.ts";
 export const STACK_FILE_FLAGS = {
   composeFile: listFlag(
     "compose-file",
-    "Compose file, or - for standard input; later ones go over earlier ones (default compose.yaml)",
+    "Compose file, or - for stdin; later files override earlier ones (default compose.yaml)",
     ok<string>,
     { short: "c", takes: "file" },
   ),
   envFile: listFlag(
     "env-file",
-    "File of variables for ${…} in Compose files (default .env beside the first of them)",
+    "Variables for ${…} in Compose files (default .env next to the first file)",
     ok<string>,
     { takes: "file" },
   ),
-  profile: listFlag(
-    "profile",
-    "Deploy the services of a profile too (* for all of them)",
-    ok<string>,
-    { takes: "name" },
-  ),
+  profile: listFlag("profile", "Enable a profile (* for all)", ok<string>, { takes: "name" }),
 } as const;
 
 /** Rejects names that are not valid as a service name prefix. */

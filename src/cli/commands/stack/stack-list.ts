@@ -28,7 +28,7 @@ export const list = defineCommand({
   usage: "[OPTIONS]",
   summary: "List stacks",
   examples: [
-    ["skein stack ls", "All stacks, with how many services each has"],
+    ["skein stack ls", "All stacks with their service counts"],
     ["skein stack ls --format '{{.Name}}'", "One column, for a script"],
   ],
   seeAlso: ["skein stack services   list the services of a stack"],
@@ -54,8 +54,8 @@ export const services = defineCommand({
   usage: "[OPTIONS] STACK",
   summary: "List the services of a stack",
   examples: [
-    ["skein stack services shop", "With how many of their tasks run"],
-    ["skein stack services --filter mode=global shop", "Those of one mode"],
+    ["skein stack services shop", "Services with their task counts"],
+    ["skein stack services --filter mode=global shop", "Filter by mode"],
   ],
   seeAlso: ["skein stack ps   list the tasks of a stack"],
   arity: { least: 1, most: 1 },
@@ -86,13 +86,13 @@ export const ps = defineCommand({
   usage: "[OPTIONS] STACK",
   summary: "List the tasks of a stack",
   details:
-    "Below a task stand the earlier ones of its slot, marked with \\_. ERROR says why a task failed, " +
-    "or why it is pending.",
+    "Earlier tasks of a slot are listed below the current task, marked with \\_. ERROR shows " +
+    "why a task failed or is pending.",
   examples: [
-    ["skein stack ps shop", "All tasks, with those that ended"],
-    ["skein stack ps --filter desired-state=running shop", "Only those that should run"],
+    ["skein stack ps shop", "All tasks, including finished ones"],
+    ["skein stack ps --filter desired-state=running shop", "Only tasks that should be running"],
   ],
-  seeAlso: ["skein explain    say why a service or a task is as it is"],
+  seeAlso: ["skein explain    explain the state of a service or task"],
   arity: { least: 1, most: 1 },
   flags: {
     filter: filterFlag(["desired-state", "id", "name", "node"]),

@@ -10,11 +10,11 @@ export const remove = defineCommand({
   usage: "[OPTIONS] STACK [STACK...]",
   summary: "Remove one or more stacks",
   details:
-    "Removes the services, waits until their tasks have stopped, then removes configs, secrets and " +
-    "networks. Volumes stay on their nodes. It does not ask.",
+    "Removes the services, waits for their tasks to stop, then removes configs, secrets and " +
+    "networks. Volumes are kept. There is no confirmation prompt.",
   examples: [
     ["skein stack rm shop", "Remove a stack and wait until it is gone"],
-    ["skein stack rm --detach shop blog", "Two of them, without waiting"],
+    ["skein stack rm --detach shop blog", "Remove two stacks without waiting"],
   ],
   seeAlso: ["skein stack ls   list all stacks"],
   arity: { least: 1, most: Infinity },

@@ -29,7 +29,7 @@ export const stack: CommandGroup = {
     },
     {
       name: "config",
-      summary: "Print what Compose files amount to",
+      summary: "Print the merged and interpolated Compose files",
       load: async () => (await import("./stack-config.ts")).config,
     },
     {

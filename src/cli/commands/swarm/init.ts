@@ -20,16 +20,10 @@ const FLAGS = {
   ),
   certExpiry: durationFlag(
     "cert-expiry",
-    "How long node certificates are valid; renewed well before (default 2160h0m0s)",
+    "Validity of node certificates, which are renewed automatically (default 2160h0m0s)",
   ),
-  dispatcherHeartbeat: durationFlag(
-    "dispatcher-heartbeat",
-    "How often nodes report that they are alive",
-  ),
-  autolock: switchFlag(
-    "autolock",
-    "Lock managers at restart until a key is given, which is printed",
-  ),
+  dispatcherHeartbeat: durationFlag("dispatcher-heartbeat", "Node heartbeat interval"),
+  autolock: switchFlag("autolock", "Require an unlock key to restart a manager, and print the key"),
   forceNewCluster: switchFlag(
     "force-new-cluster",
     "Make this node the only manager of a swarm that lost its quorum, keeping its state",
@@ -41,7 +35,7 @@ const FLAGS = {
   ),
   defaultAddrPoolMaskLength: countFlag(
     "default-addr-pool-mask-length",
-    "Mask length of the networks cut from the pool (default 24)",
+    "Prefix length of subnets allocated from the pool (default 24)",
   ),
   dataPathPort: countFlag(
     "data-path-port",
@@ -59,19 +53,19 @@ export const init = defineCommand({
   usage: "[OPTIONS]",
   summary: "Start a new swarm with this node as its first manager",
   details:
-    "The daemon on this machine becomes a manager and also takes tasks. " +
-    "What is printed tells the other machines how to join.",
+    "This node becomes a manager and also runs tasks. The output includes the command for " +
+    "joining other nodes.",
   examples: [
     ["skein init", "Start a swarm on a machine with one address"],
     ["skein init --advertise-addr 192.168.1.10", "Choose the address that other nodes use"],
     ["skein init --advertise-addr eth1 --availability drain", "A manager that runs no services"],
     [
       "skein init --force-new-cluster",
-      "The majority of the managers is lost for ever: go on with this one alone, and all that it knows",
+      "Recover from a permanent loss of quorum, using this manager's state",
     ],
   ],
   seeAlso: [
-    "skein join         add this machine to a swarm that exists",
+    "skein join         join an existing swarm",
     "skein join-token   print the join commands again",
     "skein node ls      list the nodes of the swarm",
   ],
@@ -109,20 +103,20 @@ async function refuseWithoutSwarm(client: EngineClient): Promise<void> {
   const { Swarm: swarm } = await client.get<Info>("/info");
   if ((swarm?.LocalNodeState ?? "inactive") !== "inactive") return;
   refuse(
-    "This node is part of no swarm, so there is nothing here to make a new cluster of. Run this on a " +
-      "manager of the swarm that lost its quorum; to begin a new swarm leave out --force-new-cluster.",
+    "This node is not part of a swarm, so there is no state to recover. Run this on a manager " +
+      "of the swarm that lost its quorum. To create a new swarm, omit --force-new-cluster.",
   );
 }
 
 function forceNewClusterMessage(nodeId: string, program: string): string {
   return `This node (${nodeId}) is now the only manager of its swarm.
 
-Services, secrets, nodes and keys are as this node knew them. Workers come back by themselves; tasks
-of lost nodes start elsewhere. The other managers were removed: should one come back it is a worker.
+Services, secrets, nodes and keys come from this node's state. Workers reconnect automatically; tasks
+of lost nodes start elsewhere. The other managers were removed: any that return become workers.
 
-To see what is left, run '${program} node ls'. To have three managers again, run
+To list the remaining nodes, run '${program} node ls'. To have three managers again, run
 '${program} node promote NODE NODE', or '${program} join-token manager' for new machines.
-To forget machines that are gone, run '${program} node rm NODE'.
+To remove lost machines, run '${program} node rm NODE'.
 `;
 }
 

@@ -7,14 +7,14 @@ import { switchFlag } from "../../flags/flag.ts";
 export const joinToken = defineCommand({
   name: "join-token",
   usage: "[OPTIONS] (worker|manager)",
-  summary: "Print or rotate the tokens that nodes join with",
+  summary: "Print or rotate the join tokens",
   details:
-    "Rotating makes the old token useless for new nodes; nodes that have joined stay. " +
-    "Whoever holds a manager token can take over the swarm.",
+    "Rotation invalidates the old token but does not affect nodes that have already joined. " +
+    "Anyone with the manager token can take over the swarm.",
   examples: [
     ["skein join-token worker", "Print the command that adds a worker"],
     ["skein join-token --rotate manager", "Replace a token that leaked"],
-    ["skein join-token -q worker", "Print the token alone, for a script"],
+    ["skein join-token -q worker", "Print only the token, for a script"],
   ],
   seeAlso: ["skein join   use a token, on the machine that joins"],
   arity: { least: 1, most: 1 },

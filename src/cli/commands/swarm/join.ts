@@ -8,20 +8,20 @@ import { adviseAddress } from "./advise-address.ts";
 export const join = defineCommand({
   name: "join",
   usage: "[OPTIONS] HOST:PORT",
-  summary: "Make this node part of a swarm",
+  summary: "Join a swarm as a worker or manager",
   details:
     "HOST:PORT is any manager of the swarm. The token decides whether this node becomes a worker " +
     "or a manager.",
   examples: [
-    ["skein join --token SWMTKN-1-… 192.168.1.10:2377", "Join as the token says"],
+    ["skein join --token SWMTKN-1-… 192.168.1.10:2377", "Join with the token's role"],
     [
       "skein join --token SWMTKN-1-… --advertise-addr eth1 192.168.1.10:2377",
       "Choose the address that other nodes use",
     ],
   ],
   seeAlso: [
-    "skein join-token   print the whole command to type here (on a manager)",
-    "skein leave        take this node out again",
+    "skein join-token   print the join command (on a manager)",
+    "skein leave        leave the swarm",
   ],
   arity: { least: 1, most: 1 },
   flags: { token: textFlag("token", "Token that admits this node to the swarm"), ...ADDRESS_FLAGS },

@@ -4,21 +4,21 @@ import { switchFlag } from "../../flags/flag.ts";
 export const leave = defineCommand({
   name: "leave",
   usage: "[OPTIONS]",
-  summary: "Take this node out of its swarm",
+  summary: "Leave the swarm",
   details:
-    "Its tasks stop here and start on other nodes. Demote a manager before it leaves, so that the " +
-    "others do not go on counting its vote.",
+    "The node's tasks are stopped and rescheduled on other nodes. Demote a manager first, so " +
+    "that it no longer counts towards the quorum.",
   examples: [
     ["skein leave", "Leave, on a worker"],
     ["skein leave --force", "Leave although this node is a manager"],
   ],
   seeAlso: [
     "skein node demote   make a manager a worker first",
-    "skein node rm       forget a node that left, on a manager",
+    "skein node rm       remove a node that has left (on a manager)",
   ],
   arity: { least: 0, most: 0 },
   flags: {
-    force: switchFlag("force", "Leave even where that costs the swarm its quorum or its state", {
+    force: switchFlag("force", "Leave even if the swarm loses its quorum or state", {
       short: "f",
     }),
   },

@@ -8,7 +8,7 @@ import type { FlagValues } from "../../flags/parse-flags.ts";
 import { waitForRoot } from "../../progress/wait-root.ts";
 
 const FLAGS = {
-  rotate: switchFlag("rotate", "Replace the root certificate, and every node's with it"),
+  rotate: switchFlag("rotate", "Rotate the root certificate and all node certificates"),
   caCert: textFlag("ca-cert", "With --rotate: file of the new root certificate (PEM)", {
     takes: "file",
   }),
@@ -17,7 +17,7 @@ const FLAGS = {
   }),
   certExpiry: durationFlag(
     "cert-expiry",
-    "With --rotate: how long new node certificates are valid, an hour at least",
+    "With --rotate: validity of new node certificates (at least 1h)",
   ),
   detach: switchFlag("detach", "With --rotate: do not wait until all nodes are done", {
     short: "d",
@@ -32,18 +32,21 @@ export const ca = defineCommand({
   usage: "[OPTIONS]",
   summary: "Print or replace the root certificate",
   details:
-    "Every node believes whom the root certificate vouches for. With --rotate a new one is made, or an " +
-    "own one taken; nodes get new certificates one after the other, without a restart, and then the " +
-    "new root is the root. The join tokens change with it. A node that is down holds this up until it " +
-    "is back, or removed.",
+    "Nodes trust certificates signed by the root. --rotate generates a new root or uses the " +
+    "one you provide. Nodes renew their certificates without restarting, and then the old " +
+    "root is dropped. The join tokens change too. A node that is down blocks the rotation " +
+    "until it returns or is removed.",
   examples: [
     ["skein swarm ca", "Print the root certificate"],
-    ["skein swarm ca --rotate", "Replace it, after a manager's disk has got into wrong hands"],
-    ["skein swarm ca --rotate --ca-cert ca.pem --ca-key ca.key", "Use the company's own"],
+    [
+      "skein swarm ca --rotate",
+      "Rotate the root, for example after a manager's disk was compromised",
+    ],
+    ["skein swarm ca --rotate --ca-cert ca.pem --ca-key ca.key", "Use your own CA"],
   ],
   seeAlso: [
-    "skein node ls        TLS STATUS says which nodes are done",
-    "skein swarm update   --cert-expiry changes the validity alone",
+    "skein node ls        TLS STATUS shows the progress of a rotation",
+    "skein swarm update   --cert-expiry changes only the validity",
     "skein join-token     print the new tokens",
   ],
   arity: { least: 0, most: 0 },
@@ -76,7 +79,7 @@ export const ca = defineCommand({
 
 function printRoot({ stdout }: CommandContext, { TLSInfo: tls }: Swarm): void {
   const root = tls?.TrustRoot ?? "";
-  if (root === "") refuse("this swarm shows no root certificate: ask a manager of it");
+  if (root === "") refuse("the daemon returned no root certificate: run this on a manager");
   stdout.write(root.endsWith("\n") ? root : `${root}\n`);
 }
 
@@ -98,7 +101,7 @@ async function changedSpec(
   { caCert, caKey, certExpiry }: CaFlags,
 ): Promise<SwarmSpec> {
   if ((caCert === undefined) !== (caKey === undefined)) {
-    refuse("--ca-cert and --ca-key go together: the managers sign with the key");
+    refuse("--ca-cert and --ca-key must be used together: the managers sign with the key");
   }
   const config = {
     ...spec.CAConfig,

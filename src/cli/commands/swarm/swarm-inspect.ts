@@ -9,9 +9,9 @@ export const inspect = defineCommand({
   name: "inspect",
   usage: "[OPTIONS]",
   summary: "Display the settings of the swarm",
-  details: "Without the tokens that nodes join with: 'join-token' prints those.",
+  details: "The join tokens are omitted. Use 'join-token' to print them.",
   examples: [
-    ["skein swarm inspect --pretty", "For people"],
+    ["skein swarm inspect --pretty", "Human-readable output"],
     [
       "skein swarm inspect --format '{{.Spec.Orchestration.TaskHistoryRetentionLimit}}'",
       "One value, for a script",
@@ -19,12 +19,12 @@ export const inspect = defineCommand({
   ],
   seeAlso: [
     "skein swarm update   change the settings",
-    "skein info           this node's part in the swarm",
+    "skein info           show this node's swarm status",
   ],
   arity: { least: 0, most: 0 },
   flags: {
     format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
-    pretty: switchFlag("pretty", "Print for people to read"),
+    pretty: switchFlag("pretty", "Print in a human-readable format"),
   },
   run: async ({ client, stdout }, { format, pretty = false }) => {
     if (pretty && format !== undefined) {
@@ -54,9 +54,12 @@ function prettySwarm({
     ["Snapshot interval", spec.Raft?.SnapshotInterval ?? 0],
     ["Old snapshots kept", spec.Raft?.KeepOldSnapshots ?? 0],
     ["Log entries kept", spec.Raft?.LogEntriesForSlowFollowers ?? 0],
-    ["Default log driver", logs?.Name ? [logs.Name, ...options].join(" ") : "the engines' own"],
+    ["Default log driver", logs?.Name ? [logs.Name, ...options].join(" ") : "engine default"],
     ["Autolock managers", String(spec.EncryptionConfig?.AutoLockManagers === true)],
-    ["Default address pool", `${(DefaultAddrPool ?? []).join(", ")} cut into /${SubnetSize ?? 0}`],
+    [
+      "Default address pool",
+      `${(DefaultAddrPool ?? []).join(", ")} split into /${SubnetSize ?? 0}`,
+    ],
     ["Data path port", DataPathPort ?? 0],
   ];
   const width = Math.max(...rows.map(([name]) => name.length)) + 2;

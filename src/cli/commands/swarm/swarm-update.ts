@@ -16,18 +16,18 @@ import { omitUndefined } from "../../spec/policies.ts";
 import { printUnlockKey } from "./unlock-key.ts";
 
 const FLAGS = {
-  autolock: switchFlag("autolock", "Lock managers at restart until a key is given (true|false)"),
+  autolock: switchFlag("autolock", "Require an unlock key to restart a manager (true|false)"),
   certExpiry: durationFlag(
     "cert-expiry",
-    "How long new node certificates are valid, an hour at least; renewed well before",
+    "Validity of new node certificates (at least 1h); they are renewed automatically",
   ),
   dispatcherHeartbeat: durationFlag(
     "dispatcher-heartbeat",
-    "How often nodes report that they are alive; after three misses a node is down",
+    "Node heartbeat interval; a node is marked down after three missed heartbeats",
   ),
   logDriver: textFlag(
     "log-driver",
-    'Logging driver of new tasks whose service names none; "" goes back to the engines\' own',
+    'Default logging driver for new tasks; "" restores each engine\'s default',
   ),
   logEntries: countFlag(
     "log-entries",
@@ -37,7 +37,7 @@ const FLAGS = {
   maxSnapshots: countFlag("max-snapshots", "Old Raft snapshots to keep"),
   remoteContainers: choiceFlag(
     "remote-containers",
-    "Whether managers reach tasks' containers on other nodes (exec, logs, cp and the like)",
+    "Allow exec, logs, cp etc. from managers to task containers on other nodes",
     ["on", "off"],
   ),
   snapshotInterval: countFlag("snapshot-interval", "Log entries between Raft snapshots"),
@@ -53,36 +53,33 @@ export const update = defineCommand({
   name: "update",
   usage: "[OPTIONS]",
   summary: "Update the swarm",
-  details: "Changes the settings of the whole swarm that the flags name, and nothing else.",
+  details: "Changes only the specified swarm-wide settings.",
   examples: [
     ["skein swarm update --task-history-limit 2", "Keep fewer finished tasks"],
-    ["skein swarm update --dispatcher-heartbeat 2s", "Notice dead nodes sooner"],
+    ["skein swarm update --dispatcher-heartbeat 2s", "Detect failed nodes sooner"],
     [
       "skein swarm update --log-driver json-file --log-opt max-size=10m",
-      "Let no container fill a disk with its logs",
+      "Limit the size of container logs",
     ],
     ["skein swarm update --cert-expiry 720h", "Renew certificates more often"],
     [
       "skein swarm update --autolock",
-      "Seal the managers' keys on their disks, and ask for a key when one is started again",
+      "Encrypt the managers' keys on disk and require an unlock key after a restart",
     ],
-    [
-      "skein swarm update --remote-containers off",
-      "Let nobody exec into another node's containers",
-    ],
+    ["skein swarm update --remote-containers off", "Disable access to containers on other nodes"],
   ],
   seeAlso: [
     "skein swarm inspect   show the settings",
-    "skein join-token      --rotate replaces the tokens that nodes join with",
+    "skein join-token      --rotate replaces the join tokens",
   ],
   arity: { least: 0, most: 0 },
   flags: FLAGS,
   run: async (context, flags) => {
     if (Object.keys(flags).length === 0) {
-      refuse("nothing to update: name a setting, such as --task-history-limit 5");
+      refuse("nothing to update: specify a setting, such as --task-history-limit 5");
     }
     if (flags.logOpt !== undefined && flags.logDriver === undefined) {
-      refuse("--log-opt needs --log-driver: its options replace those of before");
+      refuse("--log-opt needs --log-driver: the new options replace all previous options");
     }
     const { client, stdout } = context;
     const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");

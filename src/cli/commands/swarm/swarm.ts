@@ -11,6 +11,6 @@ import { unlock, unlockKey } from "./unlock-key.ts";
 /** Includes the top-level setup commands too, so that Docker's `swarm init` form works. */
 export const swarm: CommandGroup = {
   name: "swarm",
-  summary: "Change the settings of the swarm; set it up by the names docker gives",
+  summary: "Manage the swarm, with the same subcommands as 'docker swarm'",
   commands: [ca, init, inspect, join, joinToken, leave, unlock, unlockKey, update].map(entryOf),
 };

@@ -12,16 +12,16 @@ export const unlockKey = defineCommand({
   usage: "[OPTIONS]",
   summary: "Print or rotate the key that unlocks managers",
   details:
-    "A manager of a swarm with autolock keeps its keys sealed on its disk, and asks for this one when it is " +
-    "started again. A manager that is down while the key is rotated asks for the one before.",
+    "With autolock, managers encrypt their keys on disk and need the unlock key after a " +
+    "restart. A manager that was down during a rotation needs the previous key.",
   examples: [
     ["skein swarm unlock-key", "Print the key, on a manager that is not locked"],
     ["skein swarm unlock-key --rotate", "Replace a key that leaked"],
-    ["skein swarm unlock-key -q", "Print the key alone, for a script"],
+    ["skein swarm unlock-key -q", "Print only the key, for a script"],
   ],
   seeAlso: [
-    "skein swarm unlock              use the key, on the manager that was started again",
-    "skein swarm update --autolock   have managers locked, or not",
+    "skein swarm unlock              unlock a restarted manager",
+    "skein swarm update --autolock   turn autolock on or off",
   ],
   arity: { least: 0, most: 0 },
   flags: {
@@ -53,10 +53,11 @@ export const unlockKey = defineCommand({
 export const unlock = defineCommand({
   name: "unlock",
   usage: "",
-  summary: "Unlock a manager that was started again",
+  summary: "Unlock a manager after a restart",
   details:
-    "The key is typed, unseen, or piped in; it is asked for once after each start of the daemon. Containers ran on " +
-    "meanwhile. Without the key the node can only leave by force and join anew.",
+    "Reads the key from a hidden prompt or from stdin. It is required once after each daemon " +
+    "start. Containers keep running while the manager is locked. Without the key, the node " +
+    "must leave with --force and join again.",
   examples: [["skein swarm unlock", "Type the key"]],
   seeAlso: ["skein swarm unlock-key   print the key, on a manager that is not locked"],
   arity: { least: 0, most: 0 },

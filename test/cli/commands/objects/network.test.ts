@@ -115,5 +115,5 @@ test("network check: prints each node's results and exits with 1 on a problem", 
   const wrong = await skein(["network", "check", "-q", "back"], { routes: routes(false) });
   t.is(wrong.code, 1);
   t.regex(wrong.stdout, /^NETWORK.*\nback +host-n1 +path +host-n2 +wrong +10[^\n]*\n$/);
-  t.regex(wrong.stderr, /1 thing is wrong/);
+  t.regex(wrong.stderr, /1 problem found/);
 });

@@ -19,7 +19,7 @@ for (const kind of ["secret", "config"] as const) {
     });
   });
 
-  test(`${kind} create: reads what is piped in, and refuses nothing and what is not there`, async (t) => {
+  test(`${kind} create: reads stdin, and rejects empty input or a missing file`, async (t) => {
     const routes = { [`POST /${kind}s/create`]: CREATED };
 
     const piped = await skein([kind, "create", "k", "-"], { routes, input: "hi" });
@@ -30,11 +30,11 @@ for (const kind of ["secret", "config"] as const) {
     t.is(empty.code, 1);
     t.is(empty.stderr, "error reading from STDIN: data is empty\n");
     t.is(absent.code, 1);
-    t.regex(absent.stderr, /^error reading from \/nope: is it there/);
+    t.regex(absent.stderr, /^error reading from \/nope: check that it exists/);
     t.deepEqual(empty.daemon.requests, []);
   });
 
-  test(`${kind} rm: goes on after a failure and exits with 1`, async (t) => {
+  test(`${kind} rm: continues after a failure and exits with 1`, async (t) => {
     const { code, stdout, stderr, daemon } = await skein([kind, "rm", "a", "b"], {
       routes: {
         [`DELETE /${kind}s/a`]: { status: 400, message: `${kind} 'a' is in use` },

@@ -306,18 +306,23 @@ const STORED_FORMS: readonly (readonly [
     { ...ME, serveraddress: "reg.example:5000" },
   ],
   ["Docker Hub by its host", "app", { "docker.io": { auth: AUTH } }, { ...ME, serveraddress: HUB }],
-  ["name and password in fields", "me/app", { [HUB]: ME }, { ...ME, serveraddress: HUB }],
+  ["separate username and password fields", "me/app", { [HUB]: ME }, { ...ME, serveraddress: HUB }],
   [
     "an identity token",
     "reg.example/app",
     { "reg.example": { identitytoken: "t" } },
     { identitytoken: "t", serveraddress: "reg.example" },
   ],
-  ["another registry only", "reg.example/app", { "reg.example.org": { auth: AUTH } }, undefined],
+  [
+    "credentials for a different registry",
+    "reg.example/app",
+    { "reg.example.org": { auth: AUTH } },
+    undefined,
+  ],
 ];
 
 for (const [form, image, auths, sent] of STORED_FORMS) {
-  test(`service create: --with-registry-auth finds ${form}`, async (t) => {
+  test(`service create: --with-registry-auth handles ${form}`, async (t) => {
     t.deepEqual(sentCredentials(await createWithAuth(image, { auths })), sent);
     const DOCKER_AUTH_CONFIG = JSON.stringify({ auths });
     t.deepEqual(sentCredentials(await createWithAuth(image, {}, { DOCKER_AUTH_CONFIG })), sent);
@@ -388,7 +393,7 @@ test("service create: retries the digest lookup after a registry rate limit", as
     TaskTemplate: { ContainerSpec: { Image: "app:1@sha256:abc" } },
   });
   t.is(clock.elapsedMs, 7000);
-  t.regex(stderr, /^The registry of app:1 limits requests: retrying in 1 s\n/);
+  t.regex(stderr, /^The registry of app:1 is rate limiting requests: retrying in 1 s\n/);
 });
 
 test("service create: reads --env-file and rejects a missing file", async (t) => {
@@ -400,7 +405,7 @@ test("service create: reads --env-file and rejects a missing file", async (t) =>
   const { TaskTemplate: spec } = read.daemon.requests.at(-1)?.body as Service["Spec"];
   t.deepEqual(spec.ContainerSpec?.Env, ["A=1", "FROM_SHELL=yes", "B=3"]);
   t.is(missing.code, 1);
-  t.is(missing.stderr, "Cannot read --env-file vars: is it there?\n");
+  t.is(missing.stderr, "Cannot read --env-file vars: check that it exists\n");
 });
 
 for (const [line, message] of [

@@ -255,29 +255,29 @@ test("stack deploy: reads variables from .env, and the environment overrides the
 
 const REFUSED: readonly (readonly [title: string, text: string, message: RegExp])[] = [
   [
-    "a key that is wrong",
+    "an unknown key",
     "services:\n  web:\n    image: x\n    port: 1",
-    /^compose.yaml:4:5: services.web.port: is not a key/m,
+    /^compose.yaml:4:5: services.web.port: is not a valid key/m,
   ],
   [
-    "a secret's file that is not there",
+    "a missing secret file",
     "services: {web: {image: x}}\nsecrets:\n  s:\n    file: nowhere",
     /^compose.yaml:4:5: secrets.s.file: cannot read nowhere/m,
   ],
   [
-    "a variable that a config needs",
+    "a config with an unset variable",
     "services: {web: {image: x}}\nconfigs: {c: {environment: NONE}}",
     /^compose.yaml:2:15: configs.c.environment: variable NONE is not set/m,
   ],
   [
-    "an env_file that is not there",
+    "a missing env_file",
     "services:\n  web:\n    image: x\n    env_file: no.env",
     /^compose.yaml:4:15: services.web.env_file: cannot read no.env/m,
   ],
   [
-    "an external secret that is not there",
+    "a missing external secret",
     "services: {web: {image: x, secrets: [s]}}\nsecrets: {s: {external: true, name: key}}",
-    /^compose.yaml:2:\d+: secrets.s: secret key is not there: create it with skein secret create key FILE/m,
+    /^compose.yaml:2:\d+: secrets.s: secret key does not exist: create it with skein secret create key FILE/m,
   ],
   [
     "a name that is too long",
@@ -354,6 +354,6 @@ test("stack config: fails if the file is invalid, missing or not specified", asy
   t.regex(missing.stderr, /cannot read the Compose file nowhere.yaml/);
   t.regex(
     none.stderr,
-    /no Compose file here: name one with --compose-file, or call it compose.yaml/,
+    /no Compose file found: specify one with --compose-file, or create compose.yaml/,
   );
 });

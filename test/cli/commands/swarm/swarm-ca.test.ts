@@ -110,7 +110,7 @@ test("swarm ca --rotate: reads the root and key from files, and does not wait wi
 const REFUSED: readonly (readonly [flags: string, message: RegExp])[] = [
   ["--cert-expiry 48h", /`--cert-expiry` flag requires the `--rotate` flag/],
   ["--ca-cert ca.pem --ca-key k", /`--ca-cert` flag requires the `--rotate` flag/],
-  ["--rotate --ca-cert ca.pem", /--ca-cert and --ca-key go together/],
+  ["--rotate --ca-cert ca.pem", /--ca-cert and --ca-key must be used together/],
   ["--rotate --ca-cert none.pem --ca-key none.key", /--ca-cert: none.pem cannot be read/],
 ];
 for (const [flags, message] of REFUSED) {

@@ -59,7 +59,7 @@ for (const [path, words] of [
   ["/swarm/init", ["init"]],
   ["/swarm/join", ["join", "--token", "SWMTKN-1-x", "10.0.0.1"]],
 ] as const) {
-  test(`${words[0]}: names the flag that helps where the daemon cannot choose an address`, async (t) => {
+  test(`${words[0]}: suggests --advertise-addr if the daemon cannot choose an address`, async (t) => {
     const message = "could not find the system's IP address";
     const { code, stderr } = await skein(words, {
       routes: { [`POST ${path}`]: { status: 400, message } },
@@ -87,7 +87,7 @@ test("init --force-new-cluster: fails on a node that is not in a swarm", async (
   });
 
   t.is(code, 1);
-  t.regex(stderr, /^This node is part of no swarm, so there is nothing here to make a new cluster/);
+  t.regex(stderr, /^This node is not part of a swarm, so there is no state to recover/);
   t.deepEqual(daemon.calls, ["GET /info"]);
 });
 
@@ -170,7 +170,7 @@ for (const [role, words] of [
   ["worker", ["join"]],
   ["manager", ["swarm", "join"]],
 ] as const) {
-  test(`${words.join(" ")}: says that the node became a ${role}`, async (t) => {
+  test(`${words.join(" ")}: reports that the node joined as a ${role}`, async (t) => {
     const { code, stdout, daemon } = await skein([...words, "--token", "SWMTKN-1-x", "10.0.0.1"], {
       routes: {
         "POST /swarm/join": { json: undefined },

@@ -1,4 +1,4 @@
-# To be used with base.production.yaml over it.
+# Base file, overridden by base.production.yaml.
 services:
   api:
     image: example/api:latest

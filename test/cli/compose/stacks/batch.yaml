@@ -1,4 +1,4 @@
-# Work that ends: a migration once, a sweep on every node.
+# Jobs: a one-off migration and a sweep on every node.
 services:
   migrate:
     image: example/app:5

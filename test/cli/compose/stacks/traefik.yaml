@@ -1,4 +1,4 @@
-# An ingress proxy on every manager, its ports taken from the hosts.
+# An ingress proxy on every manager, with host-mode ports.
 x-logging: &logging
   driver: json-file
   options: { max-size: 10m, max-file: "3" }
