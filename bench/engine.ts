@@ -25,7 +25,8 @@ const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => sile
 
 async function measureSkein(host: Host, count: number): Promise<Timings> {
   const connection = {
-    ...{ socketPath: host.socketPath, owner: "bench" },
+    socketPath: host.socketPath,
+    owner: "bench",
     memoryDirectory: "/dev/shm/skein-bench",
   };
   const engine = new DockerEngine({ ...connection, clock: realClock, log: silent });

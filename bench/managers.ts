@@ -71,7 +71,11 @@ export async function formManagers(
     const storage = await openLevelStorage(join(directory, member.nodeId), { create: true });
     const store = new ReplicatedStore({ clock: realClock, entropy: realEntropy, log: silent });
     const options = {
-      ...{ storage, clock: realClock, entropy: realEntropy, log: silent, dialer },
+      storage,
+      clock: realClock,
+      entropy: realEntropy,
+      log: silent,
+      dialer,
       stateMachine: store,
     };
     const node = leader

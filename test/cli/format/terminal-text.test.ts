@@ -38,7 +38,10 @@ test("escapeForTerminal: escapes line breaks on a terminal, except in PEM blocks
   const pem = "-----BEGIN CERTIFICATE-----\nAB+/=\n-----END CERTIFICATE-----\n";
   const value = { name: "web\nforged  1/1", labels: { "a\nb": ["c\td"] }, count: 3, pem };
   t.deepEqual(escapeForTerminal(output(true), value), {
-    ...{ name: "web\\nforged  1/1", labels: { "a\\nb": ["c\\td"] }, count: 3, pem },
+    name: "web\\nforged  1/1",
+    labels: { "a\\nb": ["c\\td"] },
+    count: 3,
+    pem,
   });
   t.is(escapeForTerminal(output(false), value), value);
 });

@@ -247,7 +247,8 @@ test("waitForService: an incomplete job with no active tasks fails", async (t) =
   );
   const complete = task(0, "complete", { DesiredState: "complete" });
   const failed = task(1, "failed", {
-    ...{ DesiredState: "complete", Status: { State: "failed", Err: "task: non-zero exit (3)" } },
+    DesiredState: "complete",
+    Status: { State: "failed", Err: "task: non-zero exit (3)" },
   });
   const next = task(1, "ready", { DesiredState: "complete" });
   const line = "service create --no-resolve-image --mode replicated-job nginx";

@@ -9,8 +9,12 @@ import { naturalOrder } from "../../format/natural-order.ts";
 const STYLE: ListingStyle = {
   table: "{{.Network}}\t{{.Node}}\t{{.Kind}}\t{{.Subject}}\t{{.State}}\t{{.Detail}}",
   headings: {
-    ...{ Network: "NETWORK", Node: "NODE", Kind: "WHAT", Subject: "OF" },
-    ...{ State: "STATE", Detail: "DETAIL" },
+    Network: "NETWORK",
+    Node: "NODE",
+    Kind: "WHAT",
+    Subject: "OF",
+    State: "STATE",
+    Detail: "DETAIL",
   },
 };
 const OVERLAY = "overlay";
@@ -77,9 +81,12 @@ function rowsOf(
   const sorted = [...nodes].sort((a, b) => naturalOrder(nameOf(a.NodeID), nameOf(b.NodeID)));
   return sorted.flatMap(({ NodeID, Findings }) =>
     Findings.map((finding) => ({
-      ...{ Network: network, Node: nameOf(NodeID), Kind: finding.Kind },
+      Network: network,
+      Node: nameOf(NodeID),
+      Kind: finding.Kind,
       Subject: finding.Kind === "network" ? network : nameOf(finding.Subject),
-      ...{ State: finding.OK ? "ok" : "wrong", Detail: detailOf(finding) },
+      State: finding.OK ? "ok" : "wrong",
+      Detail: detailOf(finding),
     })),
   );
 }

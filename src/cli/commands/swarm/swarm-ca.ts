@@ -63,7 +63,9 @@ export const ca = defineCommand({
     await client.post("/swarm/update", await changedSpec(context, spec, flags), {
       query: {
         version: version.Index ?? 0,
-        ...{ rotateWorkerToken: false, rotateManagerToken: false, rotateManagerUnlockKey: false },
+        rotateWorkerToken: false,
+        rotateManagerToken: false,
+        rotateManagerUnlockKey: false,
       },
     });
     if (flags.detach === true) return;

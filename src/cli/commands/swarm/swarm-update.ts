@@ -86,7 +86,9 @@ export const update = defineCommand({
     await client.post("/swarm/update", changedSpec(spec, flags), {
       query: {
         version: version.Index ?? 0,
-        ...{ rotateWorkerToken: false, rotateManagerToken: false, rotateManagerUnlockKey: false },
+        rotateWorkerToken: false,
+        rotateManagerToken: false,
+        rotateManagerUnlockKey: false,
       },
     });
     stdout.write("Swarm updated.\n");

@@ -38,7 +38,9 @@ export const unlockKey = defineCommand({
       await client.post("/swarm/update", spec, {
         query: {
           version: version.Index ?? 0,
-          ...{ rotateWorkerToken: false, rotateManagerToken: false, rotateManagerUnlockKey: true },
+          rotateWorkerToken: false,
+          rotateManagerToken: false,
+          rotateManagerUnlockKey: true,
         },
       });
       if (!quiet) stdout.write("Successfully rotated manager unlock key.\n\n");

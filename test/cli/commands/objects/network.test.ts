@@ -22,8 +22,13 @@ test("network create: sends subnets with their gateways, options and labels", as
   t.is(code, 0);
   t.is(stdout, "n1\n");
   t.deepEqual(daemon.requests[0]?.body, {
-    ...{ Name: "back", Driver: "overlay", Scope: "swarm", EnableIPv6: true },
-    ...{ Internal: false, Attachable: false, Ingress: false },
+    Name: "back",
+    Driver: "overlay",
+    Scope: "swarm",
+    EnableIPv6: true,
+    Internal: false,
+    Attachable: false,
+    Ingress: false,
     IPAM: {
       Driver: "default",
       Config: [{ Subnet: "10.9.0.0/24", Gateway: "10.9.0.254" }, { Subnet: "2001:db8::/64" }],
@@ -81,7 +86,10 @@ test("network inspect, rm: inspect applies the template, and rm continues after 
 
 test("network check: prints each node's results and exits with 1 on a problem", async (t) => {
   const finding = (kind: string, subject: string, isHealthy: boolean, detail: string): unknown => ({
-    ...{ Kind: kind, Subject: subject, OK: isHealthy, Detail: detail },
+    Kind: kind,
+    Subject: subject,
+    OK: isHealthy,
+    Detail: detail,
   });
   const nodes = ["n1", "n2"].map((id) => ({ ID: id, Description: { Hostname: `host-${id}` } }));
   const findings = (isHealthy: boolean): unknown => [

@@ -14,7 +14,9 @@ for (const kind of ["secret", "config"] as const) {
     t.is(code, 0);
     t.is(stdout, "new1\n");
     t.deepEqual(daemon.requests[0]?.body, {
-      ...{ Name: "k", Labels: { a: "b", c: "" }, Data: "aGk=" },
+      Name: "k",
+      Labels: { a: "b", c: "" },
+      Data: "aGk=",
       Templating: { Name: "golang" },
     });
   });
@@ -67,7 +69,9 @@ test("secret create: requires either a driver or a file", async (t) => {
 
 test("config ls: templates can select a label with .Label", async (t) => {
   const config = (name: string, labels: object): object => ({
-    ...{ ID: name, CreatedAt: "2026-11-21T03:26:29Z", UpdatedAt: "2026-11-21T03:26:29Z" },
+    ID: name,
+    CreatedAt: "2026-11-21T03:26:29Z",
+    UpdatedAt: "2026-11-21T03:26:29Z",
     Spec: { Name: name, Labels: labels },
   });
   const routes = { "GET /configs": { json: [config("a", { "org.tier": "db" }), config("b", {})] } };

@@ -116,7 +116,8 @@ test("swarm update: prints the unlock key only when autolock is newly enabled", 
   const runUpdate = async (answer: object, ...words: string[]): Promise<string> => {
     const routes = {
       ...UNLOCK_KEY_ROUTE,
-      ...{ "GET /swarm": { json: answer }, "POST /swarm/update": { json: undefined } },
+      "GET /swarm": { json: answer },
+      "POST /swarm/update": { json: undefined },
     };
     return (await skein(["swarm", "update", ...words], { routes })).stdout;
   };
@@ -129,7 +130,8 @@ test("swarm update: prints the unlock key only when autolock is newly enabled", 
 test("swarm unlock-key: prints and rotates the key, and fails if autolock is off", async (t) => {
   const routes = {
     ...UNLOCK_KEY_ROUTE,
-    ...{ "GET /swarm": { json: LOCKING }, "POST /swarm/update": { json: undefined } },
+    "GET /swarm": { json: LOCKING },
+    "POST /swarm/update": { json: undefined },
   };
   const plain = await skein(["swarm", "unlock-key"], { routes });
   const rotated = await skein(["swarm", "unlock-key", "--rotate"], { routes });
