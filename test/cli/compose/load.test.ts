@@ -1,6 +1,5 @@
 import test from "ava";
 import type { ComposeService } from "../../../src/cli/compose/read-service.ts";
-import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
 import { load, findingsOf } from "./support.ts";
 
 /** Builds a Compose file with one service. `body` is on line 3. */
@@ -369,53 +368,4 @@ test("loadCompose: includes a service with profiles only if one of them is activ
   t.deepEqual(names(["q"]), ["a", "b"]);
   t.deepEqual(names(["*"]), ["a", "b"]);
   t.regex(findingsOf(text)[0] ?? "", /services.b: is skipped: none of its profiles \(p, q\)/);
-});
-
-test("readYaml: with merge keys, explicit keys win, then the first alias", (t) => {
-  const { model, errors } = load([
-    [
-      "x-a: &a {image: one, user: one}",
-      "x-b: &b {image: two, tty: true}",
-      "services:",
-      "  web: {<<: [*a, *b], user: three}",
-    ].join("\n"),
-  ]);
-  const { image, user, tty } = model.services.get("web") ?? {};
-
-  t.deepEqual(errors, []);
-  t.deepEqual({ image, user, tty }, { image: "one", user: "three", tty: true });
-});
-
-const INVALID_YAML: readonly (readonly [text: string, message: RegExp])[] = [
-  ["", /^f:1:1: .*empty/],
-  ["a: [", /^f:1:5: /],
-  ["a: 1\na: 2", /^f:2:1: "a" is already defined at line 1$/],
-  ["a: &a [*a]", /^f:1:8: the alias \*a refers to a value that contains it$/],
-  ["a:\n\t- b", /^f:2:1: /],
-  ["a: *nowhere", /nowhere/],
-  ["a: {b: ${C}}", /^f:1:9: .*put values with "\$\{…\}" in quotes/],
-  ["a: 1\n---\nb: 2", /second document/],
-];
-
-for (const [text, message] of INVALID_YAML) {
-  test(`readYaml: refuses ${JSON.stringify(text)} and reports the position`, (t) => {
-    const read = readYaml(text, "f");
-
-    t.false(read.ok);
-    t.regex(read.ok ? "" : read.error, message);
-  });
-}
-
-test("readYaml: rejects exponential alias expansion", (t) => {
-  const lines = ["a0: &a0 [x, x, x, x, x, x, x, x, x, x]"];
-  for (let level = 1; level < 10; level++) {
-    const before = `*a${level - 1}`;
-    lines.push(`a${level}: &a${level} [${Array.from({ length: 10 }, () => before).join(", ")}]`);
-  }
-  const read = readYaml(lines.join("\n"), "bomb.yaml");
-
-  t.regex(
-    read.ok ? "" : read.error,
-    /^bomb.yaml:\d+:\d+: the file is too large: alias expansion exceeds the limit at \*a\d$/,
-  );
 });
