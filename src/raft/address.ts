@@ -1,6 +1,6 @@
 import { OperationalError } from "../base/errors.ts";
 
-/** The two parts of `host:port` or `[host]:port`. Throws `invalidArgument` for anything else. */
+/** Parses `host:port` or `[host]:port`. Throws `invalidArgument` for anything else. */
 export function splitAddress(address: string): { readonly host: string; readonly port: number } {
   const match = /^(?:\[([^\]]*)\]|([^:]*)):(\d{1,5})$/.exec(address);
   const port = Number(match?.[3]);
@@ -11,8 +11,8 @@ export function splitAddress(address: string): { readonly host: string; readonly
 }
 
 /**
- * Where a member is reached that says it listens at `advertised`: a manager told to listen on every
- * address does not know its own, but the connection it calls through does.
+ * Replaces a wildcard host in `advertised` with the connection's source address. A manager that
+ * listens on all interfaces does not know its own address.
  */
 export function reachableAddress(advertised: string, remoteAddress: string): string {
   const { host, port } = splitAddress(advertised);

@@ -10,28 +10,27 @@ export interface LearnerPromotionDeps {
   readonly raft: Pick<RaftNode, "status" | "observe" | "promoteLearner">;
   readonly clock: Clock;
   readonly log: Log;
-  /** Why a node gets no vote, though it was admitted: it may have been demoted meanwhile. */
+  /** Returns a reason not to promote a node, such as a demotion since it joined. */
   readonly refusal?: (nodeId: string) => string | undefined;
 }
 
-/** One round of catching up. A voter that is this far behind does not hold up the others. */
+/** Length of a catch-up round. A voter that lags by this much does not slow the cluster. */
 const ROUND_MS = 100;
-/** So many rounds in a row, or it was luck. */
+/** Consecutive rounds that a learner must pass. A single one could be chance. */
 const ROUNDS = 2;
-/** What could not be done is tried again, and said, this often at most. */
+/** Delay after a failed promotion. Also limits the rate of warnings. */
 const RETRY_MS = 5000;
 
-/** How far a learner has come in its rounds. */
 interface CatchUpRounds {
-  /** What was committed when the round began. */
+  /** Commit index at the start of the round. */
   readonly targetIndex: LogIndex;
   readonly roundsPassed: number;
 }
 
 /**
- * While this member leads: gives learners their vote once they have caught up, which is when they
- * hold, one round after the other, what was committed when the round began. Before that a vote of
- * theirs would only make the majority larger. Source: Raft thesis §4.2.1.
+ * Leader loop that promotes learners once they have caught up. A learner passes a round by reaching
+ * the commit index from the start of that round. Promoting earlier would enlarge the quorum without
+ * adding a useful voter. Source: Raft thesis §4.2.1.
  */
 export async function runLearnerPromotion(
   deps: LearnerPromotionDeps,
@@ -76,7 +75,7 @@ function nextRound(
   return { targetIndex: commitIndex, roundsPassed: passed ? rounds.roundsPassed + 1 : 0 };
 }
 
-/** One change at a time; false when it has to wait. */
+/** Returns false if the promotion must be retried. */
 async function promote(
   { raft, log }: LearnerPromotionDeps,
   status: RaftStatus,
@@ -99,7 +98,7 @@ async function promote(
   }
 }
 
-/** One more voter makes the majority larger: it must be there. */
+/** A new voter can enlarge the quorum, which must still be reachable. */
 function explainUnsafePromotion({ members }: RaftStatus, raftId: RaftId): string | undefined {
   const voters = members.filter((member) => !member.learner || member.raftId === raftId);
   const unreachable = voters.filter(({ reachable }) => !reachable);

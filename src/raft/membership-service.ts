@@ -26,22 +26,22 @@ export interface MembershipServiceOptions {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
-  /** Why a node may not be a manager, though its certificate still says that it is one. */
+  /** Returns a reason to reject a node despite its manager certificate. */
   readonly refusal?: (nodeId: string) => string | undefined;
 }
 
-/** How long a manager that wants to join may take to answer. Source: swarmkit raft.go. */
+/** Timeout for the health check of a joining manager. Source: swarmkit raft.go. */
 const HEALTH_TIMEOUT_MS = 5000;
-/** How long the other managers may take to say what they know; whoever does not answer is passed over. */
+/** Timeout of the check for learner support. Members that do not respond are skipped. */
 const LEARNER_TIMEOUT_MS = 1000;
-/** The health name that stands for a manager that can take raft messages. Source: swarmkit. */
+/** Health service name of a manager that accepts raft messages. Source: swarmkit. */
 export const RAFT_HEALTH = "Raft";
-/** Our own: a manager that can be a learner and knows what one is. Docker's do not. */
+/** Health service name that signals learner support. Docker's managers do not serve it. */
 export const LEARNER_HEALTH = "Raft.Learner";
 
 /**
- * Admits and removes members, on the leader; others refuse and name the leader, to whom a wrapper
- * may carry the call. Source: swarmkit manager/state/raft/raft.go, Join and Leave.
+ * Serves Join and Leave on the leader. Other members reject the call and name the leader, so that a
+ * wrapper can forward it. Source: swarmkit manager/state/raft/raft.go, Join and Leave.
  */
 export function membershipRoutes(options: MembershipServiceOptions): readonly Route[] {
   const admission = new MemberAdmission(options);
@@ -53,7 +53,7 @@ export function membershipRoutes(options: MembershipServiceOptions): readonly Ro
 
 class MemberAdmission {
   readonly #options: MembershipServiceOptions;
-  /** One at a time, or a node that asks twice would become two members. */
+  /** Serializes requests, so that a repeated join cannot create two members. */
   readonly #queue = new SerialQueue(MAX_QUEUED_CHANGES);
 
   constructor(options: MembershipServiceOptions) {
@@ -90,7 +90,7 @@ class MemberAdmission {
     node.checkLeader();
     return this.#queue.run(async () => {
       node.checkLeader();
-      if (node.isRemoved(raftId)) return {}; // Asked again after a lost answer.
+      if (node.isRemoved(raftId)) return {}; // A retry after a lost response.
       if (!node.memberOf(raftId)) {
         throw new OperationalError("notFound", `Cannot remove member ${raftId}: there is none`);
       }
@@ -114,7 +114,7 @@ class MemberAdmission {
     return this.#joinResponse(member.raftId);
   }
 
-  /** A member that comes again keeps its id; it may have moved. */
+  /** A rejoining member keeps its id, but its address may have changed. */
   async #readmit(existing: Member, address: string, signal: AbortSignal): Promise<JoinResponse> {
     if (address !== existing.address) {
       await this.#checkHealth(address, signal);
@@ -128,7 +128,7 @@ class MemberAdmission {
     return { raftId, members: members.map(memberToWire), removedMembers: removed };
   }
 
-  /** An unreachable member would cost the others their majority as soon as it is admitted. */
+  /** Admitting an unreachable member could break the quorum. */
   async #checkHealth(address: string, signal: AbortSignal): Promise<void> {
     const { clock, dialer } = this.#options;
     const channel = dialer.certified(address);
@@ -148,7 +148,7 @@ class MemberAdmission {
     }
   }
 
-  /** Whether the newcomer can begin as a learner, and every member that answers would understand. */
+  /** Checks the joining manager and every reachable member. */
   async #allSupportLearners(newAddress: string, signal: AbortSignal): Promise<boolean> {
     const { raftId: self, members } = this.#options.node.status();
     const others = members.filter(({ raftId, reachable }) => raftId !== self && reachable);
@@ -172,7 +172,7 @@ class MemberAdmission {
       );
       return status === ServingStatus.SERVING;
     } catch (error) {
-      // Docker's managers say that they know no such part; others did not get to say anything.
+      // Docker's managers return `notFound`. Any other error counts as unreachable.
       return errorCodeOf(error) === "notFound" ? false : ifUnreachable;
     } finally {
       channel.close();

@@ -26,7 +26,7 @@ import type { Member, Membership } from "./state-machine.ts";
 import type { RaftStatus } from "./status.ts";
 import { Watchers } from "./watchers.ts";
 
-/** One member of the cluster: what the rest of a manager sees of raft. */
+/** One cluster member. This is the raft API for the rest of the manager. */
 export class RaftNode {
   readonly #clock: Clock;
   readonly #registry: MemberRegistry;
@@ -62,7 +62,7 @@ export class RaftNode {
     });
   }
 
-  /** Makes the first member of a new cluster. Refused when the store is in use. */
+  /** Creates the first member of a new cluster. Fails if the store is already initialised. */
   static async bootstrap(options: RaftNodeOptions, self: Member): Promise<RaftNode> {
     const change: MembershipChange = { kind: "addVoter", raftId: self.raftId };
     const { data } = encodeMembershipChange(change, [memberToWire(self)]);
@@ -73,7 +73,7 @@ export class RaftNode {
     });
   }
 
-  /** Makes a member that a leader has admitted, with the others as that leader named them. */
+  /** Creates a member from the leader's join response. */
   static async join(
     options: RaftNodeOptions,
     admission: { readonly raftId: RaftId; readonly members: readonly RaftMember[] },
@@ -82,14 +82,14 @@ export class RaftNode {
     return RaftNode.#create(options, { identity: { raftId, introduced: members } });
   }
 
-  /** Takes up a member where it left off. Refused when the store was never initialised. */
+  /** Resumes a member from its store. Fails if the store was never initialised. */
   static async restart(options: RaftNodeOptions): Promise<RaftNode> {
     return RaftNode.#resume(options, await LogStore.open(options.storage));
   }
 
   /**
-   * Restarts a member as the only one of a new cluster with a higher epoch. Former members that can be reached
-   * again stop. Refused unless this member was one of them.
+   * Restarts as the only member of a new cluster with a higher epoch. Former members stop when they
+   * reconnect. Fails if this member is not in its own log's configuration.
    */
   static async forceNewCluster(
     options: RaftNodeOptions,
@@ -136,8 +136,8 @@ export class RaftNode {
   }
 
   /**
-   * Takes part in consensus until `signal` aborts or this member is removed. Rejects when the disk
-   * fails: nothing can be promised any more, and the process should end.
+   * Runs until `signal` aborts or this member is removed or replaced. Rejects on a disk failure,
+   * after which the process should exit.
    */
   async run(signal: AbortSignal): Promise<RunOutcome> {
     const { controller, release } = childController(signal);
@@ -185,30 +185,30 @@ export class RaftNode {
     };
   }
 
-  /** All that raft knows, for whoever looks for a fault; what it holds may change with any version. */
+  /** Returns internal state for debugging. Its shape may change in any release. */
   inspect(): Inspection {
     return this.#driver.raft.inspect();
   }
 
-  /** Who takes part and who was removed, as applied here. */
+  /** Returns current and removed members as of the applied index. */
   membership(): Membership {
     return this.#registry.membership();
   }
 
   /**
-   * Calls `listener` after every change of role, leader, leading or membership, synchronously: it may
-   * only mark something or wake somebody. Gives the function that ends it.
+   * Calls `listener` synchronously when the role, leader, `leading` or membership changes. It
+   * should only set a flag or wake a loop. Returns a function that unsubscribes.
    */
   observe(listener: (status: RaftStatus) => void): () => void {
     return this.#watchers.observe(listener);
   }
 
   /**
-   * Appends `data` and resolves with its index once it is applied here. Only on the leader. Throws
-   * `unavailable` when nothing was appended because this is not the leader, `aborted` when leadership
-   * was lost while it waited (the outcome is then unknown), `cancelled` within two ticks of an abort
-   * of `signal` (the message says whether it may still be committed), `resourceExhausted` when it is
-   * too large or too much waits already.
+   * Appends `data` and resolves with its index once it is applied locally. Throws:
+   * - `unavailable` if this member is not the leader; nothing was appended
+   * - `aborted` if leadership was lost; the outcome is unknown
+   * - `cancelled` within two ticks of an abort; the message states if it may still be committed
+   * - `resourceExhausted` if `data` is too large or too many proposals are pending
    */
   async propose(data: Uint8Array, local: unknown, signal: AbortSignal): Promise<LogIndex> {
     assert(data.length > 0, "RaftNode.propose: empty data is the mark of a new leader");
@@ -224,25 +224,22 @@ export class RaftNode {
     return outcome;
   }
 
-  /** Admits a member with a vote; resolves once that is applied here. Only on the leader. */
+  /** Adds a voter. Like all membership changes: leader only, and resolves once applied locally. */
   async addMember(member: Member, signal: AbortSignal): Promise<void> {
     const change = { kind: "addVoter", raftId: member.raftId } as const;
     await this.#change(change, [member], signal, () => this.#whyNotNew([member]));
   }
 
-  /**
-   * Admits a member that gets the log and has no vote, or takes a member's vote away; resolves once
-   * that is applied here. Only on the leader.
-   */
+  /** Adds a learner, or demotes a voter to a learner. */
   async addLearner(member: Member, signal: AbortSignal): Promise<void> {
     const change = { kind: "addLearner", raftId: member.raftId } as const;
     await this.#change(change, [member], signal, () => this.#whyNotNew([member]));
   }
 
-  /** Gives a learner its vote: one that has caught up, or it may cost the others their majority. */
+  /** Promote only a learner that has caught up, or the cluster may lose its quorum. */
   async promoteLearner(raftId: RaftId, signal: AbortSignal): Promise<void> {
     const member = this.#registry.members.get(raftId);
-    // Its removal may be under way: whoever was removed would get a vote that it never casts.
+    // A removal may be queued ahead of this change, and a removed member would never vote.
     const whyNot = (): OperationalError | undefined =>
       this.#registry.members.has(raftId)
         ? undefined
@@ -251,9 +248,8 @@ export class RaftNode {
   }
 
   /**
-   * Changes several members at once, by joint consensus: the old and the new voters both decide until
-   * it is done. Resolves once the joint state is applied here. `members` names whoever is new. Not in
-   * a swarm with Docker's managers, which cannot read it. Only on the leader.
+   * Changes several members through joint consensus, which Docker's managers do not support.
+   * `members` lists the new ones. Resolves once the joint configuration is applied.
    */
   async reconfigure(
     change: JointChange,
@@ -272,15 +268,12 @@ export class RaftNode {
     );
   }
 
-  /** Changes a member's address. Only on the leader. */
+  /** Changes a member's address. */
   async updateMember(member: Member, signal: AbortSignal): Promise<void> {
     await this.#change({ kind: "update", raftId: member.raftId }, [member], signal);
   }
 
-  /**
-   * Removes a member for ever, unless the rest would be without a majority. Only on the leader,
-   * which may remove itself: better transfer leadership first.
-   */
+  /** Fails if the quorum would be lost. A leader can remove itself, but should transfer first. */
   async removeMember(raftId: RaftId, signal: AbortSignal): Promise<void> {
     await this.#change({ kind: "remove", raftId }, [], signal, () => {
       const unsafe = explainUnsafeRemoval(this.status().members, raftId);
@@ -293,8 +286,8 @@ export class RaftNode {
   }
 
   /**
-   * Hands leadership to `to`, or to the follower that is furthest; resolves once this member no
-   * longer leads. Throws `unavailable` when the other did not take over within an election timeout.
+   * Transfers leadership to `to`, or to the most up-to-date follower. Resolves once this member has
+   * stepped down. Throws `unavailable` if that takes more than an election timeout.
    */
   async transferLeadership(signal: AbortSignal, to?: RaftId): Promise<void> {
     this.checkLeader();
@@ -317,40 +310,39 @@ export class RaftNode {
     }
   }
 
-  /** Resolves once what was committed when it was called is applied here. */
+  /** Resolves once the current local commit index is applied. */
   async caughtUp(signal: AbortSignal): Promise<void> {
     const { commitIndex } = this.#driver.raft.view();
     await this.#watchers.until(() => this.#driver.raft.view().appliedIndex >= commitIndex, signal);
   }
 
   /**
-   * A linearizable read barrier: once it resolves, the state machine here shows everything that was
-   * committed when it was called, on whichever member. It waits for a leader as long as `signal` lets
-   * it. Throws `cancelled`, or `unavailable` when this member stops. Source: Raft thesis §6.4.
+   * Linearizable read barrier, on any member: resolves once all entries committed before the call
+   * are applied locally. Waits for a leader until `signal` aborts. Throws `cancelled`, or
+   * `unavailable` if this member stops. Source: Raft thesis §6.4.
    */
   readIndex(signal: AbortSignal): Promise<void> {
     return this.#driver.reads.wait(signal);
   }
 
-  /** Holds an election now, if this member may. */
+  /** Starts an election if this member is eligible. */
   campaign(): void {
     this.#driver.raft.campaign();
     this.#driver.wake();
   }
 
-  /** Changes when the log is compacted, from now on. */
   tuneCompaction(limits: Partial<CompactionLimits>): void {
     const { compaction } = this.#driver;
     compaction.limits = { ...compaction.limits, ...limits };
   }
 
-  /** Takes a message from a peer; dropped when too many wait. */
+  /** Queues a message from a peer, or drops it if the inbox is full. */
   step(message: Message): void {
     this.#lastContactMs.set(message.from, this.#clock.monotonicMs());
     this.#driver.enqueue(message);
   }
 
-  /** Puts the data of a snapshot that is coming on the disk. */
+  /** Writes an incoming snapshot's data to disk. */
   stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks> {
     return this.#driver.stage(data);
   }
@@ -369,27 +361,25 @@ export class RaftNode {
     return this.#driver.epochs.newer;
   }
 
-  /** Whether `raftId` was a member and must be told that it no longer is. */
   isRemoved(raftId: RaftId): boolean {
     return this.#registry.isRemoved(raftId);
   }
 
-  /** Whether it leads, as `status` says at more cost. */
+  /** Same as `status().leading`, but cheaper. */
   get leading(): boolean {
     return this.#driver.running && this.#driver.raft.leading;
   }
 
-  /** It leads because the last leader transferred its leadership: that one did not crash. */
+  /** True if this member became leader through a leadership transfer. */
   get tookOver(): boolean {
     return this.#driver.raft.tookOver;
   }
 
-  /** It leads, but has not applied all from before its term yet. */
+  /** True on a leader that has not yet applied all entries of earlier terms. */
   get catchingUp(): boolean {
     return this.#driver.raft.view().role === "leader" && !this.leading;
   }
 
-  /** Who leads, as far as is known here. */
   get leader(): Member | undefined {
     const { leader } = this.#driver.raft.view();
     return leader === undefined ? undefined : this.#registry.members.get(leader);
@@ -403,7 +393,6 @@ export class RaftNode {
     return this.#registry.members.get(raftId);
   }
 
-  /** What the other members call. */
   routes(): readonly Route[] {
     return [...raftRoutes(this), this.#driver.epochs.route()];
   }
@@ -466,7 +455,7 @@ export class RaftNode {
     return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < withinMs;
   }
 
-  /** What listeners are told of when it changes. */
+  /** Observers are notified when this key changes. */
   #statusKey(): string {
     const { role, leader } = this.#driver.raft.view();
     const { raft, running, removed } = this.#driver;

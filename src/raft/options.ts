@@ -7,19 +7,19 @@ import type { CompactionLimits } from "./disk/compaction.ts";
 import type { Epoch } from "./core/epoch.ts";
 import type { StateMachine } from "./state-machine.ts";
 
-/** How often, and how patient. Every member of a cluster should use the same. */
+/** Heartbeat and election timing. Should be the same on all members. */
 export interface RaftTiming {
   readonly tickMs: number;
   readonly heartbeatTicks: number;
-  /** A follower campaigns after so many ticks without a leader, up to twice as many at random. */
+  /** Election timeout. Randomized between this value and twice this value. */
   readonly electionTicks: number;
-  /** Ask before campaigning. Every member must know the question: Docker's managers do not. */
+  /** Requires support on all members. Docker's managers do not support pre-vote. */
   readonly preVote: boolean;
 }
 
 /**
- * Among ourselves: a leader that dies is replaced in about half a second. More heartbeats would find
- * it hardly sooner and cost an idle manager most of what it costs.
+ * Timing for Skein-only clusters: failover takes about half a second. More frequent heartbeats
+ * would barely shorten it, and they dominate an idle manager's CPU use.
  */
 export const FAST_TIMING: RaftTiming = {
   tickMs: 50,
@@ -28,7 +28,7 @@ export const FAST_TIMING: RaftTiming = {
   preVote: true,
 };
 
-/** In a cluster with Docker's managers. Source: swarmkit manager/state/raft/raft.go. */
+/** Timing for clusters with Docker's managers. Source: swarmkit manager/state/raft/raft.go. */
 export const DOCKER_TIMING: RaftTiming = {
   tickMs: 1000,
   heartbeatTicks: 1,
@@ -37,13 +37,13 @@ export const DOCKER_TIMING: RaftTiming = {
 };
 
 export interface RaftLimits extends CompactionLimits {
-  /** Bytes of proposals that may wait to be committed. */
+  /** Total size of pending proposals. Further ones fail with `resourceExhausted`. */
   readonly maxProposalBytes: number;
-  /** Bytes of one proposal: it must fit in one call, and gRPC's limit is 4 MiB. */
+  /** Size limit of one proposal, which must fit in a 4 MiB gRPC message. */
   readonly maxEntryBytes: number;
-  /** Bytes of entries in one message to a follower. */
+  /** Size limit of the entries in one append. */
   readonly maxMessageBytes: number;
-  /** Messages to one follower that may be unacknowledged, and their bytes. */
+  /** Per-follower limits on unacknowledged appends. */
   readonly maxInflightMessages: number;
   readonly maxInflightBytes: number;
 }
@@ -61,28 +61,27 @@ export const DEFAULT_LIMITS: RaftLimits = {
   keptBytes: 16 << 20,
 };
 
-/** What a node knows of clusters that were forced, beside its log. */
+/** Force-new-cluster state that a node stores outside its log. */
 export interface EpochOptions {
-  /** The newest epoch that this node has seen: no cluster before it is joined, and a forced one follows it. */
+  /** Highest epoch seen. The node never joins a lower one, and forces only a higher one. */
   readonly seenEpoch: Epoch;
-  /** The cluster's id in certificates, as other clusters may have the same root; absent: not checked. */
+  /** Cluster id required in certificates, since clusters can share a root. Unchecked if absent. */
   readonly organization: string;
-  /** Managers that this cluster gave up when it was forced, `host:port` each. */
+  /** Addresses (`host:port`) of the managers removed by force-new-cluster. */
   readonly formerManagers: readonly string[];
-  /** Called with all of them when another member has told of more. */
+  /** Called with the full list when a peer reports additional former managers. */
   readonly onFormerManagers: (addresses: readonly string[]) => void;
   /**
-   * Nodes that this cluster has lost sight of, `host:port` each. They may be managers of a cluster that this one
-   * replaces, as each side may have promoted, demoted or lost managers since.
+   * Addresses (`host:port`) of unreachable nodes. Any of them may be a manager of the replaced
+   * cluster, because roles can have changed on both sides since the split.
    */
   readonly lostNodes: () => readonly string[];
-  /** Where others reach this manager, `host:port`. */
+  /** This manager's advertised `host:port`. */
   readonly address: string;
 }
 
-/** What a member needs of the world. */
 export interface RaftNodeOptions {
-  /** Raft's own: nobody else may write under keys that begin with "raft/". The caller closes it. */
+  /** Keys that begin with "raft/" are reserved for raft. The caller closes the storage. */
   readonly storage: Storage;
   readonly clock: Clock;
   readonly entropy: Entropy;
@@ -91,8 +90,7 @@ export interface RaftNodeOptions {
   readonly stateMachine: StateMachine;
   readonly timing?: RaftTiming;
   readonly limits?: Partial<RaftLimits>;
-  /** Managers there may be beside those that this member knows of, `host:port` each. */
+  /** Extra manager addresses (`host:port`) to query when checking for this member's removal. */
   readonly managers?: () => readonly string[];
-  /** What this node knows of forced clusters; absent: nothing. */
   readonly epochs?: Partial<EpochOptions>;
 }

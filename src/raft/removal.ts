@@ -1,7 +1,6 @@
 import type { RaftId } from "./core/messages.ts";
 import { majorityOf } from "./core/quorum.ts";
 
-/** What must be known of a member to judge a removal. */
 interface MemberState {
   readonly raftId: RaftId;
   readonly nodeId: string;
@@ -10,7 +9,7 @@ interface MemberState {
 }
 
 /**
- * Why removing `raftId` could leave the swarm without a working majority; undefined when it is safe.
+ * Returns the reason why removing `raftId` would break the quorum, or undefined if it is safe.
  * Source: swarmkit manager/state/raft/membership, CanRemoveMember.
  */
 export function explainUnsafeRemoval(
@@ -19,7 +18,7 @@ export function explainUnsafeRemoval(
 ): string | undefined {
   const voters = members.filter(({ learner }) => !learner);
   const remaining = voters.filter((member) => member.raftId !== raftId);
-  if (remaining.length === voters.length) return undefined; // It has no vote: nothing changes.
+  if (remaining.length === voters.length) return undefined; // Not a voter.
   if (remaining.length === 0) return "it is the only manager";
   const unreachable = remaining.filter((member) => !member.reachable);
   const reachable = remaining.length - unreachable.length;

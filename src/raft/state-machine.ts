@@ -1,35 +1,35 @@
 import type { RaftId } from "./core/messages.ts";
 
-/** A manager that takes part in consensus, and where it is reached. */
+/** A manager in the raft group. */
 export interface Member {
   readonly raftId: RaftId;
   readonly nodeId: string;
   readonly address: string;
 }
 
-/** Who takes part and who no longer does, at one index; ascending by id, so that snapshots are equal. */
+/** Current and removed members at one index. Sorted by id, so that snapshots are deterministic. */
 export interface Membership {
   readonly members: readonly Member[];
   readonly removed: readonly RaftId[];
 }
 
-/** What consumes the log: the same on every member, one entry after the other. */
+/** The replicated state. Must be deterministic: every member applies the same entries in order. */
 export interface StateMachine {
   /**
-   * Applies a committed entry. `local` is what this process handed to `propose`, so that a proposer
-   * need not decode its own entry; undefined for everybody else's, and for one whose proposer was
-   * told that the outcome is unknown. Synchronous, never throws.
+   * Applies a committed entry synchronously. Must not throw. `local` is the value passed to
+   * `propose`, which saves decoding. It is undefined for other members' entries and for proposals
+   * that already failed with an unknown outcome.
    */
   apply(index: number, data: Uint8Array, local: unknown): void;
   /**
-   * The whole state as it is at the call, with raft's membership in it, in pieces: each is a few
-   * milliseconds of work, and what is applied in between does not show in them. Equal states give
-   * equal bytes.
+   * Returns a point-in-time snapshot that includes `membership`. Each chunk should take a few
+   * milliseconds to produce, and must not reflect entries applied after the call. Equal states must
+   * produce equal bytes.
    */
   snapshot(membership: Membership): Iterable<Uint8Array>;
   /**
-   * Replaces the whole state by what `pieces` hold, however it is cut; gives back the membership that
-   * `snapshot` was handed. Nothing is applied until it resolves.
+   * Replaces the state with a snapshot and returns its membership. Chunk boundaries are arbitrary.
+   * No entries are applied until it resolves.
    */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<Membership>;
 }

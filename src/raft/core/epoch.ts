@@ -2,17 +2,18 @@ import type { Prng } from "../../base/prng.ts";
 import type { Term } from "./messages.ts";
 
 /**
- * Counts how often a new cluster was forced from one of the members: 0 until then. The upper 21 bits of a
- * term, so that messages, votes and entries of 32 bits of elections carry it without a field of its own.
+ * Generation of the cluster: 0 at first, higher after each force-new-cluster. Stored in the upper
+ * 21 bits of a term (the lower 32 count elections), so messages, votes and entries need no extra
+ * field.
  */
 export type Epoch = number;
 
-/** How an epoch compares with a member's own. */
+/** Order of an epoch relative to this member's epoch. */
 export type EpochOrder = "older" | "same" | "newer";
 
 const TERMS_PER_EPOCH = 2 ** 32;
 const LAST_EPOCH = 2 ** 21 - 1;
-/** Share of the epochs left that one forced cluster may skip at most. */
+/** A forced cluster skips at most 1/256 of the remaining epochs. */
 const MAX_SKIP_DIVISOR = 256;
 
 export function epochOf(term: Term): Epoch {
@@ -25,9 +26,9 @@ export function compareEpochs(other: Epoch, own: Epoch): EpochOrder {
 }
 
 /**
- * First term of a cluster that is forced after epoch `newest`; undefined when the terms are used up. It skips
- * a random number of epochs: two managers that force a cluster without knowing of each other must not get
- * the same one, as neither would then give way.
+ * Returns the first term of a cluster forced after epoch `newest`, or undefined if no terms are
+ * left. Skips a random number of epochs: if two managers independently picked the same epoch,
+ * neither cluster would stop.
  */
 export function firstTermAfter(newest: Epoch, prng: Prng): Term | undefined {
   const left = LAST_EPOCH - newest;

@@ -1,14 +1,14 @@
 import { assert, must } from "../../base/assert.ts";
 import type { LogIndex } from "./messages.ts";
 
-/** Limits of what may be sent to one follower and not yet acknowledged. */
+/** Per-follower limits on unacknowledged appends. */
 export interface InflightLimits {
   readonly maxMessages: number;
-  /** Soft: the message that crosses it is still sent. */
+  /** Soft limit: the message that exceeds it is still sent. */
   readonly maxBytes: number;
 }
 
-/** Appends sent to one follower and not yet acknowledged: a ring, oldest first. */
+/** Ring buffer of the unacknowledged appends to one follower, oldest first. */
 export class Inflights {
   readonly #limits: InflightLimits;
   /** Last index and size of each append, in the order they were sent. */
@@ -29,7 +29,7 @@ export class Inflights {
     return this.#count >= this.#limits.maxMessages || this.#bytes >= this.#limits.maxBytes;
   }
 
-  /** Notes an append that ends at `index`. Indexes only grow. */
+  /** Records an append that ends at `index`. Indexes must increase. */
   add(index: LogIndex, bytes: number): void {
     assert(!this.full, "Inflights.add: the window is full");
     const at = (this.#start + this.#count) % this.#limits.maxMessages;
@@ -38,7 +38,7 @@ export class Inflights {
     this.#bytes += bytes;
   }
 
-  /** Forgets every append that ends at or before `index`. */
+  /** Frees all appends that end at or before `index`. */
   freeUpTo(index: LogIndex): void {
     while (this.#count > 0) {
       const oldest = must(this.#ring[this.#start], "Inflights: an empty place in the ring");

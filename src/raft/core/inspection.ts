@@ -4,48 +4,47 @@ import type { ConfState, LogIndex, RaftId, Term } from "./messages.ts";
 import type { ProgressMode } from "./progress.ts";
 import type { Role, RoleBehaviour, RoleContext } from "./role-context.ts";
 
-/** How one follower is being fed. */
+/** Replication state of one follower. */
 export interface FollowerInspection {
   readonly raftId: RaftId;
   readonly mode: ProgressMode;
   readonly matchIndex: LogIndex;
   readonly nextIndex: LogIndex;
   readonly inflightMessages: number;
-  /** Nothing is sent until it answers. */
+  /** No appends are sent until the follower responds. */
   readonly paused: boolean;
   readonly recentlyActive: boolean;
-  /** It gets the log and has no vote. */
   readonly learner: boolean;
 }
 
-/** Everything that a person who looks for a fault wants to know of one member's core. */
+/** Debugging view of one member's core. */
 export interface Inspection {
   readonly raftId: RaftId;
   readonly role: Role;
   readonly term: Term;
   readonly vote: RaftId | undefined;
   readonly leaderId: RaftId | undefined;
-  /** Nobody else is voted for while this lasts. */
+  /** While true, this member ignores candidates. */
   readonly holdsLease: boolean;
   readonly log: {
     readonly firstIndex: LogIndex;
     readonly lastIndex: LogIndex;
     readonly lastTerm: Term;
-    /** Durable here. */
+    /** Last index that is durable on this member. */
     readonly stableIndex: LogIndex;
     readonly commitIndex: LogIndex;
     readonly appliedIndex: LogIndex;
     readonly snapshotIndex: LogIndex;
-    /** A leader's snapshot is on its way to the disk. */
+    /** True while a snapshot from the leader is being written and restored. */
     readonly restoring: boolean;
   };
   readonly membership: ConfState;
-  /** The entry or snapshot that gave the membership. */
+  /** Index of the entry or snapshot that set the membership. */
   readonly membershipIndex: LogIndex;
-  /** Of a leader. */
+  /** Set only on the leader. */
   readonly leadership:
     | {
-        /** Its first entry: reads and proof of commit begin there. */
+        /** Index of the leader's first entry. Reads wait until it is committed. */
         readonly startIndex: LogIndex;
         readonly transferee: RaftId | undefined;
         readonly uncommittedBytes: number;

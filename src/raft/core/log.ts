@@ -10,9 +10,8 @@ import {
   type Term,
 } from "./messages.ts";
 
-/** What a log store gives back on opening. */
+/** Log contents loaded from disk at startup. */
 export interface StoredLog {
-  /** The newest snapshot, without its bytes. */
   readonly snapshot: SnapshotMeta | undefined;
   /** The last entry that was compacted away. */
   readonly compacted: EntryId;
@@ -27,21 +26,20 @@ export const EMPTY_LOG: StoredLog = {
   commitIndex: 0,
 };
 
-/** What must go to disk next. */
+/** Entries and snapshot that must be written to disk next. */
 export interface Unstable {
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | undefined;
 }
 
 /**
- * One member's log: kept in memory from the last compaction on, and how far it is durable.
+ * In-memory log since the last compaction, with its progress markers.
  *
- *      compacted        applied ≤ applying ≤ commit
- *      ────┬──────────────┬─────────┬──────────┬─────────────────────── last
- *          └ first        stable (durable) ≤ handed (to the disk) ≤ last
+ *     compacted ≤ applied ≤ applying ≤ commit ≤ last
+ *     stable (durable) ≤ inProgress (being written) ≤ last
  *
- * Entries are applied only when they are stable here: the leader may commit through others before
- * its own disk is done, and what it then shows must survive its crash.
+ * An entry is applied only once it is stable locally. Followers can commit an entry before the
+ * leader's own write finishes, and state that the leader has exposed must survive its crash.
  */
 export class RaftLog {
   #compacted: EntryId;
@@ -64,7 +62,7 @@ export class RaftLog {
     this.#inProgress = last;
     this.#applied = stored.snapshot?.index ?? 0;
     this.#applying = this.#applied;
-    // A snapshot holds only what was committed, even if the hard state did not reach the disk.
+    // A snapshot contains only committed entries, even if the stored commit index is lower.
     this.#commit = Math.max(stored.commitIndex, this.#applied);
     assert(this.#commit <= last, `Log: commit index ${this.#commit} is beyond the last ${last}`);
     assert(this.#applied >= this.#compacted.index, "Log: entries are missing after the snapshot");
@@ -95,12 +93,12 @@ export class RaftLog {
     return this.#applied;
   }
 
-  /** The newest snapshot that is durable here. */
+  /** The newest locally durable snapshot. */
   get snapshot(): SnapshotMeta | undefined {
     return this.#snapshot;
   }
 
-  /** A snapshot has arrived and is not yet restored. */
+  /** True from the arrival of a snapshot until it is restored. */
   get restoring(): boolean {
     return this.#incoming !== undefined;
   }
@@ -115,7 +113,7 @@ export class RaftLog {
     return this.termAt(id.index) === id.term;
   }
 
-  /** Entries from `from` on, at most `maxBytes` of them but always one if there is one. */
+  /** Returns up to `maxBytes` of entries starting at `from`. The first may exceed the limit. */
   slice(from: LogIndex, maxBytes: number): readonly Entry[] {
     assert(from >= this.firstIndex, `Log.slice: ${from} is compacted`);
     return limitBytes(this.#entries, from - this.firstIndex, this.#entries.length, maxBytes);
@@ -130,8 +128,8 @@ export class RaftLog {
   }
 
   /**
-   * Takes a leader's entries if the log holds `previous`: returns the last index known to match, or
-   * undefined. Only a conflict truncates: a late duplicate must not shorten the log.
+   * Appends a leader's entries if `previous` matches. Returns the last matching index, or undefined
+   * on a mismatch. Truncates only on conflict, so that a late duplicate cannot shorten the log.
    * Source: Raft thesis §3.5.
    */
   maybeAppend(previous: EntryId, entries: readonly Entry[]): LogIndex | undefined {
@@ -145,7 +143,7 @@ export class RaftLog {
     return previous.index + entries.length;
   }
 
-  /** Raises the commit index; it never goes back. */
+  /** Raises the commit index. Lower values are ignored. */
   commitTo(index: LogIndex): void {
     if (index <= this.#commit) return;
     assert(
@@ -156,8 +154,8 @@ export class RaftLog {
   }
 
   /**
-   * The last entry at or before `index` whose term is at most `term`: the next place where two logs
-   * may agree. Term 0 stands for a compacted entry, which may match anything.
+   * Finds the last entry at or before `index` whose term is at most `term`: the next index at which
+   * two logs may agree. Returns term 0 for a compacted entry, which may match anything.
    */
   findConflictByTerm(index: LogIndex, term: Term): EntryId {
     for (let at = index; at > 0; at--) {
@@ -168,7 +166,7 @@ export class RaftLog {
     return NO_ENTRY;
   }
 
-  /** What was not yet handed to the disk; handing it is noted. */
+  /** Returns the data that is not yet queued for writing, and marks it as in progress. */
   nextUnstable(): Unstable {
     const entries = this.#entries.slice(this.#inProgress - this.#compacted.index);
     this.#inProgress = this.lastIndex;
@@ -181,13 +179,13 @@ export class RaftLog {
     return this.#inProgress < this.lastIndex || this.#incoming?.inProgress === false;
   }
 
-  /** Everything up to `id` that was handed to the disk is durable, if `id` still is in the log. */
+  /** Marks entries up to `id` as durable, unless `id` has been overwritten. */
   stableTo(id: EntryId): void {
     if (id.index <= this.#stable || id.index > this.#inProgress || !this.matches(id)) return;
     this.#stable = id.index;
   }
 
-  /** Committed and durable entries that were not yet handed out; handing them out is noted. */
+  /** Returns the next committed, durable entries and marks them as being applied. */
   nextCommitted(maxBytes: number): readonly Entry[] {
     if (!this.hasCommitted) return [];
     const from = this.#applying - this.#compacted.index;
@@ -197,18 +195,17 @@ export class RaftLog {
     return entries;
   }
 
-  /** Nothing is handed out while a snapshot waits to be restored. */
+  /** Always false while a snapshot is being restored. */
   get hasCommitted(): boolean {
     return !this.restoring && Math.min(this.#commit, this.#stable) > this.#applying;
   }
 
-  /** Everything up to `index` is applied. */
   appliedTo(index: LogIndex): void {
     assert(index <= this.#applying && index >= this.#applied, "Log.appliedTo: out of order");
     this.#applied = index;
   }
 
-  /** Whether a change of the membership is among the committed entries after `index`. */
+  /** Checks committed entries only. */
   hasMembershipChangeAfter(index: LogIndex): boolean {
     const from = Math.max(0, index - this.#compacted.index);
     const until = this.#commit - this.#compacted.index;
@@ -218,7 +215,7 @@ export class RaftLog {
     return false;
   }
 
-  /** Replaces the whole log by a leader's snapshot, which still has to become durable. */
+  /** Replaces the log with a leader's snapshot, which is not durable yet. */
   restore(snapshot: Snapshot): void {
     assert(
       snapshot.index > this.#commit,
@@ -233,7 +230,7 @@ export class RaftLog {
     this.#incoming = { snapshot, inProgress: false };
   }
 
-  /** The leader's snapshot at `index` is durable and restored. */
+  /** Called once the leader's snapshot is durable and restored. */
   restored(snapshot: SnapshotMeta): void {
     const { index, term, conf } = snapshot;
     if (this.#incoming?.snapshot.index === index) this.#incoming = undefined;
@@ -242,7 +239,7 @@ export class RaftLog {
     this.#snapshot = { index, term, conf };
   }
 
-  /** A snapshot made here is durable; entries up to `compactTo` may go. */
+  /** Records a durable local snapshot and drops the entries up to `compactTo`. */
   compact(snapshot: SnapshotMeta, compactTo: LogIndex): void {
     assert(
       snapshot.index <= this.#applied,

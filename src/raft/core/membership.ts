@@ -1,17 +1,17 @@
 import type { ConfState, RaftId } from "./messages.ts";
 
 /**
- * Who takes part in consensus at one point of the log.
+ * Cluster membership at one log index.
  *
- * Simple: only `voters`, and `learners`, who get the log and have no vote. Joint, between two sets of
- * voters: `outgoing` is the old set, and whatever is decided needs a majority of both. Source: Raft
- * thesis §4.2.1 and §4.3.
+ * A simple configuration has only `voters` and `learners` (non-voting replicas). In a joint
+ * configuration, `outgoing` is the old voter set, and every decision needs a majority of both sets.
+ * Source: Raft thesis §4.2.1 and §4.3.
  */
 export interface Configuration {
   readonly voters: ReadonlySet<RaftId>;
   readonly outgoing: ReadonlySet<RaftId>;
   readonly learners: ReadonlySet<RaftId>;
-  /** Voters of the old set that become learners when it ends. */
+  /** Outgoing voters that become learners when the joint configuration ends. */
   readonly learnersNext: ReadonlySet<RaftId>;
   /** The leader ends the joint state as soon as it is applied. */
   readonly autoLeave: boolean;
@@ -21,7 +21,7 @@ const NO_IDS: ReadonlySet<RaftId> = new Set();
 
 export const NO_MEMBERS: Configuration = simple(NO_IDS);
 
-/** Voters and nobody else. */
+/** Builds a non-joint configuration. */
 export function simple(
   voters: ReadonlySet<RaftId>,
   learners: ReadonlySet<RaftId> = NO_IDS,
@@ -33,7 +33,6 @@ export function isJoint({ outgoing }: Configuration): boolean {
   return outgoing.size > 0;
 }
 
-/** Whether `member` has a vote, in either set. */
 export function isVoter({ voters, outgoing }: Configuration, member: RaftId): boolean {
   return voters.has(member) || outgoing.has(member);
 }
@@ -42,12 +41,12 @@ export function votersOf({ voters, outgoing }: Configuration): ReadonlySet<RaftI
   return outgoing.size === 0 ? voters : new Set([...voters, ...outgoing]);
 }
 
-/** Everybody who gets the log, in ascending order. */
+/** Returns voters and learners in ascending order. */
 export function membersOf(configuration: Configuration): readonly RaftId[] {
   return sorted(new Set([...votersOf(configuration), ...configuration.learners]));
 }
 
-/** In ascending order, so that snapshots taken anywhere are equal. What is empty is absent. */
+/** Sorts ids and omits empty sets, so that all members produce identical snapshots. */
 export function confStateOf(configuration: Configuration): ConfState {
   const { voters, learners, outgoing, learnersNext, autoLeave } = configuration;
   return {
@@ -69,7 +68,7 @@ export function configurationOf(conf: ConfState): Configuration {
   };
 }
 
-/** Whether a snapshot with this membership may be given to `member`: others would shut it out. */
+/** A member must not restore a snapshot for which this is false: it would lose its membership. */
 export function isInConf({ voters, learners, outgoing }: ConfState, member: RaftId): boolean {
   return [voters, learners ?? [], outgoing ?? []].some((set) => set.includes(member));
 }

@@ -1,42 +1,45 @@
 /** A member's identity in consensus: 64 bits, never reused. */
 export type RaftId = bigint;
-/** Logical time of leadership; never goes back. */
+/** Election term. Never decreases. */
 export type Term = number;
 /** Position in the log, from 1. */
 export type LogIndex = number;
 
-/** Term and index together: the only way to compare positions of different logs. */
+/** Identifies an entry across logs, which an index alone cannot do. */
 export interface EntryId {
   readonly term: Term;
   readonly index: LogIndex;
 }
 
-/** Before the first entry. */
+/** Sentinel position before the first entry. */
 export const NO_ENTRY: EntryId = { term: 0, index: 0 };
 
-/** Whether a log that ends in `a` is less up to date than one that ends in `b`. Source: Raft thesis §3.6.1. */
+/**
+ * True if a log ending in `a` is less up to date than one ending in `b`.
+ * Source: Raft thesis §3.6.1.
+ */
 export function isOlder(a: EntryId, b: EntryId): boolean {
   return a.term < b.term || (a.term === b.term && a.index < b.index);
 }
 
-/** What an entry's data is for: the state machine, or the membership in one of two encodings. */
+/** A state machine command, or a membership change in one of two encodings. */
 export type EntryType = "normal" | "confChange" | "confChangeV2";
 
-/** One command in the log; its data is opaque here. Empty data of type `normal` is a new leader's mark. */
+/** A log entry with opaque data. An empty `normal` entry is a new leader's no-op. */
 export interface Entry extends EntryId {
   readonly type: EntryType;
   readonly data: Uint8Array;
 }
 
-/** What must be durable before any message that relies on it. */
+/** State that must be durable before any message that depends on it is sent. */
 export interface HardState {
   readonly term: Term;
-  /** Whom this member voted for in `term`. */
+  /** The candidate that this member voted for in `term`. */
   readonly vote: RaftId | undefined;
   readonly commitIndex: LogIndex;
 }
 
-/** Who takes part, as kept in snapshots; absent is empty. See `Configuration`. */
+/** A `Configuration` as stored in snapshots. Empty sets are omitted. */
 export interface ConfState {
   readonly voters: readonly RaftId[];
   readonly learners?: readonly RaftId[];
@@ -45,14 +48,14 @@ export interface ConfState {
   readonly autoLeave?: boolean;
 }
 
-/** A snapshot without its bytes: what it covers and who the members were. */
+/** Last entry and membership of a snapshot. */
 export interface SnapshotMeta extends EntryId {
   readonly conf: ConfState;
 }
 
-/** The bytes of a snapshot that are on the disk already, in pieces. */
+/** Location and size of a snapshot's chunks on disk. */
 export interface StoredChunks {
-  /** Where, among other snapshots. */
+  /** Snapshot id, part of each chunk's storage key. */
   readonly place: number;
   readonly count: number;
   readonly bytes: number;
@@ -60,21 +63,21 @@ export interface StoredChunks {
 
 /** The state machine's whole state after `index`. */
 export interface Snapshot extends SnapshotMeta {
-  /** Empty where the bytes are on the disk. */
+  /** Empty if the data is on disk (see `stored`). */
   readonly data: Uint8Array;
-  /** Put in by the driver; opaque here. */
+  /** Set by the driver; opaque to the core. */
   readonly stored?: StoredChunks | undefined;
 }
 
-/** What every message carries. */
+/** Fields common to all messages. */
 export interface Envelope {
   readonly from: RaftId;
   readonly to: RaftId;
-  /** The sender's term, but for pre-votes: see `PreVoteRequest`. */
+  /** The sender's term, except in pre-votes: see `PreVoteRequest`. */
   readonly term: Term;
 }
 
-/** Entries for a follower's log, to go right after `previous`; without entries, a probe. */
+/** Entries to append after `previous`. A request without entries is a probe. */
 export interface AppendRequest extends Envelope {
   readonly type: "appendRequest";
   readonly previous: EntryId;
@@ -98,9 +101,9 @@ export interface SnapshotRequest extends Envelope {
 
 export interface HeartbeatRequest extends Envelope {
   readonly type: "heartbeatRequest";
-  /** Never more than the follower is known to hold. */
+  /** Capped at the follower's match index. */
   readonly commitIndex: LogIndex;
-  /** Comes back in the response, so that the leader knows which heartbeat was answered. */
+  /** Echoed in the response, so that the leader can match it to a heartbeat round. */
   readonly context: Uint8Array;
 }
 
@@ -112,7 +115,7 @@ export interface HeartbeatResponse extends Envelope {
 export interface VoteRequest extends Envelope {
   readonly type: "voteRequest";
   readonly last: EntryId;
-  /** The leader asked for this election: neither lease nor pre-vote stands in its way. */
+  /** True for a leadership transfer, which bypasses leases and pre-vote. */
   readonly transfer: boolean;
 }
 
@@ -127,13 +130,13 @@ export interface PreVoteRequest extends Envelope {
   readonly last: EntryId;
 }
 
-/** Granted: carries the request's term. Rejected: the answerer's own. */
+/** Carries the request's term if granted, otherwise the responder's term. */
 export interface PreVoteResponse extends Envelope {
   readonly type: "preVoteResponse";
   readonly granted: boolean;
 }
 
-/** The leader's word to its chosen successor: campaign now. */
+/** Makes the target of a leadership transfer campaign immediately. */
 export interface TimeoutNow extends Envelope {
   readonly type: "timeoutNow";
 }
@@ -143,7 +146,7 @@ export interface TransferRequest extends Envelope {
   readonly type: "transferRequest";
 }
 
-/** Payloads that a follower passes on to its leader. Its term says nothing. Source: etcd raft.go. */
+/** Proposals forwarded to the leader. The term is ignored. Source: etcd raft.go. */
 export interface ProposalRequest extends Envelope {
   readonly type: "proposalRequest";
   readonly payloads: readonly Uint8Array[];
@@ -152,7 +155,7 @@ export interface ProposalRequest extends Envelope {
 /** Asks the leader how far to apply before reading. Source: Raft thesis §6.4. */
 export interface ReadIndexRequest extends Envelope {
   readonly type: "readIndexRequest";
-  /** Comes back in the response. */
+  /** Echoed in the response. */
   readonly context: Uint8Array;
 }
 
@@ -162,7 +165,7 @@ export interface ReadIndexResponse extends Envelope {
   readonly index: LogIndex;
 }
 
-/** Everything that travels between members; one for each of etcd's wire messages. Source: raft.proto. */
+/** All messages between members, one per etcd wire message. Source: raft.proto. */
 export type Message =
   | AppendRequest
   | AppendResponse
@@ -180,8 +183,8 @@ export type Message =
   | ReadIndexResponse;
 
 /**
- * What the core sends: a message, or the request to send a follower the newest stored snapshot,
- * whose bytes the driver adds from its disk.
+ * Output of the core: a message, or an instruction to send the newest snapshot. The driver reads
+ * the snapshot's data from disk.
  */
 export type Outgoing = Exclude<Message, SnapshotRequest> | SnapshotOrder;
 
@@ -190,12 +193,12 @@ export interface SnapshotOrder extends Envelope {
   readonly snapshot: SnapshotMeta;
 }
 
-/** Bytes of an entry that limits count: its data, and about what its header costs on the wire. */
+/** Size counted against limits: the data plus the approximate header size on the wire. */
 export function entryBytes(entry: Entry): number {
   return entry.data.length + 16;
 }
 
-/** Bytes of data that `entries` hold; empty ones are free and never refused. */
+/** Total data size. Excludes headers, so that empty entries never exceed a limit. */
 export function payloadBytes(entries: readonly { readonly data: Uint8Array }[]): number {
   return entries.reduce((sum, entry) => sum + entry.data.length, 0);
 }

@@ -3,31 +3,31 @@ import { Inflights, type InflightLimits } from "./inflights.ts";
 import type { LogIndex } from "./messages.ts";
 
 /**
- * How a follower is being fed.
+ * Replication mode of a follower.
  *
- *              acknowledged                      next entry compacted
- *      probe ───────────────▶ replicate     any ─────────────────────▶ snapshot
- *        ▲                        │                                        │
- *        └── rejected, unreachable ┘◀────── sent, failed or acknowledged ──┘
+ *             acknowledged                      next entry compacted
+ *     probe ───────────────▶ replicate     any ─────────────────────▶ snapshot
+ *       ▲                         │                                       │
+ *       └── rejected, unreachable ┘◀────── sent, failed or acknowledged ──┘
  */
 export type ProgressMode = "probe" | "replicate" | "snapshot";
 
 /**
- * What the leader knows of one member. Invariant: match < next.
+ * The leader's replication state for one follower. Invariant: match < next.
  * Source: etcd raft tracker/progress.go.
  */
 export class Progress {
   #match: LogIndex = 0;
   #next: LogIndex;
   #mode: ProgressMode = "probe";
-  /** The snapshot that is under way, 0 when none is. */
+  /** Index of the snapshot in flight, or 0. */
   #pendingSnapshot: LogIndex = 0;
   #snapshotTicks = 0;
   /** The highest commit index that was sent and may have arrived. */
   #sentCommit: LogIndex = 0;
   #paused = false;
   readonly #inflights: Inflights;
-  /** Heard from since the last check of the quorum. */
+  /** True if the follower has responded since the last quorum check. */
   recentlyActive: boolean;
 
   constructor(next: LogIndex, limits: InflightLimits, options: { recentlyActive: boolean }) {
@@ -52,17 +52,17 @@ export class Progress {
     return this.#inflights.count;
   }
 
-  /** Nothing may be sent until a response or the next heartbeat. */
+  /** While true, no appends are sent. A response from the follower resumes them. */
   get paused(): boolean {
     return this.#mode === "snapshot" || this.#paused;
   }
 
-  /** Entries may be sent; otherwise at most an empty append, which keeps a lossy link from wedging. */
+  /** If false, only empty appends are sent. They reopen a window whose messages were all lost. */
   get mayCarryEntries(): boolean {
     return this.#mode !== "replicate" || !this.#inflights.full;
   }
 
-  /** An empty append could raise what this member knows to be committed. */
+  /** True if an empty append could advance the follower's commit index. */
   wouldLearnCommit(commitIndex: LogIndex): boolean {
     return commitIndex > this.#sentCommit && this.#sentCommit < this.#next - 1;
   }
@@ -85,23 +85,22 @@ export class Progress {
     this.#sentCommit = index;
   }
 
-  /** The snapshot went out (or did not): probe, but only after a sign of life. */
+  /** Returns to probe mode, paused until the follower responds. */
   snapshotDone(outcome: "sent" | "failed"): void {
     if (this.#mode !== "snapshot") return;
-    // A lost snapshot proves nothing; forget it before probing starts behind it.
+    // After a failure, probe from the match index instead of the snapshot index.
     if (outcome === "failed") this.#pendingSnapshot = 0;
     this.becomeProbe();
     this.#paused = true;
   }
 
-  /** One tick of a snapshot under way: gives up after `limit` if its fate was never reported. */
+  /** Treats a snapshot as failed if no outcome is reported within `limit` ticks. */
   tickSnapshot(limit: number): void {
     if (this.#mode !== "snapshot") return;
     this.#snapshotTicks++;
     if (this.#snapshotTicks >= limit) this.snapshotDone("failed");
   }
 
-  /** An append was sent. */
   onAppendSent(entryCount: number, bytes: number, commitIndex: LogIndex): void {
     assert(this.#mode !== "snapshot", "Progress.sent: paused for a snapshot");
     if (entryCount > 0) {
@@ -118,7 +117,7 @@ export class Progress {
     this.#sentCommit = Math.max(this.#sentCommit, commitIndex);
   }
 
-  /** The member holds everything up to `index`. False when that is no news. */
+  /** Raises the match index. Returns false for a stale acknowledgement. */
   acknowledge(index: LogIndex): boolean {
     if (this.#mode === "replicate") this.#inflights.freeUpTo(index);
     if (index <= this.#match) return false;
@@ -129,8 +128,8 @@ export class Progress {
   }
 
   /**
-   * The member refused an append right after `rejected`; its log may match up to `hint`. False when
-   * the refusal is older than what is already known.
+   * Handles the rejection of an append whose previous index was `rejected`. The follower's log may
+   * match up to `hint`. Returns false for a stale rejection.
    */
   reject(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.#mode === "replicate") {
@@ -144,7 +143,7 @@ export class Progress {
     return true;
   }
 
-  /** A heartbeat was answered: one more append may be tried. */
+  /** Allows one more append after a heartbeat response. */
   unpause(): void {
     this.#paused = false;
   }
@@ -157,7 +156,7 @@ export class Progress {
     this.#inflights.reset();
   }
 
-  /** Going back means that what was sent may not have arrived, commit indexes included. */
+  /** Also rewinds `#sentCommit`, because earlier messages may have been lost. */
   #setNext(next: LogIndex): void {
     assert(next > this.#match, "Progress: next must be beyond match");
     this.#next = next;

@@ -4,19 +4,17 @@ import type { LogIndex, RaftId } from "./messages.ts";
 /** One set of voters, or two that must both agree. */
 export type Voters = Pick<Configuration, "voters" | "outgoing">;
 
-/** How an election stands. */
 export type Tally = "won" | "lost" | "pending";
 
-/** The least number of `voterCount` voters of which any two sets share one. */
 export function majorityOf(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
 
 /**
- * The highest index that a majority of `voters` is known to hold; 0 without voters.
+ * Returns the highest index replicated on a majority of `voters`, or 0 if there are no voters.
  *
- * `matchOf` gives 0 for a voter that has said nothing. The result is a candidate for the commit
- * index, not yet the commit index: the entry there must also be of the current term.
+ * `matchOf` returns 0 for a voter that has not responded. The leader commits the result only if
+ * that entry is from the current term.
  * Source: Raft thesis §3.6.2.
  */
 export function majorityIndex(
@@ -27,7 +25,7 @@ export function majorityIndex(
   return descending[majorityOf(voters.size) - 1] ?? 0;
 }
 
-/** Whether the votes given so far decide an election. Without voters nobody can win. */
+/** An election without voters counts as lost. */
 export function tallyVotes(
   voters: ReadonlySet<RaftId>,
   votes: ReadonlyMap<RaftId, boolean>,
@@ -44,7 +42,6 @@ export function tallyVotes(
   return granted + missing >= needed && voters.size > 0 ? "pending" : "lost";
 }
 
-/** Whether the voters for which `holds` is true are a majority. */
 export function isQuorum(
   voters: ReadonlySet<RaftId>,
   predicate: (voter: RaftId) => boolean,
@@ -54,7 +51,7 @@ export function isQuorum(
   return count >= majorityOf(voters.size);
 }
 
-/** The highest index that both sets of voters are known to hold. Source: Raft thesis §4.3. */
+/** Returns the highest index on a majority of both voter sets. Source: Raft thesis §4.3. */
 export function jointIndex(
   { voters, outgoing }: Voters,
   matchOf: (voter: RaftId) => LogIndex,
@@ -75,7 +72,7 @@ export function tallyJointVotes(
   return tally === "lost" || other === "lost" ? "lost" : "pending";
 }
 
-/** Whether `holds` is true for a majority of each set. */
+/** True if a majority of each voter set satisfies `predicate`. */
 export function isJointQuorum(
   { voters, outgoing }: Voters,
   predicate: (voter: RaftId) => boolean,

@@ -35,7 +35,6 @@ import {
   type StoredState,
 } from "./role-context.ts";
 
-/** What is worth showing of one member. */
 export interface RaftView {
   readonly role: Role;
   readonly term: Term;
@@ -47,10 +46,11 @@ export interface RaftView {
 }
 
 /**
- * One member's consensus as a state machine: messages and ticks in, obligations out. It reads no
- * clock, draws only from its seeded generator and touches no disk. See ../README.md for the contract.
+ * The Raft algorithm for one member, as a deterministic state machine: messages and ticks in,
+ * `Ready` out. It uses no clock or disk, and only seeded randomness. See ../README.md for the
+ * contract.
  *
- * Sources: Ongaro's thesis for the algorithm, etcd-io/raft for the flow control and the messages.
+ * Sources: Ongaro's thesis for the algorithm, etcd-io/raft for flow control and messages.
  */
 export class Raft {
   readonly #options: RaftOptions;
@@ -94,23 +94,22 @@ export class Raft {
     };
   }
 
-  /** All there is to know, for whoever looks for a fault. */
   inspect(): Inspection {
     return inspect(this.#ctx, this.#role);
   }
 
-  /** Leader, and everything from before its leadership is applied: what it shows is current. */
+  /** True on a leader that has applied all entries of earlier terms. */
   get leading(): boolean {
     const role = this.#role;
     return role instanceof Leader && this.#ctx.log.appliedIndex >= role.startIndex;
   }
 
-  /** The leader's view of its followers; empty on others. */
+  /** Empty unless this member is the leader. */
   get followers(): ReadonlyMap<RaftId, Progress> {
     return this.#role instanceof Leader ? this.#role.replicator.followers : new Map();
   }
 
-  /** It leads because the last leader transferred its leadership: that one did not crash. */
+  /** True if this member became leader through a leadership transfer. */
   get tookOver(): boolean {
     return this.#role instanceof Leader && this.#role.reason === "transfer";
   }
@@ -123,7 +122,7 @@ export class Raft {
     return this.#ctx.log;
   }
 
-  /** A leader's snapshot is on its way to the disk: none can be made here. */
+  /** True while a leader's snapshot is being restored, which rules out local snapshots. */
   get restoring(): boolean {
     return this.#ctx.log.restoring;
   }
@@ -133,27 +132,26 @@ export class Raft {
     return confStateOf(this.#ctx.configuration);
   }
 
-  /** One unit of logical time. */
   tick(): void {
     this.#role.tick();
   }
 
-  /** One unit of time for heartbeats that does not count for elections. */
+  /** Advances the heartbeat timer but not the election timer. */
   tickHeartbeat(): void {
     if (this.#role instanceof Leader) this.#role.tickHeartbeat();
   }
 
-  /** The driver slept through many ticks: a leader makes sure soon that it still is one. */
+  /** Called after a long stall. A leader then rechecks its quorum. */
   ticksMissed(): void {
     if (this.#role instanceof Leader) this.#role.recheckQuorum();
   }
 
-  /** Holds an election now, if this member may. */
+  /** Starts an election if this member is eligible. */
   campaign(): void {
     this.#campaign("timeout");
   }
 
-  /** Advances by one message from a peer: late, repeated or out of order. */
+  /** Handles a message from a peer. Messages may be late, duplicated or reordered. */
   step(message: Message): void {
     if (message.to !== this.id || message.from === this.id) return;
     if (message.type === "proposalRequest") {
@@ -175,7 +173,7 @@ export class Raft {
     return this.#role.propose(payloads);
   }
 
-  /** Proposes a change of the membership; `data` is its encoding, which `applyMembershipChange` follows. */
+  /** `data` encodes `change`. The change takes effect in `applyMembershipChange`. */
   proposeChange(
     change: MembershipChange | JointChange,
     type: EntryType,
@@ -185,10 +183,7 @@ export class Raft {
     return this.#role.proposeChange(change, type, data);
   }
 
-  /**
-   * Passes payloads on to the leader, if that is allowed. They may be lost, or appended more than
-   * once: only the state machine can tell what became of them.
-   */
+  /** Forwards proposals to the leader, if enabled. They may be lost or appended twice. */
   forward(payloads: readonly Uint8Array[]): Result<void, Refusal> {
     if (this.#role instanceof Leader) {
       const outcome = this.#role.propose(payloads);
@@ -204,8 +199,8 @@ export class Raft {
   }
 
   /**
-   * Drops what this follower has promised its leader: it votes for the next candidate whose log will
-   * do. For whoever knows that the leader is gone. False with lease reads, which rest on the promise.
+   * Drops a follower's lease when the leader is known to be down, so that it can vote at once.
+   * Returns false if lease reads are enabled, because they depend on the lease.
    */
   forgetLeader(): boolean {
     if (this.#options.leaseReads === true || !(this.#role instanceof Follower)) return false;
@@ -214,8 +209,8 @@ export class Raft {
   }
 
   /**
-   * Asks how far to apply before a linearizable read; the answer comes in `Ready.reads` with the same
-   * `context`, or never, when a message or the leadership is lost: ask again with another.
+   * Requests the index for a linearizable read, which arrives in `Ready.reads` with the same
+   * `context`. The request can be lost: retry with a new context.
    */
   readIndex(context: Uint8Array): Result<void, Refusal> {
     if (this.#role instanceof Leader) return this.#role.read({ context, from: undefined });
@@ -225,7 +220,7 @@ export class Raft {
     return ok(undefined);
   }
 
-  /** Hands leadership to `successor`. Watch the role: it may fail silently. */
+  /** May fail silently: watch the role for the outcome. */
   transferLeadership(successor: RaftId): void {
     if (this.#role instanceof Leader) this.#role.transfer(successor);
   }
@@ -234,22 +229,20 @@ export class Raft {
     if (this.#role instanceof Leader) this.#role.replicator.reportUnreachable(member);
   }
 
-  /** Every ordered snapshot must be reported, or its receiver waits for the timeout. */
+  /** Must follow every `snapshotOrder`, or the follower stays paused until the timeout. */
   reportSnapshot(member: RaftId, outcome: "sent" | "failed"): void {
     if (this.#role instanceof Leader) this.#role.replicator.reportSnapshot(member, outcome);
   }
 
-  /** Followers are told something a moment later, as nobody waits for it: call `feedHeld` then. */
+  /** If true, call `flushDeferred` after a short delay. */
   get hasDeferred(): boolean {
     return this.#role instanceof Leader && this.#role.replicator.hasDeferred;
   }
 
-  /** The moment is over. */
   flushDeferred(): void {
     if (this.#role instanceof Leader) this.#role.replicator.flushDeferred();
   }
 
-  /** Whether `ready` has anything to say. */
   get hasReady(): boolean {
     const { messages: requests, messagesAfterWrite: promises, reads, log } = this.#ctx;
     return (
@@ -263,7 +256,6 @@ export class Raft {
     );
   }
 
-  /** Whether there are entries to be applied. */
   get hasCommitted(): boolean {
     return this.#ctx.log.hasCommitted;
   }
@@ -285,12 +277,12 @@ export class Raft {
     };
   }
 
-  /** `write` is durable, and its snapshot, if any, is restored. Give writes back in their order. */
+  /** Reports that `write` is durable and its snapshot restored. Report writes in order. */
   written(write: Write): void {
     const { log } = this.#ctx;
     if (write.snapshot) log.restored(write.snapshot);
-    // Of an earlier term: what it wrote may have been overwritten by writes still on their way and
-    // put back in this term. The next write speaks for it. Source: etcd raft, rawnode.go (ABA).
+    // Ignore writes from earlier terms: their entries may have been overwritten by a pending write
+    // and then appended again. The next write covers them. Source: etcd raft, rawnode.go (ABA).
     if (write.term === this.#ctx.term) {
       log.stableTo(write.last);
       if (this.#role instanceof Leader) this.#role.onStable();
@@ -298,16 +290,14 @@ export class Raft {
     for (const vote of write.ownVotes) if (this.#isCurrent(vote)) this.#role.step(vote);
   }
 
-  /** Everything up to `index` is applied. */
   applied(index: LogIndex, entries: readonly Entry[]): void {
     this.#ctx.log.appliedTo(index);
     if (this.#role instanceof Leader) this.#role.onApplied(payloadBytes(entries));
   }
 
   /**
-   * The state machine applied a membership change at `index`. Without effect, and false, when a
-   * snapshot that is ahead of it has already decided the membership, or when it cannot be: no leader
-   * of ours appends such a change, and what another appended must not stop every member at once.
+   * Returns false if a newer snapshot supersedes the change or the change is invalid. Skein never
+   * appends invalid changes, but one from another implementation must not crash every member.
    */
   applyMembershipChange(index: LogIndex, change: MembershipChange | JointChange): boolean {
     const ctx = this.#ctx;
@@ -322,7 +312,7 @@ export class Raft {
     return true;
   }
 
-  /** A snapshot made here is durable; entries up to `compactTo` are dropped. */
+  /** Records a durable local snapshot and drops the entries up to `compactTo`. */
   compact(snapshot: SnapshotMeta, compactTo: LogIndex): void {
     this.#ctx.log.compact(snapshot, compactTo);
   }
@@ -347,7 +337,8 @@ export class Raft {
       hardState: changed ? hardState : undefined,
       entries,
       snapshot,
-      // A member that forgets who was removed may wait for ever for the vote of one who has gone.
+      // Also sync the commit of a membership change. Otherwise, after a crash, this member could
+      // wait indefinitely for a removed member's vote.
       mustSync:
         entries.length > 0 ||
         snapshot !== undefined ||
@@ -361,37 +352,37 @@ export class Raft {
   }
 
   #isCurrent(vote: Message): boolean {
-    // A pre-vote's term is the one after.
+    // A pre-vote carries the next term.
     return vote.term === this.#ctx.term + (vote.type === "preVoteResponse" ? 1 : 0);
   }
 
-  /** Takes on a higher term. False when the message is to be ignored. */
+  /** Handles a higher term. Returns false if the message must be ignored. */
   #enterTermOf(message: Message): boolean {
     const { type, term, from } = message;
     if (type === "voteRequest" || type === "preVoteRequest") {
       const forced = type === "voteRequest" && message.transfer;
       if (!forced && this.#options.checkQuorum && this.#role.holdsLease) {
-        // A leader is alive: not even its term may be disturbed. Source: Raft thesis §6.4.
+        // The leader is alive, so do not adopt the term either. Source: Raft thesis §6.4.
         this.#options.trace?.({ kind: "leaseKept", term: this.#ctx.term, candidate: from });
         return false;
       }
     }
-    // A pre-vote is a question: neither asking nor granting it starts a term.
+    // Requesting or granting a pre-vote does not start a term.
     if (type === "preVoteRequest" || (type === "preVoteResponse" && message.granted)) return true;
     this.#becomeFollower(term, isFromLeader(message) ? from : undefined);
     return true;
   }
 
-  /** Answers a message of an earlier term, where silence could last for ever. */
+  /** Responds to a message from an earlier term if ignoring it could cause a deadlock. */
   #answerStaleTerm(message: Message): void {
     const ctx = this.#ctx;
     const from = message.from;
     if (message.type === "appendRequest" || message.type === "heartbeatRequest") {
-      // Our votes are ignored under its followers' lease and its messages here; and without
-      // knowing the membership we cannot even campaign. Unless it learns the term, we are stuck.
+      // Send our term to the stale leader. It cannot learn the term otherwise: its followers ignore
+      // our vote requests, and we may not even be able to campaign.
       ctx.sendAfterWrite({ ...ctx.envelope(from), type: "appendResponse", index: 0 });
     } else if (message.type === "preVoteRequest") {
-      // Its asker may wait for this answer in a mixed cluster.
+      // In a mixed cluster, the pre-candidate may be waiting for this rejection.
       ctx.sendAfterWrite({ ...ctx.envelope(from), type: "preVoteResponse", granted: false });
     }
   }
@@ -411,7 +402,7 @@ export class Raft {
       ctx.vote === request.from ||
       (ctx.vote === undefined && this.#role.leader === undefined) ||
       (isPreVote && request.term > ctx.term);
-    // Whether this member is a voter is not asked: it may have been promoted without knowing yet.
+    // Learners vote too: this member may not have applied its own promotion yet.
     const granted = canVote && !isOlder(request.last, ctx.log.last);
     const type = isPreVote ? "preVoteResponse" : "voteResponse";
     const term = granted ? request.term : ctx.term;
@@ -424,10 +415,7 @@ export class Raft {
     if (isPreVote && isOlder(request.last, ctx.log.last)) this.#campaignInstead();
   }
 
-  /**
-   * Whoever asks has no leader and lacks entries that this member has: it might never win. If this one
-   * has heard no leader for as long, it campaigns itself rather than wait for its own timeout.
-   */
+  /** Skips the rest of the timeout if the lease has expired and the candidate's log is behind. */
   #campaignInstead(): void {
     const { role, holdsLease } = this.#role;
     if (this.#options.checkQuorum && role === "follower" && !holdsLease) this.#campaign("timeout");

@@ -3,21 +3,21 @@ import type { Configuration } from "./membership.ts";
 import type { LogIndex, RaftId } from "./messages.ts";
 import { jointIndex } from "./quorum.ts";
 
-/** Somebody wants to know how far to apply before reading; `from` asked over the network. */
+/** A request for a read index. `from` is undefined for a local read. */
 export interface ReadRequest {
-  /** Chosen by whoever asks, and only for them: nothing here rests on it. */
+  /** Opaque value chosen by the caller. Safety does not depend on it. */
   readonly context: Uint8Array;
   readonly from: RaftId | undefined;
 }
 
-/** Once `index` is applied, what the state machine shows is current as of when it was asked. */
+/** A confirmed read, which is linearizable once `index` is applied. */
 export interface ReadState {
   readonly context: Uint8Array;
   readonly index: LogIndex;
 }
 
 interface WaitingRead extends ReadRequest {
-  /** The heartbeat round whose answers prove that this member led after the read came. */
+  /** The first heartbeat round sent after the read arrived. */
   readonly round: number;
   readonly index: LogIndex;
 }
@@ -26,14 +26,16 @@ const NO_CONTEXT = new Uint8Array(0);
 const CONTEXT_BYTES = 8;
 
 /**
- * The reads of one leadership. Each waits for a round of heartbeats sent after it came, answered by a
- * majority: nobody can then have been elected before. One round confirms all reads before it. A read
- * is tied to the number of its round, which nobody else chooses; with contexts chosen by callers, a
- * repeated message could confirm a read that came later. Source: Raft thesis §6.4, etcd-io/etcd#20418.
+ * Pending reads of one leader term. A read is confirmed when a majority acknowledges a heartbeat
+ * round sent after its arrival, which proves that there was no newer leader. One round confirms all
+ * earlier reads.
+ *
+ * The leader numbers the rounds. With caller-chosen contexts, a duplicated message could confirm a
+ * later read. Source: Raft thesis §6.4, etcd-io/etcd#20418.
  */
 export class LeaderReads {
   readonly #respond: (read: ReadRequest, index: LogIndex) => void;
-  /** Came before this leadership committed anything: what is committed is not known yet. */
+  /** Reads that arrived before this term's first commit, when the commit index may be stale. */
   #deferred: ReadRequest[] = [];
   #waiting: WaitingRead[] = [];
   #round = 0;
@@ -53,12 +55,11 @@ export class LeaderReads {
     return this.#round;
   }
 
-  /** A read waits for a round that was not sent yet. */
+  /** True if a read needs a round that has not been sent yet. */
   get roundDue(): boolean {
     return this.#roundDue;
   }
 
-  /** Nothing of this leadership is committed: `begin` will say when. */
   deferUntilCommit(read: ReadRequest): void {
     this.#deferred.push(read);
   }
@@ -68,14 +69,14 @@ export class LeaderReads {
     this.#roundDue = true;
   }
 
-  /** This leadership has committed its first entry: what came before can be asked for now. */
+  /** Queues the reads that were waiting for this term's first commit. */
   onCommit(commitIndex: LogIndex): void {
     for (const read of this.#deferred.splice(0)) this.add(read, commitIndex);
   }
 
   /**
-   * A round of heartbeats goes out now: what it carries, so that its answers can be told apart.
-   * Nothing when nobody waits for them, unless it shall be `marked`.
+   * Starts a heartbeat round and returns the context that identifies it. The context is empty if no
+   * read is waiting, unless `marked` is set.
    */
   startRound({ marked }: { readonly marked: boolean }): Uint8Array {
     this.#round++;
@@ -86,7 +87,6 @@ export class LeaderReads {
     return context;
   }
 
-  /** A heartbeat of this leadership was answered. */
   onHeartbeatResponse(from: RaftId, context: Uint8Array): void {
     if (context.length !== CONTEXT_BYTES) return;
     const round = new DataView(context.buffer, context.byteOffset).getFloat64(0);

@@ -2,33 +2,33 @@ import type { ReadState } from "./reads.ts";
 import type { Entry, EntryId, HardState, Message, Outgoing, Snapshot, Term } from "./messages.ts";
 
 /**
- * What must become durable, in the order in which writes were handed out. Afterwards: restore the
- * state machine from `snapshot` if there is one, give the write back to `written`, send `promises`.
+ * Data to persist, in the order returned by `ready`. Once it is durable, restore the state machine
+ * from `snapshot` (if present), call `written`, and send `promises`.
  */
 export interface Write {
   readonly hardState: HardState | undefined;
-  /** Replace everything stored from the first one's index on. */
+  /** These replace all stored entries from the first entry's index onwards. */
   readonly entries: readonly Entry[];
   /** Replaces everything stored; entries of the same write come after it. */
   readonly snapshot: Snapshot | undefined;
-  /** False when a crash may lose it without harm: only the commit index moved. */
+  /** False if a crash may safely lose the write, such as a commit index update. */
   readonly mustSync: boolean;
-  /** Messages to peers that rest on this write and on those before it. */
+  /** Votes and acknowledgements to send once this write and all earlier ones are durable. */
   readonly promises: readonly Message[];
-  /** For the core: promises to itself, its own votes, which count only when they are durable. */
+  /** Internal: this member's votes for itself, which count only once they are durable. */
   readonly ownVotes: readonly Message[];
-  /** For the core: in which term it was handed out, and where the log then ended. */
+  /** Internal: the term and last entry at the time the write was created. */
   readonly term: Term;
   readonly last: EntryId;
 }
 
-/** What the steps since last time oblige the driver to do. */
+/** Work for the driver that has accumulated since the previous `ready` call. */
 export interface Ready {
-  /** Leave at once, before or while `write` goes to disk. */
+  /** May be sent immediately, in parallel with `write`. */
   readonly messages: readonly Outgoing[];
   readonly write: Write | undefined;
-  /** To be applied, in order; then tell `applied`. */
+  /** Apply these in order, then call `applied`. */
   readonly committed: readonly Entry[];
-  /** Answers to `readIndex`, each to be waited for until its index is applied. */
+  /** Results of `readIndex`. Each read may proceed once its index is applied. */
   readonly reads: readonly ReadState[];
 }

@@ -3,29 +3,29 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { isJoint, simple, type Configuration } from "./membership.ts";
 import type { RaftId } from "./messages.ts";
 
-/** What becomes of one member. `addVoter` also promotes a learner, `addLearner` demotes a voter. */
+/** A single-member change. `addVoter` also promotes a learner; `addLearner` demotes a voter. */
 export interface MembershipChange {
   readonly kind: "addVoter" | "addLearner" | "remove" | "update";
   readonly raftId: RaftId;
 }
 
 /**
- * Several changes at once, by way of a joint state when more than one voter differs. `auto` is joint
- * where it must be, and like `implicit` ends the joint state by itself; `explicit` waits for
- * `LEAVE_JOINT`. Source: raft.proto, ConfChangeV2.
+ * Several changes applied atomically through joint consensus. `auto` skips the joint state for a
+ * single change. `auto` and `implicit` leave it automatically; `explicit` waits for `LEAVE_JOINT`.
+ * Source: raft.proto, ConfChangeV2.
  */
 export interface JointChange {
   readonly transition: "auto" | "implicit" | "explicit";
   readonly changes: readonly MembershipChange[];
 }
 
-/** Ends a joint state: from now on the new voters alone decide. */
+/** Ends a joint configuration and drops the outgoing voters. */
 export const LEAVE_JOINT: JointChange = { transition: "auto", changes: [] };
 
 /**
- * The configuration after `change`, or why there is none. The same function decides whether a
- * change may be proposed and what it does when applied: two predicates would one day disagree.
- * Removing an absent member, and any change of member 0, changes nothing.
+ * Returns the configuration after `change`, or the reason it is invalid. Used both to validate and
+ * to apply a change, so the two cannot disagree. Removing an unknown member or changing member 0 is
+ * a no-op.
  */
 export function nextConfiguration(
   from: Configuration,
@@ -38,7 +38,7 @@ export function nextConfiguration(
   return enterJoint(from, changes, { autoLeave: transition !== "explicit" });
 }
 
-/** At most one voter more or less: every two majorities share a member. Source: Raft thesis §4.1. */
+/** With one voter added or removed, old and new majorities overlap. Source: Raft thesis §4.1. */
 function changeOne(
   from: Configuration,
   changes: readonly MembershipChange[],
@@ -93,7 +93,7 @@ function applyOne(draft: Draft, { kind, raftId }: MembershipChange): void {
       return;
     case "addLearner":
       removeMember(draft, raftId);
-      // Whoever still votes in the old set cannot be a learner yet.
+      // An outgoing voter cannot become a learner until the joint configuration ends.
       (draft.outgoing.has(raftId) ? draft.learnersNext : draft.learners).add(raftId);
       return;
     case "remove":

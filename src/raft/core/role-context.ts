@@ -27,41 +27,40 @@ export type Role = "follower" | "preCandidate" | "candidate" | "leader";
 
 export interface RaftOptions {
   readonly id: RaftId;
-  /** A follower campaigns after this many ticks without a leader, up to twice as many at random. */
+  /** Election timeout. Randomized between this value and twice this value. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** Ask before campaigning, so that a member cut off does not disturb on its return. */
+  /** Enables pre-vote, so that a partitioned member does not disrupt the leader on its return. */
   readonly preVote: boolean;
-  /** A leader that hears no majority steps down; followers that hear a leader ignore candidates. */
+  /** A leader without a quorum steps down, and followers of a live leader ignore candidates. */
   readonly checkQuorum: boolean;
   readonly maxMessageBytes: number;
   readonly inflight: InflightLimits;
   /**
-   * Fewer entries than this are not worth a message to a follower without which there is a majority,
-   * nor is a commit index worth one: they wait for more, or for `feedHeld`, unless more than a quarter
-   * as many are under way. By default nothing does.
+   * Appends with fewer entries are deferred for followers outside the fastest quorum, unless more
+   * than a quarter of this number are uncommitted. Commit-only appends are deferred for all
+   * followers. `flushDeferred` sends them. The default, 0, disables deferral.
    */
   readonly heldEntries?: number;
-  /** Bytes of proposals that may wait to be committed. One proposal is accepted whatever its size. */
+  /** Limit on uncommitted proposals. A single proposal of any size is accepted. */
   readonly maxUncommittedBytes: number;
-  /** Bytes of entries handed out to be applied at a time. */
+  /** Size limit of `Ready.committed`. */
   readonly maxApplyBytes: number;
-  /** After so many ticks a snapshot whose fate nobody reported counts as lost. */
+  /** A snapshot with no reported outcome counts as failed after this timeout. */
   readonly snapshotTimeoutTicks: number;
   /**
-   * Followers pass proposals on, and a leader takes them. Off by default: what is passed on may be
-   * lost, or appended twice, and nobody is told.
+   * Lets followers forward proposals to the leader. Off by default, because a forwarded proposal
+   * can be silently lost or appended twice.
    */
   readonly forwardProposals?: boolean;
-  /** Answer reads without asking the others while they have promised to elect nobody: see lease.ts. */
+  /** Serves reads without a heartbeat round while the lease is valid. See roles/lease.ts. */
   readonly leaseReads?: boolean;
   /** Jitter of the election timeout. */
   readonly prng: Prng;
-  /** Told what happens, for logs, checkers and transcripts. */
+  /** Receives events for logs, invariant checkers and test transcripts. */
   readonly trace?: (record: TraceRecord) => void;
 }
 
-/** What happened in the core that a person or a checker may want to know. */
 export type TraceRecord =
   | {
       readonly kind: "role";
@@ -77,47 +76,46 @@ export type TraceRecord =
   | { readonly kind: "changeRefused"; readonly index: LogIndex; readonly reason: string }
   | { readonly kind: "membership"; readonly index: LogIndex; readonly conf: ConfState };
 
-/** Why a proposal or a read was not taken. Nothing was appended. */
+/** Reason for rejecting a proposal or read. Nothing was appended. */
 export type Refusal =
   | { readonly code: "notLeader" | "notMember" | "transferring" | "busy" | "changePending" }
   | { readonly code: "invalidChange"; readonly reason: string };
 
-/** Why an election is held: its timeout, or the leader's own wish. */
 export type CampaignReason = "timeout" | "transfer";
 
-/** What a role does with its part of the work; made anew at each change of role, which resets all. */
+/** Role-specific logic. Every role change creates a new instance, which resets the role's state. */
 export interface RoleBehaviour {
   readonly role: Role;
   readonly leader: RaftId | undefined;
-  /** Heard from a leader so lately (or being one) that no other can be needed. */
+  /** True on the leader, and on a follower with leader contact within the election timeout. */
   readonly holdsLease: boolean;
   tick(): void;
-  /** A message of the current term that is not a request for a vote. */
+  /** Handles a message of the current term, other than a vote request. */
   step(message: Message): void;
-  /** A vote was granted: postpone our own campaign. */
+  /** Resets the election timer after granting a vote. */
   postponeCampaign(): void;
 }
 
-/** What the core is restarted from; all empty for a member that is about to join. */
+/** Persisted state to start from. Empty for a joining member. */
 export interface StoredState {
   readonly hardState: HardState;
   readonly log: StoredLog;
 }
 
-/** What every role works on: the member's term, vote, log and membership, and its outbox. */
+/** State shared by all roles: term, vote, log, membership and outgoing messages. */
 export class RoleContext {
   readonly options: RaftOptions;
   readonly log: RaftLog;
   term: Term;
   vote: RaftId | undefined;
   configuration: Configuration;
-  /** Index of the entry or snapshot that gave `configuration`. */
+  /** Index of the entry or snapshot that set `configuration`. */
   configurationIndex: LogIndex;
-  /** May leave at once. */
+  /** Messages that may be sent immediately. */
   messages: Outgoing[] = [];
-  /** May leave once everything before them is durable: they promise something. */
+  /** Votes and acknowledgements, which must wait until all earlier state is durable. */
   messagesAfterWrite: Message[] = [];
-  /** Reads of this member that may be made once their index is applied. */
+  /** Confirmed local reads. */
   reads: ReadState[] = [];
   readonly #transitions: Transitions;
 
@@ -140,22 +138,19 @@ export class RoleContext {
     return isVoter(this.configuration, this.id);
   }
 
-  /** Who sends, to whom, in which term. */
   envelope(to: RaftId): Envelope {
     return { from: this.id, to, term: this.term };
   }
 
-  /** Sends what promises nothing. */
   send(message: Outgoing): void {
     this.messages.push(message);
   }
 
-  /** Sends what rests on this member's memory: once that is durable. */
   sendAfterWrite(message: Message): void {
     this.messagesAfterWrite.push(message);
   }
 
-  /** A number of ticks in [electionTicks, 2 × electionTicks): anew for each role. */
+  /** Returns a random timeout in [electionTicks, 2 × electionTicks). */
   drawElectionTimeout(): number {
     const { prng, electionTicks } = this.options;
     return electionTicks + prng.below(electionTicks);
@@ -173,12 +168,11 @@ export class RoleContext {
     this.#transitions.becomeLeader(reason);
   }
 
-  /** Holds the election after a pre-vote was won. */
+  /** Starts the real election after a successful pre-vote. */
   elect(reason: CampaignReason): void {
     this.#transitions.elect(reason);
   }
 
-  /** Announces the membership that an applied entry or a snapshot gave. */
   setConfiguration(configuration: Configuration, index: LogIndex): void {
     this.configuration = configuration;
     this.configurationIndex = index;
@@ -186,7 +180,7 @@ export class RoleContext {
   }
 }
 
-/** The changes of role, which only the whole can make. */
+/** Role changes, implemented by `Raft`. */
 export interface Transitions {
   becomeFollower(term: Term, leader: RaftId | undefined): RoleBehaviour;
   campaign(reason: CampaignReason): void;
@@ -194,7 +188,7 @@ export interface Transitions {
   becomeLeader(reason: CampaignReason): void;
 }
 
-/** What only the leader of a term sends. */
+/** Messages that only a leader sends. */
 export type LeaderMessage = AppendRequest | HeartbeatRequest | SnapshotRequest;
 
 export function isFromLeader(message: Message): message is LeaderMessage {

@@ -1,24 +1,24 @@
 import type { Entry, LogIndex } from "../core/messages.ts";
 import { entryBytes } from "../core/messages.ts";
 
-/** When a snapshot is made, and how much of the log stays behind it. */
+/** Snapshot thresholds and log retention. */
 export interface CompactionLimits {
-  /** Entries applied between two snapshots; 0 leaves it to their bytes. */
+  /** Entries between snapshots. With 0, only `snapshotBytes` triggers a snapshot. */
   readonly snapshotInterval: number;
-  /** Bytes of entries applied between two snapshots, at most. */
+  /** Size of applied entries that triggers a snapshot. */
   readonly snapshotBytes: number;
-  /** Entries kept behind a snapshot for followers that are slow, and their bytes, at most. */
+  /** Limits on the entries retained for slow followers after a snapshot. */
   readonly keptEntries: number;
   readonly keptBytes: number;
 }
 
-/** A snapshot that is larger is made only when as much was appended: writing it is not free. */
+/** A snapshot of this size or more is rewritten only after the log has grown by as much. */
 const LARGE_SNAPSHOT_BYTES = 1 << 20;
-/** For a follower that gets a snapshot, more is kept: it would only need the next one. */
+/** Multiplies `keptBytes` during a snapshot transfer, so that the follower can then catch up. */
 const PINNED_BYTES_FACTOR = 4;
 const MAX_CHECKPOINTS = 4096;
 
-/** How many bytes had been applied up to an index. */
+/** Total bytes applied up to an index. */
 interface Checkpoint {
   readonly index: LogIndex;
   readonly bytes: number;
@@ -28,10 +28,9 @@ interface Checkpoint {
 export class Compaction {
   limits: CompactionLimits;
   #appliedBytes = 0;
-  /** Applied when the newest snapshot was begun, and its own size. */
   #appliedBytesAtSnapshot = 0;
   #snapshotBytes = 0;
-  /** Ascending; not every index has one. */
+  /** Sparse, in ascending order. */
   #checkpoints: Checkpoint[] = [];
   readonly #pins = new Set<{ readonly index: LogIndex }>();
 
@@ -59,17 +58,15 @@ export class Compaction {
     );
   }
 
-  /** A snapshot at what is applied now is begun. */
   snapshotStarted(): void {
     this.#appliedBytesAtSnapshot = this.#appliedBytes;
   }
 
-  /** The newest snapshot has so many bytes. */
   snapshotStored(bytes: number): void {
     this.#snapshotBytes = bytes;
   }
 
-  /** The last entry that may go when a snapshot at `applied` is stored. */
+  /** Returns the last index that can be dropped once a snapshot at `applied` is stored. */
   dropUpTo(applied: LogIndex): LogIndex {
     const { keptEntries, keptBytes } = this.limits;
     const retainAfter = Math.max(applied - keptEntries, this.#indexBehind(keptBytes));
@@ -80,7 +77,7 @@ export class Compaction {
     );
   }
 
-  /** Keeps what comes after `index` within bounds, until the function it gives is called. */
+  /** Retains entries after `index`, up to a size limit. Returns a function that unpins them. */
   pin(index: LogIndex): () => void {
     const pin = { index };
     this.#pins.add(pin);
@@ -91,7 +88,7 @@ export class Compaction {
     return PINNED_BYTES_FACTOR * this.limits.keptBytes;
   }
 
-  /** The last index with at least so many bytes applied after it; 0 when there is none. */
+  /** Returns the last index that has at least `bytes` applied after it, or 0. */
   #indexBehind(bytes: number): LogIndex {
     const from = this.#appliedBytes - bytes;
     return this.#checkpoints.findLast((checkpoint) => checkpoint.bytes <= from)?.index ?? 0;

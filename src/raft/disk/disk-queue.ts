@@ -4,27 +4,27 @@ import type { EntryId, Snapshot, SnapshotMeta } from "../core/messages.ts";
 import type { Write } from "../core/ready.ts";
 import type { LogStore } from "./log-store.ts";
 
-/** A snapshot made here, to be stored, after which entries up to `compactTo` may go. */
+/** A locally created snapshot. Storing it drops the entries up to `compactTo`. */
 export interface LocalSnapshot {
   readonly snapshot: Snapshot;
   readonly compactTo: EntryId;
 }
 
 export interface DiskQueueEvents {
-  /** A leader's snapshot is durable and replaced everything: its state is to be restored first. */
+  /** Restores the state from a leader's snapshot once it is durable. Runs before `written`. */
   replaced(snapshot: SnapshotMeta): Promise<void>;
-  /** Durable now, in their order. */
+  /** Called with completed writes, in order. */
   written(writes: readonly Write[], tookMs: number): void;
-  /** Stored, or superseded before it could be. */
+  /** Called when a local snapshot was stored (`isNewest`) or superseded. */
   compacted(local: LocalSnapshot, isNewest: boolean): void;
 }
 
-/** So long a commit index alone waits for the next write: under load there always is one. */
+/** Longest time that a commit index update waits to be merged into the next write. */
 const DEFER_MS = 1000;
 
 /**
- * Puts the core's writes on disk in their order, one batch at a time: what comes while a batch is
- * on its way leaves together in the next. Two syncs of one log never overlap.
+ * Writes to disk in order, with group commit: writes that arrive during one batch form the next
+ * batch. Syncs never overlap.
  */
 export class DiskQueue {
   readonly #store: LogStore;
@@ -35,7 +35,7 @@ export class DiskQueue {
   #snapshot: LocalSnapshot | undefined;
   #busy = false;
   #deferUntilMs = 0;
-  /** Writes what was put off, if no other write took it along. */
+  /** Cancels the timer that flushes a deferred commit index. */
   #cancelFlush: (() => void) | undefined;
   #flushDue = false;
 
@@ -45,7 +45,7 @@ export class DiskQueue {
     this.#events = events;
   }
 
-  /** Something is on its way: proposals that wait for it leave together. */
+  /** True while a write is queued or in progress. The driver batches proposals during that time. */
   get busy(): boolean {
     return this.#busy || this.#writes.length > 0;
   }
@@ -60,7 +60,7 @@ export class DiskQueue {
     this.#wake.set();
   }
 
-  /** Works until `signal` aborts; rejects when the disk fails, after which nothing can be promised. */
+  /** Runs until `signal` aborts. Rejects on a disk failure, which is fatal for the member. */
   async run(signal: AbortSignal): Promise<void> {
     const wake = (): void => this.#wake.set();
     signal.addEventListener("abort", wake, { once: true });

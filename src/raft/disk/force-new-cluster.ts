@@ -15,11 +15,10 @@ import { memberToWire } from "../wire/member-wire.ts";
 import type { Member } from "../state-machine.ts";
 
 /**
- * Makes a member the only one of its cluster, from what its disk holds: for when the majority is lost.
- * Everything in its log becomes committed, as some of it may have been acknowledged; then all others are removed,
- * which no other member has agreed to. The new cluster gets an epoch above `seenEpoch` and its own: former members
- * that can be reached again stop because of it.
- * Source: swarmkit manager/state/raft/storage.go, which drops what it does not know to be committed.
+ * Recovers from quorum loss by making this member the only one. Commits the entire log, since any
+ * entry may have been acknowledged, then removes all other members. The new epoch is above both
+ * `seenEpoch` and the current one, so former members stop when they reconnect.
+ * Source: swarmkit manager/state/raft/storage.go, which drops uncommitted entries instead.
  */
 export async function forceNewCluster(
   store: LogStore,
@@ -48,7 +47,7 @@ export async function forceNewCluster(
   const others = members.filter((raftId) => raftId !== self.raftId);
   const changes: (MembershipChange | JointChange)[] = [
     ...(isJoint(configuration) ? [LEAVE_JOINT] : []),
-    // It may have been a learner, or on its way out.
+    // This member may be a learner or an outgoing voter.
     { kind: "addVoter", raftId: self.raftId },
     ...others.map((raftId) => ({ kind: "remove" as const, raftId })),
   ];
@@ -70,7 +69,7 @@ function entryOf(
   return { term, index, ...encodeMembershipChange(change, members) };
 }
 
-/** Who takes part when everything in the log counts as committed. */
+/** Returns the configuration that results from applying the entire log. */
 function configurationAfter(
   snapshot: SnapshotMeta | undefined,
   entries: readonly Entry[],

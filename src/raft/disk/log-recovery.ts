@@ -25,23 +25,20 @@ import {
 } from "./records.ts";
 import { migrateLegacySnapshot, removeOrphans } from "./snapshot-store.ts";
 
-/** Before the first vote and the first entry. */
 export const EMPTY_HARD_STATE: HardState = { term: 0, vote: undefined, commitIndex: 0 };
 
-/** Which member the store belongs to, and whom it knew when it was made. */
+/** The store's owner and its initial peers. */
 export interface Identity {
   readonly raftId: RaftId;
-  /** Those named by the leader that admitted it: where to send answers before the log says. */
+  /** Members from the join response. Their addresses are used until the log provides them. */
   readonly introduced: readonly RaftMember[];
 }
 
-/** A log as it was left, whole. */
 export interface RecoveredLog {
   readonly identity: Identity;
   readonly hardState: HardState;
   readonly compacted: EntryId;
   readonly snapshot: SnapshotMeta | undefined;
-  /** Where the snapshot's bytes are. */
   readonly stored: StoredChunks | undefined;
   /** First indexes of the stored batches, ascending. */
   readonly batches: readonly LogIndex[];
@@ -49,9 +46,9 @@ export interface RecoveredLog {
 }
 
 /**
- * Reads the log in `storage` and checks that it is whole; undefined where there never was one. What is
- * not whole is `dataLoss`, and the record is named: whatever a crash may cut short, the storage has cut
- * already, and a batch of changes is there as a whole or not at all.
+ * Reads and validates the log. Returns undefined if it was never initialised. Any inconsistency
+ * throws `dataLoss` and names the record. A crash cannot cause one: batches are atomic, and the
+ * storage has already dropped torn writes.
  */
 export async function recover(storage: Storage): Promise<RecoveredLog | undefined> {
   const identity = await storage.get(KEYS.identity);
@@ -69,7 +66,7 @@ export async function recover(storage: Storage): Promise<RecoveredLog | undefine
   const stored = snapshot && (await findChunks(storage, snapshot.index));
   const { batches, entries } = await readEntries(storage, mark);
   const hardState = await storage.get(KEYS.hardState);
-  // The first version stored none before there was something to say.
+  // The first format stored no hard state until the first vote or entry.
   if (!hardState && (format || snapshot || entries.length > 0)) {
     throw corruptionError("the hard state (term, vote and commit index)", "it is missing");
   }
@@ -115,7 +112,7 @@ async function readEntries(
     if (first > last + 1) {
       throw corruptionError(`entries ${last + 1} to ${first - 1}`, "they are missing");
     }
-    entries.length = Math.max(0, first - before - 1); // The rest of older batches was overwritten.
+    entries.length = Math.max(0, first - before - 1); // Drop the overwritten tail.
     checkContinuity(batch, first === before + 1 ? compacted : entries.at(-1));
     entries.push(...batch.entries.filter(({ index }) => index > before));
   }
@@ -129,7 +126,7 @@ function checkIndexes({ entries }: Batch, first: LogIndex): void {
   });
 }
 
-/** A batch that was written behind another entry than the one before it misses what was between. */
+/** Detects a missing batch by checking the term of the preceding entry. */
 function checkContinuity({ previous }: Batch, before: EntryId | undefined): void {
   if (!previous || !before || previous.term === before.term) return;
   const index = previous.index;

@@ -28,7 +28,7 @@ import {
 import { SnapshotStore, type SnapshotReader, type SnapshotWriter } from "./snapshot-store.ts";
 import { TermRuns } from "./term-runs.ts";
 
-/** What a member had to begin with. */
+/** Initial contents of a new member's log. */
 export interface InitialLog {
   readonly identity: Identity;
   readonly hardState?: HardState;
@@ -36,14 +36,14 @@ export interface InitialLog {
 }
 
 /**
- * One member's log, hard state and newest snapshot on disk, written ahead of every promise. One
- * write at a time: the driver's queue sees to it. Damage is refused with `dataLoss`, never skipped.
+ * Persists one member's log, hard state and newest snapshot. Writes must not overlap; `DiskQueue`
+ * serializes them. Corrupt records throw `dataLoss` and are never skipped.
  */
 export class LogStore {
   readonly #storage: Storage;
   #identity: Identity | undefined;
   #hardState: HardState = EMPTY_HARD_STATE;
-  /** Of no importance by itself: goes to disk with the next write. */
+  /** Commit index update to include in the next write. */
   #deferred: HardState | undefined;
   #compacted: EntryId = NO_ENTRY;
   #newest: StoredSnapshot | undefined;
@@ -58,13 +58,13 @@ export class LogStore {
     this.#snapshots = new SnapshotStore(storage, undefined);
   }
 
-  /** Reads and checks everything, and makes it durable. */
+  /** Reads, validates and syncs the log. */
   static async open(storage: Storage): Promise<LogStore> {
     const store = new LogStore(storage);
     const recovered = await recover(storage);
     if (!recovered) return store;
-    // What was written before, and maybe failed to be synced, is read back all the same: the leader would be
-    // told that it is here, and the next loss of power would take it.
+    // Unsynced data is still readable from the page cache. Sync it before acknowledging it to the
+    // leader, or a power failure could lose it.
     if (recovered.hardState !== EMPTY_HARD_STATE) {
       await storage.batch([put(KEYS.hardState, packHardState(recovered.hardState))], {
         sync: true,
@@ -92,14 +92,14 @@ export class LogStore {
     return this.#hardState;
   }
 
-  /** What was found on opening; to be taken once, as the entries are not kept. */
+  /** Returns the recovered log and releases its entries. Call it only once. */
   takeLog(): StoredLog {
     const log = this.peekLog();
     this.#entries = [];
     return log;
   }
 
-  /** The same, to be looked at. */
+  /** Like `takeLog`, but keeps the entries. */
   peekLog(): StoredLog {
     return {
       snapshot: this.#newest?.meta,
@@ -109,7 +109,7 @@ export class LogStore {
     };
   }
 
-  /** Adds entries before the log is taken: what no leader ever sent. */
+  /** Appends entries outside consensus, for force-new-cluster. Call it before `takeLog`. */
   async append(entries: readonly Entry[], hardState: HardState): Promise<void> {
     const { changes } = this.#changesOf({ hardState, entries, snapshot: undefined });
     await this.#storage.batch(changes, { sync: true });
@@ -117,7 +117,7 @@ export class LogStore {
     this.#hardState = hardState;
   }
 
-  /** Marks the store as this member's, with what it begins with, in one durable write. */
+  /** Stores the member's identity and initial log in one synced write. */
   async initialise({ identity, hardState, entries }: InitialLog): Promise<void> {
     if (this.#identity) {
       throw new OperationalError(
@@ -142,8 +142,8 @@ export class LogStore {
   }
 
   /**
-   * Stores what several writes leave behind, as one batch; durable if any of them must be. Gives the
-   * leader's snapshot among them that replaced everything, whose state is to be restored.
+   * Stores `writes` as one batch, synced if any of them requires it. If they contain a leader's
+   * snapshot, returns it so that the caller can restore the state.
    */
   async write(writes: readonly Write[]): Promise<SnapshotMeta | undefined> {
     const merged = mergeWrites(writes);
@@ -163,23 +163,23 @@ export class LogStore {
     return newest?.meta;
   }
 
-  /** Leaves writes that a crash may lose to the next one that it may not. */
+  /** Merges writes that need no sync into the next write. */
   defer(writes: readonly Write[]): void {
     assert(!writes.some(({ mustSync }) => mustSync), "LogStore.defer: this must not be lost");
     this.#deferred = mergeWrites(writes).hardState ?? this.#deferred;
   }
 
-  /** Takes the bytes of a snapshot that comes or is made, before it is known what becomes of it. */
+  /** Starts writing snapshot chunks, to be saved or discarded later. */
   stage(): SnapshotWriter {
     return this.#snapshots.begin();
   }
 
-  /** Forgets a staged snapshot that was not stored. */
+  /** Deletes an unused staged snapshot. */
   async discard(stored: StoredChunks): Promise<void> {
     await this.#snapshots.discard(stored);
   }
 
-  /** Stores a snapshot made here and drops entries up to `compactTo`; false when the leader's came first. */
+  /** Stores a local snapshot and drops entries up to `compactTo`. Returns false if superseded. */
   async saveSnapshot(snapshot: Snapshot, compactTo: EntryId): Promise<boolean> {
     if (snapshot.index <= (this.#newest?.meta.index ?? 0)) {
       if (snapshot.stored) await this.discard(snapshot.stored);
@@ -205,7 +205,7 @@ export class LogStore {
     return true;
   }
 
-  /** The newest snapshot, to be read piece by piece, and closed; undefined when there is none. */
+  /** Opens the newest snapshot, if any. The caller must close the reader. */
   openSnapshot(): { readonly meta: SnapshotMeta; readonly reader: SnapshotReader } | undefined {
     if (!this.#newest) return undefined;
     const { meta, stored } = this.#newest;
@@ -217,7 +217,7 @@ export class LogStore {
     return { ...this.#hardState, commitIndex: Math.max(commitIndex, index) };
   }
 
-  /** Batches all of whose entries are before `index`: those followed by one that starts by then. */
+  /** Returns the batches that end before `index`, judging by where the next batch starts. */
   #batchesBefore(index: LogIndex): readonly LogIndex[] {
     const count = this.#batches.findIndex((_, at) => (this.#batches[at + 1] ?? Infinity) > index);
     return this.#batches.slice(0, Math.max(0, count));
@@ -249,7 +249,7 @@ export class LogStore {
     return { changes, newest };
   }
 
-  /** What puts a snapshot in the place of the one before. */
+  /** Returns the storage changes that replace the current snapshot. */
   #snapshotChanges(snapshot: Snapshot): {
     readonly stored: StoredChunks;
     readonly changes: readonly StorageChange[];
@@ -289,7 +289,7 @@ interface MergedWrite {
   readonly snapshot: Snapshot | undefined;
 }
 
-/** What a sequence of writes leaves behind. */
+/** Merges a sequence of writes into one with the same effect. */
 export function mergeWrites(writes: readonly Write[]): MergedWrite {
   let hardState: HardState | undefined;
   let snapshot: Snapshot | undefined;

@@ -5,7 +5,7 @@ import type { LogIndex } from "../core/messages.ts";
  * begins inside an earlier one replaces its tail.
  */
 export const KEYS = {
-  /** Which layout the rest has; absent in what the first version wrote. */
+  /** Format version. Absent in the first format. */
   format: "raft/format",
   identity: "raft/identity",
   hardState: "raft/hard-state",
@@ -20,17 +20,15 @@ export const KEYS = {
   allEnd: "raft0",
 } as const;
 
-/** A piece of a snapshot. */
 export function chunkKey(snapshotId: number, at: number): string {
   return `${chunkKeyPrefix(snapshotId)}${String(at).padStart(8, "0")}`;
 }
 
-/** What the keys of all pieces in one place begin with. */
 export function chunkKeyPrefix(snapshotId: number): string {
   return `${KEYS.snapshotData}${String(snapshotId).padStart(16, "0")}/`;
 }
 
-/** The whole of a snapshot as the first layouts had it. */
+/** Older formats stored a snapshot as a single value under this key. */
 export function legacySnapshotKey(index: LogIndex): string {
   return `${KEYS.snapshotData}${index}`;
 }

@@ -14,34 +14,33 @@ import type {
 } from "../core/messages.ts";
 
 /**
- * How entries and marks look on disk. Numbers are big-endian, 64 bits for terms, indexes and ids.
+ * On-disk record format. Numbers are big-endian; terms, indexes and ids have 64 bits.
  *
  *   sealed   ┌ crc32c 4 ┬ payload ────────┐
- *   batch    ┌ length 4 ┬ sealed place of the entry before, count 4 ┬ length 4 ┬ sealed entry ─── …
+ *   batch    ┌ length 4 ┬ sealed previous entry id, count 4 ┬ length 4 ┬ sealed entry ─── …
  *   entry    ┌ index 8 ┬ term 8 ┬ type 1 ┬ data ──────────────────────┐
  *
- * Every record carries its own index, so that one which landed in the wrong place is found too.
+ * Every record includes its index, so misdirected writes are detected too.
  */
 
 const CRC_BYTES = 4;
 const LENGTH_BYTES = 4;
 const ENTRY_HEADER_BYTES = 17;
 const ENTRY_TYPES: readonly EntryType[] = ["normal", "confChange", "confChangeV2"];
-/** Not an entry: the place of the one before the batch, without which a lost batch is not missed. */
+/** Record type of the batch header, which names the preceding entry to detect lost batches. */
 const PREVIOUS = 0xff;
 const CHUNK_HEADER_BYTES = 16;
 const FORMAT = 3n;
-/** Behind the place: how many entries there are, without which a cut between two of them is not seen. */
+/** Entry count in the batch header. Detects truncation at an entry boundary. */
 const COUNT_BYTES = 4;
 
-/** Entries as stored together. */
+/** Entries stored under one key. */
 export interface Batch {
-  /** The entry they were written behind; undefined in what older versions wrote. */
+  /** The entry before this batch. Undefined in older formats. */
   readonly previous: EntryId | undefined;
   readonly entries: readonly Entry[];
 }
 
-/** Many entries as one value, with the term of the one that they follow. */
 export function packEntries(previousTerm: Term, entries: readonly Entry[]): Uint8Array {
   const overhead = LENGTH_BYTES + CRC_BYTES + ENTRY_HEADER_BYTES;
   const size = entries.reduce(
@@ -69,13 +68,13 @@ export function packEntries(previousTerm: Term, entries: readonly Entry[]): Uint
   return bytes;
 }
 
-/** A whole number in 64 bits, without a BigInt for each. */
+/** Writes a 64-bit integer without allocating a BigInt. */
 function setNumber(view: DataView, at: number, value: number): void {
   view.setUint32(at, Math.floor(value / 2 ** 32));
   view.setUint32(at + 4, value >>> 0);
 }
 
-/** The entries of one value; throws `dataLoss` at the first that is damaged. */
+/** Decodes a batch. Throws `dataLoss` at the first corrupt record. */
 export function unpackEntries(bytes: Uint8Array, batchLabel: string): Batch {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const entries: Entry[] = [];
@@ -114,7 +113,7 @@ function unpackEntry(payload: Uint8Array, label: string): Entry {
   return { ...unpackHeader(payload), type, data: payload.subarray(ENTRY_HEADER_BYTES) };
 }
 
-/** Undefined in what older versions wrote. */
+/** Returns undefined for older formats. */
 function unpackCount(payload: Uint8Array): number | undefined {
   if (payload.length < ENTRY_HEADER_BYTES + COUNT_BYTES) return undefined;
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
@@ -126,7 +125,7 @@ function unpackHeader(payload: Uint8Array): EntryId {
   return { index: Number(view.getBigUint64(0)), term: Number(view.getBigUint64(8)) };
 }
 
-/** `payload` behind its checksum. */
+/** Prefixes `payload` with its checksum. */
 export function seal(payload: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(CRC_BYTES + payload.length);
   bytes.set(payload, CRC_BYTES);
@@ -134,7 +133,7 @@ export function seal(payload: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** What was sealed; throws `dataLoss` when it is damaged. */
+/** Verifies the checksum and returns the payload. Throws `dataLoss` on a mismatch. */
 export function unseal(bytes: Uint8Array, label: string): Uint8Array {
   if (bytes.length < CRC_BYTES) throw corruptionError(label, "it is cut short");
   const payload = bytes.subarray(CRC_BYTES);
@@ -171,7 +170,7 @@ export function unpackEntryId(bytes: Uint8Array, label: string): EntryId {
 export function packSnapshotMeta({ term, index, conf }: SnapshotMeta): Uint8Array {
   const { voters, learners = [], outgoing = [], learnersNext = [], autoLeave = false } = conf;
   const lists = [voters, learners, outgoing, learnersNext, autoLeave ? [1n] : []];
-  // No member has id 0: it separates. What is only voters is written as it always was.
+  // 0 is never a member id, so it separates the lists. Voters alone keep the original format.
   const numbers = lists.flatMap((list, at) => (at === 0 ? list : [0n, ...list]));
   while (numbers.at(-1) === 0n) numbers.pop();
   return packNumbers([BigInt(term), BigInt(index), ...numbers]);
@@ -198,7 +197,7 @@ function confStateFrom(numbers: readonly bigint[]): ConfState {
   };
 }
 
-/** One piece of a snapshot, which knows its place, so that none can be taken for another. */
+/** Encodes a chunk with its snapshot id and position, so that mixed-up chunks are detected. */
 export function packChunk(snapshotId: number, at: number, data: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(CHUNK_HEADER_BYTES + data.length);
   const view = new DataView(bytes.buffer);
@@ -230,7 +229,7 @@ export function packChunkLocation(
   return packNumbers([index, place, count, bytes].map(BigInt));
 }
 
-/** Where the pieces of the snapshot at `index` are. */
+/** Throws `dataLoss` unless the record belongs to the snapshot at `index`. */
 export function unpackChunkLocation(
   bytes: Uint8Array,
   index: LogIndex,
@@ -247,12 +246,12 @@ export function unpackChunkLocation(
   return { place, count, bytes: size };
 }
 
-/** Which layout a store has, so that an older version does not misread it. */
+/** Encodes the format version, which stops older releases from misreading the store. */
 export function packFormat(): Uint8Array {
   return packNumbers([FORMAT]);
 }
 
-/** Refuses what a newer version wrote. */
+/** Rejects a store written in a newer format. */
 export function checkFormat(bytes: Uint8Array): void {
   const [format = 0n] = unpackNumbers(bytes, "the layout's number", 1);
   if (format <= FORMAT) return;
@@ -278,7 +277,7 @@ function unpackNumbers(bytes: Uint8Array, label: string, atLeast: number): bigin
   return Array.from({ length: payload.length / 8 }, (_, at) => view.getBigUint64(at * 8));
 }
 
-/** What a person can do about a raft log that is damaged. */
+/** Recovery instructions for the operator of a manager with a corrupt log. */
 export const LOG_REMEDY =
   "This manager must not go on with it, as it may have forgotten a vote or an acknowledgement. " +
   "While a majority of the other managers is healthy: demote and remove this node there " +
@@ -286,7 +285,6 @@ export const LOG_REMEDY =
   "Without a majority: restore the state directory from a backup, or make a new cluster from a " +
   "manager that is whole (`skein init --force-new-cluster`)";
 
-/** Stored data that cannot be trusted: the member must not go on with it, and forget a promise. */
 export function corruptionError(label: string, problem: string): OperationalError {
   return new OperationalError(
     "dataLoss",

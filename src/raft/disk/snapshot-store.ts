@@ -5,21 +5,21 @@ import type { StoredChunks } from "../core/messages.ts";
 import { KEYS, chunkKey, chunkKeyPrefix, legacySnapshotKey } from "./record-keys.ts";
 import { corruptionError, packChunk, packChunkLocation, unpackChunk, unseal } from "./records.ts";
 
-/** Bytes of one piece: small enough for one message among others, and for one turn of the event loop. */
+/** Small enough that one chunk blocks neither other messages nor the event loop. */
 export const CHUNK_BYTES = 256 << 10;
 
 /**
- * The bytes of snapshots on disk: those of the newest one, those on their way in, and older ones that
- * are still being read. Each has a place of its own; nobody holds more than a piece in memory.
+ * Stores the chunks of the current snapshot, of incoming ones, and of older ones that are still
+ * being read. Each snapshot has its own id. Readers and writers buffer one chunk at a time.
  */
 export class SnapshotStore {
   readonly #storage: Storage;
   #lastSnapshotId: number;
-  /** How many read from a place. */
+  /** Open readers per snapshot id. */
   readonly #readers = new Map<number, number>();
-  /** Gone, or about to be: for a reader that comes at that very moment. */
+  /** Ids of deleted snapshots, so that a racing reader does not report corruption. */
   readonly #removed = new Set<number>();
-  /** Superseded while somebody read from it. */
+  /** Superseded snapshots that still have readers. */
   readonly #pendingRemovals = new Map<number, StoredChunks>();
 
   constructor(storage: Storage, current: StoredChunks | undefined) {
@@ -27,19 +27,18 @@ export class SnapshotStore {
     this.#lastSnapshotId = current?.place ?? 0;
   }
 
-  /** Takes a place for a snapshot that is about to come, piece by piece. */
   begin(): SnapshotWriter {
     return new SnapshotWriter(this.#storage, ++this.#lastSnapshotId);
   }
 
-  /** What stores `data` along with other changes. */
+  /** Returns the changes that store `data` as part of the caller's batch. */
   inline(data: Uint8Array): { readonly stored: StoredChunks; readonly changes: StorageChange[] } {
     const snapshotId = ++this.#lastSnapshotId;
     const changes = splitIntoChunks(data).map((chunk, at) => putChunk(snapshotId, at, chunk));
     return { stored: { place: snapshotId, count: changes.length, bytes: data.length }, changes };
   }
 
-  /** What removes a superseded snapshot; one that is being read goes when its reader does. */
+  /** Returns the changes that delete a snapshot. With open readers, the last one deletes it. */
   removal(stored: StoredChunks): StorageChange[] {
     if (this.#readers.has(stored.place)) {
       this.#pendingRemovals.set(stored.place, stored);
@@ -49,12 +48,11 @@ export class SnapshotStore {
     return removalOf(stored);
   }
 
-  /** Forgets what nobody took up. */
   async discard(stored: StoredChunks): Promise<void> {
     await this.#storage.batch(removalOf(stored), { sync: false });
   }
 
-  /** Opens a stored snapshot; it stays until the reader is closed. */
+  /** Opens a snapshot, which is retained until the reader is closed. */
   read(stored: StoredChunks): SnapshotReader {
     const { place: snapshotId } = stored;
     this.#readers.set(snapshotId, (this.#readers.get(snapshotId) ?? 0) + 1);
@@ -73,7 +71,7 @@ export class SnapshotStore {
   }
 }
 
-/** Puts a snapshot on the disk as it comes, in pieces of its own making. */
+/** Streams a snapshot to disk in chunks of at most `CHUNK_BYTES`. */
 export class SnapshotWriter {
   readonly #storage: Storage;
   readonly #snapshotId: number;
@@ -87,20 +85,20 @@ export class SnapshotWriter {
     this.#snapshotId = snapshotId;
   }
 
-  /** Takes a part of any size; writes when enough have come. Parts are kept until then, not copied. */
+  /** Buffers `data` without copying it, and flushes once a chunk is full. */
   async write(data: Uint8Array): Promise<void> {
     this.#buffered.push(data);
     this.#bufferedBytes += data.length;
     if (this.#bufferedBytes >= CHUNK_BYTES) await this.#flush();
   }
 
-  /** Everything is durable, as nothing that is written later could make it. */
+  /** Resolves once all chunks are durable. A later write would not necessarily sync them. */
   async finish(): Promise<StoredChunks> {
     await this.#flush();
     return this.stored;
   }
 
-  /** What is on the disk so far. */
+  /** The chunks written so far. */
   get stored(): StoredChunks {
     return { place: this.#snapshotId, count: this.#count, bytes: this.#bytes };
   }
@@ -112,7 +110,7 @@ export class SnapshotWriter {
     this.#bufferedBytes = 0;
     if (bytes === 0) return;
     for (const chunk of splitIntoChunks(concat(buffers, bytes))) {
-      // Counted first: one that fails may be there.
+      // Count first: a failed write may still reach the disk and need deleting.
       const at = this.#count++;
       this.#bytes += chunk.length;
       await this.#storage.batch([putChunk(this.#snapshotId, at, chunk)], { sync: true });
@@ -120,12 +118,12 @@ export class SnapshotWriter {
   }
 }
 
-/** The pieces of a snapshot, in order, and how many they are. */
+/** A snapshot's chunks, in order. */
 export interface SnapshotData extends AsyncIterable<Uint8Array> {
   readonly stored: StoredChunks;
 }
 
-/** A snapshot on the disk, read one piece at a time. Close it. */
+/** Reads a stored snapshot chunk by chunk. Must be closed. */
 export class SnapshotReader implements SnapshotData {
   readonly stored: StoredChunks;
   readonly #storage: Storage;
@@ -146,7 +144,7 @@ export class SnapshotReader implements SnapshotData {
     this.#onClose = onClose;
   }
 
-  /** What the disk failed with, if it did. */
+  /** The read error, if any. */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure;
   }
@@ -179,7 +177,7 @@ export class SnapshotReader implements SnapshotData {
   }
 }
 
-/** Removes the pieces of snapshots that a crash cut short: those in other places than the newest one's. */
+/** Deletes chunks left over from a crash: all except those of the current snapshot. */
 export async function removeOrphans(
   storage: Storage,
   current: StoredChunks | undefined,
@@ -199,7 +197,7 @@ export async function removeOrphans(
   await storage.batch(changes, { sync: false });
 }
 
-/** Takes a snapshot that the first layouts kept as one value apart; gives where it is now. */
+/** Splits a single-value snapshot of an older format into chunks. */
 export async function migrateLegacySnapshot(
   storage: Storage,
   index: number,

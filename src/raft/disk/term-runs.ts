@@ -1,11 +1,10 @@
 import { NO_ENTRY, type Entry, type EntryId, type LogIndex, type Term } from "../core/messages.ts";
 
-/** Which term each stored entry is of: terms change rarely, so that a few runs tell it of all. */
+/** Run-length encoded terms of the stored entries. */
 export class TermRuns {
-  /** Where a term begins; ascending in both. */
+  /** First entry of each term, in ascending order. */
   #runs: EntryId[] = [];
 
-  /** Starts again behind `last`. */
   reset(last: EntryId): void {
     this.#runs = [last];
   }
@@ -22,12 +21,12 @@ export class TermRuns {
     }
   }
 
-  /** The term of the entry at `index`, which is stored or the last one compacted. */
+  /** `index` must be a stored entry or the last compacted one. */
   termAt(index: LogIndex): Term {
     return this.#runs.findLast((run) => run.index <= index)?.term ?? NO_ENTRY.term;
   }
 
-  /** Forgets what is before `index`. */
+  /** Drops the runs that end before `index`. */
   compact(index: LogIndex): void {
     const from = this.#runs.findLastIndex((run) => run.index <= index);
     if (from > 0) this.#runs = this.#runs.slice(from);

@@ -3,14 +3,13 @@ import type { RaftId } from "../core/messages.ts";
 import type { RaftOptions, TraceRecord } from "../core/role-context.ts";
 import type { RaftLimits, RaftTiming } from "../options.ts";
 
-/** A snapshot whose fate nobody tells counts as lost after so long. */
+/** A snapshot with no reported outcome counts as failed after this timeout. */
 const SNAPSHOT_TIMEOUT_MS = 120_000;
-/** So much is applied before the event loop is let go. */
+/** The driver yields to the event loop after applying this many bytes. */
 const MAX_APPLY_BYTES = 512 << 10;
-/** A frame's worth: as many are sent at once to everybody. */
+/** Appends with at least this many entries go to all followers immediately. */
 const MAX_DEFERRED_ENTRIES = 64;
 
-/** The core's options for a driver's. */
 export function coreOptions(
   id: RaftId,
   timing: RaftTiming,

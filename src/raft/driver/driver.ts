@@ -36,7 +36,7 @@ import { SnapshotTraffic } from "./snapshot-traffic.ts";
 import type { Membership, StateMachine } from "../state-machine.ts";
 import { Tracer } from "./tracer.ts";
 
-/** How a run ended: told to, removed by the others, or replaced by a cluster that was forced later. */
+/** Reason a run ended. "replaced" means that a newer cluster was forced. */
 export type RunOutcome = "stopped" | "removed" | "replaced";
 
 export interface DriverOptions extends RaftNodeOptions {
@@ -46,26 +46,26 @@ export interface DriverOptions extends RaftNodeOptions {
   readonly proposals: Proposals;
   readonly timing: RaftTiming;
   readonly limits: RaftLimits;
-  /** After every turn. */
+  /** Called after every turn. */
   readonly onTurn: () => void;
 }
 
-/** So much later a follower is told what nobody waits for: far less than anybody's patience. */
+/** Delay of deferred appends. Well below every timeout. */
 const DEFER_MS = 20;
 
-/** The event loop comes round soon: their callers are all there is to do. */
+/** Larger writes start without yielding first: their many callers would delay the write. */
 const SMALL_WRITE_ENTRIES = 16;
 
-/** Longer than a dispatcher takes to notice that the list of managers has changed, which is a second. */
+/** Longer than the 1 s that a dispatcher takes to notice a change in the manager list. */
 const ANNOUNCE_MS = 1500;
 
-/** Messages that may wait for the next turn; more are dropped. */
+/** Inbox limit. Further messages are dropped. */
 const MAX_INBOX = 4096;
 
 /**
- * The core's body. A turn drains what arrived, steps the core, appends all proposals at once, sends,
- * hands one write to the disk and applies what is committed. Requests leave before the write;
- * promises only when it is durable. README.md says why that is safe.
+ * The I/O loop around the core. Each turn steps the received messages, appends queued proposals,
+ * sends messages, submits one write and applies committed entries. Requests are sent before the
+ * write, votes and acknowledgements only after it. ../README.md explains why this is safe.
  */
 export class Driver {
   readonly raft: Raft;
@@ -97,7 +97,6 @@ export class Driver {
   #removalReported = false;
   #snapshotWanted = false;
   #snapshotting = false;
-  /** Whom the restored state knows as members, until the core is told of it. */
   #restored: Membership | undefined;
   #leaving = false;
   #cancelLeave: () => void = () => undefined;
@@ -154,22 +153,21 @@ export class Driver {
     });
   }
 
-  /** Between the start of `run` and its end. */
   get running(): boolean {
     return this.#started && !this.#controller.signal.aborted;
   }
 
-  /** The others have removed this member, by the log or by word of mouth. */
+  /** True if the log or a peer reports that this member was removed. */
   get removed(): boolean {
     return this.#removalReported || this.#registry.isRemoved(this.raft.id);
   }
 
-  /** Asks for a turn. */
+  /** Schedules a turn. */
   wake(): void {
     this.#wake.set();
   }
 
-  /** Takes a message from a peer; false when it is dropped, because too many wait. */
+  /** Returns false if the message was dropped because the inbox is full or the driver stopped. */
   enqueue(message: Message): boolean {
     if (this.#inbox.length >= MAX_INBOX || !this.running) {
       this.#snapshots.discardUnused(message);
@@ -180,14 +178,14 @@ export class Driver {
     return true;
   }
 
-  /** Puts the data of a snapshot that is coming on the disk. */
+  /** Writes an incoming snapshot's data to disk. */
   stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks> {
     return this.#snapshots.stage(data);
   }
 
   /**
-   * Turns until `signal` aborts or this member is removed. Rejects when the disk fails or an
-   * invariant breaks: nothing can be promised any more, until its storage is opened again.
+   * Runs until `signal` aborts or this member is removed or replaced. Rejects on a disk failure or
+   * a broken invariant. The storage must then be reopened.
    */
   async run(signal: AbortSignal): Promise<RunOutcome> {
     assert(!this.#started, "Driver.run: already run");
@@ -218,7 +216,7 @@ export class Driver {
     return this.#leaving ? "removed" : "stopped";
   }
 
-  /** The first fault ends everything. */
+  /** Stops the driver if `work` rejects. */
   async #guard(work: Promise<void>): Promise<void> {
     try {
       await work;
@@ -247,7 +245,7 @@ export class Driver {
         this.#finishTurn(ready);
         if (!this.raft.hasReady) continue;
         this.wake();
-        // There is more to apply: let messages and timers in between.
+        // Yield to I/O and timers before applying more entries.
         if (this.raft.hasCommitted) await this.#clock.sleep(0, signal);
       }
     } finally {
@@ -255,13 +253,13 @@ export class Driver {
     }
   }
 
-  /** Up to where requests and the write have left. */
+  /** First half of a turn: steps the core and sends its requests. */
   #turn(): Ready {
     for (const report of drain(this.#reports)) report();
     const inbox = drain(this.#inbox);
     for (const message of inbox) this.raft.step(message);
     for (const write of drain(this.#completedWrites)) this.#finishWrite(write);
-    // After the messages: what has arrived must not count as silence.
+    // Tick after stepping, so that queued heartbeats reset the election timer first.
     this.#tick();
     this.#appendRequests();
     this.reads.flush();
@@ -281,8 +279,8 @@ export class Driver {
   }
 
   /**
-   * Lets a leader's frames out, then the write, each by giving the event loop a turn: others wait for
-   * them, and none of what this member does next. With many callers that turn is a long one.
+   * Yields to the event loop so that appends, and then the write, start before entries are applied.
+   * Both are on the critical path of the next commit.
    */
   async #submitWrite({ messages, write, committed }: Ready): Promise<void> {
     const { signal } = this.#controller;
@@ -312,8 +310,8 @@ export class Driver {
   }
 
   /**
-   * Appends what callers want appended. While a write is on its way more are let come: they share
-   * one entry message and one sync. What is refused for now (a transfer, say) stays queued.
+   * Appends queued proposals. While the disk is busy they accumulate, to share one message and one
+   * sync. Temporarily rejected proposals (during a transfer, for example) stay queued.
    */
   #appendRequests(): void {
     const { role, commitIndex } = this.raft.view();
@@ -340,13 +338,13 @@ export class Driver {
     } else if (isInConf(message.snapshot.conf, message.to)) {
       this.#snapshots.send(message);
     } else {
-      // Older than its receiver's admission, which would refuse it: make another, try again soon.
+      // The follower would reject a snapshot from before it joined. Create a new one and retry.
       this.#snapshotWanted = true;
       this.#reports.push(() => this.raft.reportSnapshot(message.to, "failed"));
     }
   }
 
-  /** The leader's snapshot is durable: its state replaces this one's, which applies nothing until then. */
+  /** Restores the state machine from a leader's durable snapshot. Applying is paused until then. */
   async #restore({ index }: SnapshotMeta): Promise<void> {
     const found = this.#store.openSnapshot();
     assert(found, "A snapshot was stored and is gone");
@@ -380,7 +378,7 @@ export class Driver {
   #apply(entry: Entry): void {
     const request = this.#proposals.take(entry);
     if (entry.type === "normal") {
-      // Empty data is a new leader's mark, and nothing to the state machine.
+      // Skip a new leader's no-op entry.
       if (entry.data.length > 0) this.#stateMachine.apply(entry.index, entry.data, request?.local);
     } else {
       this.#applyChange(entry.index, { type: entry.type, data: entry.data });
@@ -404,11 +402,10 @@ export class Driver {
     });
   }
 
-  /** What follows from where the turn has led. */
   #afterApply(): void {
     const { role, configuration } = this.raft.view();
     if (role !== "leader" && this.#proposals.count > 0) this.#failProposals();
-    // Nobody else could lead, or be asked.
+    // The only voter need not wait for an election timeout.
     const [voter, ...otherVoters] = votersOf(configuration);
     const isOnlyVoter = voter === this.raft.id && otherVoters.length === 0;
     if (role === "follower" && isOnlyVoter) this.raft.campaign();
@@ -422,7 +419,7 @@ export class Driver {
     this.#proposals.failAll(new OperationalError("unavailable", text), "Leadership was lost");
   }
 
-  /** Ends the run soon: others may still need this member's answers to learn of its removal. */
+  /** Stops after a delay: peers may need this member's responses to learn of its removal. */
   #leave(): void {
     if (this.#leaving) return;
     this.#leaving = true;
@@ -466,7 +463,7 @@ export class Driver {
     this.#log.info("log compacted", { index, count: stored?.bytes });
   }
 
-  /** In the next turn: a report may come while messages are being sent. */
+  /** Reports are queued for the next turn, because they can arrive in the middle of sending. */
   #peerReports(): PeerReports {
     const later = (report: () => void): void => {
       this.#reports.push(report);
@@ -483,7 +480,7 @@ export class Driver {
     };
   }
 
-  /** Ends the run soon: agents learn from their leader where the managers of the newer cluster are. */
+  /** Stops after a delay, so that agents can still be redirected to the newer cluster. */
   #onReplaced(): void {
     if (!this.running) return;
     this.#cancelLeave();
@@ -494,7 +491,6 @@ export class Driver {
   }
 }
 
-/** Empties `list` and gives what was in it. */
 function drain<T>(list: T[]): T[] {
   return list.splice(0);
 }

@@ -3,13 +3,13 @@ import type { JointChange, MembershipChange } from "../core/reconfiguration.ts";
 import type { RaftId } from "../core/messages.ts";
 import type { Member, Membership } from "../state-machine.ts";
 
-/** Names and addresses of the members, as the applied entries say, and the ids never to be used again. */
+/** Node ids and addresses of the members as of the applied index, plus the removed raft ids. */
 export class MemberRegistry {
   #members = new Map<RaftId, Member>();
   #removed = new Set<RaftId>();
   #version = 0;
 
-  /** Grows with every change. */
+  /** Incremented on every change. */
   get version(): number {
     return this.#version;
   }
@@ -36,8 +36,8 @@ export class MemberRegistry {
   }
 
   /**
-   * Follows a change that was applied: `named` are those it adds or changes, `takesPart` says who is
-   * a member afterwards. In a joint state that is also who will be removed at its end.
+   * Records an applied change. `isMember` tests the resulting configuration, which includes the
+   * outgoing voters while it is joint.
    */
   apply(
     change: MembershipChange | JointChange,

@@ -1,19 +1,18 @@
 import type { Clock } from "../../system/clock.ts";
 import type { LogIndex } from "../core/messages.ts";
 
-/** So many proposals are a batch worth sending, whatever is under way. */
+/** A batch of this size is appended without delay. */
 const FULL_BATCH_SIZE = 256;
 const LINGER_MS = 2;
-/** However many still come, one after the other. */
+/** Longest delay of a proposal, however many follow it. */
 const MAX_DELAY_MS = 8;
-/** For so long, and up to twice as long, it is remembered how many callers there were at once. */
+/** The peak number of callers is tracked over the current and the previous window. */
 const WINDOW_MS = 50;
 
 /**
- * Lets a few proposals wait for more: until those before them are committed, and then until as many
- * are here as there were callers at once lately, for whoever was answered mostly comes back with more.
- * They wait no longer than a moment, which costs little on a far network. Each batch is the same work
- * for every member, however few are in it.
+ * Delays small batches by a few milliseconds, because each batch has a fixed cost on every member.
+ * A batch waits until the previous one is committed, then until it reaches the recent peak of
+ * concurrent callers, since most callers propose again right away.
  */
 export class ProposalBatcher {
   readonly #clock: Clock;
@@ -23,20 +22,20 @@ export class ProposalBatcher {
   #pending = EMPTY_BATCH;
   #cancel: (() => void) | undefined;
 
-  /** `wake` is called when a moment is over. */
+  /** `wake` is called when a delay expires. */
   constructor(clock: Clock, wake: () => void) {
     this.#clock = clock;
     this.#wake = wake;
     this.#recentCallers = new RecentCallers();
   }
 
-  /** A batch was appended, up to `index`. */
+  /** Records that a batch ending at `index` was appended. */
   appended(index: LogIndex): void {
     this.#last = { index, atMs: this.#clock.monotonicMs() };
     this.#pending = EMPTY_BATCH;
   }
 
-  /** Whether so many proposals had better wait. */
+  /** Also schedules `wake` if it returns true. */
   shouldWait(count: number, commitIndex: LogIndex): boolean {
     const nowMs = this.#clock.monotonicMs();
     this.#pending = this.#pending.with(count, nowMs);
@@ -58,7 +57,6 @@ export class ProposalBatcher {
   }
 }
 
-/** Proposals that are not appended yet. */
 class PendingBatch {
   readonly #count: number;
   readonly #firstMs: number;
@@ -78,13 +76,13 @@ class PendingBatch {
 
 const EMPTY_BATCH = new PendingBatch(0, 0, -Infinity);
 
-/** The most callers that there were at once lately. */
+/** Tracks the recent peak of concurrent callers. */
 class RecentCallers {
   #sinceMs = -Infinity;
   #peak = 0;
   #previousPeak = 0;
 
-  /** So many are there now; gives the most of them lately. */
+  /** Records a sample and returns the recent peak. */
   record(count: number, nowMs: number): number {
     const ageMs = nowMs - this.#sinceMs;
     if (ageMs >= WINDOW_MS) {

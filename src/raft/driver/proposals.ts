@@ -4,13 +4,12 @@ import type { JointChange, MembershipChange } from "../core/reconfiguration.ts";
 import type { Entry, LogIndex, Term } from "../core/messages.ts";
 import { Request } from "./request.ts";
 
-/** What speaks against a membership change as things are now. */
+/** Returns an error if a membership change is not allowed in the current state. */
 export type ChangeCheck = () => OperationalError | undefined;
 
 /**
- * What callers here want appended: first in a queue, then, once in the log, under its entry id.
- * Everybody is answered: when the entry is applied, when another took its place, when leadership
- * is lost, when the caller gives up.
+ * Tracks local proposals, first in a queue and then by log index. A proposal settles when its entry
+ * is applied or overwritten, leadership is lost, or the caller aborts.
  */
 export class Proposals {
   readonly #maxBytes: number;
@@ -19,16 +18,16 @@ export class Proposals {
   readonly #checks = new WeakMap<Request, ChangeCheck>();
   readonly #appended = new Map<LogIndex, { readonly term: Term; readonly request: Request }>();
   #bytes = 0;
-  /** Made since the last beat, and in the one before. */
+  /** Requests that have no abort listener yet. */
   #sinceLastTick: Request[] = [];
   #fromPreviousTick: Request[] = [];
 
-  /** At most `maxBytes` of data may wait, in the queue and in the log; a single proposal always may. */
+  /** `maxBytes` limits queued plus appended data. A single proposal may exceed it. */
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes;
   }
 
-  /** How many wait, in the queue or for their entry. */
+  /** Number of queued and appended requests. */
   get count(): number {
     return this.#payloads.length + this.#changes.length + this.#appended.size;
   }
@@ -50,7 +49,7 @@ export class Proposals {
     return request.outcome;
   }
 
-  /** What speaks against it is looked at again when its turn comes: others were made before it. */
+  /** `check` runs just before the append, because earlier changes may invalidate this one. */
   change(
     change: MembershipChange | JointChange,
     data: Uint8Array,
@@ -65,8 +64,8 @@ export class Proposals {
   }
 
   /**
-   * Lets those who have waited since the last beat give up. Most are answered sooner: only the slow
-   * ones pay for a listener.
+   * Adds abort listeners to requests that have been pending for a full tick. Most requests settle
+   * sooner and avoid that cost.
    */
   tick(): void {
     for (const request of this.#fromPreviousTick) request.listenForAbort();
@@ -74,7 +73,7 @@ export class Proposals {
     this.#sinceLastTick = [];
   }
 
-  /** What waits to be appended, in order. */
+  /** Drops cancelled requests and returns the rest in order. */
   queuedPayloads(): readonly Request[] {
     if (this.#payloads.some(({ settled }) => settled)) {
       for (const { settled, data } of this.#payloads) if (settled) this.#bytes -= data.length;
@@ -83,7 +82,7 @@ export class Proposals {
     return this.#payloads;
   }
 
-  /** The membership change whose turn it is: one at a time. */
+  /** Returns the next membership change, after rejecting any that fail their check. */
   queuedChange(): Request | undefined {
     for (;;) {
       this.#changes = this.#changes.filter(({ settled }) => !settled);
@@ -94,7 +93,7 @@ export class Proposals {
     }
   }
 
-  /** All queued payloads are in the log, from `firstIndex` to the index that is given back. */
+  /** Marks all queued payloads as appended. Returns the index of the last one. */
   payloadsAppended({ term, firstIndex }: Accepted): LogIndex {
     this.#payloads.forEach((request, at) => this.#track(firstIndex + at, term, request));
     const { length } = this.#payloads;
@@ -107,15 +106,12 @@ export class Proposals {
     if (request) this.#track(firstIndex, term, request);
   }
 
-  /** Refuses the change whose turn it is. */
+  /** Rejects the change at the head of the queue. */
   refuseChange(error: OperationalError): void {
     this.#changes.shift()?.reject(error);
   }
 
-  /**
-   * Takes the request that waits for this entry; undefined when nobody does, or no longer. Answer it
-   * once the entry is applied.
-   */
+  /** Removes and returns the entry's pending request, if any. Resolve it after applying. */
   take({ index, term }: Entry): Request | undefined {
     const waiting = this.#appended.get(index);
     if (!waiting) return undefined;
@@ -126,7 +122,7 @@ export class Proposals {
     return undefined;
   }
 
-  /** Nobody here can commit anything now: answers all who wait. */
+  /** Rejects queued requests with `queued`, and appended ones with an unknown outcome. */
   failAll(queued: OperationalError, reason: string): void {
     for (const request of [...this.#payloads, ...this.#changes]) request.reject(queued);
     for (const { request } of this.#appended.values()) request.reject(unknownOutcome(reason));

@@ -2,7 +2,7 @@ import { OperationalError } from "../../base/errors.ts";
 import type { LogIndex } from "../core/messages.ts";
 import type { ReadState } from "../core/reads.ts";
 
-/** Callers that may wait at a time. */
+/** Limit on waiting callers. Further reads fail with `resourceExhausted`. */
 const MAX_CALLERS = 10_000;
 
 interface Caller {
@@ -10,35 +10,35 @@ interface Caller {
   readonly release: () => void;
 }
 
-/** Callers that share one question. */
+/** Callers that share one read index request. */
 interface Batch {
   readonly callers: Set<Caller>;
   readonly sentAtMs: number;
 }
 
 export interface BarrierSeams {
-  /** Puts the question to raft; false when nobody can be asked at the moment. */
+  /** Requests a read index. Returns false if the core rejects the request. */
   readonly ask: (context: Uint8Array) => boolean;
   readonly nowMs: () => number;
-  /** Wants another turn. */
+  /** Schedules a driver turn. */
   readonly wake: () => void;
-  /** No two processes, and no two lives of one, draw the same. */
+  /** Unique across processes and restarts. */
   readonly nonce: Uint8Array;
   readonly retryMs: number;
 }
 
 /**
- * Callers here who want to read no less than what was committed when they came. All who come before
- * a turn share one question; a question that stays unanswered, as its leader was lost, is put again
- * under another context, so that a late answer is never taken for a newer one.
+ * Barriers for linearizable reads. All callers of one turn share a read index request. A request
+ * that times out is retried with a new context, so that a late response cannot confirm a newer
+ * read.
  */
 export class ReadBarriers {
   readonly #seams: BarrierSeams;
   readonly #queued = new Set<Caller>();
   readonly #inFlight = new Map<string, Batch>();
-  /** Answered, and waiting to be applied. */
+  /** Batches waiting for their read index to be applied. */
   #confirmed: { readonly index: LogIndex; readonly callers: Set<Caller> }[] = [];
-  /** Everybody who waits, and how to disappoint them. */
+  /** Waiting callers, each with the function that rejects it. */
   readonly #rejecters = new Map<Caller, () => void>();
   #counter = 0;
   #endReason: Error | undefined;
@@ -47,7 +47,7 @@ export class ReadBarriers {
     this.#seams = seams;
   }
 
-  /** Resolves when everything that was committed by now is applied here. */
+  /** Resolves once all entries committed before the call are applied locally. */
   async wait(signal: AbortSignal): Promise<void> {
     if (this.#endReason) throw this.#endReason;
     if (signal.aborted) throw cancelled(signal.reason);
@@ -71,7 +71,7 @@ export class ReadBarriers {
     });
   }
 
-  /** Puts what waits to raft; once a turn. */
+  /** Sends one request for all queued and timed-out callers. Called once per turn. */
   flush(): void {
     const nowMs = this.#seams.nowMs();
     for (const [key, { callers, sentAtMs }] of this.#inFlight) {
@@ -90,13 +90,13 @@ export class ReadBarriers {
     for (const { context, index } of states) {
       const key = keyOf(context);
       const batch = this.#inFlight.get(key);
-      if (!batch) continue; // Asked again meanwhile, or of another life.
+      if (!batch) continue; // Already retried, or sent before a restart.
       this.#inFlight.delete(key);
       this.#confirmed.push({ index, callers: batch.callers });
     }
   }
 
-  /** Everything up to `index` is applied here. */
+  /** Releases the callers whose read index is at most `index`. */
   applied(index: LogIndex): void {
     if (this.#confirmed.length === 0) return;
     const done = this.#confirmed.filter((batch) => batch.index <= index);
@@ -110,7 +110,7 @@ export class ReadBarriers {
     }
   }
 
-  /** Nobody here will be answered any more. */
+  /** Rejects all current and future callers. */
   end(reason: Error): void {
     this.#endReason = reason;
     for (const [caller, end] of [...this.#rejecters]) {

@@ -2,7 +2,7 @@ import type { LogIndex } from "../core/messages.ts";
 import type { JointChange, MembershipChange } from "../core/reconfiguration.ts";
 import { OperationalError } from "../../base/errors.ts";
 
-/** What one caller here wants appended, and the promise that it waits on. */
+/** A local proposal and the promise that its caller awaits. */
 export class Request {
   readonly data: Uint8Array;
   readonly local: unknown;
@@ -10,12 +10,12 @@ export class Request {
   readonly change: MembershipChange | JointChange | undefined;
   /** Resolves with the entry's index once it is applied here. */
   readonly outcome: Promise<LogIndex>;
-  /** Whether its entry may be in a log somewhere. */
+  /** Once true, the entry may be committed even if the request fails. */
   appended = false;
   #settle:
     | { readonly resolve: (index: LogIndex) => void; readonly reject: (error: unknown) => void }
     | undefined;
-  /** Its caller's. Listened to only while it waits for long: a listener costs more than an entry. */
+  /** Only slow requests listen to this signal, because a listener costs more than an entry. */
   readonly #signal: AbortSignal;
   #listener: (() => void) | undefined;
 
@@ -35,7 +35,7 @@ export class Request {
     if (signal.aborted) this.#cancel();
   }
 
-  /** From now on its caller can give up; it is done at once where that has happened already. */
+  /** Cancels immediately if the signal has already aborted. */
   listenForAbort(): void {
     if (this.settled || this.#listener) return;
     if (this.#signal.aborted) {
@@ -46,7 +46,6 @@ export class Request {
     this.#signal.addEventListener("abort", this.#listener, { once: true });
   }
 
-  /** Its caller was answered and waits no longer. */
   get settled(): boolean {
     return this.#settle === undefined;
   }

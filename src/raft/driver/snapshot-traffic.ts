@@ -22,20 +22,20 @@ export interface SnapshotTrafficDeps {
   readonly jobs: WaitGroup;
   readonly peers: () => Peers;
   readonly disk: () => DiskQueue;
-  /** The member cannot go on. */
+  /** Stops the member with a fatal error. */
   readonly fail: (error: unknown) => void;
 }
 
 const NO_DATA = new Uint8Array(0);
-/** So long after a snapshot was sent the entries behind it are kept for its receiver. */
+/** Time for which the entries after a sent snapshot stay pinned for its receiver. */
 const PIN_MS = 10_000;
 
-/** After each part of a snapshot that is made, for everybody's ordinary work. */
+/** Lets the event loop do other work between chunks. */
 const CHUNK_PAUSE_MS = 1;
 
 /**
- * Snapshots on their way: made from the state, sent to a member, taken from one. All of it beside
- * the turns, and piece by piece; none is ever whole in memory.
+ * Creates, sends and receives snapshots in the background. Data is streamed in chunks, so a
+ * snapshot is never fully in memory.
  */
 export class SnapshotTraffic {
   readonly #deps: SnapshotTrafficDeps;
@@ -45,17 +45,16 @@ export class SnapshotTraffic {
     this.#deps = deps;
   }
 
-  /** Keeps nothing for anybody any more. */
   stop(): void {
     for (const cancel of this.#releases) cancel();
   }
 
-  /** Sends the newest snapshot; peers report how that went. */
+  /** Sends the newest snapshot. The outcome is reported through `PeerReports`. */
   send(order: SnapshotOrder): void {
     this.#deps.jobs.start(this.#send(order));
   }
 
-  /** Encodes and stores part by part: what waits has its turn after each. */
+  /** Encodes and stores a snapshot, yielding after each chunk. */
   create(
     meta: SnapshotMeta,
     chunks: Iterable<Uint8Array>,
@@ -65,7 +64,7 @@ export class SnapshotTraffic {
     this.#deps.jobs.start(this.#create(meta, chunks, compactTo, signal));
   }
 
-  /** Puts the data of a snapshot that is coming on the disk. */
+  /** Writes an incoming snapshot's data to disk. */
   async stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks> {
     const writer = this.#deps.store.stage();
     try {
@@ -78,7 +77,7 @@ export class SnapshotTraffic {
     }
   }
 
-  /** Removes what a snapshot left on the disk, unless `write` takes it up. */
+  /** Deletes the message's staged snapshot, unless `write` uses it. */
   discardUnused(message: Message, write?: Write): void {
     if (message.type !== "snapshotRequest") return;
     const { stored } = message.snapshot;
@@ -102,7 +101,7 @@ export class SnapshotTraffic {
     }
   }
 
-  /** Its receiver has yet to restore the snapshot before it asks for the entries behind it. */
+  /** The follower needs time to restore the snapshot before it can accept the next entries. */
   #releaseLater(release: () => void): void {
     const cancel = this.#deps.clock.after(PIN_MS, () => {
       this.#releases.delete(cancel);
@@ -123,7 +122,7 @@ export class SnapshotTraffic {
       for (const chunk of chunks) {
         await writer.write(chunk);
         await clock.sleep(CHUNK_PAUSE_MS, signal);
-        if (signal.aborted) return; // What is there is removed by the next start.
+        if (signal.aborted) return; // The next startup deletes the partial snapshot.
       }
       const snapshot = { ...meta, data: NO_DATA, stored: await writer.finish() };
       disk().pushSnapshot({ snapshot, compactTo });

@@ -8,23 +8,22 @@ export interface TickerOptions {
   readonly electionTicks: number;
 }
 
-/** One beat of the timer. */
 export interface Tick {
-  /** Elections count this beat; heartbeats count every one. */
+  /** True if this tick advances the election timer. Every tick advances the heartbeat timer. */
   readonly election: boolean;
   /** The timer was late by an election timeout or more. */
   readonly overslept: boolean;
 }
 
-/** Elections wait at most so many times as long as configured. */
+/** Upper bound of the election timeout multiplier. */
 const MAX_FACTOR = 8;
-/** Without a stall for so long, patience halves. */
+/** The multiplier is halved after this long without a stall. */
 const DECAY_MS = 10_000;
 
 /**
- * The timer behind the ticks. It never catches up: a late timer gives one beat, after what had
- * arrived meanwhile. When the event loop or the disk is seen to stall, elections (not heartbeats)
- * are given more time, so that a busy machine does not lose its leader for nothing.
+ * Generates ticks. A late timer produces a single tick, after pending I/O. When the event loop or
+ * disk stalls, the election timeout is raised, so that a busy machine does not cause needless
+ * elections. The heartbeat interval is unaffected.
  */
 export class Ticker {
   readonly #options: TickerOptions;
@@ -39,12 +38,12 @@ export class Ticker {
     this.#onTick = onTick;
   }
 
-  /** How many times longer than configured elections wait now. */
+  /** Current multiplier of the election timeout. */
   get factor(): number {
     return this.#factor;
   }
 
-  /** The time after which a silent leader is given up, before jitter. */
+  /** Current election timeout, without jitter. */
   get electionMs(): number {
     return this.#options.tickMs * this.#options.electionTicks * this.#factor;
   }
@@ -57,7 +56,7 @@ export class Ticker {
     this.#cancel();
   }
 
-  /** Something that should be quick held the loop or the disk for `durationMs`. */
+  /** Raises the election timeout if the stall lasted at least half the configured timeout. */
   noteStall(source: "event loop" | "disk", durationMs: number): void {
     const { tickMs, electionTicks, log } = this.#options;
     const half = (tickMs * electionTicks) / 2;
@@ -86,7 +85,7 @@ export class Ticker {
     }
     this.noteStall("event loop", lateMs);
     const { clock, tickMs, electionTicks } = this.#options;
-    // What arrived during the stall still waits in its sockets: let it in before time passes.
+    // Read the messages that arrived during the stall before ticking.
     const late = lateMs >= tickMs * electionTicks;
     this.#cancel = clock.after(0, () => this.#tick(late));
   }

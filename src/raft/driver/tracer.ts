@@ -2,7 +2,7 @@ import { unreachable } from "../../base/assert.ts";
 import type { Log } from "../../system/log.ts";
 import type { TraceRecord } from "../core/role-context.ts";
 
-/** Turns what the core tells into lines for people. */
+/** Logs the core's trace records. */
 export class Tracer {
   readonly #log: Log;
   #leader = "";

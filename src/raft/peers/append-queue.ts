@@ -1,6 +1,6 @@
 import { entryBytes, type AppendRequest } from "../core/messages.ts";
 
-/** Appends to one follower that wait for the one under way; neighbours join into one message. */
+/** Queue of appends to one follower. Merges consecutive appends into one message. */
 export class AppendQueue {
   readonly #maxBytes: number;
   readonly #maxMessageBytes: number;
@@ -16,7 +16,7 @@ export class AppendQueue {
     return this.#queue.length;
   }
 
-  /** False when the queue is full and the message is dropped, which raft repairs. */
+  /** Drops the message and returns false if the queue is full. Raft resends it. */
   push(message: AppendRequest): boolean {
     const bytes = message.entries.reduce((sum, entry) => sum + entryBytes(entry), 64);
     if (this.#bytes > 0 && this.#bytes + bytes > this.#maxBytes) return false;
@@ -47,7 +47,7 @@ export class AppendQueue {
   }
 }
 
-/** Whether `next` continues exactly where `message` ends, in the same term. */
+/** True if `next` starts exactly where `message` ends, in the same term. */
 function follows(next: AppendRequest, message: AppendRequest): boolean {
   const end = message.entries.at(-1) ?? message.previous;
   return (

@@ -1,16 +1,13 @@
 import type { Clock } from "../../system/clock.ts";
 
-/** 16 MiB a second leave room on the leader, and on a follower's disk, for what others wait for. */
+/** Leaves the leader time for live proposals, and the follower's disk for other writes. */
 const BYTES_PER_MS = 16 << 10;
-/** Then at a run, or a cluster that has more to say than that would never have its follower back. */
+/** Unthrottled after this: under constant load a throttled follower might never catch up. */
 const THROTTLED_MS = 10_000;
-/** A turn alone would leave the processor to whoever catches up. */
+/** Lets the event loop do other work between messages. */
 const YIELD_MS = 1;
 
-/**
- * The pace at which a follower is brought along that nobody waits for: what it gets is committed
- * without it, and its leader has other work.
- */
+/** Throttles the committed entries and snapshots sent to a follower that is behind. */
 export class CatchUpThrottle {
   readonly #clock: Clock;
   readonly #throttledUntilMs: number;
@@ -20,7 +17,7 @@ export class CatchUpThrottle {
     this.#throttledUntilMs = clock.monotonicMs() + THROTTLED_MS;
   }
 
-  /** Waits until more may follow so many bytes, or `signal` aborts. */
+  /** Resolves when more may be sent after `bytes`, or when `signal` aborts. */
   wait(bytes: number, signal: AbortSignal): Promise<void> {
     const isUnthrottled = this.#clock.monotonicMs() >= this.#throttledUntilMs;
     return this.#clock.sleep(isUnthrottled ? YIELD_MS : bytes / BYTES_PER_MS, signal);

@@ -10,7 +10,7 @@ import type { EpochOptions } from "../options.ts";
 import { compareEpochs, epochOf, type Epoch, type EpochOrder } from "../core/epoch.ts";
 import type { Term } from "../core/messages.ts";
 
-/** The cluster that has replaced a member's own: it was forced later. */
+/** A more recently forced cluster that replaces this member's cluster. */
 export interface NewerCluster {
   readonly epoch: Epoch;
   /** One of its managers, `host:port`; empty when it is not known. */
@@ -21,25 +21,25 @@ export interface EpochWatchOptions {
   readonly dialer: Dialer;
   readonly clock: Clock;
   readonly log: Log;
-  /** Of the member's hard state; 0 before any leader has sent it something. */
+  /** Term from the hard state. 0 until the first contact with a leader. */
   readonly term: Term;
   readonly epochs: Partial<EpochOptions>;
   /** Called once: this member must stop. */
   readonly onReplaced: () => void;
 }
 
-/** Another manager's epoch against this member's; Docker's managers and older versions know of none. */
+/** Result of an epoch exchange. Docker's managers and older releases are "unsupported". */
 export type Comparison = EpochOrder | "unsupported" | "unreachable";
 
 const COMPARE_TIMEOUT_MS = 2000;
-/** How soon a former manager that can be reached again learns that its cluster was replaced. */
+/** Bounds how long a reconnected former manager takes to learn that its cluster was replaced. */
 const POLL_MS = 3000;
 /** Calls per poll: many workers may be down. */
 const MAX_CALLS = 16;
 
 /**
- * Keeps clusters apart that were one before a new cluster was forced, and finds out which of them remains: the one
- * with the highest epoch. Terms are compared here, before the core would adopt one of another cluster.
+ * Resolves a split brain after force-new-cluster: the cluster with the highest epoch survives.
+ * Terms are checked here first, so that the core never adopts another cluster's term.
  */
 export class EpochWatch {
   readonly former: FormerManagers;
@@ -64,14 +64,14 @@ export class EpochWatch {
     return this.#newer;
   }
 
-  /** Takes note of another cluster, found by this node's agent or before a restart. */
+  /** Records another cluster, found by this node's agent or before a restart. */
   learn(cluster: NewerCluster): void {
     if (this.#epoch !== undefined && cluster.epoch > this.#epoch) this.#replacedBy(cluster);
   }
 
   /** Compares a message's term. A newer epoch ends this member; only "same" may reach the core. */
   check(term: Term): EpochOrder {
-    if (term <= 0) return "same"; // Proposals and questions carry none.
+    if (term <= 0) return "same"; // Proposals and removal checks carry no term.
     const epoch = epochOf(term);
     if (this.#epoch === undefined) {
       if (epoch < this.#seenEpoch) return "older";
@@ -83,8 +83,8 @@ export class EpochWatch {
   }
 
   /**
-   * Exchanges epochs with the manager at `address`, so that the one with the lower epoch stops, whichever it is.
-   * One call to an address at a time; a second one is "unreachable".
+   * Exchanges epochs with the manager at `address`. The side with the lower epoch stops. Returns
+   * "unreachable" if a call to that address is already in flight.
    */
   async compareWith(address: string): Promise<Comparison> {
     if (this.#comparing.has(address)) return "unreachable";
@@ -102,18 +102,19 @@ export class EpochWatch {
   }
 
   /**
-   * Calls `onConfirmed` if the manager at `address`, which says that this member was removed, is of its own cluster. A
-   * newer cluster has removed all members that it gave up, and an older one may have removed this one's.
+   * Calls `onConfirmed` if the manager that reported this member's removal is in the same cluster.
+   * Reports from other epochs are ignored, since each side of a split may remove the other's
+   * members.
    */
   async confirmRemoval(address: string, onConfirmed: () => void): Promise<void> {
     const order = await this.compareWith(address);
     if (order === "same" || order === "unsupported") onConfirmed();
   }
 
-  /** Tells another member of this cluster that a newer one was found, so that it does not lead the old one on. */
+  /** Notifies a peer of the newer cluster, so that it does not keep the old one running. */
   async announceNewer(address: string): Promise<void> {
     const newer = this.#newer;
-    // Whom this does not reach finds out as this member did.
+    // Best effort: the peer can also discover the newer cluster directly.
     if (newer) await this.#exchange(address, makeRaftEpoch(newer)).catch(() => undefined);
   }
 
@@ -129,15 +130,15 @@ export class EpochWatch {
   }
 
   /**
-   * Until `signal` aborts: calls all that may be managers of a replaced cluster. They may have removed this member,
-   * and then never call it.
+   * Polls possible managers of a replaced cluster until `signal` aborts. They may have removed this
+   * member, in which case they would never call it.
    */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, epochs } = this.#options;
-    /** Promoted again in this cluster. */
+    /** Former managers that were promoted again in this cluster. */
     const rejoined = new Set<string>();
     while (!signal.aborted) {
-      // A cluster that was never forced replaces none.
+      // Only a forced cluster can have replaced another.
       const lost = (this.#epoch ?? 0) > 0 ? (epochs.lostNodes?.() ?? []) : [];
       const former = this.former.addresses.filter((address) => !rejoined.has(address));
       const addresses = [...new Set([...former, ...lost])];
@@ -152,7 +153,6 @@ export class EpochWatch {
     }
   }
 
-  /** Ends all calls. */
   stop(): void {
     this.#calls.abort();
   }
@@ -161,13 +161,13 @@ export class EpochWatch {
   route(): Route {
     return serve(RaftTransportService.CompareEpochs, async (remote, { caller }) => {
       this.#checkCaller(caller);
-      // A worker's word ends no manager.
+      // A worker must not be able to stop a manager.
       if (caller?.role === NodeRole.MANAGER) this.learn(remote);
       return this.#ownEpoch();
     });
   }
 
-  /** Whether the node was removed does not matter here: the two clusters may have removed each other's. */
+  /** Accepts removed nodes too: the two clusters may have removed each other's nodes. */
   #checkCaller(caller: Identity | undefined): void {
     const { organization } = this.#options.epochs;
     if (caller && (organization === undefined || caller.organization === organization)) return;

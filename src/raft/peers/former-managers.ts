@@ -1,6 +1,6 @@
 /**
- * Addresses of the managers that this cluster gave up when it was forced. Members exchange them with their probes and
- * store them, so that any manager finds a returning one, whichever managers have been replaced since.
+ * Addresses of the managers removed by force-new-cluster. Members exchange them in probes and store
+ * them, so that managers that joined later can also detect a returning one.
  */
 export class FormerManagers {
   readonly #addresses: Set<string>;

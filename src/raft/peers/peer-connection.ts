@@ -15,31 +15,31 @@ export interface PeerConnectionOptions {
   readonly clock: Clock;
   readonly jobs: WaitGroup;
   readonly maxMessageBytes: number;
-  /** The member has shown that it is there. */
+  /** Called on every successful response. */
   readonly onAnswer: () => void;
-  /** Managers that the cluster gave up when it was forced, as this member knows them. */
+  /** Called with the peer's list of managers removed by force-new-cluster. */
   readonly onFormerManagers: (addresses: readonly string[]) => void;
-  /** Nothing goes through any more; called once. `unsent` was not even tried. */
+  /** Called once when the connection fails, with the messages that were not sent. */
   readonly onFailure: (error: unknown, unsent: readonly Message[]) => void;
 }
 
-/** Small messages under way to one member at a time; more are dropped: newer ones supersede them. */
+/** Limit on pending non-append messages. Further ones are dropped; later ones supersede them. */
 const MAX_URGENT = 16;
 const MAX_QUEUED_BYTES = 64 << 20;
-/** After so long a call is given up. Source: swarmkit, SendTimeout. */
+/** Source: swarmkit, SendTimeout. */
 const CALL_TIMEOUT_MS = 2000;
 /**
- * How often a connection in use must prove that it carries something: streams are not answered. A
- * call each second would be a tenth of what an idle leader costs.
+ * Streams have no responses, so active connections are probed for liveness. Probing every second
+ * would account for a tenth of an idle leader's CPU use.
  */
 const PROBE_MS = 3000;
-/** How often a member that did not know the streams is asked again. */
+/** Interval for rechecking a peer that does not support streams. */
 const UPGRADE_MS = 60_000;
 
 /**
- * One connection to a member, until it fails. It begins with Swarm's calls, which every member
- * knows, and goes on with streams when the member turns out to be one of ours: one for appends, one
- * for what must not wait behind them (heartbeats, votes, answers).
+ * One connection to a peer, used until it fails. Starts with Swarm's unary calls. If the peer runs
+ * Skein, it upgrades to two streams, so that heartbeats, votes and responses never queue behind
+ * appends.
  */
 export class PeerConnection {
   readonly #options: PeerConnectionOptions;
@@ -58,7 +58,7 @@ export class PeerConnection {
     this.#appends = new AppendQueue({ maxBytes: MAX_QUEUED_BYTES, ...options });
   }
 
-  /** Sends, or gives false for an append that finds no room. */
+  /** Returns false if an append was dropped because the queue is full. */
   send(message: Message): boolean {
     const { clock } = this.#options;
     if (!this.#probing && clock.monotonicMs() >= this.#nextProbeMs) this.#start(this.#probe());
@@ -83,7 +83,7 @@ export class PeerConnection {
   /** Unexpected errors end the connection too: the peer must not keep using it. */
   #start(work: Promise<void>): void {
     const onError = (error: unknown): void => {
-      if (this.#calls.aborted) throw error; // Already failed: `jobs` logs what closing threw.
+      if (this.#calls.aborted) throw error; // Already closed: let `jobs` log the error.
       this.#fail(error, []);
     };
     this.#options.jobs.start(work.catch(onError));
@@ -103,7 +103,7 @@ export class PeerConnection {
     this.#urgentCalls--;
   }
 
-  /** One at a time, so that they arrive in order. */
+  /** Sends appends one at a time to preserve their order. */
   async #callAppends(): Promise<void> {
     this.#appendCallInFlight = true;
     for (let next = this.#appends.shift(); next; next = this.#appends.shift()) {
@@ -132,7 +132,7 @@ export class PeerConnection {
     onAnswer();
   }
 
-  /** Asks for a sign of life, which only our own members know how to give. */
+  /** Checks liveness and stream support. Only Skein implements this call. */
   async #probe(): Promise<void> {
     const { channel, clock, self, onAnswer, onFormerManagers } = this.#options;
     this.#probing = true;
@@ -178,7 +178,7 @@ export class PeerConnection {
     try {
       this.close();
     } finally {
-      // Also when closing throws: the peer would keep sending on this connection otherwise.
+      // Report even if `close` throws, or the peer would keep using this connection.
       this.#options.onFailure(error, allUnsent);
     }
   }

@@ -13,13 +13,13 @@ import { isMemberRemovedError } from "./removal-inquiry.ts";
 import type { SnapshotData } from "../disk/snapshot-store.ts";
 import { CatchUpThrottle } from "./catch-up-throttle.ts";
 
-/** What the transport tells raft. */
+/** Callbacks from the transport to the driver. */
 export interface PeerReports {
   unreachable(member: RaftId): void;
   snapshot(member: RaftId, outcome: "sent" | "failed"): void;
-  /** The member at `address` says that this one was removed. */
+  /** The peer at `address` reported that this member was removed. */
   removed(address: string): void;
-  /** Managers that the cluster gave up when it was forced, as another member knows them. */
+  /** Receives a peer's list of managers removed by force-new-cluster. */
   formerManagers(addresses: readonly string[]): void;
 }
 
@@ -34,16 +34,16 @@ export interface PeerDeps {
   readonly maxMessageBytes: number;
 }
 
-/** A snapshot may take so long, and so much more for each piece. */
+/** A snapshot's deadline is this base plus `CHUNK_TIMEOUT_MS` per chunk. */
 const STREAM_TIMEOUT_MS = 10_000;
 const CHUNK_TIMEOUT_MS = 500;
 const FIRST_RETRY_MS = 25;
-/** Short: a member that comes back must be heard before somebody campaigns for nothing. */
+/** Short enough to reach a restarted member before it starts a needless election. */
 const MAX_RETRY_MS = 250;
 
 /**
- * The way to one member: drops rather than waits, as raft repairs every loss. Messages share a link,
- * which is made anew after a failure; a snapshot goes in pieces on a connection of its own.
+ * Transport to one member. Drops messages instead of blocking, since raft tolerates loss. Messages
+ * share a connection that is redialled after a failure. Each snapshot uses a separate connection.
  */
 export class Peer {
   readonly #raftId: RaftId;
@@ -66,7 +66,7 @@ export class Peer {
     return this.#address;
   }
 
-  /** It answered last, or was not asked yet. */
+  /** True unless the most recent attempt failed. */
   get reachable(): boolean {
     return this.#reachable;
   }
@@ -96,7 +96,7 @@ export class Peer {
     });
   }
 
-  /** Sends a snapshot with its data, piece by piece; the outcome is reported. */
+  /** Streams a snapshot and reports the outcome. */
   async sendSnapshot(message: SnapshotRequest, data: SnapshotData): Promise<void> {
     const { clock, dialer, reports, log } = this.#deps;
     if (this.#snapshotting) {
@@ -115,7 +115,7 @@ export class Peer {
       });
       reports.snapshot(this.#raftId, "sent");
     } catch (error) {
-      // The outcome is always reported: its receiver is fed nothing until then.
+      // Always report: replication to this follower is paused until then.
       reports.snapshot(this.#raftId, "failed");
       if (!this.#calls.aborted) {
         log.warn("snapshot not sent", { peer: String(this.#raftId), error });
@@ -158,7 +158,7 @@ export class Peer {
     this.#failures++;
     if (this.#reachable) log.warn("peer is unreachable", { ...this.#fields, error });
     this.#reachable = false;
-    // A stream may have been broken for long before it was used: the member may well be there.
+    // The stream may have broken long ago while idle, so the peer may well be up.
     for (const message of unsent) if (isVote(message)) this.send(message);
   }
 
@@ -167,7 +167,7 @@ export class Peer {
   }
 }
 
-/** Few and decisive: tried at once, whatever failed before. */
+/** Election messages are rare and urgent, so they bypass the backoff. */
 function isVote({ type }: Message): boolean {
   return type.endsWith("oteRequest") || type.endsWith("oteResponse") || type === "timeoutNow";
 }

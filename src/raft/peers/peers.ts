@@ -20,12 +20,15 @@ export interface PeersOptions {
   readonly maxMessageBytes: number;
 }
 
-/** A removed peer is still sent to for so long: it may not know yet. Source: swarmkit raft.go. */
+/**
+ * How long to keep sending to a removed member, so that it learns of its removal.
+ * Source: swarmkit raft.go.
+ */
 const REMOVED_PEER_LINGER_MS = 8000;
 const RESOLVE_TIMEOUT_MS = 1000;
 const INQUIRY_TIMEOUT_MS = 2000;
 
-/** The ways to all other members, following the membership. */
+/** Maintains a `Peer` for every other member. */
 export class Peers {
   readonly #options: PeersOptions;
   readonly #peers = new Map<RaftId, Peer>();
@@ -46,7 +49,6 @@ export class Peers {
     return this.#peers.get(member)?.reachable ?? true;
   }
 
-  /** Reaches exactly these members from now on, where they say they are. */
   setMembers(members: Iterable<Member>): void {
     const current = new Set<RaftId>();
     for (const { raftId, address } of members) {
@@ -57,21 +59,21 @@ export class Peers {
     for (const raftId of this.#peers.keys()) if (!current.has(raftId)) this.#closeLater(raftId);
   }
 
-  /** Sends, or drops. */
+  /** If the address is unknown, drops the message and starts a lookup. */
   send(message: Message): void {
     const peer = this.#peers.get(message.to);
     if (peer) peer.send(message);
     else if (!this.#resolving.has(message.to)) this.#background.start(this.#resolve(message.to));
   }
 
-  /** Sends a snapshot and reports what became of it; resolves when that is known. */
+  /** Sends a snapshot. Resolves once the outcome has been reported. */
   async sendSnapshot(message: SnapshotRequest, data: SnapshotData): Promise<void> {
     const peer = this.#peers.get(message.to);
     if (peer) await peer.sendSnapshot(message, data);
     else this.#options.reports.snapshot(message.to, "failed");
   }
 
-  /** Asks the other members, and whoever is `elsewhere`, whether this one was removed; reports a yes. */
+  /** Queries all peers and `extraAddresses`, and reports each one that confirms the removal. */
   async askIfRemoved(extraAddresses: readonly string[]): Promise<void> {
     const known = [...this.#peers.values()].map(({ address }) => address);
     await Promise.all(
@@ -93,7 +95,7 @@ export class Peers {
     }
   }
 
-  /** Ends everything that is under way. */
+  /** Aborts all calls and waits for them to finish. */
   async close(): Promise<void> {
     this.#controller.abort();
     this.#calls.abort();
@@ -123,8 +125,8 @@ export class Peers {
   }
 
   /**
-   * Asks the known members where `raftId` is: a member that has just joined hears from a leader that
-   * was not there when it was introduced, and must answer it to learn the rest.
+   * Looks up a member's address through the known peers. A new member needs this to respond to a
+   * leader that was not in its join response.
    */
   async #resolve(raftId: RaftId): Promise<void> {
     this.#resolving.add(raftId);
@@ -147,7 +149,7 @@ export class Peers {
         channel.close();
       }
     }
-    // Whoever was not found is asked for again, but not with every message.
+    // Wait before the next lookup, so that not every message to this member starts one.
     await clock.sleep(RESOLVE_TIMEOUT_MS, this.#controller.signal);
     this.#resolving.delete(raftId);
   }

@@ -10,21 +10,21 @@ import type { Message, RaftId, StoredChunks, Term } from "../core/messages.ts";
 import { MEMBER_REMOVED } from "./removal-inquiry.ts";
 import type { Member } from "../state-machine.ts";
 
-/** What the service needs of a member. */
+/** The part of `RaftNode` that the service uses. */
 export interface Mailbox {
   readonly raftId: RaftId;
   step(message: Message): void;
-  /** Puts the data of a snapshot on the disk; `step` takes or forgets it. */
+  /** Writes a snapshot's data to disk. `step` then uses or discards it. */
   stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks>;
   isRemoved(raftId: RaftId): boolean;
-  /** Whether a message's term is of this member's cluster, not of one that was forced later or replaced. */
+  /** Compares the epoch of a message's term with this member's epoch. */
   checkEpoch(term: Term): EpochOrder;
   memberOf(raftId: RaftId): Member | undefined;
-  /** Managers that this cluster gave up when it was forced, `host:port` each. */
+  /** Addresses (`host:port`) of the managers removed by force-new-cluster. */
   readonly formerManagers: readonly string[];
 }
 
-/** The mailbox that the other members put their messages in. */
+/** Returns the RPC routes that receive messages from peers. */
 export function raftRoutes(mailbox: Mailbox): readonly Route[] {
   return [
     serve(RaftService.ProcessRaftMessage, async ({ message }, context) => {
@@ -63,7 +63,7 @@ function deliver(mailbox: Mailbox, wire: RaftpbMessage): void {
   if (message) mailbox.step(message);
 }
 
-/** Refuses members that were removed, or are of a replaced cluster. False: drop the message, this member stops. */
+/** Throws if the sender was removed or its cluster replaced. Returns false for a newer cluster. */
 function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolean {
   const order = mailbox.checkEpoch(term);
   if (order === "newer") return false;
@@ -73,7 +73,7 @@ function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolea
   return true;
 }
 
-/** A snapshot's data goes to the disk as it comes; the member hears of it when all of it is there. */
+/** Streams a snapshot's data to disk, and delivers the message once the data is complete. */
 async function deliverStream(
   mailbox: Mailbox,
   chunks: Chunks,
@@ -89,14 +89,14 @@ async function deliverStream(
   } else if (message) mailbox.step(message);
 }
 
-/** A demoted manager, which calls as a worker, learns here that its member was removed, and can do nothing else. */
+/** Rejects workers. A demoted manager gets the removal error, so that it stops its member. */
 function refuseDemoted(mailbox: Mailbox, from: RaftId, { caller }: CallContext): void {
   if (caller?.role !== NodeRole.WORKER) return;
   refuseRemoved(mailbox, from);
   throw new OperationalError("permissionDenied", "Permission denied: the node is not a manager");
 }
 
-/** A member learns its removal this way when it was away while it happened. */
+/** This is how a member that was offline learns of its removal. */
 function refuseRemoved(mailbox: Mailbox, member: RaftId): void {
   if (mailbox.isRemoved(member))
     throw new OperationalError("notFound", MEMBER_REMOVED, { reason: "memberRemoved" });

@@ -5,24 +5,23 @@ import type { Channel } from "../../system/rpc.ts";
 import { RaftService } from "../../wire/generated/services.ts";
 import type { RaftId } from "../core/messages.ts";
 
-/** What Swarm's managers answer a member that they have removed. Source: swarmkit raft.go. */
+/** Error text that Swarm's managers send to a removed member. Source: swarmkit raft.go. */
 export const MEMBER_REMOVED = "raft: member was removed from the cluster";
 
-/** After so long without a leader a member asks whether it still is one, again and again. */
+/** Interval between removal checks while there is no leader contact. */
 const NO_LEADER_MS = 3000;
 const POLL_MS = 1000;
 
-/** Whether a manager has said, by this refusal, that its caller's member was removed for ever. */
 export function isMemberRemovedError(error: unknown): boolean {
   return errorCodeOf(error) === "notFound" && reasonOf(error) === "memberRemoved";
 }
 
 /**
- * Asks a manager whether it knows member `raftId` as removed. Only its explicit word counts: one that
- * does not answer, or that has not heard of the member yet, has not said so.
+ * Returns true only if the manager explicitly reports `raftId` as removed. Timeouts and unknown
+ * members count as false.
  *
- * The question is a message of a type that no member takes from another, Docker's no more than ours,
- * as both look at who sends before they look at what it is.
+ * Sends a local-only message type. Both Docker and Skein check the sender first and then ignore the
+ * message.
  */
 export async function isKnownAsRemoved(
   channel: Channel,
@@ -39,9 +38,9 @@ export async function isKnownAsRemoved(
 }
 
 /**
- * Calls `ask` while this member hears from no leader. A member that was away while it was removed may
- * have nobody to talk to: a learner, or one whose log does not reach to its own admission, never
- * campaigns, and those who have removed it never call.
+ * Calls `askIfRemoved` periodically while there is no leader contact. A member that was removed
+ * while offline might never find out otherwise: peers no longer call it, and it does not campaign
+ * if it is a learner or has not applied its own admission.
  */
 export async function runRemovalInquiry(
   clock: Clock,

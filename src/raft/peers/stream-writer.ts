@@ -7,23 +7,22 @@ import { CatchUpThrottle } from "./catch-up-throttle.ts";
 
 export interface StreamWriterOptions {
   readonly stream: ClientStream<RaftFrame, RaftFramesCarried>;
-  /** Takes what waits, as much as belongs in one frame. */
+  /** Dequeues the messages for one frame. */
   readonly next: () => readonly Message[];
   /** Runs work in the background and reports its failure. */
   readonly start: (work: Promise<void>) => void;
   readonly clock: Clock;
-  /** Aborts when nothing is to be sent any more. */
   readonly signal: AbortSignal;
-  /** The stream has failed, and what was to leave with it did not. */
+  /** Called when the stream fails, with the messages of the failed frame. */
   readonly onFailure: (error: unknown, unsent: readonly Message[]) => void;
 }
 
-/** After so much without a pause others get a turn: a follower that is far behind must not stop them. */
+/** Pause after this many bytes, so that a lagging follower cannot starve other work. */
 const PAUSE_BYTES = 256 << 10;
-/** A turn alone would leave the processor to whoever has much to say. */
+/** With a zero delay, a busy stream would still monopolize the CPU. */
 const PAUSE_MS = 1;
 
-/** One stream to a member: everything that waits leaves in one frame, while the stream has room. */
+/** Writes queued messages to one stream in batches, with backpressure. */
 export class StreamWriter {
   readonly #options: StreamWriterOptions;
   #sending = false;
@@ -32,7 +31,6 @@ export class StreamWriter {
     this.#options = options;
   }
 
-  /** Something waits. */
   wake(): void {
     if (!this.#sending) this.#options.start(this.#send());
   }
@@ -42,7 +40,7 @@ export class StreamWriter {
     this.#sending = true;
     let bytes = 0;
     const throttle = new CatchUpThrottle(clock);
-    await Promise.resolve(); // The turn that said something may have more to say.
+    await Promise.resolve(); // Let the current turn queue its remaining messages.
     for (let messages = next(); messages.length > 0; messages = next()) {
       try {
         await stream.send({ messages: messages.map(messageToWire) });
@@ -59,13 +57,13 @@ export class StreamWriter {
   }
 }
 
-/** Entries that were committed without their receiver. */
+/** True for an append whose entries are all committed already. */
 function isBacklog(message: Message): boolean {
   if (message.type !== "appendRequest") return false;
   return (message.entries.at(-1)?.index ?? 0) <= message.commitIndex;
 }
 
-/** What a message weighs, as far as that can be much. */
+/** Approximate size. Messages other than appends are negligible. */
 function bytesOf(message: Message): number {
   if (message.type !== "appendRequest") return 0;
   return message.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);

@@ -1,13 +1,13 @@
 import { OperationalError } from "../../base/errors.ts";
 import { RaftpbMessageType, type RaftpbMessage } from "../../model/generated/types.ts";
 
-/** A snapshot beyond this is refused: nobody could hold it. */
+/** Larger snapshots are rejected, because their state would not fit in memory. */
 const MAX_SNAPSHOT_BYTES = 1 << 30;
 const NO_DATA = new Uint8Array(0);
 
 /**
- * A message as the pieces that one stream carries: every piece of its snapshot's data with the rest of
- * the message. Source: swarmkit manager/state/raft/transport/peer.go.
+ * Yields one copy of `message` per chunk of snapshot data.
+ * Source: swarmkit manager/state/raft/transport/peer.go.
  */
 export async function* splitMessage(
   message: RaftpbMessage,
@@ -21,22 +21,21 @@ export async function* splitMessage(
   if (count === 0) yield message;
 }
 
-/** What a stream carries. */
 export type Chunks = AsyncIterable<Chunk>;
 
 interface Chunk {
   readonly message?: RaftpbMessage | undefined;
 }
 
-/** A message that came in pieces: all but its snapshot's data, which comes as it is read. */
+/** A received message whose snapshot data is streamed separately. */
 export interface IncomingMessage {
   readonly message: RaftpbMessage;
   readonly data: AsyncIterable<Uint8Array>;
 }
 
 /**
- * The message that comes in pieces. Reading its data throws `invalidArgument` when they do not belong
- * together, `resourceExhausted` when they are too large.
+ * Reassembles a chunked message. Reading its data throws `invalidArgument` for mismatched chunks
+ * and `resourceExhausted` for an oversized snapshot.
  */
 export async function joinMessage(chunks: Chunks): Promise<IncomingMessage> {
   const rest: AsyncIterator<Chunk, unknown> = chunks[Symbol.asyncIterator]();

@@ -20,7 +20,7 @@ import {
 } from "../../wire/generated/codecs.ts";
 import { NO_BYTES } from "../../wire/runtime.ts";
 
-/** What the entry of a membership change says. */
+/** Type and data of a membership change's log entry. */
 export interface EncodedChange {
   readonly type: Exclude<EntryType, "normal">;
   readonly data: Uint8Array;
@@ -28,7 +28,7 @@ export interface EncodedChange {
 
 export interface DecodedChange {
   readonly change: MembershipChange | JointChange;
-  /** Who is added or changed; absent for whoever is removed, or promoted as it is known. */
+  /** Added or updated members. Omits removed members, and may omit promoted ones. */
   readonly members: readonly RaftMember[];
 }
 
@@ -46,8 +46,8 @@ const TRANSITIONS = {
 } as const;
 
 /**
- * A membership change as an entry; `members` say who is added or changed. One change is written as
- * Docker's managers read it, several as etcd's second version of the message.
+ * Encodes a single change as ConfChange, which Docker's managers can read, and a joint change as
+ * etcd's ConfChangeV2. `members` lists the added or updated members.
  */
 export function encodeMembershipChange(
   change: MembershipChange | JointChange,
@@ -64,7 +64,7 @@ export function encodeMembershipChange(
     changes: change.changes.map(({ kind, raftId }) =>
       makeRaftpbConfChangeSingle({ type: TYPES[kind], nodeId: raftId }),
     ),
-    // Nobody else reads it: etcd leaves the context to its user, and Docker never writes this form.
+    // Only Skein reads this context: it is opaque to etcd, and Docker never uses ConfChangeV2.
     context:
       members.length > 0 ? ClusterSnapshotCodec.encode(makeClusterSnapshot({ members })) : NO_BYTES,
   });

@@ -13,7 +13,7 @@ import type { AppendResponse, Entry, EntryType, Message, Snapshot } from "../cor
 import { confStateFromWire, confStateToWire } from "./membership-codec.ts";
 import { NO_BYTES } from "../../wire/runtime.ts";
 
-/** Marks the vote request of an election that the leader asked for. Source: etcd raft.go. */
+/** Context of vote requests during a leadership transfer. Source: etcd raft.go. */
 const TRANSFER = Uint8Array.from("CampaignTransfer", (letter) => letter.charCodeAt(0));
 
 const WIRE_ENTRY_TYPE: Readonly<Record<EntryType, RaftpbEntry["type"]>> = {
@@ -22,7 +22,7 @@ const WIRE_ENTRY_TYPE: Readonly<Record<EntryType, RaftpbEntry["type"]>> = {
   confChangeV2: RaftpbEntryType.EntryConfChangeV2,
 };
 
-/** A message as etcd's raft writes it. */
+/** Converts a message to etcd's wire format. */
 export function messageToWire(message: Message): RaftpbMessage {
   const { from, to, term } = message;
   const make = (type: RaftpbMessage["type"], fields: Partial<RaftpbMessage> = {}): RaftpbMessage =>
@@ -81,14 +81,12 @@ export function messageToWire(message: Message): RaftpbMessage {
   }
 }
 
-/**
- * The message a peer sent; undefined for those that are local to a member, and never taken from another.
- */
+/** Returns undefined for etcd's local-only message types, which are never accepted from peers. */
 export function messageFromWire(wire: RaftpbMessage): Message | undefined {
   const { from, to, term } = wire;
   const envelope = { from, to, term };
   const position = { term: wire.logTerm, index: wire.index };
-  // Of a read it travels as the data of an entry. Source: etcd raft.go.
+  // A read's context is sent as entry data. Source: etcd raft.go.
   const context = wire.entries[0]?.data ?? NO_BYTES;
   switch (wire.type) {
     case RaftpbMessageType.MsgApp:
@@ -138,7 +136,7 @@ export function messageFromWire(wire: RaftpbMessage): Message | undefined {
   }
 }
 
-// Of these two there are so many that spreading an object into them would be seen.
+// Appends and their responses are the hot path, so they avoid object spread.
 
 function appendRequestFromWire(wire: RaftpbMessage): Message {
   const { from, to, term, index, logTerm, commit } = wire;
@@ -153,7 +151,7 @@ function appendResponseFromWire(wire: RaftpbMessage): Message {
   return { type: "appendResponse", from, to, term, index, hint };
 }
 
-/** A change of the membership is asked for by a call, never passed on. */
+/** Drops membership changes, which must go through the membership service. */
 function payloadsFromWire({ entries }: RaftpbMessage): readonly Uint8Array[] {
   const payloads = entries.filter(({ type }) => type === RaftpbEntryType.EntryNormal);
   return payloads.map(({ data }) => data);
@@ -164,7 +162,7 @@ function appendResponseFields({ index, hint }: AppendResponse): Partial<RaftpbMe
   return { index, reject: true, rejectHint: hint.index, logTerm: hint.term };
 }
 
-/** Reads carry what tells them apart where proposals carry data. Source: etcd raft.go. */
+/** A read's context is sent as entry data. Source: etcd raft.go. */
 function contextEntry(data: Uint8Array): RaftpbEntry {
   return makeRaftpbEntry({ data });
 }

@@ -4,7 +4,7 @@ import { readRaftFrame, writeRaftFrame } from "../../wire/generated/codecs.ts";
 import { RaftTransportService } from "../../wire/generated/services.ts";
 import { sharingCodec } from "../../wire/runtime.ts";
 
-/** `RaftTransport.Carry`; the entries of a frame share one copy of its bytes, as they go together. */
+/** `RaftTransport.Carry`, decoded so that a frame's entries share one buffer and lifetime. */
 export const CARRY: ClientStreamMethod<RaftFrame, RaftFramesCarried> = {
   ...RaftTransportService.Carry,
   request: sharingCodec("RaftFrame", writeRaftFrame, readRaftFrame),

@@ -8,7 +8,7 @@ import {
   type RoleContext,
 } from "../role-context.ts";
 
-/** Asks for votes: real ones, or, as a pre-candidate, whether an election could be won. */
+/** Runs an election or, as a pre-candidate, a pre-vote. */
 export class Candidate implements RoleBehaviour {
   readonly role: "preCandidate" | "candidate";
   readonly leader = undefined;
@@ -26,7 +26,7 @@ export class Candidate implements RoleBehaviour {
     this.#timeout = ctx.drawElectionTimeout();
   }
 
-  /** Asks every voter, this member too: its own vote counts once it is durable. */
+  /** The candidate's vote for itself counts only once it is durable. */
   requestVotes(): void {
     const ctx = this.#ctx;
     const { last } = ctx.log;
@@ -61,14 +61,14 @@ export class Candidate implements RoleBehaviour {
 
   step(message: Message): void {
     if (isFromLeader(message)) {
-      // Someone else won this term.
+      // Another member won this term.
       this.#ctx.becomeFollower(message.term, message.from).step(message);
     } else if (message.type === "voteResponse" || message.type === "preVoteResponse") {
       if (this.#isForThisCampaign(message)) this.#count(message);
     }
   }
 
-  /** Of this campaign: a grant of an earlier pre-vote says nothing about this one. */
+  /** Filters out grants from an earlier pre-vote. */
   #isForThisCampaign(response: VoteResponse | PreVoteResponse): boolean {
     if (response.type !== this.#responseType) return false;
     const { term } = this.#ctx;
@@ -76,7 +76,7 @@ export class Candidate implements RoleBehaviour {
   }
 
   #count(vote: VoteResponse | PreVoteResponse): void {
-    // The first answer of each voter counts: a repeated one says nothing new.
+    // Only each voter's first response counts.
     if (!this.#votes.has(vote.from)) this.#votes.set(vote.from, vote.granted);
     switch (tallyJointVotes(this.#ctx.configuration, this.#votes)) {
       case "won":

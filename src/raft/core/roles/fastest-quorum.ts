@@ -3,13 +3,13 @@ import type { Progress } from "../progress.ts";
 import { isJointQuorum, type Voters } from "../quorum.ts";
 
 /**
- * The followers of one leadership in the order in which they acknowledge. Whoever is first is fed at
- * once and so stays first, until another has acknowledged more: then it falters, or cannot be reached.
+ * Ranks followers by match index. The fastest ones receive entries immediately, so they keep their
+ * rank until they slow down or become unreachable.
  */
 export class FastestQuorum {
   #order: RaftId[] = [];
 
-  /** Those who, with `leader`, are the first majority in this order: whose answers are waited for. */
+  /** Returns `leader` plus the fastest followers needed for a majority. */
   members(
     followers: ReadonlyMap<RaftId, Progress>,
     leader: RaftId,

@@ -8,7 +8,7 @@ import {
   type RoleContext,
 } from "../role-context.ts";
 
-/** Takes what the leader sends, and campaigns when no leader is heard for too long. */
+/** Replicates the leader's log, and campaigns when the election timeout expires. */
 export class Follower implements RoleBehaviour {
   readonly role = "follower";
   readonly #ctx: RoleContext;
@@ -16,7 +16,7 @@ export class Follower implements RoleBehaviour {
   #leader: RaftId | undefined;
   #elapsed = 0;
 
-  /** A leader's lease may rest on what this member promised before it was restarted. */
+  /** The leader's lease may depend on a heartbeat acknowledged before this member restarted. */
   readonly #mayHaveGrantedLease: boolean;
 
   constructor(
@@ -39,7 +39,7 @@ export class Follower implements RoleBehaviour {
     return this.#leader !== undefined || this.#mayHaveGrantedLease;
   }
 
-  /** As if the leader had never been heard: the next candidate may have this member's vote. */
+  /** Drops the lease, so that this member can vote for the next candidate. */
   forgetLeader(): void {
     this.#leader = undefined;
   }
@@ -50,7 +50,7 @@ export class Follower implements RoleBehaviour {
 
   tick(): void {
     this.#elapsed++;
-    // Who may not campaign keeps counting: the lease of a leader that fell silent must run out.
+    // Keep counting even if this member cannot campaign, so that the lease still expires.
     if (this.#elapsed >= this.#timeout) this.#ctx.campaign("timeout");
   }
 
@@ -60,14 +60,14 @@ export class Follower implements RoleBehaviour {
       return;
     }
     if (message.type === "timeoutNow") {
-      // The leader itself gives way: its lease does not count.
+      // The leader requested this election, so its lease does not apply.
       this.#ctx.campaign("transfer");
     } else if (message.type === "transferRequest" && this.#leader !== undefined) {
       this.#ctx.send({ ...message, to: this.#leader });
     } else if (message.type === "readIndexResponse") {
       this.#ctx.reads.push({ context: message.context, index: message.index });
     }
-    // Anything else answers a question of an earlier role.
+    // Other messages were meant for an earlier role.
   }
 
   #follow(message: LeaderMessage): void {
@@ -86,7 +86,7 @@ export class Follower implements RoleBehaviour {
     const { log } = this.#ctx;
     const { previous } = request;
     if (previous.index < log.commitIndex) {
-      // Everything committed matches: say so, and compare nothing below it.
+      // Committed entries always match, so acknowledge them without comparing.
       this.#respond(request.from, log.commitIndex);
       return;
     }
@@ -101,7 +101,7 @@ export class Follower implements RoleBehaviour {
       });
       return;
     }
-    // Only what this message proved may be committed: entries behind it may be another leader's.
+    // Commit only up to `match`: later entries may be from another leader.
     log.commitTo(Math.min(request.commitIndex, match));
     this.#respond(request.from, match);
   }
@@ -117,7 +117,7 @@ export class Follower implements RoleBehaviour {
 
   #onSnapshot(from: RaftId, snapshot: Snapshot): void {
     this.#maybeRestore(from, snapshot);
-    // Restored or not, what is committed matches; entries behind it may be an older leader's.
+    // Acknowledge only the commit index: later entries may be from an older leader.
     this.#respond(from, this.#ctx.log.commitIndex);
   }
 
@@ -125,11 +125,11 @@ export class Follower implements RoleBehaviour {
     const { log, id } = this.#ctx;
     if (snapshot.index <= log.commitIndex) return;
     if (log.matches(snapshot)) {
-      // The log already has all of it: keep the entries behind it.
+      // The log already covers the snapshot. Keep the entries after it.
       log.commitTo(snapshot.index);
       return;
     }
-    if (!isInConf(snapshot.conf, id)) return; // It would leave us outside for ever.
+    if (!isInConf(snapshot.conf, id)) return; // Restoring it would drop our membership.
     log.restore(snapshot);
     this.#ctx.setConfiguration(configurationOf(snapshot.conf), snapshot.index);
     this.#ctx.options.trace?.({ kind: "snapshotReceived", from, index: snapshot.index });

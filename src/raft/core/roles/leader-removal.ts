@@ -2,17 +2,16 @@ import { must } from "../../../base/assert.ts";
 import type { HeartbeatResponse, LogIndex, RaftId } from "../messages.ts";
 import { isJointQuorum, type Voters } from "../quorum.ts";
 
-/** Marks a heartbeat that tells its receiver that the leader's removal is committed: "leaving". */
+/** Context ("leaving") of heartbeats whose commit index covers the leader's removal. */
 const REMOVAL_CONTEXT = Uint8Array.of(0x6c, 0x65, 0x61, 0x76, 0x69, 0x6e, 0x67);
 const NO_CONTEXT = new Uint8Array(0);
 
 /**
- * A leader that was removed from the membership, on its way out.
+ * Tracks when a removed leader can safely step down.
  *
- * It must not go at once: the others may hold its removal and not know that it is committed; then
- * they need its vote to elect anybody, and two members are stuck for ever. So it leads on, without
- * a vote and without taking proposals, until a majority of the members that stay has answered a
- * heartbeat that carried the commit of its removal. Source: etcd-io/etcd#10563.
+ * Until the other members know that the removal is committed, they may need the old leader's vote,
+ * and a two-member cluster would deadlock. So the leader stays, rejecting proposals, until a
+ * majority of the remaining voters has acknowledged the commit. Source: etcd-io/etcd#10563.
  */
 export class LeaderRemoval {
   readonly #removalIndex: LogIndex;
@@ -22,7 +21,9 @@ export class LeaderRemoval {
     this.#removalIndex = removalIndex;
   }
 
-  /** A heartbeat carries min(match, commit): only from here on does it carry the removal. */
+  /**
+   * A heartbeat carries min(match, commit), so it commits the removal only if `match` covers it.
+   */
   contextFor(match: LogIndex): Uint8Array {
     return match >= this.#removalIndex ? REMOVAL_CONTEXT : NO_CONTEXT;
   }
@@ -39,7 +40,7 @@ export class LeaderRemoval {
     return isJointQuorum(voters, (voter) => this.#ackedBy.has(voter));
   }
 
-  /** The informed voter with the longest log. */
+  /** Picks the voter with the longest log among those that acknowledged the removal. */
   successor({ voters }: Voters, matchOf: (member: RaftId) => LogIndex): RaftId {
     const candidates = [...this.#ackedBy].filter((member) => voters.has(member));
     const [best] = candidates.sort((a, b) => matchOf(b) - matchOf(a));

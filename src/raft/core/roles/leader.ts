@@ -24,28 +24,28 @@ import {
   type RoleContext,
 } from "../role-context.ts";
 
-/** Where accepted proposals are in the log, if nothing overwrites them. */
+/** Log position of accepted proposals. A later leader may still overwrite them. */
 export interface Accepted {
   readonly term: number;
   readonly firstIndex: LogIndex;
 }
 
-/** Reads that may wait at a time. */
+/** Limit on pending reads. Further reads are rejected as `busy`. */
 const MAX_READS = 4096;
 
-/** Appends what is proposed, feeds the followers and says what is committed. */
+/** Appends proposals, replicates them and advances the commit index. */
 export class Leader implements RoleBehaviour {
   readonly role = "leader";
   readonly holdsLease = true;
   readonly replicator: Replicator;
-  /** Index of this leadership's first entry: the earlier ones are other leaders'. */
+  /** Index of the first entry of this term. */
   readonly startIndex: LogIndex;
-  /** Why the election was held that it won. */
+  /** Trigger of the election that this leader won. */
   readonly reason: CampaignReason;
   readonly #ctx: RoleContext;
   readonly #reads: LeaderReads;
   readonly #lease: Lease;
-  /** No other membership change before this index is applied. */
+  /** Membership changes are rejected until this index is applied. */
   #pendingChangeIndex: LogIndex;
   #uncommittedBytes = 0;
   #transferee: RaftId | undefined;
@@ -62,7 +62,7 @@ export class Leader implements RoleBehaviour {
     this.replicator = new Replicator(ctx);
     this.#reads = new LeaderReads((read, index) => this.#answerRead(read, index));
     this.#lease = new Lease(ctx.options);
-    // The first entry of the own term: only with it may what came before be committed.
+    // Entries of earlier terms can be committed only through an entry of this term.
     this.#append([{ type: "normal", data: new Uint8Array(0) }]);
   }
 
@@ -70,7 +70,7 @@ export class Leader implements RoleBehaviour {
     return this.#ctx.id;
   }
 
-  /** Of its own proposals, until they are applied here. */
+  /** Size of this leader's proposals that are not yet applied locally. */
   get uncommittedBytes(): number {
     return this.#uncommittedBytes;
   }
@@ -89,21 +89,21 @@ export class Leader implements RoleBehaviour {
     this.replicator.tick();
     if (this.#electionElapsed >= this.#ctx.options.electionTicks) {
       if (!this.checkQuorum()) return;
-      // A successor that did not take over within an election timeout is not going to.
+      // Abort a leadership transfer that has taken a whole election timeout.
       this.#transferee = undefined;
       this.#leaveJointIfDue();
     }
     this.tickHeartbeat();
   }
 
-  /** Time for heartbeats only: a patient leader still lets its followers hear it. */
+  /** Keeps heartbeats at the normal rate while the election timeout is raised. */
   tickHeartbeat(): void {
     this.#lease.tick();
     this.#heartbeatElapsed++;
     if (this.#heartbeatElapsed >= this.#ctx.options.heartbeatTicks) this.sendHeartbeats();
   }
 
-  /** Steps down unless a majority was heard since the last check. False when it stepped down. */
+  /** Steps down and returns false unless a majority has responded since the last check. */
   checkQuorum(): boolean {
     this.#electionElapsed = 0;
     if (!this.#ctx.options.checkQuorum) return true;
@@ -116,8 +116,8 @@ export class Leader implements RoleBehaviour {
   }
 
   /**
-   * Time went by unseen: what was heard before it proves nothing now. Whoever is there answers within
-   * half an election timeout, or this member steps down.
+   * Discards the lease and follower activity, which are stale after a stall. The leader steps down
+   * unless a majority responds within half an election timeout.
    */
   recheckQuorum(): void {
     const { electionTicks } = this.#ctx.options;
@@ -137,8 +137,8 @@ export class Leader implements RoleBehaviour {
   }
 
   /**
-   * Sends what is due. Nothing is held back from who is to lead next, nor of a membership change:
-   * whoever it removes is not spoken to any more once it is applied.
+   * Sends pending appends. Deferral is off during a leadership transfer, and during a membership
+   * change, because a removed member receives no appends once its removal is applied.
    */
   flush(): void {
     const isChanging = this.#pendingChangeIndex > this.#ctx.log.appliedIndex;
@@ -146,7 +146,6 @@ export class Leader implements RoleBehaviour {
     this.replicator.flush({ mayHold: !isChanging && !isHandingOver });
   }
 
-  /** Reads wait for a round of heartbeats. */
   get hasDueReads(): boolean {
     return this.#reads.roundDue;
   }
@@ -155,16 +154,16 @@ export class Leader implements RoleBehaviour {
   flushReads(): void {
     if (!this.#reads.roundDue) return;
     this.sendHeartbeats();
-    this.#releaseReads(); // Alone it needs no answers.
+    this.#releaseReads(); // A single voter needs no responses.
   }
 
-  /** Takes a read: it is answered once it is certain that this member leads after it came. */
+  /** Queues a read until this member has confirmed that it is still the leader. */
   read(read: ReadRequest): Result<void, Refusal> {
     if (!this.#ctx.isVoter) return err({ code: "notMember" });
     if (this.#reads.count >= MAX_READS) return err({ code: "busy" });
     const { commitIndex } = this.#ctx.log;
-    // Until an entry of the own term is committed, others may have committed more. A single voter,
-    // too: after a crash its commit index may be behind what it has shown. Source: etcd-io/etcd#7331.
+    // The commit index may be stale until an entry of this term is committed. This also applies to
+    // a single voter, which can lose its commit index in a crash. Source: etcd-io/etcd#7331.
     if (commitIndex < this.startIndex) this.#reads.deferUntilCommit(read);
     else if (this.#lease.isValid) this.#answerRead(read, commitIndex);
     else this.#reads.add(read, commitIndex);
@@ -199,7 +198,7 @@ export class Leader implements RoleBehaviour {
       case "voteRequest":
       case "preVoteRequest":
       case "readIndexResponse":
-        break; // Answers to the election that is won, or none of a leader's business.
+        break; // Late election responses, or messages for other roles.
     }
   }
 
@@ -210,20 +209,20 @@ export class Leader implements RoleBehaviour {
     const drafts = payloads.map((data) => ({ type: "normal" as const, data }));
     const bytes = payloadBytes(drafts);
     const { maxUncommittedBytes } = this.#ctx.options;
-    // An empty tail takes one proposal of any size: the limit must not make it impossible.
+    // The first proposal may exceed the limit. Otherwise it could never be accepted.
     if (bytes > 0 && this.#uncommittedBytes > 0) {
       if (this.#uncommittedBytes + bytes > maxUncommittedBytes) return err({ code: "busy" });
     }
     return ok(this.#append(drafts));
   }
 
-  /** A refusal is not told: a message might be lost as well, and whoever waits must know that. */
+  /** Rejections are not reported, since the sender must handle lost proposals anyway. */
   #onForwarded({ from, payloads }: ProposalRequest): void {
     if (this.#ctx.options.forwardProposals !== true) return;
     if (this.replicator.followers.has(from)) this.propose(payloads);
   }
 
-  /** Appends a membership change: one at a time, and only what can be applied. */
+  /** Appends a membership change, unless it is invalid or another one is pending. */
   proposeChange(
     change: MembershipChange | JointChange,
     type: EntryType,
@@ -246,22 +245,22 @@ export class Leader implements RoleBehaviour {
     if (successor === this.#transferee || successor === this.#ctx.id) return;
     if (!this.#ctx.configuration.voters.has(successor)) return;
     this.#transferee = successor;
-    this.#electionElapsed = 0; // The transfer has one election timeout, from now.
+    this.#electionElapsed = 0; // Allow a full election timeout for the transfer.
     this.replicator.markAll();
     this.#finishTransfer();
   }
 
-  /** This member's own disk holds more. */
+  /** Called when more entries have become durable locally. */
   onStable(): void {
     this.#commit();
   }
 
-  /** The membership changed by an applied entry. */
+  /** Called after a membership change is applied. */
   onMembership(): void {
     const { configuration, isVoter, log } = this.#ctx;
-    // A member heard of only now has not had the time to answer.
+    // Count new members as active: they have not had time to respond.
     this.replicator.syncMembership({ recentlyActive: true });
-    // Fewer voters may mean that more is committed.
+    // A smaller quorum may advance the commit index.
     this.#commit();
     if (this.#transferee !== undefined && !configuration.voters.has(this.#transferee)) {
       this.#transferee = undefined;
@@ -272,7 +271,6 @@ export class Leader implements RoleBehaviour {
     if (this.#removal) this.sendHeartbeats();
   }
 
-  /** Entries of so many bytes were applied. */
   onApplied(bytes: number): void {
     // Entries of earlier terms were never counted: stop at zero.
     this.#uncommittedBytes = Math.max(0, this.#uncommittedBytes - bytes);
@@ -280,13 +278,13 @@ export class Leader implements RoleBehaviour {
   }
 
   /**
-   * Ends a joint state that ends by itself: whichever leader has applied it, as the one that began it
-   * may be gone. Source: etcd-io/etcd#12136.
+   * Leaves an auto-leave joint configuration. Every leader checks this, because the one that
+   * entered it may have failed. Source: etcd-io/etcd#12136.
    */
   #leaveJointIfDue(): void {
     const { configuration, log } = this.#ctx;
     if (!configuration.autoLeave || !isJoint(configuration)) return;
-    // A transfer forbids it, and no change may be pending: it is looked at again after either.
+    // Retried after the transfer or the pending change has finished.
     if (this.#proposalRefusal() || this.#pendingChangeIndex > log.appliedIndex) return;
     const leave = this.#append([{ type: "confChangeV2", data: new Uint8Array(0) }]);
     this.#pendingChangeIndex = leave.firstIndex;
@@ -300,7 +298,8 @@ export class Leader implements RoleBehaviour {
   #commit(): void {
     const { configuration, log, term } = this.#ctx;
     const index = jointIndex(configuration, (voter) => this.replicator.matchOf(voter));
-    // Counting is allowed for entries of the own term only. Source: Raft thesis §3.6.2, figure 3.7.
+    // Only entries of the current term are committed by counting replicas.
+    // Source: Raft thesis §3.6.2, figure 3.7.
     if (index <= log.commitIndex || log.termAt(index) !== term) return;
     log.commitTo(index);
     this.replicator.markAll();
@@ -320,19 +319,19 @@ export class Leader implements RoleBehaviour {
       return;
     }
     ctx.send({ ...ctx.envelope(from), type: "readIndexResponse", context, index });
-    this.replicator.flushDeferred(from); // It cannot read before it has them.
+    this.replicator.flushDeferred(from); // The follower needs these entries to serve the read.
   }
 
   #finishTransfer(): void {
     const to = this.#transferee;
     if (to === undefined) return;
     if (this.replicator.matchOf(to) !== this.#ctx.log.lastIndex) return;
-    // Its election disregards every lease, whenever this message arrives.
+    // The successor's election bypasses leases, however late this message arrives.
     this.#lease.revoke();
     this.#ctx.send({ ...this.#ctx.envelope(to), type: "timeoutNow" });
   }
 
-  /** A removed leader stays until the others can do without it. */
+  /** Steps down once a majority has acknowledged this leader's removal. */
   #stepDownIfRemoved(): void {
     const { configuration } = this.#ctx;
     if (!this.#removal?.isComplete(configuration)) return;

@@ -1,11 +1,12 @@
 import type { RaftOptions } from "../role-context.ts";
 
 /**
- * For how long nobody else can be elected, as a majority has promised by answering heartbeats: a
- * follower that hears its leader ignores candidates for an election timeout (thesis §6.4.1). Off by
- * default: it rests on clocks that run alike, and on a process that is not held up unseen, so half
- * of that time is all it claims, and none of it after the driver overslept. A follower that was
- * restarted keeps a promise that it may have given before: every member must have the option.
+ * Leader lease for local reads. After acknowledging a heartbeat, a follower ignores candidates for
+ * an election timeout (thesis §6.4.1), so no other leader can be elected in that time.
+ *
+ * Off by default, because it assumes bounded clock drift and no undetected pauses. As a margin, the
+ * lease lasts half an election timeout and is reset after missed ticks. All members must enable the
+ * option, so that a restarted follower honours a lease it may have granted.
  */
 export class Lease {
   readonly enabled: boolean;
@@ -13,7 +14,7 @@ export class Lease {
   #now = 0;
   #expiresAt = 0;
   #revoked = false;
-  /** When the rounds of heartbeats that may still be confirmed were sent: the promise counts from there. */
+  /** Send times of unconfirmed heartbeat rounds. A lease is measured from the send time. */
   #pendingRounds: { readonly round: number; readonly at: number }[] = [];
 
   constructor(options: RaftOptions) {
@@ -44,13 +45,13 @@ export class Lease {
     this.#pendingRounds = this.#pendingRounds.filter(({ round }) => round > confirmed);
   }
 
-  /** Time went by uncounted: what was promised before counts no more. */
+  /** Invalidates the lease after missed ticks. */
   reset(): void {
     this.#pendingRounds = [];
     this.#expiresAt = 0;
   }
 
-  /** For the rest of this leadership: somebody was told to disregard all promises. */
+  /** Disables the lease for the rest of the term, once `timeoutNow` has been sent. */
   revoke(): void {
     this.#revoked = true;
   }

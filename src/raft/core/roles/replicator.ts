@@ -12,19 +12,19 @@ import { Progress } from "../progress.ts";
 import { FastestQuorum } from "./fastest-quorum.ts";
 import type { RoleContext } from "../role-context.ts";
 
-/** So much of what may be held back is under way when a leader is busy. */
+/** The leader is busy when more than `heldEntries / BUSY_DIVISOR` entries are uncommitted. */
 const BUSY_DIVISOR = 4;
 
 /**
- * Feeds the followers of one leadership. What is due is only marked while messages are stepped and
- * sent by `flush`, once a turn: proposals and acknowledgements of one turn share a message.
+ * Replicates the log to followers during one term. Handlers only mark followers as due. `flush`
+ * sends once per turn, so that all updates of a turn share one message.
  */
 export class Replicator {
   readonly #ctx: RoleContext;
   readonly #progress = new Map<RaftId, Progress>();
-  /** Who is to be sent to, and whether an empty append will do. */
+  /** Followers to update on the next flush. "always" sends even an empty append. */
   readonly #due = new Map<RaftId, "always" | "ifNew">();
-  /** Who is told a moment later: it is little, and nobody waits for the answer. */
+  /** Followers whose next append waits for `flushDeferred`. */
   readonly #deferred = new Set<RaftId>();
   readonly #fastestQuorum = new FastestQuorum();
 
@@ -37,13 +37,12 @@ export class Replicator {
     return this.#progress;
   }
 
-  /** How far a member is known to be durable; this member as far as its own disk is. */
+  /** Returns a member's last index known to be durable. */
   matchOf(member: RaftId): LogIndex {
     if (member === this.#ctx.id) return this.#ctx.log.stableIndex;
     return this.#progress.get(member)?.match ?? 0;
   }
 
-  /** Starts on new members and forgets removed ones. */
   syncMembership(options: { readonly recentlyActive: boolean }): void {
     const { configuration, id, log } = this.#ctx;
     const members = new Set(membersOf(configuration));
@@ -61,12 +60,12 @@ export class Replicator {
     }
   }
 
-  /** Entries or a commit index are new for everybody. */
+  /** Marks all followers as due after an append or a commit. */
   markAll(): void {
     for (const follower of this.#progress.keys()) this.#mark(follower, "ifNew");
   }
 
-  /** Takes an acknowledgement or a refusal. True when the follower holds more than was known. */
+  /** Returns true if the follower's match index advanced. */
   onAppendResponse(response: AppendResponse): boolean {
     const progress = this.#progress.get(response.from);
     if (!progress) return false;
@@ -86,7 +85,7 @@ export class Replicator {
     if (progress.mode === "probe") {
       progress.becomeReplicate();
     } else if (progress.mode === "snapshot" && progress.match + 1 >= log.firstIndex) {
-      // Caught up with what the log still has, by the snapshot or otherwise.
+      // The follower no longer needs any compacted entry.
       progress.becomeReplicate();
     }
     this.#mark(response.from, "ifNew");
@@ -99,16 +98,16 @@ export class Replicator {
     progress.recentlyActive = true;
     progress.unpause();
     if (progress.match < this.#ctx.log.lastIndex || progress.mode === "probe") {
-      // Even empty: its answer reopens a window whose messages were all lost.
+      // Send even an empty append: the response reopens a window whose messages were all lost.
       this.#mark(response.from, "always");
     }
   }
 
   reportUnreachable(follower: RaftId): void {
     const progress = this.#progress.get(follower);
-    // What is under way is probably lost: stop assuming that it arrives.
+    // In-flight appends are probably lost, so stop pipelining.
     if (progress?.mode === "replicate") progress.becomeProbe();
-    this.flushDeferred(); // Others take its place in the majority.
+    this.flushDeferred(); // The quorum may now depend on a deferred follower.
   }
 
   reportSnapshot(follower: RaftId, outcome: "sent" | "failed"): void {
@@ -121,7 +120,7 @@ export class Replicator {
     }
   }
 
-  /** Whether a majority was heard since the last check; starts the next period. */
+  /** Returns true if a majority has responded since the last check, and starts a new period. */
   checkQuorum(isQuorum: (isActive: (member: RaftId) => boolean) => boolean): boolean {
     const { id } = this.#ctx;
     const hasQuorum = isQuorum(
@@ -151,19 +150,19 @@ export class Replicator {
     return this.#due.size > 0;
   }
 
-  /** Something is held back from somebody: call `feedHeld` after a moment. */
+  /** If true, call `flushDeferred` after a short delay. */
   get hasDeferred(): boolean {
     return this.#deferred.size > 0;
   }
 
-  /** What was held back is due now: to `only`, or to everybody. */
+  /** Marks deferred appends as due, for the follower `only` or for all followers. */
   flushDeferred(only?: RaftId): void {
     for (const follower of only === undefined ? [...this.#deferred] : [only]) {
       if (this.#deferred.delete(follower)) this.#mark(follower, "always");
     }
   }
 
-  /** Sends what is due, as far as each follower's window allows. */
+  /** Sends pending appends, as far as each follower's window allows. */
   flush(options: { readonly mayHold: boolean }): void {
     if (this.#due.size === 0) return;
     if (options.mayHold) this.#deferSmallAppends();
@@ -180,9 +179,9 @@ export class Replicator {
   }
 
   /**
-   * Puts off what nobody waits for: commit indexes, and little for a follower without which there is
-   * a majority. Each message is work for both sides, however little is in it. With much under way
-   * it is the first answer that counts, and a message to everybody is worth its price.
+   * Defers commit-only appends, and small appends to followers outside the fastest quorum, to save
+   * per-message overhead. A busy leader sends entries to all followers, because the earliest
+   * response then determines latency.
    */
   #deferSmallAppends(): void {
     const { configuration, id, log } = this.#ctx;
@@ -205,8 +204,8 @@ export class Replicator {
   }
 
   #onRejection(from: RaftId, progress: Progress, rejected: LogIndex, hint: EntryId): void {
-    // Skip all entries of terms that the follower's log cannot have at that place: one probe for
-    // each term instead of one for each entry.
+    // Skip terms that cannot match the follower's log. This takes one probe per term instead of one
+    // per entry.
     const next =
       hint.term > 0 ? this.#ctx.log.findConflictByTerm(hint.index, hint.term).index : hint.index;
     if (!progress.reject(rejected, next)) return;
@@ -214,7 +213,7 @@ export class Replicator {
     this.#mark(from, "always");
   }
 
-  /** Sends one append, or orders a snapshot. False when nothing was (or may be) sent. */
+  /** Sends one append or orders a snapshot. Returns true if entries were sent. */
   #send(follower: RaftId, progress: Progress, options: { readonly evenEmpty: boolean }): boolean {
     if (progress.paused) return false;
     const { log } = this.#ctx;
@@ -240,7 +239,7 @@ export class Replicator {
   }
 
   #orderSnapshot(follower: RaftId, progress: Progress): void {
-    // Whoever is silent would not get it either, and it is dear.
+    // Snapshots are expensive, so do not send one to an unresponsive follower.
     if (!progress.recentlyActive) return;
     const snapshot = must(this.#ctx.log.snapshot, "Replicator: compacted without a snapshot");
     progress.becomeSnapshot(snapshot.index);
