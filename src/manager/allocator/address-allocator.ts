@@ -12,7 +12,7 @@ import { NetworkPool } from "./network-pool.ts";
 import { NodeUse } from "./node-use.ts";
 import { PortCursor } from "./ports.ts";
 
-/** Everything there is, as a new leader finds it; a read transaction of the store is one. */
+/** The objects that the allocator is rebuilt from. `ReadTx` satisfies this interface. */
 export interface ClusterObjects {
   readonly networks: { all(): readonly Network[] };
   readonly nodes: { all(): readonly Node[] };
@@ -20,29 +20,28 @@ export interface ClusterObjects {
   readonly tasks: { all(): readonly Task[] };
 }
 
-/** Where one finds who was given an address. */
+/** Looks up the owner of an address. */
 export interface OwnerLookup {
   readonly nodes: { get(id: string): Node | undefined };
   readonly services: { get(id: string): Service | undefined };
   readonly tasks: { get(id: string): Task | undefined };
 }
 
-/** Something of the cluster as it was before a commit and as it is after. */
+/** An object before and after a commit. */
 export interface ObjectChange<T> {
   readonly before: T | undefined;
   readonly after: T | undefined;
 }
 
-/** So many addresses may be given in transactions before it is asked what became of them. */
+/** Above this many uncommitted addresses, a pool is checked for leaks from failed transactions. */
 const MAX_UNCOMMITTED = 1024;
 
 /**
- * Who has which address, as the commits say: every change costs what changed, however much there
- * is. A new leader reads it from the store, and changes nothing of what it finds. What a transaction
- * is given counts as taken at once, and is free again when nobody has it in the end.
+ * Tracks address ownership incrementally from commits. A new leader rebuilds it from the store and
+ * keeps all existing allocations. An address allocated in a transaction counts as taken
+ * immediately, and is reclaimed later if the transaction does not commit.
  */
 export class AddressAllocator {
-  /** Where to look next for a port that nobody publishes. */
   readonly ports = new PortCursor();
   readonly #pools = new Map<string, NetworkPool>();
   readonly #nodeNetworks = new NodeUse();
@@ -57,12 +56,12 @@ export class AddressAllocator {
     for (const after of cluster.tasks.all()) this.onTaskChange({ before: undefined, after });
   }
 
-  /** The network of the routing mesh. */
+  /** Id of the ingress network. */
   get ingressId(): string | undefined {
     return this.#ingressId;
   }
 
-  /** Whether addresses can be given on the network. */
+  /** True if the network has an address pool. */
   has(networkId: string): boolean {
     return this.#pools.has(networkId);
   }
@@ -75,12 +74,15 @@ export class AddressAllocator {
     return this.#pools.get(networkId)?.freeCount ?? 0;
   }
 
-  /** The networks that tasks on the node have addresses of. */
+  /** Networks on which the node's tasks have addresses. */
   networksUsedOn(nodeId: string): ReadonlySet<string> {
     return this.#nodeNetworks.networksOf(nodeId);
   }
 
-  /** Addresses for a task: some are left for nodes that may have to carry the network yet. */
+  /**
+   * Allocates a task's addresses, leaving a reserve for nodes that are not attached to the network
+   * yet.
+   */
   allocateForTask(
     { id, wanted = [] }: { readonly id: string; readonly wanted?: readonly string[] },
     networkId: string,
@@ -95,7 +97,6 @@ export class AddressAllocator {
     );
   }
 
-  /** Addresses for a service or a node. */
   allocateFor(
     kind: "service" | "node",
     id: string,
@@ -105,7 +106,7 @@ export class AddressAllocator {
     return this.#allocate(networkId, owners, (pool) => pool.allocate(`${kind}/${id}`, 0));
   }
 
-  /** Takes back what was given and is not wanted after all. */
+  /** Releases addresses that were allocated but will not be committed. */
   release(networkId: string, addresses: readonly string[]): void {
     this.#pools.get(networkId)?.release(addresses);
   }
@@ -121,7 +122,7 @@ export class AddressAllocator {
     if (isIngress(after) && this.#pools.has(after.id)) this.#ingressId = after.id;
   }
 
-  /** Gives the networks on which addresses became free. */
+  /** Returns the ids of the networks on which addresses were freed. */
   onTaskChange({ before, after }: ObjectChange<Task>): readonly string[] {
     if ((before?.networks.length ?? 0) + (after?.networks.length ?? 0) === 0) return [];
     const [previous, current] = [heldByTask(before), heldByTask(after)];
@@ -181,7 +182,7 @@ export class AddressAllocator {
   }
 }
 
-/** Addresses that were given in transactions which came to nothing are free again. */
+/** Releases addresses allocated by transactions that never committed. */
 function releaseUnowned(pool: NetworkPool, networkId: string, owners: OwnerLookup): void {
   for (const [address, owner] of [...pool.uncommitted]) {
     const [kind, id = ""] = owner.split("/");

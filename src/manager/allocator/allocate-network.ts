@@ -24,11 +24,11 @@ import {
 import { vxlanIdsOf, VXLAN_IDS_OPTION } from "../../model/overlay-options.ts";
 import { isNodeLocal } from "./attachments.ts";
 
-/** Source: swarmkit; the pool that Docker's clusters have unless `--default-addr-pool` says. */
+/** Docker's default for `--default-addr-pool`. Source: swarmkit. */
 const DEFAULT_POOLS = ["10.0.0.0/8"];
 const DEFAULT_SUBNET_SIZE = 24;
 
-/** Ids below are left to people. Source: moby libnetwork overlay. */
+/** Lower ids are reserved for manual assignment. Source: moby libnetwork overlay. */
 const FIRST_VXLAN_ID = 4096;
 const LAST_VXLAN_ID = 2 ** 24 - 1;
 
@@ -38,9 +38,9 @@ const MIN_HOST_BITS = 3;
 type PoolSettings = Pick<Cluster, "id" | "defaultAddressPool" | "subnetSize">;
 
 /**
- * The network with subnets, gateways and VXLAN ids: those that its spec asks for, or free ones. Looks
- * at the cluster's other networks, and at `nodes`: a subnet with a node's own address would cut that node off. In
- * error: what is wrong with the spec, or what has run out.
+ * Allocates subnets, gateways and VXLAN ids, as requested in the spec or else from the free ranges.
+ * Subnets must not overlap other networks or contain a node's address, which would make that node
+ * unreachable. The error names the invalid field or the exhausted resource.
  */
 export function allocateNetwork(
   network: Network,
@@ -77,11 +77,10 @@ export function allocateNetwork(
   });
 }
 
-/** A subnet in use, and whose it is. */
 interface UsedSubnet {
   readonly subnet: IpSubnet;
   readonly owner: string;
-  /** The owner is a node, and the subnet its one address. */
+  /** Set if the owner is a node. The subnet is then the node's single address. */
   readonly isNode?: true;
 }
 
@@ -164,7 +163,7 @@ function checkRequestedSubnet(
   return withGateway(requested, subnet);
 }
 
-/** Its first free address is the gateway where none is asked for. */
+/** The gateway defaults to the first host address of the subnet. */
 function withGateway(requested: IPAMConfig, subnet: IpSubnet): Result<IPAMConfig, string> {
   const gateway = plusIp(baseOf(subnet), 1);
   if (!gateway) return err(`ipam configuration: invalid subnet ${requested.subnet}`);
@@ -176,7 +175,7 @@ function withGateway(requested: IPAMConfig, subnet: IpSubnet): Result<IPAMConfig
   });
 }
 
-/** The first subnet of the cluster's pools that no network has. */
+/** Picks the first unused subnet from the cluster's address pools. */
 function fromPools(
   requested: IPAMConfig,
   inUse: readonly UsedSubnet[],
@@ -205,7 +204,9 @@ function nonEmpty(text: string | undefined): string | undefined {
   return text === "" ? undefined : text;
 }
 
-/** Jumps over what is in use, so that a full pool costs no more than there are networks. */
+/**
+ * Skips whole used subnets, so the number of steps depends on the networks, not on the pool size.
+ */
 function firstFree(
   pool: IpSubnet,
   prefixBits: number,
@@ -217,7 +218,7 @@ function firstFree(
     if (!containsIp(pool, address)) return undefined;
     const conflict = inUse.find(({ subnet }) => overlap(subnet, candidate));
     if (!conflict) return candidate;
-    // The larger of the two ends at a multiple of its own size.
+    // Subnets are aligned to their size, so continue after the larger of the two.
     const bits = Math.min(prefixBits, conflict.subnet.prefixBits);
     const next = plusIp(baseOf({ address, prefixBits: bits }), 2 ** (128 - bits));
     if (!next) return undefined;
@@ -225,7 +226,7 @@ function firstFree(
   }
 }
 
-/** A subnet of the cluster's own part of the unique local addresses. Source: RFC 4193. */
+/** Picks a /64 from the cluster's unique local IPv6 prefix. Source: RFC 4193. */
 function uniqueLocalConfig(
   inUse: readonly UsedSubnet[],
   cluster: PoolSettings | undefined,
@@ -240,7 +241,7 @@ function uniqueLocalConfig(
   return withGateway(makeIPAMConfig(), subnet);
 }
 
-/** Five bytes of the cluster's id, which was drawn by chance. */
+/** Derives the 40-bit global id of the prefix from the random cluster id. */
 function globalIdOf(clusterId: string): readonly number[] {
   const bytes = [0, 0, 0, 0, 0];
   for (let at = 0; at < clusterId.length; at++) {

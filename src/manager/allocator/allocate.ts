@@ -23,7 +23,7 @@ import type { AddressAllocator, OwnerLookup } from "./address-allocator.ts";
 import { isNodeLocal, needsIngress, networksOf } from "./attachments.ts";
 import { allocatePorts, portFor } from "./ports.ts";
 
-/** What allocation looks at of the cluster as it is in a transaction. */
+/** The subset of a transaction that allocation reads. */
 export interface AllocationView extends OwnerLookup {
   readonly networks: { get(id: string): Network | undefined };
   readonly services: OwnerLookup["services"] & {
@@ -36,8 +36,9 @@ const PENDING_MESSAGE = "pending task scheduling";
 const WAITING_MESSAGE = "waiting for what its networks and ports need";
 
 /**
- * The service with ports and virtual addresses, those that it has where they still do; the same
- * object where nothing changed. In error: a sentence for people. Source: swarmkit manager/allocator.
+ * Allocates the service's ports and virtual IPs, keeping existing ones that still match the spec.
+ * Returns the same object if nothing changed. Errors are shown to users. Source: swarmkit
+ * manager/allocator.
  */
 export function allocateService(
   service: Service,
@@ -65,7 +66,7 @@ export function allocateService(
   return ok(deepEqual(endpoint, before) ? service : { ...service, endpoint });
 }
 
-/** Whether the service has the ports and virtual addresses that its spec asks for, and no others. */
+/** True if the service has exactly the ports and virtual IPs that its spec requires. */
 export function isServiceAllocated(service: Service, allocator: AddressAllocator): boolean {
   const { spec, endpoint: allocated } = service;
   const wanted = virtualNetworks(service, allocator);
@@ -84,9 +85,9 @@ export function isServiceAllocated(service: Service, allocator: AddressAllocator
 }
 
 /**
- * Gives a new task what it needs before a node is chosen: an address on each of its networks, and
- * its service's ports and virtual addresses, written where agents read them. It is pending then. In
- * error: what is missing, a sentence for people. The service has what it needs already.
+ * Allocates an address on each network of a NEW task, copies the service's ports and virtual IPs
+ * into it for the agent, and moves it to PENDING. The service must already be allocated. Errors are
+ * shown to users.
  */
 export function allocateTask(
   task: Task,
@@ -111,7 +112,7 @@ export function allocateTask(
   });
 }
 
-/** The new task that stays so, and says why; the same object where it says so already. */
+/** Records why a task is still NEW. Returns the same object if the reason is unchanged. */
 export function waitingTask(task: Task, reason: string, at: Timestamp): Task {
   if (task.status?.err === reason) return task;
   return {
@@ -126,8 +127,8 @@ export function waitingTask(task: Task, reason: string, at: Timestamp): Task {
 }
 
 /**
- * The node with an address of its own on every network that its tasks are on and on that of the
- * routing mesh; others it keeps as long as `keeps` says so. The same object where nothing changed.
+ * Attaches the node to the ingress network and to the networks of its tasks. Other attachments are
+ * dropped unless `shouldKeep` returns true. Returns the same node object if nothing changed.
  */
 export function allocateNode(
   node: Node,
@@ -159,7 +160,7 @@ export function allocateNode(
   return { node: same ? node : { ...node, attachments }, faults };
 }
 
-/** The networks on which the service has virtual addresses, that of the routing mesh first. */
+/** Networks on which the service needs a virtual IP, ingress first. */
 function virtualNetworks({ spec }: Service, allocator: AddressAllocator): readonly string[] {
   if (spec?.endpoint?.mode === EndpointSpec_ResolutionMode.DNSRR) return [];
   const specNetworks = networksOf(spec).map(({ target }) => target);
@@ -190,7 +191,7 @@ function allocateVirtualIps(
       for (const each of fresh) allocator.release(each.networkId, [each.addr]);
       return addresses;
     }
-    // Docker's engines take the last one of a network, and only of IPv4.
+    // Put IPv4 last: Docker Engine uses the last virtual IP of a network and supports only IPv4.
     for (const addr of [...addresses.value].reverse()) {
       allocated.push(makeEndpoint_VirtualIP({ networkId, addr }));
     }
@@ -219,7 +220,7 @@ function allocateAttachments(
   return ok(allocated);
 }
 
-/** That of the routing mesh first. Source: swarmkit taskCreateNetworkAttachments. */
+/** The ingress network comes first. Source: swarmkit taskCreateNetworkAttachments. */
 function requestedAttachments(
   task: Task,
   service: Service | undefined,

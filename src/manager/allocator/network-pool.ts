@@ -2,14 +2,13 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { Network } from "../../model/generated/types.ts";
 import { SubnetBitmap } from "./subnet-bitmap.ts";
 
-/** Of a subnet, at most this part is kept for nodes that have no address in it yet. */
+/** At most a quarter of a subnet is reserved for nodes that are not attached yet. */
 const RESERVE_DIVISOR = 4;
 
-/** The addresses of one network, in all of its subnets. */
+/** Address pool that spans all subnets of one network. */
 export class NetworkPool {
   readonly name: string;
   readonly #bitmaps: readonly SubnetBitmap[];
-  /** Given in transactions that have not committed, each with who asked. */
   readonly #uncommitted = new Map<string, string>();
 
   constructor({ id, spec, ipam }: Network) {
@@ -17,19 +16,18 @@ export class NetworkPool {
     this.#bitmaps = (ipam?.configs ?? []).flatMap((config) => SubnetBitmap.of(config) ?? []);
   }
 
-  /** Addresses that were given and have not been seen in a commit, each with who asked for it. */
+  /** Maps each allocated but uncommitted address to its owner. */
   get uncommitted(): ReadonlyMap<string, string> {
     return this.#uncommitted;
   }
 
-  /** How many addresses are free, in all subnets. */
   get freeCount(): number {
     return this.#bitmaps.reduce((sum, { freeCount }) => sum + freeCount, 0);
   }
 
   /**
-   * One address of each family that the network has, in CIDR notation, for the object `holder`.
-   * Leaves `keep` of them for others. In error: a sentence for people.
+   * Allocates one address per IP family, in CIDR notation, leaving `reserveCount` addresses free.
+   * Errors are shown to users.
    */
   allocate(owner: string, reserveCount: number): Result<readonly string[], string> {
     const families = [true, false]
@@ -48,7 +46,7 @@ export class NetworkPool {
     return ok(allocated);
   }
 
-  /** The very addresses that were asked for. In error: a sentence for people. */
+  /** Allocates all of the requested addresses or none. Errors are shown to users. */
   allocateExact(owner: string, requested: readonly string[]): Result<readonly string[], string> {
     const allocated: string[] = [];
     for (const text of requested) {
@@ -71,7 +69,7 @@ export class NetworkPool {
     return ok(allocated);
   }
 
-  /** A commit shows that somebody has the addresses. */
+  /** Marks the addresses as committed. */
   take(addresses: readonly string[]): void {
     for (const address of addresses) {
       this.#uncommitted.delete(address);

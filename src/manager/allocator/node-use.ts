@@ -1,6 +1,6 @@
 const NONE: ReadonlySet<string> = new Set();
 
-/** Which networks the tasks of each node are on, kept by counting: no list of tasks is looked at. */
+/** Reference counts of the networks used on each node, so that lookups need not scan tasks. */
 export class NodeUse {
   readonly #counts = new Map<string, Map<string, number>>();
   readonly #networks = new Map<string, Set<string>>();

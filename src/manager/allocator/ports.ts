@@ -5,7 +5,7 @@ import {
   type PortConfig,
 } from "../../model/generated/types.ts";
 
-/** Ports for those who ask for none in particular. Source: swarmkit manager/allocator/portallocator.go. */
+/** Range of dynamically assigned ports. Source: swarmkit manager/allocator/portallocator.go. */
 const FIRST_PORT = 30_000;
 const LAST_PORT = 32_767;
 
@@ -15,14 +15,14 @@ const PROTOCOL_NAMES: Readonly<Record<PortConfig_Protocol, string>> = {
   [PortConfig_Protocol.SCTP]: "sctp",
 };
 
-/** Whether nobody publishes the port, on every node or on his own. */
+/** True if no service publishes the port, in ingress or host mode. */
 export type IsPortFree = (protocol: PortConfig_Protocol, publishedPort: number) => boolean;
 
-/** Where to look next for a free port: one that was given back rests for as long as it can. */
+/** Allocates ports round-robin, so that a released port is reused as late as possible. */
 export class PortCursor {
   readonly #next = new Map<PortConfig_Protocol, number>();
 
-  /** In error: a sentence for people. */
+  /** Returns the next free port, or an error message for the user. */
   take(protocol: PortConfig_Protocol, isFree: (port: number) => boolean): Result<number, string> {
     const count = LAST_PORT - FIRST_PORT + 1;
     const start = this.#next.get(protocol) ?? 0;
@@ -40,8 +40,8 @@ export class PortCursor {
 }
 
 /**
- * The ports with a number each: the one that is asked for, the one that was given before, or a free
- * one. A port on the task's own node is the engine's to choose.
+ * Assigns each port its requested number, its previous number or a free one, in that order. The
+ * engine chooses dynamic host-mode ports.
  */
 export function allocatePorts(
   requested: readonly PortConfig[],
@@ -69,7 +69,7 @@ export function allocatePorts(
   return ok(ports);
 }
 
-/** A port that asks for no number in particular keeps the one that it was given before. */
+/** A dynamic port keeps its previously allocated number. */
 export function portFor(requested: PortConfig, allocated: readonly PortConfig[]): PortConfig {
   if (requested.publishedPort !== 0) return requested;
   const before = allocated.find(

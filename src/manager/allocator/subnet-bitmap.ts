@@ -11,28 +11,28 @@ import {
 } from "../../model/ip-address.ts";
 import type { IPAMConfig } from "../../model/generated/types.ts";
 
-/** Of a larger subnet only the first addresses are given out: nobody runs a million tasks in one. */
+/** Limits the bitmap size. Larger subnets use only their first million addresses. */
 const MAX_ADDRESSES = 2 ** 20;
 
 /**
- * The addresses of one subnet, one bit each. The next free one is looked for after the last that was
- * given, so that an address rests for as long as it can before somebody else has it.
+ * Tracks the addresses of one subnet, one bit each. Allocation is round-robin, so that a released
+ * address is reused as late as possible.
  */
 export class SubnetBitmap {
-  /** `10.0.1.0/24`, as the network has it. */
+  /** CIDR notation, e.g. `10.0.1.0/24`. */
   readonly subnet: string;
   readonly isIpv4: boolean;
   readonly #base: IpAddress;
   readonly #prefixText: string;
   readonly #bits: Uint32Array;
   readonly #length: number;
-  /** Addresses that may be given unasked: `[from, to)`. */
+  /** Offsets available for automatic allocation: `[from, to)`. */
   readonly #from: number;
   readonly #to: number;
   #cursor: number;
   #freeCount: number;
 
-  /** Undefined where the configuration names no subnet. */
+  /** Returns undefined if the config has no valid subnet. */
   static of(config: IPAMConfig): SubnetBitmap | undefined {
     const subnet = parseIpSubnet(config.subnet);
     return subnet && new SubnetBitmap(config, subnet);
@@ -46,7 +46,7 @@ export class SubnetBitmap {
     const size = Math.min(2 ** Math.min(31, 128 - subnet.prefixBits), MAX_ADDRESSES);
     this.#length = size;
     this.#bits = new Uint32Array(Math.ceil(size / 32));
-    // The first address names the subnet; the last of IPv4 is for all at once.
+    // Exclude the network address and the IPv4 broadcast address.
     const last = this.isIpv4 && size < MAX_ADDRESSES ? size - 1 : size;
     const ipRange = parseIpSubnet(range);
     const start = ipRange && distanceIp(this.#base, baseOf(ipRange));
@@ -58,17 +58,16 @@ export class SubnetBitmap {
     for (const address of [gateway, ...Object.values(reserved)]) this.take(address);
   }
 
-  /** How many addresses can be given. */
   get freeCount(): number {
     return this.#freeCount;
   }
 
-  /** How many addresses the subnet has to give when nothing has been given. */
+  /** Number of addresses in the allocation range. */
   get size(): number {
     return this.#to - this.#from;
   }
 
-  /** Takes the next free address, in CIDR notation; undefined when there is none. */
+  /** Allocates the next free address, in CIDR notation. Returns undefined if the subnet is full. */
   takeNext(): string | undefined {
     const offset = this.#nextFree();
     if (offset === undefined) return undefined;
@@ -78,7 +77,10 @@ export class SubnetBitmap {
     return address && `${formatIp(address)}${this.#prefixText}`;
   }
 
-  /** Marks an address as taken, with or without a prefix; false where it is not of this subnet. */
+  /**
+   * Marks an address as taken; the prefix length is optional. Returns false if it is outside the
+   * subnet.
+   */
   take(text: string): boolean {
     const offset = this.#offsetOf(text);
     if (offset === undefined) return false;
@@ -87,7 +89,7 @@ export class SubnetBitmap {
     return true;
   }
 
-  /** Gives an address back; false where it is not of this subnet. */
+  /** Returns false if the address is outside the subnet. */
   release(text: string): boolean {
     const offset = this.#offsetOf(text);
     if (offset === undefined) return false;
@@ -100,7 +102,7 @@ export class SubnetBitmap {
     return offset !== undefined && this.#isMarked(offset);
   }
 
-  /** The address in CIDR notation; undefined where it is not one of this subnet that may be given. */
+  /** Returns the address in CIDR notation, or undefined if it is not assignable in this subnet. */
   inSubnet(text: string): string | undefined {
     const offset = this.#offsetOf(text);
     const address = offset === undefined || offset === 0 ? undefined : plusIp(this.#base, offset);
@@ -121,7 +123,7 @@ export class SubnetBitmap {
 
   #findFree(from: number, to: number): number | undefined {
     for (let offset = from; offset < to; offset++) {
-      // Full words are stepped over whole.
+      // Skip full 32-bit words.
       if (offset % 32 === 0 && this.#bits[offset / 32] === 0xffff_ffff) offset += 31;
       else if (!this.#isMarked(offset)) return offset;
     }

@@ -9,7 +9,7 @@ export interface Dependencies {
 
 const NONE: Dependencies = { secretIds: [], configIds: [] };
 
-/** What `task` needs beside itself: nothing once it is over. Source: swarmkit dispatcher. */
+/** A task in a terminal state has no dependencies. Source: swarmkit dispatcher. */
 export function dependenciesOf(task: Task): Dependencies {
   if ((task.status?.state ?? TaskState.NEW) > TaskState.RUNNING) return NONE;
   const container = task.spec?.container;

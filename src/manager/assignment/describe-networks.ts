@@ -29,8 +29,8 @@ import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { ReadTx } from "../store/store.ts";
 
-// How the cluster's objects look to the nodes that carry its networks. Each is undefined where
-// there is no such thing, or not any more.
+// Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
+// undefined if its entry does not exist.
 
 const PROTOCOLS: Readonly<Record<PortConfig_Protocol, string>> = {
   [PortConfig_Protocol.TCP]: "tcp",
@@ -38,14 +38,14 @@ const PROTOCOLS: Readonly<Record<PortConfig_Protocol, string>> = {
   [PortConfig_Protocol.SCTP]: "sctp",
 };
 
-/** The task is on its node and has not ended: it can be reached, or soon can. */
+/** True if the task has networks, is assigned to a node and has not ended. */
 export function isOnNetwork({ networks, nodeId, status }: Task): boolean {
   const state = status?.state ?? TaskState.NEW;
   if (networks.length === 0 || nodeId === "") return false;
   return state >= TaskState.ASSIGNED && state <= TaskState.RUNNING;
 }
 
-/** The task runs, which it only does when it is healthy, and is not told to stop. */
+/** True if the task is running, which implies healthy, and is not being stopped. */
 export function isServing(task: Task | undefined): boolean {
   if (!task) return false;
   return task.status?.state === TaskState.RUNNING && task.desiredState <= TaskState.COMPLETE;
@@ -68,7 +68,7 @@ export function describeNetwork(
     id: networkId,
     name: spec?.annotations?.name ?? "",
     vxlanId: vxlanIdsOf(driverState)[0] ?? 0,
-    // Those that the node has an address in come first.
+    // Subnets in which the node has an address come first.
     subnets: [...attachedSubnets, ...subnets.filter((subnet) => !attachedSubnets.includes(subnet))],
     gateways: attachedSubnets.flatMap((subnet) => addressIn(subnet) ?? []),
     mtu: mtuOf(driverState),
@@ -115,7 +115,7 @@ export function describeEndpoint(
     nodeAddress: node?.status?.addr ?? "",
     addresses: attachment.addresses,
     aliases: attachment.aliases,
-    // What a template makes of it is known on its node alone.
+    // Only the task's node can expand a templated hostname.
     hostname: hostname.includes("{{") ? "" : hostname,
     serving: isServing(task) && !down,
   });

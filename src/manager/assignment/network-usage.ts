@@ -6,15 +6,14 @@ import { isOnNetwork, isServing } from "./describe-networks.ts";
 
 export type EntryKind = "network" | "peer" | "endpoint" | "service";
 
-/** Something of a network of which nodes may have to be told. */
+/** Identifies an overlay entry that may have to be sent to nodes. */
 export interface NetworkEntryKey {
   readonly networkId: string;
   readonly kind: EntryKind;
-  /** Of the node, the task or the service; of the network itself where it is that. */
+  /** Id of the network, node, task or service, depending on `kind`. */
   readonly id: string;
 }
 
-/** What is on one network. */
 export interface NetworkMembers {
   readonly nodes: Set<string>;
   readonly tasks: Set<string>;
@@ -23,7 +22,7 @@ export interface NetworkMembers {
 
 const NO_MEMBERS: NetworkMembers = { nodes: new Set(), tasks: new Set(), services: new Set() };
 
-/** Who is on which network, kept by the commits: a change costs what it changes. */
+/** Index of the nodes, tasks and services on each network, updated incrementally from commits. */
 export class NetworkUsage {
   readonly #networks = new Map<string, NetworkMembers>();
   #ingressId: string | undefined;
@@ -43,14 +42,14 @@ export class NetworkUsage {
     return this.#networks.get(networkId) ?? NO_MEMBERS;
   }
 
-  /** The networks that the node carries: that of the routing mesh only while ports are published. */
+  /** Networks that the node must set up. Ingress is included only while a port is published. */
   activeNetworksOf(node: Node | undefined): ReadonlySet<string> {
     const idle = this.#ingressId !== undefined && this.on(this.#ingressId).services.size === 0;
     const ids = nodeNetworks(node).filter((id) => !idle || id !== this.#ingressId);
     return new Set(ids);
   }
 
-  /** Takes the change in, and gives what of networks it changes. */
+  /** Updates the index and returns the overlay entries that the change affects. */
   applyChange(change: Change, tx: ReadTx): readonly NetworkEntryKey[] {
     switch (change.kind) {
       case "network":
@@ -88,7 +87,7 @@ export class NetworkUsage {
     const all = changed ? [...new Set([...left, ...joined])] : [];
     const peerKeys = all.map((networkId): NetworkEntryKey => ({ networkId, kind: "peer", id }));
     if (!addressChanged && !stateChanged) return peerKeys;
-    // Whether its tasks can be reached, and where, depends on the node.
+    // Endpoints include their node's address and depend on its state.
     const endpoints = tx.tasks.onNode(id).flatMap(endpointKeys);
     return [...peerKeys, ...endpoints];
   }
@@ -169,7 +168,6 @@ function endpointKeys(task: Task): readonly NetworkEntryKey[] {
   return taskNetworks(task).map((networkId) => ({ networkId, kind: "endpoint", id: task.id }));
 }
 
-/** What was before the change, and what is after it. */
 function beforeAndAfter<T>(
   change: { readonly object: T } & (
     { readonly action: "create" | "remove" } | { readonly action: "update"; readonly previous: T }

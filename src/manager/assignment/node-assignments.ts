@@ -15,34 +15,33 @@ import type {
 } from "../../model/generated/types.ts";
 import { dependenciesOf } from "./dependencies.ts";
 
-/** Where the objects that tasks refer to are found. */
+/** Resolves the secrets and configs that tasks reference. */
 export interface Lookup {
   secret(id: string): Secret | undefined;
   config(id: string): Config | undefined;
 }
 
 /**
- * What one node must hold, as far as its agent was told: its tasks from `assigned` on, and the
- * secrets and configs of those that are not over. Given one changed task after another it knows
- * what to tell the agent next, at a cost that depends on what changed and not on what is held.
+ * Tracks one node's assignments: its tasks in state ASSIGNED or later, and the secrets and configs
+ * of the non-terminal ones. Computes the changes to send to the agent incrementally.
  *
- * The agent itself tells us how far a task got, so a change of status alone is not sent back to it,
- * save up to `assigned`, which is as far as managers move a task.
+ * Managers advance a task only up to ASSIGNED. Later status changes come from the agent and are not
+ * echoed back to it.
  * Source: swarmkit manager/dispatcher/assignments.go.
  */
 export class NodeAssignments {
   readonly #tasks = new Map<string, Task>();
-  /** The tasks that use an object, by its key. */
+  /** Ids of the tasks that use each secret or config. */
   readonly #users = new Map<string, Set<string>>();
-  /** What the agent has not been told, the newest word for each object. */
+  /** The latest unsent change of each object. */
   readonly #changes = new Map<string, AssignmentChange>();
 
-  /** True while the agent has something to be told. */
+  /** True if there are unsent changes. */
   get changed(): boolean {
     return this.#changes.size > 0;
   }
 
-  /** Takes in a task of this node as it is now. */
+  /** Adds or updates a task of this node. */
   put(task: Task, lookup: Lookup): void {
     const state = task.status?.state ?? TaskState.NEW;
     if (state < TaskState.ASSIGNED) return;
@@ -55,7 +54,7 @@ export class NodeAssignments {
     }
   }
 
-  /** Takes in that a task is gone, or no longer this node's. */
+  /** Removes a task that was deleted or is no longer on this node. */
   remove(taskId: string): void {
     const previous = this.#tasks.get(taskId);
     if (previous === undefined) return;
@@ -64,7 +63,7 @@ export class NodeAssignments {
     this.#enqueue(taskKey(taskId), { task: makeTask({ id: taskId }) }, Action.REMOVE);
   }
 
-  /** What the agent has not been told yet, at most `limit` changes; they count as told from now on. */
+  /** Removes and returns at most `limit` unsent changes. */
   take(limit: number): readonly AssignmentChange[] {
     const batch: AssignmentChange[] = [];
     for (const [key, change] of this.#changes) {
@@ -80,7 +79,7 @@ export class NodeAssignments {
     for (const id of secretIds) {
       if (!this.#isFirstUse(secretKey(id), task.id)) continue;
       const secret = lookup.secret(id);
-      // One that a driver has to fetch is nothing this manager could send.
+      // Secrets backed by a driver are not supported.
       if (secret === undefined || secret.spec?.driver !== undefined) continue;
       this.#enqueue(secretKey(id), { secret }, Action.UPDATE);
     }
@@ -101,7 +100,7 @@ export class NodeAssignments {
     return true;
   }
 
-  /** Gives up what `before` needed and `now` does not. */
+  /** Releases the dependencies that only the older version of the task needs. */
   #release(before: Task | undefined, latest: Task | undefined): void {
     if (before === undefined) return;
     const stillNeeded = latest === undefined ? undefined : dependenciesOf(latest);
@@ -126,12 +125,11 @@ export class NodeAssignments {
   }
 
   #enqueue(key: string, assignment: Assignment, action: Action): void {
-    this.#changes.delete(key); // Its place in the order is that of its newest word.
+    this.#changes.delete(key); // Moves the key to the end of the queue.
     this.#changes.set(key, { assignment, action });
   }
 }
 
-/** Whether an agent that was told `known` must be told `now`. */
 function needsResend(previous: Task, latest: Task): boolean {
   if (previous === latest) return false;
   const state = latest.status?.state ?? TaskState.NEW;

@@ -13,9 +13,9 @@ import {
 import type { Cluster, JoinTokens, NodeSpec_Availability } from "../../model/generated/types.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 
-/** The role that a join token admits to. Any other text is refused. */
+/** Returns the role that a join token grants. Throws if the token is invalid. */
 export function roleOfToken(tokens: JoinTokens | undefined, token: string): NodeRole {
-  // Both are always compared, so that time tells nothing of either.
+  // Always compare both tokens, to prevent timing attacks.
   const isManager = sameSecret(tokens?.manager ?? "", token);
   const isWorker = sameSecret(tokens?.worker ?? "", token);
   if (isManager) return NodeRole.MANAGER;
@@ -27,7 +27,7 @@ export function roleOfToken(tokens: JoinTokens | undefined, token: string): Node
   );
 }
 
-/** Compares in a time that depends on the lengths only. An empty secret is nobody's. */
+/** Constant-time comparison. An empty secret never matches. */
 function sameSecret(secret: string, guess: string): boolean {
   let difference = secret.length ^ guess.length;
   for (let index = 0; index < secret.length; index++) {
@@ -36,16 +36,15 @@ function sameSecret(secret: string, guess: string): boolean {
   return difference === 0 && secret.length > 0;
 }
 
-/** Who wants to join, and with what. */
 export interface JoinRequest {
-  /** Made for it; nothing else has it yet. */
+  /** Newly generated id for the joining node. */
   readonly nodeId: string;
   readonly csr: Uint8Array;
   readonly token: string;
   readonly availability: NodeSpec_Availability;
 }
 
-/** Creates the node of a joiner whose token is valid; its certificate waits to be signed. */
+/** Validates the join token and creates the node with a pending certificate request. */
 export function admit(tx: WriteTx, request: JoinRequest): void {
   const cluster = requireCluster(tx);
   const role = roleOfToken(cluster.rootCa?.joinTokens, request.token);
@@ -73,7 +72,7 @@ export function admit(tx: WriteTx, request: JoinRequest): void {
   );
 }
 
-/** Takes in a member's request for another certificate, in the role it has now. */
+/** Records a node's certificate renewal request, for its current role. */
 export function renew(tx: WriteTx, nodeId: string, csr: Uint8Array): NodeSpec_Membership {
   const node = tx.nodes.get(nodeId);
   if (node === undefined) {
@@ -87,14 +86,14 @@ export function renew(tx: WriteTx, nodeId: string, csr: Uint8Array): NodeSpec_Me
     cn: nodeId,
     role: node.role,
     status: makeIssuanceStatus({ state: IssuanceStatus_State.RENEW }),
-    // The one that it still uses: what is signed next may need its cross-signed root.
+    // Keep the current certificate: the next one may need its cross-signed root.
     certificate: node.certificate?.certificate ?? new Uint8Array(0),
   });
   tx.update("node", { ...node, certificate });
   return node.spec?.membership ?? NodeSpec_Membership.ACCEPTED;
 }
 
-/** The one cluster object, which the first leader creates. */
+/** Returns the cluster object. Throws `unavailable` until the first leader has created it. */
 export function requireCluster(tx: ReadTx): Cluster {
   const cluster = tx.clusters.all()[0];
   if (cluster !== undefined) return cluster;

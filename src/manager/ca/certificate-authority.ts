@@ -26,17 +26,17 @@ export interface CertificateAuthorityDeps extends SignerDeps {
   readonly entropy: Entropy;
 }
 
-/** How nodes get their certificates: what the leader serves, and its signing. */
+/** The CA's RPC routes and its signing loop, both active only on the leader. */
 export interface CertificateAuthority {
-  /** Every call is refused with `unavailable` while `run` is not running. */
+  /** Calls fail with `unavailable` unless `run` is active. */
   readonly routes: readonly Route[];
-  /** Works until `signal` aborts. One at a time. */
+  /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
 }
 
 const NO_BYTES = new Uint8Array(0);
 
-/** The cluster's certificate authority. Source of the protocol: swarmkit ca/server.go. */
+/** Source of the protocol: swarmkit ca/server.go. */
 export function createCertificateAuthority(deps: CertificateAuthorityDeps): CertificateAuthority {
   const { store } = deps;
   const issuances = new Issuances(store);
@@ -90,14 +90,14 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
   };
 }
 
-/** Ids are drawn anew this often before something else must be wrong. */
+/** Limits retries after a node id collision. Repeated collisions indicate a bug. */
 const MAX_ID_ATTEMPTS = 3;
 
 async function issueFirst(
   { store, entropy, log }: CertificateAuthorityDeps,
   { csr, token, availability }: IssueNodeCertificateRequest,
 ): Promise<IssueNodeCertificateResponse> {
-  // Before anything is proposed: strangers cost the cluster nothing.
+  // Check the token first, so that unauthorized callers cannot start transactions.
   const role = roleOfToken(store.view(requireCluster).rootCa?.joinTokens, token);
   for (let attempt = 1; ; attempt++) {
     const nodeId = newId(entropy);

@@ -4,14 +4,14 @@ import type { Certificates } from "../../system/certificates.ts";
 
 const PEM_END = "-----END CERTIFICATE-----\n";
 
-/** Certificates that are searched at most, managers' first. */
+/** Limits the number of node certificates to verify. Managers are searched first. */
 const MAX_SEARCHED = 100;
 
 /**
- * The present root, cross-signed by the one before it; empty unless a node still trusts only that one.
- * Such a node was away when the rotation ended, and without this it could verify no manager whose
- * certificate was renewed since. The cluster does not keep it, but certificates signed since the
- * rotation contain it.
+ * Returns the current root cross-signed by the previous root, or "" if no node still trusts the
+ * previous root. A node that was offline when the rotation ended needs it to verify renewed manager
+ * certificates. The cluster object does not store it, so it is extracted from a node's certificate
+ * chain.
  */
 export async function crossSignedRoot(
   certificates: Pick<Certificates, "inspect">,
@@ -38,7 +38,7 @@ export async function crossSignedRoot(
   return "";
 }
 
-/** What follows the node's own certificate. */
+/** Returns the chain without its leaf certificate. */
 function intermediatesOf(pem: string): string {
   const end = pem.indexOf(PEM_END);
   return end < 0 ? "" : pem.slice(end + PEM_END.length);
@@ -53,7 +53,7 @@ async function verifies(
     await certificates.inspect(pem, root);
     return true;
   } catch {
-    return false; // By another root, or expired.
+    return false; // Expired, or signed by another root.
   }
 }
 

@@ -6,21 +6,23 @@ import type { Change, Commit, Store } from "../store/store.ts";
 export interface DemotionsDeps {
   readonly store: Store;
   readonly clock: Clock;
-  /** Whether this manager leads. */
   readonly isLeader: () => boolean;
 }
 
-/** Finds out whose manager certificate has outlived the node's role. */
+/** Detects manager certificates that belong to demoted nodes. */
 export class Demotions {
   readonly #deps: DemotionsDeps;
-  /** Demoted nodes that may still use their old certificate, each with what cancels its timer. */
+  /** Demoted nodes in their grace period, each with a function that cancels its timer. */
   readonly #inGrace = new Map<string, () => void>();
 
   constructor(deps: DemotionsDeps) {
     this.#deps = deps;
   }
 
-  /** Whether the node is a worker and its manager certificate, issued at `issuedAtMs`, counts no more. */
+  /**
+   * True if the node is now a worker and its manager certificate from `issuedAtMs` must be
+   * rejected.
+   */
   isDemoted(nodeId: string, issuedAtMs: number | undefined): boolean {
     const { store, isLeader } = this.#deps;
     return isFromBeforeDemotion({
@@ -32,8 +34,8 @@ export class Demotions {
   }
 
   /**
-   * Follows the store, and calls `onRevoked` whenever a node may do less than before: it was removed,
-   * or its grace period after a demotion is over. Returns a function that ends this.
+   * Calls `onRevoked` when a node is removed or its grace period after a demotion ends. Returns a
+   * function that unsubscribes.
    */
   watch(onRevoked: () => void): () => void {
     const unsubscribe = this.#deps.store.onCommit(({ changes }: Commit) => {

@@ -5,7 +5,10 @@ import { childController } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 
-/** Lets callers wait for what becomes of a node's request, at no cost for the others. */
+/**
+ * Lets callers wait for the result of a certificate request. A change wakes only that node's
+ * waiters.
+ */
 export class Issuances {
   readonly #store: Store;
   readonly #waiters = new Map<string, Set<Wake>>();
@@ -14,13 +17,12 @@ export class Issuances {
     this.#store = store;
   }
 
-  /** Tells those who wait for the node. */
   onChange(change: Change): void {
     if (change.kind !== "node") return;
     for (const wake of this.#waiters.get(change.object.id) ?? []) wake.set();
   }
 
-  /** The node's certificate, once nothing more will happen to its request. */
+  /** Resolves with the node's certificate once its request is no longer pending. */
   async settled(
     nodeId: string,
     caller: AbortSignal,

@@ -5,15 +5,14 @@ import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";
 
-/** Raft's membership, as far as changing roles needs it. */
+/** The Raft membership operations needed to change roles. */
 export interface Membership {
   /** Every member of the group, this one included. */
   members(): readonly { readonly nodeId: string; readonly raftId: bigint }[];
-  /** Why those that remain could not go on without it; undefined when they can. */
+  /** Returns the reason if removing the member would lose the quorum, otherwise undefined. */
   whyNotRemove(raftId: bigint): string | undefined;
   /** Resolves once the removal is committed. */
   remove(raftId: bigint, signal: AbortSignal): Promise<void>;
-  /** Hands leadership to another member. */
   transferLeadership(signal: AbortSignal): Promise<void>;
 }
 
@@ -21,23 +20,23 @@ export interface RoleReconciliationDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Log;
-  /** This manager's node. */
+  /** This manager's node id. */
   readonly nodeId: string;
   readonly membership: Membership;
 }
 
-/** What could not be done, or was not told of, is looked at again this often. Source: swarmkit. */
+/** Periodic resync, in case a change was missed. Source: swarmkit. */
 const RESYNC_INTERVAL_MS = 5_000;
-/** While something is known to be undone. */
+/** Replaces the resync interval while a role change is incomplete. */
 const RETRY_MS = 1_000;
 
 /**
- * While this manager leads: gives nodes the roles their specs ask for.
+ * Leader loop that brings each node's role in line with its desired role.
  *
- * A node is promoted by its role alone: it then gets a manager's certificate and joins the group
- * by itself. To demote one, its member leaves the group first, and only then does its role allow
- * no more than a worker's certificate. A leader that is to be demoted hands its leadership on and
- * leaves the rest to its successor. Members whose node is gone, or is a worker, are removed as well.
+ * Promotion only sets the role: the node then obtains a manager certificate and joins the Raft
+ * group. Demotion removes the Raft member first and sets the role afterwards. A leader that is
+ * being demoted transfers leadership, and its successor completes the demotion. Members whose node
+ * was deleted or is a worker are also removed.
  * Source: swarmkit manager/role_manager.go.
  */
 export async function runRoleReconciliation(
@@ -66,7 +65,7 @@ function affectsRoles(change: Change): boolean {
   return change.action === "remove" || hasPendingRoleChange(change.object);
 }
 
-/** Nodes on their way to another role are looked after by what changes it. */
+/** Includes nodes with a pending role change, whose membership is handled by that change. */
 function mayBeMember(node: Node): boolean {
   return node.role === NodeRole.MANAGER || hasPendingRoleChange(node);
 }
@@ -75,7 +74,7 @@ function hasPendingRoleChange({ spec, role }: Node): boolean {
   return spec !== undefined && spec.desiredRole !== role;
 }
 
-/** One pass. False when something is left to be done. */
+/** Runs one pass. Returns false if a retry is needed. */
 async function reconcileRoles(deps: RoleReconciliationDeps, signal: AbortSignal): Promise<boolean> {
   const { store, log, nodeId: ownId, membership } = deps;
   const nodes = store.view((tx) => tx.nodes.all());
@@ -91,7 +90,7 @@ async function reconcileRoles(deps: RoleReconciliationDeps, signal: AbortSignal)
     }
   };
 
-  // Itself last: with that its leadership ends.
+  // Handle this node last, because demoting it ends its leadership.
   const changing = nodes.filter(hasPendingRoleChange);
   const ordered = [
     ...changing.filter(({ id }) => id !== ownId),
@@ -120,7 +119,7 @@ async function demote(
   return left && (await setRole(deps, nodeId, NodeRole.WORKER));
 }
 
-/** Removes the node's member from the group, if it has one; false when that must wait. */
+/** Removes the node's Raft member, if any. Returns false if the removal must be retried. */
 async function leaveGroup(
   { membership, nodeId: ownId, log }: RoleReconciliationDeps,
   nodeId: string,
@@ -142,7 +141,7 @@ async function leaveGroup(
   return true;
 }
 
-/** Writes the role, if the spec still asks for it. */
+/** Sets the role unless the desired role has changed again. */
 async function setRole(
   { store, log }: RoleReconciliationDeps,
   nodeId: string,
@@ -159,8 +158,8 @@ async function setRole(
 }
 
 /**
- * Asks a node that still has a manager's certificate from before its demotion for a new one: managers that do not know
- * of the promotion yet refuse the old one.
+ * Forces a renewal if the node still has a manager certificate from before an earlier demotion.
+ * Managers that have not applied the promotion yet would reject that certificate.
  */
 function afterPromotion({ certificate }: Node): Certificate | undefined {
   const state = certificate?.status?.state;

@@ -22,19 +22,19 @@ export interface RootRotationDeps {
   readonly certificates: Pick<Certificates, "inspectRoot" | "rootDigest">;
 }
 
-/** So many nodes are asked at once for a request to be certified anew, this often. Source: swarmkit. */
+/** Rate limit for certificate renewals: `BATCH_SIZE` nodes per `PERIOD_MS`. Source: swarmkit. */
 const BATCH_SIZE = 30;
 const PERIOD_MS = 3_000;
-/** A busy node needs a while to use and report its certificate. After this long it is asked again. */
+/** Time for a busy node to report its new certificate before another renewal is requested. */
 const REPORT_TIMEOUT_MS = 30_000;
-/** Nodes report one after the other: they are looked at together. */
+/** Delay that lets one pass handle reports from several nodes. */
 const BATCH_DELAY_MS = 200;
 
 /**
- * While this manager leads: sees a change of the cluster's root through. Nodes are asked, some at a
- * time, to renew their certificates, which the next root signs; once each of them has reported that
- * it has one, the next root is the root, for which there are new join tokens. A node that is away
- * holds this up, because it could not come back otherwise: it has to return or to be removed.
+ * Leader loop that drives a root CA rotation. It asks nodes in batches to renew their certificates,
+ * which the new root signs. When all nodes report such a certificate, it switches to the new root
+ * and generates new join tokens. An offline node blocks the rotation until it returns or is
+ * removed, because it could not reconnect afterwards.
  * Source: swarmkit ca/reconciler.go.
  */
 export async function runRootRotation(deps: RootRotationDeps, signal: AbortSignal): Promise<void> {
@@ -75,10 +75,13 @@ function affectsRotation(change: Change): boolean {
   return change.action !== "update" || change.previous.description !== change.object.description;
 }
 
-/** Nodes that have a certificate by the next root and do not use it yet: since when, in monotonic time. */
+/**
+ * Nodes that have not reported their new certificate yet, with the monotonic time when the wait
+ * began.
+ */
 type UnreportedNodes = Map<string, number>;
 
-/** Goes on with a rotation; true when it is over. */
+/** Advances the rotation. Returns true when it is complete. */
 async function step(
   deps: RootRotationDeps,
   rotation: RootRotation,
@@ -108,7 +111,7 @@ async function step(
   return false;
 }
 
-/** Whether its certificate is the root's by its own word. */
+/** True if the node reports that `root` issued its certificate. */
 function isCertifiedBy({ description }: Node, root: RootInfo): boolean {
   const { certIssuerSubject, certIssuerPublicKey } = description?.tlsInfo ?? {};
   return (
@@ -116,13 +119,16 @@ function isCertifiedBy({ description }: Node, root: RootInfo): boolean {
   );
 }
 
-/** Neither asked already nor on its way to a certificate. */
+/** True if no renewal is requested or in progress. */
 function canRenew({ certificate }: Node): boolean {
   const state = certificate?.status?.state;
   return state === IssuanceStatus_State.ISSUED || state === IssuanceStatus_State.FAILED;
 }
 
-/** Whether the node was issued a certificate by the next root a short while ago, or is away with it. */
+/**
+ * True if the node has a certificate from the new root and is offline or still within the report
+ * timeout.
+ */
 function isReportPending(
   { id, status, certificate }: Node,
   { crossSignedCaCert }: RootRotation,
@@ -142,7 +148,7 @@ function isReportPending(
   return false;
 }
 
-/** Makes the next root the root, if nothing has changed meanwhile. */
+/** Switches to the new root, after rechecking the conditions inside the transaction. */
 async function finish(
   { store, entropy, certificates, log }: RootRotationDeps,
   rotation: RootRotation,

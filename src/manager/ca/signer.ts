@@ -22,17 +22,17 @@ export interface SignerDeps {
   readonly certificates: Pick<Certificates, "sign" | "inspect">;
 }
 
-/** A node's certificate lives this long where the cluster does not say. Source: swarmkit ca. */
+/** Used if the cluster spec sets no certificate expiry. Source: swarmkit ca. */
 const DEFAULT_VALIDITY_MS = 2160 * 3_600_000;
 const MIN_VALIDITY_MS = 3_600_000;
 
-/** Requests signed and written together. */
+/** Maximum number of certificates written in one transaction. */
 const BATCH_SIZE = 32;
 
-/** How long a request whose signing failed waits. Source: swarmkit ca/server.go. */
+/** Delay after a failed signing attempt. Source: swarmkit ca/server.go. */
 const RETRY_MS = 10_000;
 
-/** While this manager leads: signs what members asked for. */
+/** Leader loop that signs pending certificate requests. */
 export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<void> {
   const { store, clock, log } = deps;
   const wake = new Wake();
@@ -73,7 +73,6 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
   }
 }
 
-/** The key or the validity of what is signed changed. */
 function rootChanged(change: Extract<Change, { kind: "cluster" }>): boolean {
   return change.action !== "update" || !deepEqual(change.previous.rootCa, change.object.rootCa);
 }
@@ -99,7 +98,7 @@ async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<
     for (const [index, certificate] of signed.entries()) {
       const request = nodes[index]?.certificate;
       const node = tx.nodes.get(certificate.cn);
-      // It may have sent another request, or changed its role, since then: the change is signed next.
+      // Skip the node if its request or role changed during signing. A later batch handles it.
       if (node?.certificate === undefined || node.role !== certificate.role) continue;
       if (!deepEqual(node.certificate.csr, request?.csr)) continue;
       tx.update("node", { ...node, certificate });
@@ -112,7 +111,10 @@ async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<
   }
 }
 
-/** The node's certificate with what became of its request. Throws when it is not the request's fault. */
+/**
+ * Returns the certificate as ISSUED, or as FAILED if the request is invalid. Throws on other
+ * errors.
+ */
 async function sign(
   { certificates }: SignerDeps,
   cluster: Cluster,
@@ -120,7 +122,7 @@ async function sign(
   node: Node,
 ): Promise<Certificate> {
   const request = node.certificate ?? makeCertificate();
-  // The node may have been demoted since its request: nothing makes it a manager again.
+  // Use the current role: the node may have been demoted since its request.
   const { id: nodeId, role } = node;
   const subject = { nodeId, role, organization: cluster.id };
   const base = { ...request, cn: nodeId, role };
@@ -138,16 +140,16 @@ async function sign(
   }
 }
 
-/** The key to sign with, and what peers need beside the certificate to verify it. */
+/** The signing root and the intermediates that peers need to verify its certificates. */
 interface Authority {
   readonly root: SigningRoot;
   readonly intermediates: string;
 }
 
 /**
- * While the root is being replaced that is the new key, and the new root certified by the old one, so
- * that nodes that know only one of the two can verify it. Afterwards it is added for as long as a node
- * knows only the old one. Source: swarmkit ca/certificates.go.
+ * During a rotation, signs with the new root and appends the cross-signed root, so that nodes
+ * trusting either root can verify the certificate. After the rotation, the cross-signed root is
+ * appended while any node trusts only the old root. Source: swarmkit ca/certificates.go.
  */
 async function signingRoot(
   { certificates }: SignerDeps,

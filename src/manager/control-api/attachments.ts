@@ -23,8 +23,8 @@ import { nameOf } from "../store/filters.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
 
 /**
- * Lends networks to containers that belong to no service: each is a task of its node, which gets
- * addresses as any other. Asking again for the same gives what is there.
+ * Attaches standalone containers to networks. Each attachment is a task on the container's node and
+ * is allocated like any other task. Attaching is idempotent.
  * Source: swarmkit manager/resourceapi/allocator.go.
  */
 export function attachmentRoutes({
@@ -67,7 +67,7 @@ export function attachmentRoutes({
   ];
 }
 
-/** The id of the network, by id or name. */
+/** `target` is a network id or name. Throws if the network is not attachable. */
 function attachableNetworkId(tx: ReadTx, target: string): string {
   const network = tx.networks.get(target) ?? tx.networks.byName(target);
   if (!network) notFound("network", target);
@@ -92,7 +92,7 @@ function newAttachment(
   return makeTask({
     id,
     nodeId,
-    // The name that it is told by; the container's own where the node has said it.
+    // The node passes the container's name as the first alias.
     annotations: makeAnnotations({ name: config.aliases[0] ?? containerId.slice(0, 12) }),
     spec: makeTaskSpec({ attachment, networks: [config] }),
     status: makeTaskStatus({

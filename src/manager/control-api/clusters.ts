@@ -27,7 +27,7 @@ import { SpecVersions } from "./spec-versions.ts";
 const HOUR_MS = 3_600_000;
 const NO_KEY = new Uint8Array(0);
 
-/** The cluster's own settings. No key leaves through here. */
+/** Routes for the cluster object. Responses never contain private keys. */
 export function clusterRoutes(deps: ControlDeps): readonly Route[] {
   const { store, entropy } = deps;
   const specVersions = new SpecVersions(store, "cluster");
@@ -61,7 +61,7 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
         isWritten = await store.update((tx) => {
           const cluster = tx.clusters.get(clusterId) ?? notFound("cluster", clusterId);
           specVersions.check(clusterVersion, cluster);
-          // Keys take a while to make. Those made for an earlier root are of no use for this one.
+          // Retry if the root changed while the new keys were being generated.
           if (!deepEqual(cluster.rootCa, before.rootCa)) return false;
           const unlockKeys = unlockKeysOf(cluster, spec, rotation, entropy);
           const next = withRotatedTokens({ ...cluster, rootCa }, rotation, entropy);
@@ -84,7 +84,7 @@ function validateClusterSpec(spec: ClusterSpec | undefined): asserts spec is Clu
 }
 
 /**
- * What the managers' disks are locked with from now on: nothing, the key of before, or a new one.
+ * Removes, keeps or rotates the manager unlock key, according to the autolock setting.
  * Source: swarmkit manager/controlapi/cluster.go.
  */
 function unlockKeysOf(
@@ -99,7 +99,7 @@ function unlockKeysOf(
   return [...others, newManagerUnlockKey(entropy)];
 }
 
-/** The cluster's own place for its root is another one; no key is kept twice. */
+/** The root certificate and key are stored only in `Cluster.rootCa`. */
 function withoutRoot(spec: ClusterSpec): ClusterSpec {
   const { caConfig } = spec;
   return {
@@ -125,8 +125,8 @@ function withRotatedTokens(
 }
 
 /**
- * Only what anybody may see who may ask: no key of any kind. Named one by one, so that what a
- * cluster learns to keep is not shown by accident. Source: swarmkit manager/controlapi redactClusters.
+ * Returns the cluster without any keys. Uses an allowlist, so that new fields cannot leak by
+ * accident. Source: swarmkit manager/controlapi redactClusters.
  */
 function redacted(cluster: Cluster): Cluster {
   const { rootCa, spec } = cluster;

@@ -28,7 +28,7 @@ import {
 /** 1000 KiB. Source: swarmkit manager/controlapi/config.go MaxConfigSize. */
 const MAX_CONFIG_BYTES = 1000 * 1024;
 
-/** Configs: files for tasks that anybody who may ask may read. */
+/** Routes for configs. Unlike secrets, configs are returned with their data. */
 export function configRoutes({ store, entropy }: ControlDeps): readonly Route[] {
   const getConfig = (id: string): Config =>
     store.view((tx) => tx.configs.get(id)) ?? notFound("config", id);

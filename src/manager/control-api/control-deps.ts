@@ -3,24 +3,23 @@ import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Store } from "../store/store.ts";
 
-/** A manager as raft knows it. */
+/** A manager's Raft membership and status. */
 export interface ManagerMember {
   readonly raftId: bigint;
   readonly nodeId: string;
   readonly address: string;
   readonly leader: boolean;
   readonly reachable: boolean;
-  /** It has no vote yet. */
+  /** True for a non-voting member. */
   readonly learner: boolean;
 }
 
-/** What the Control service needs of the manager it is part of. */
 export interface ControlDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly entropy: Entropy;
-  /** For the cluster's next root. */
+  /** Used for root rotation. */
   readonly certificates: Pick<Certificates, "createRoot" | "crossSign" | "inspectRoot">;
-  /** Who takes part in consensus. */
+  /** Returns the current Raft members. */
   readonly members: () => readonly ManagerMember[];
 }

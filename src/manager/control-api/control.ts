@@ -11,8 +11,8 @@ import { serviceRoutes } from "./services/services.ts";
 import { taskRoutes } from "./services/tasks.ts";
 
 /**
- * The Control service: every object read, created, changed and removed. Writes work only on the
- * leader. Source of the behaviour: swarmkit manager/controlapi.
+ * All routes of the Control service. Writes succeed only on the leader. Source of the behaviour:
+ * swarmkit manager/controlapi.
  */
 export function controlRoutes(deps: ControlDeps): readonly Route[] {
   return [

@@ -27,8 +27,8 @@ import { validateName } from "../validation/validate-common.ts";
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
 /**
- * Networks of the cluster. A new one has its subnets and ids from the transaction that makes it, so
- * that whoever asked hears what is wrong. The texts are Swarm's own: tools match on them.
+ * Routes for networks. Subnets and VXLAN ids are allocated in the creating transaction, so that the
+ * caller receives allocation errors. The error texts are Swarm's: clients match on them.
  * Source: swarmkit manager/controlapi/network.go.
  */
 export function networkRoutes({ store, entropy }: ControlDeps): readonly Route[] {
@@ -74,7 +74,7 @@ export function networkRoutes({ store, entropy }: ControlDeps): readonly Route[]
   ];
 }
 
-/** Refuses networks of a service that are not there, or that services may not name. */
+/** Rejects a service spec with missing or duplicate networks, or an explicit ingress attachment. */
 export function checkNetworks(tx: ReadTx, spec: ServiceSpec): void {
   const targets = networksOf(spec).map(({ target }) => target);
   for (const target of targets) {
@@ -93,7 +93,7 @@ export function checkNetworks(tx: ReadTx, spec: ServiceSpec): void {
   }
 }
 
-/** Whether the service's networks or its need for the routing mesh are not as they were. */
+/** True if the update changes the service's networks or starts using the routing mesh. */
 export function changesNetworks(old: ServiceSpec | undefined, spec: ServiceSpec): boolean {
   const text = (networks: readonly NetworkAttachmentConfig[]): string =>
     networks.map(({ target }) => target).join(" ");

@@ -24,11 +24,10 @@ import { anyOf, hasLabels, labelsOf, matchesCommon } from "../store/filters.ts";
 import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { SpecVersions } from "./spec-versions.ts";
 
-/** Tasks written in one transaction when a node goes: an entry of the log has a limit. */
+/** Keeps log entries small when a node with many tasks is removed. */
 const TASKS_PER_WRITE = 200;
 const DEFAULT_VALIDITY_MS = 90 * 24 * 3_600_000;
 
-/** Nodes: looked at, changed and removed. */
 export function nodeRoutes(deps: ControlDeps): readonly Route[] {
   const { store } = deps;
   const specVersions = new SpecVersions(store, "node");
@@ -70,7 +69,7 @@ function membersById(members: readonly ManagerMember[]): ReadonlyMap<string, Man
   return new Map(members.map((member) => [member.nodeId, member]));
 }
 
-/** Where a manager stands in consensus is raft's to say, at the moment it is asked. */
+/** Fills in the manager status from live Raft state instead of the store. */
 function withManagerStatus(node: Node, members: ReadonlyMap<string, ManagerMember>): Node {
   const member = members.get(node.id);
   if (!member) return { ...node, managerStatus: undefined };
@@ -105,7 +104,7 @@ function checkDemotion(tx: ReadTx, node: Node, members: readonly ManagerMember[]
   if (managers.length <= 1) precondition("attempting to demote the last manager of the swarm");
   const voters = members.filter(({ learner }) => !learner);
   const rest = voters.filter(({ nodeId }) => nodeId !== node.id);
-  if (rest.length === voters.length) return; // It has no vote yet.
+  if (rest.length === voters.length) return; // The node is not a voter.
   const unreachable = rest.filter((member) => !member.reachable);
   const reachable = rest.length - unreachable.length;
   const needed = Math.floor(rest.length / 2) + 1;
@@ -118,15 +117,16 @@ function checkDemotion(tx: ReadTx, node: Node, members: readonly ManagerMember[]
   );
 }
 
-/** What people call a node. */
+/** The hostname, or the id if the hostname is unknown. */
 function nameOf(tx: ReadTx, nodeId: string): string {
   const hostname = tx.nodes.get(nodeId)?.description?.hostname ?? "";
   return hostname === "" ? nodeId : hostname;
 }
 
 /**
- * Its tasks first, some at a time, then the node: cut short, it can be asked for again. A node of
- * many tasks is drained meanwhile, or the scheduler would give it new ones as fast as they go.
+ * Orphans the node's tasks in batches and removes the node last, so an interrupted call can be
+ * retried. If several batches are needed, the node is drained to stop the scheduler from assigning
+ * new tasks to it.
  */
 async function removeNode(
   { store, clock, members }: ControlDeps,
@@ -169,7 +169,7 @@ function checkRemovable(
   }
 }
 
-/** Gives up tasks of the node that nobody is left to report on: all, or as many as one entry takes. */
+/** Orphans one batch of the node's non-terminal tasks. Returns "more" if some remain. */
 function orphanTaskBatch(tx: WriteTx, nodeId: string, nowMs: number): "more" | "all" {
   const tasks = tx.tasks
     .onNode(nodeId)
@@ -187,7 +187,7 @@ function orphanTaskBatch(tx: WriteTx, nodeId: string, nowMs: number): "more" | "
   return tasks.length > TASKS_PER_WRITE ? "more" : "all";
 }
 
-/** No certificate of the node counts any more; none was issued to it that outlives these. */
+/** Blacklists the node until all of its certificates have expired. */
 function revoke(tx: WriteTx, nodeId: string, nowMs: number): void {
   const cluster = tx.clusters.all()[0];
   if (!cluster) return;

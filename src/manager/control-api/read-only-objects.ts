@@ -11,7 +11,7 @@ import type { ReadTx, Store } from "../store/store.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { notFound, unimplemented } from "../validation/refuse.ts";
 
-/** Objects that this cluster keeps but does not act upon yet: they can be read, and not made. */
+/** Volumes, resources and extensions can be read, but writing them is not supported yet. */
 export function readOnlyObjectRoutes({ store }: ControlDeps): readonly Route[] {
   const find: Find = (kind, id, read) => store.view(read) ?? notFound(kind, id);
   return [...extensionRoutes(find, store), ...unimplementedRoutes()];

@@ -11,13 +11,13 @@ import type { Certificates, SigningRoot } from "../../system/certificates.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { invalid, unimplemented } from "../validation/refuse.ts";
 
-/** A root that expires sooner would have to be replaced too soon. Source: swarmkit, minRootExpiration. */
+/** A new root must be valid for at least a year. Source: swarmkit, minRootExpiration. */
 const MIN_VALIDITY_MS = 365 * 24 * 3_600_000;
 const BEGIN_CERTIFICATE = "-----BEGIN CERTIFICATE-----";
 
 /**
- * The cluster's root by its new settings: as it is; on its way to another one, which a node of the
- * cluster makes or an operator brings; or back where it was, when an operator names it again.
+ * Applies a CA config to the root. It may start a rotation to a generated or supplied root.
+ * Supplying the current root cancels a rotation in progress.
  * Source: swarmkit manager/controlapi/ca_rotation.go.
  */
 export async function rootFor(
@@ -68,8 +68,8 @@ export async function rootFor(
 }
 
 /**
- * The present root vouches for the next one: a node that was away when the present one came, and still
- * believes in the one before, would find nobody again whom it believes.
+ * Only the current root cross-signs the new one. A node that still trusts an earlier root could not
+ * verify any manager after another rotation.
  */
 function checkAllTrustRoot({ caCert }: RootCA, nodes: readonly Node[]): void {
   const currentRoot = withoutSpaces(textOf(caCert));
@@ -88,7 +88,7 @@ function checkAllTrustRoot({ caCert }: RootCA, nodes: readonly Node[]): void {
   );
 }
 
-/** Tools write the same certificate with other ends of lines. */
+/** Makes PEM comparison independent of line endings. */
 function withoutSpaces(pem: string): string {
   return pem.replace(/\s+/g, "");
 }
@@ -105,7 +105,7 @@ async function readRoot(
   }
 }
 
-/** The next root beside the one that all nodes know, which vouches for it. */
+/** Stores the new root next to the current one, cross-signed by it. */
 async function startRotation(
   certificates: ControlDeps["certificates"],
   rootCa: RootCA,

@@ -29,7 +29,10 @@ import {
 const MAX_SECRET_BYTES = 500 * 1024;
 const NO_DATA = new Uint8Array(0);
 
-/** Secrets: what they hold goes in here and comes out on the nodes that need it, nowhere else. */
+/**
+ * Routes for secrets. Responses never contain secret data; only nodes whose tasks need it receive
+ * it.
+ */
 export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] {
   const getSecret = (id: string): Secret =>
     withoutData(store.view((tx) => tx.secrets.get(id)) ?? notFound("secret", id));
@@ -88,7 +91,6 @@ function validateSecretSpec(spec: SecretSpec | undefined): asserts spec is Secre
   validateTemplating(spec.templating);
 }
 
-/** What a secret holds is for the tasks that use it, and for nobody else. */
 function withoutData(secret: Secret): Secret {
   return secret.spec ? { ...secret, spec: { ...secret.spec, data: NO_DATA } } : secret;
 }

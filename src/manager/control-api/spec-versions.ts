@@ -6,14 +6,17 @@ import { checkVersion } from "../validation/refuse.ts";
 type VersionedObject = Pick<Node | Cluster, "id" | "meta" | "spec">;
 
 /**
- * Tells a changed spec from what the swarm itself writes to nodes and to the cluster all the time, such as a
- * node's status. Swarm refuses a change after either, so that clients fail at random. Known for as long as this
- * manager runs: a version from before its start counts as old.
+ * Version check for nodes and the cluster that ignores writes outside the spec, such as node
+ * status. Swarm treats those as conflicts, so its clients fail at random. The history is in memory:
+ * versions from before this manager started get the strict check.
  */
 export class SpecVersions {
   readonly #store: Store;
   readonly #kind: "node" | "cluster";
-  /** The first version with the present spec, of objects that were written since. */
+  /**
+   * The first version that had the current spec, by object id. Absent if that is the latest
+   * version.
+   */
   readonly #firstVersions = new Map<string, number>();
 
   constructor(store: Store, kind: "node" | "cluster") {
@@ -30,7 +33,10 @@ export class SpecVersions {
     });
   }
 
-  /** Refuses a change from a `given` version whose spec is not the one that `object` has in a transaction. */
+  /**
+   * Throws if the spec has changed since `callerVersion`. `object` comes from the current
+   * transaction.
+   */
   check(callerVersion: Version | undefined, object: VersionedObject): void {
     const { id, meta, spec } = object;
     const committed = this.#store.view((tx): VersionedObject | undefined =>
@@ -42,7 +48,7 @@ export class SpecVersions {
       firstVersion !== undefined &&
       firstVersion <= callerVersion.index &&
       callerVersion.index <= versionOf(object) &&
-      // An earlier transaction of the same log entry may have changed it.
+      // An earlier transaction in the same log entry may have changed the spec.
       deepEqual(committed?.spec, spec);
     if (!hasSeenSpec) checkVersion(callerVersion, meta);
   }

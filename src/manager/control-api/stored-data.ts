@@ -12,7 +12,7 @@ import {
 } from "../store/filters.ts";
 import { invalid, precondition } from "../validation/refuse.ts";
 
-// What secrets and configs have in common. The texts are Swarm's own: tools match on them.
+// Helpers shared by secrets and configs. The error texts are Swarm's: clients match on them.
 // Source: swarmkit manager/controlapi/secret.go, config.go, common.go; api/validation.
 
 const NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$/;
@@ -41,13 +41,12 @@ export function validateDataName(annotations: Annotations | undefined): void {
   }
 }
 
-/** Refuses data that is empty, or of `limitBytes` or more. */
 export function validateData(kind: ReferenceKind, data: Uint8Array, limitBytes: number): void {
   if (data.length >= 1 && data.length < limitBytes) return;
   invalid(`${kind} data must be larger than 0 and less than ${limitBytes} bytes`);
 }
 
-/** Refuses templates in a language that no node could fill in. */
+/** Nodes can expand only Go templates. */
 export function validateTemplating(templating: Driver | undefined): void {
   if (!templating || templating.name === "" || templating.name === TEMPLATING) return;
   invalid(
@@ -55,12 +54,11 @@ export function validateTemplating(templating: Driver | undefined): void {
   );
 }
 
-/** Refuses to store a second object under a name. */
 export function nameTaken(kind: ReferenceKind, name: string): never {
   throw new OperationalError("alreadyExists", `${kind} ${name} already exists`);
 }
 
-/** Refuses to change anything but labels: tasks would not notice. */
+/** Only labels may change, because running tasks would not receive other changes. */
 export function checkOnlyLabels(old: DataSpec | undefined, requested: DataSpec): void {
   const renamed = nameOf(old?.annotations) !== nameOf(requested.annotations);
   const hasData = requested.data.length > 0;
@@ -69,7 +67,7 @@ export function checkOnlyLabels(old: DataSpec | undefined, requested: DataSpec):
   }
 }
 
-/** Refuses to remove what services refer to, and names them. */
+/** Throws if any service references the object. The error lists those services. */
 export function checkUnused(tx: ReadTx, kind: ReferenceKind, object: DataObject): void {
   const users = tx.services.using(kind, object.id).map(({ spec }) => nameOf(spec?.annotations));
   if (users.length === 0) return;
@@ -80,7 +78,7 @@ export function checkUnused(tx: ReadTx, kind: ReferenceKind, object: DataObject)
   );
 }
 
-/** Names and ids are alternatives to each other; labels must match besides. */
+/** Returns the objects that match any name or id filter and all label filters. */
 export function selectData<T extends DataObject>(
   table: Pick<NamedTable<T>, "all" | "byName">,
   filters: CommonFilters | undefined,
@@ -99,7 +97,6 @@ export function selectData<T extends DataObject>(
   });
 }
 
-/** The spec with other labels. */
 export function withLabels<T extends DataSpec>(
   spec: T | undefined,
   labels: Readonly<Record<string, string>>,

@@ -5,7 +5,7 @@ import type { Clock } from "../../system/clock.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 
-/** What every agent of the cluster is told alike. */
+/** Cluster-wide data sent to every agent. */
 export interface ClusterInfo {
   readonly managers: readonly WeightedPeer[];
   readonly networkKeys: readonly EncryptionKey[];
@@ -14,10 +14,10 @@ export interface ClusterInfo {
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Looks at who the managers are this often even if no commit spoke of it. */
+/** The manager list can change without a store commit, so it is also polled. */
 const POLL_INTERVAL_MS = 1_000;
 
-/** Keeps what all agents must know up to date, and says when it changed. */
+/** Keeps `ClusterInfo` up to date and calls `onChange` when it changes. */
 export class ClusterUpdates {
   readonly #store: Store;
   readonly #clock: Clock;
@@ -44,13 +44,13 @@ export class ClusterUpdates {
     return this.#info;
   }
 
-  /** How often agents beat, by the cluster's spec. */
+  /** The heartbeat period from the cluster spec, or `fallbackMs` if unset. */
   heartbeatPeriodMs(fallbackMs: number): number {
     const periodMs = durationMs(this.#cluster?.spec?.dispatcher?.heartbeatPeriod, 0);
     return periodMs > 0 ? periodMs : fallbackMs;
   }
 
-  /** Something was committed that may matter. */
+  /** Schedules a re-read after a relevant commit. */
   refresh(): void {
     this.#wake.set();
   }

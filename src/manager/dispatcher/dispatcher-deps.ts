@@ -4,31 +4,32 @@ import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import type { Store } from "../store/store.ts";
 
-/** What the dispatcher needs of the manager it is part of. */
 export interface DispatcherDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
-  /** This manager's node. */
+  /** This manager's node id. */
   readonly nodeId: string;
-  /** The managers that agents may call, with how much each is to be preferred. */
+  /** The managers that agents may connect to, with their selection weights. */
   readonly managers: () => readonly WeightedPeer[];
-  /** How long this manager's event loop was lately held up, in milliseconds. */
+  /** Duration of this manager's recent event-loop stall. */
   readonly stallMs: () => number;
-  /** Whether the node is another manager's, and raft has not heard from that lately. */
+  /** True if the node is another manager and Raft cannot currently reach it. */
   readonly isLost: (nodeId: string) => boolean;
   /** How long the cluster had no leader before this one was elected; Infinity if unknown. */
   readonly leaderlessMs: () => number;
-  /** Whether the last leader transferred its leadership to this one, as it does when its daemon is stopped. */
+  /**
+   * True if this leader was elected by a leadership transfer, as happens on a graceful shutdown.
+   */
   readonly tookOver: () => boolean;
-  /** Which tasks must not hear yet that they are to stop; absent: every task hears at once. */
+  /** If absent, stop requests are sent to agents immediately. */
   readonly stops?: StopGate;
 }
 
-/** Holds back stops until nobody leads connections to the task any more. */
+/** Defers stopping a task until no node routes connections to it. */
 export interface StopGate {
   isHeld(taskId: string): boolean;
-  /** Calls `listener` with each task that is held no more; gives the function that ends it. */
+  /** Calls `listener` when a task may stop. Returns a function that unsubscribes. */
   onRelease(listener: (taskId: string) => void): () => void;
 }

@@ -13,15 +13,15 @@ import { DISPATCHER_DEFAULTS } from "./options.ts";
 import type { DispatcherOptions } from "./options.ts";
 import { assignmentMessages, sessionMessages, taskLists } from "./streams.ts";
 
-/** A manager's side of the agents: what it serves, and its life while the manager leads. */
+/** Serves agent sessions, heartbeats and assignments on the leader. */
 export interface Dispatcher {
-  /** Every call is refused with `unavailable` while `run` is not running. */
+  /** Calls fail with `unavailable` unless `run` is active. */
   readonly routes: readonly Route[];
-  /** Works until `signal` aborts. One at a time. */
+  /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** The manager's side of agents. Source of the protocol: swarmkit manager/dispatcher. */
+/** Source of the protocol: swarmkit manager/dispatcher. */
 export function createDispatcher(
   deps: DispatcherDeps,
   overrides: Partial<DispatcherOptions> = {},
@@ -94,7 +94,10 @@ function sessionRoutes(
   ];
 }
 
-/** Where the caller is: a manager's own agent calls from nowhere, and its manager's address is told. */
+/**
+ * The caller's host. A manager's in-process agent has no remote address, so the manager's address
+ * is used.
+ */
 function addressOf({ caller, remoteAddress }: CallContext, { managers }: DispatcherDeps): string {
   const host = hostOf(remoteAddress);
   if (host !== undefined) return host;
@@ -102,7 +105,7 @@ function addressOf({ caller, remoteAddress }: CallContext, { managers }: Dispatc
   return hostOf(own?.peer?.addr ?? "") ?? "";
 }
 
-/** `10.0.0.1:4242` and `[fd00::1]:4242` without the port and the brackets. */
+/** Extracts the host from `10.0.0.1:4242` or `[fd00::1]:4242`. */
 function hostOf(address: string): string | undefined {
   return /^\[?(.+?)\]?:\d+$/.exec(address)?.[1];
 }

@@ -16,7 +16,7 @@ export interface FailureDetectorDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Log;
-  /** The manager that writes. */
+  /** This manager's node id, recorded in `appliedBy`. */
   readonly nodeId: string;
   readonly stallMs: () => number;
   readonly managers: () => readonly WeightedPeer[];
@@ -24,27 +24,30 @@ export interface FailureDetectorDeps {
   readonly leaderlessMs: () => number;
   readonly tookOver: () => boolean;
   readonly options: DispatcherOptions;
-  /** How often agents beat at the moment. */
+  /** The current heartbeat period. */
   readonly periodMs: () => number;
-  /** A node is taken for dead from now on. */
+  /** Called when a node times out, before its state is written. */
   readonly onDown: (nodeId: string) => void;
 }
 
 interface MissingNode {
   readonly node: Node;
-  /** How long it has to register, counted from the change of leader. */
+  /** Time allowed for registering, counted from the leader change. */
   timeoutMs: number;
 }
 
-/** How often nodes that are down are looked at for tasks to give up. */
+/** Interval between checks for tasks to orphan on down nodes. */
 const ORPHAN_CHECK_MS = 60_000;
 
-/** How long the machine of a silent manager has, from when that is seen. */
+/** Grace period for a manager's node once Raft reports the manager unreachable. */
 const LOST_GRACE_MS = 500;
-/** The same if it transferred its leadership before: its daemon may be restarting, while its containers run. */
+/**
+ * Longer grace period after a leadership transfer: the daemon may be restarting while its
+ * containers run.
+ */
 const RESTART_GRACE_MS = 5_000;
 
-/** How long to wait before a write that failed is tried again. */
+/** Delay before a failed write is retried. */
 const RETRY_MS = 500;
 
 const UNKNOWN = {
@@ -54,12 +57,12 @@ const UNKNOWN = {
 const DOWN = { state: NodeStatus_State.DOWN, message: "heartbeat failure" };
 
 /**
- * Decides which nodes are dead, and writes what follows.
+ * Marks nodes DOWN when their heartbeats stop, and eventually orphans their tasks.
  *
- * A new leader has no sessions. Nodes that were down stay down until they register. The others get as
- * long as their agents may need to return after an outage of this length. After a short outage a
- * manager that raft does not reach is dead, and so is its node. A node that returns in time keeps its
- * state, so a change of leader alone replaces no task.
+ * A new leader has no sessions. Nodes that were down stay down until they register. The others get
+ * a timeout that depends on the length of the outage. After a short outage, the node of a manager
+ * that Raft cannot reach is marked down early. A node that registers in time keeps its tasks, so a
+ * leader change alone replaces no task.
  */
 export class FailureDetector {
   readonly #deps: FailureDetectorDeps;
@@ -69,11 +72,11 @@ export class FailureDetector {
   #leaderSinceMs = 0;
   /** The manager that forwards a node's calls, by node. */
   readonly #forwarders = new Map<string, string>();
-  /** When nodes went down, in monotonic time. */
+  /** Monotonic time at which each node went down. */
   readonly #downSinceMs = new Map<string, number>();
   /** Nodes whose daemons are being stopped, perhaps to be restarted. */
   readonly #stopping = new Set<string>();
-  /** Nodes whose manager is dead, and which look for another one. */
+  /** Nodes that are failing over from a dead manager. */
   readonly #switching = new Set<string>();
   readonly #pendingDown = new Set<string>();
   readonly #wake = new Wake();
@@ -83,7 +86,7 @@ export class FailureDetector {
     this.#liveness = new Liveness(deps.clock, deps.stallMs, (nodeId) => this.#onTimeout(nodeId));
   }
 
-  /** The agent of the node called, through the manager `forwardedBy` if that is another one. */
+  /** Resets the node's timeout. `forwardedBy` is the manager that forwarded the call, if any. */
   onHeartbeat(nodeId: string, forwardedBy: string | undefined): void {
     if (forwardedBy === undefined) this.#forwarders.delete(nodeId);
     else this.#forwarders.set(nodeId, forwardedBy);
@@ -94,18 +97,19 @@ export class FailureDetector {
     this.#downSinceMs.delete(nodeId);
   }
 
-  /** The node's daemon is being stopped. Its containers keep running, so the node has time to return. */
+  /**
+   * Extends the timeout when the node's daemon announces a shutdown, because its containers keep
+   * running.
+   */
   onStopping(nodeId: string): void {
     this.#stopping.add(nodeId);
     this.#liveness.expect(nodeId, this.#deps.options.restartGraceMs);
   }
 
-  /** The node's agent opened a session. */
   onSessionOpened(nodeId: string): void {
     this.#stopping.delete(nodeId);
   }
 
-  /** The connection to the node's agent broke. */
   onDisconnected(nodeId: string): void {
     const { store, options } = this.#deps;
     if (this.#stopping.has(nodeId)) return;
@@ -114,11 +118,12 @@ export class FailureDetector {
       this.#liveness.shortenDeadline(nodeId, options.reconnectGraceMs);
       return;
     }
-    // An engine is restarting, or looks for another manager: a machine that is lost is silent instead.
+    // A Docker Engine that disconnects is restarting or failing over. A dead machine would time out
+    // instead.
     if (!this.#switching.has(nodeId)) this.#liveness.expect(nodeId, options.restartGraceMs);
   }
 
-  /** The node is no part of the cluster any more. */
+  /** Drops all state of a removed node. */
   forget(nodeId: string): void {
     this.#liveness.forget(nodeId);
     this.#forwarders.delete(nodeId);
@@ -153,7 +158,7 @@ export class FailureDetector {
       const dead = managers().filter(({ peer }) => isLost(peer?.nodeId ?? ""));
       return Math.max(minMs, engineReconnectLimitMs(dead.length));
     }
-    // The last leader was still waiting for a node in state UNKNOWN: that outage was not over for it.
+    // An UNKNOWN node never reached the previous leader either, so its outage has no known length.
     const isUnknown = node.status?.state === UNKNOWN.state;
     const outageMs = isUnknown ? Infinity : leaderlessMs() + this.#heartbeatTimeoutMs();
     return Math.max(minMs, reconnectLimitMs(outageMs));
@@ -162,7 +167,7 @@ export class FailureDetector {
   /** How long a node may need to replace its session after its manager died. */
   #failoverTimeoutMs(nodeId: string): number {
     const node = this.#deps.store.view((tx) => tx.nodes.get(nodeId));
-    // An engine avoids the manager that it has just lost.
+    // Docker Engine does not retry the manager that it has just lost.
     return node && isDockerEngine(node)
       ? engineReconnectLimitMs(0)
       : reconnectLimitMs(this.#heartbeatTimeoutMs());
@@ -174,7 +179,7 @@ export class FailureDetector {
     for (const node of store.view((tx) => tx.nodes.all())) {
       const { id, status, meta } = node;
       if (status?.state === NodeStatus_State.DOWN) {
-        // The moment is not recorded: it went down when it was last written, or before.
+        // The time is not recorded, so use the node's last update as an upper bound.
         const sinceWallMs = timestampMs(meta?.updatedAt) || clock.wallMs();
         const agoMs = Math.max(0, clock.wallMs() - sinceWallMs);
         this.#downSinceMs.set(id, clock.monotonicMs() - agoMs);
@@ -190,7 +195,7 @@ export class FailureDetector {
     const forwarder = this.#forwarders.get(nodeId);
     this.#forwarders.delete(nodeId);
     if (forwarder !== undefined && this.#deps.isLost(forwarder)) {
-      // The node is silent because its manager is dead. It needs time to find another one.
+      // The forwarding manager is dead. Allow the node time to fail over.
       this.#switching.add(nodeId);
       this.#liveness.expect(nodeId, this.#failoverTimeoutMs(nodeId));
       return;
@@ -215,7 +220,7 @@ export class FailureDetector {
     }
   }
 
-  /** By now raft knows which managers it reaches. */
+  /** Recomputes the timeout now that Raft has determined which managers are reachable. */
   #shortenWait(missing: MissingNode): void {
     const { clock, isLost, leaderlessMs, tookOver } = this.#deps;
     const { node } = missing;
@@ -242,7 +247,7 @@ export class FailureDetector {
       if (ids.length === 0) return;
       await writeState(store, ids, UNKNOWN, (nodeId) => this.#missing.has(nodeId));
     } catch (error) {
-      // They are found silent all the same when their time is over.
+      // Not fatal: the nodes' timeouts still apply.
       if (!signal.aborted) log.warn("nodes not marked unknown", { error });
     }
   }

@@ -1,8 +1,8 @@
 import type { Clock } from "../../system/clock.ts";
 
 /**
- * A leader in office for this long has marked the nodes it had not heard from as UNKNOWN. Its
- * successor can then tell them apart, and needs to count only the time since this leader was lost.
+ * After this time a leader has marked all unregistered nodes UNKNOWN. Its successor can recognize
+ * those nodes, and needs to count only the time since this leader was lost.
  */
 const SETTLED_MS = 3_000;
 
@@ -12,7 +12,7 @@ const SETTLED_MS = 3_000;
  */
 export class LeaderOutage {
   readonly #clock: Clock;
-  /** When the last settled leader was lost; unknown after a start of this manager. */
+  /** Time when the last stable leader was lost; -Infinity after this manager starts. */
   #lostAtMs = -Infinity;
   #leaderId: bigint | undefined;
   #electedAtMs: number | undefined;
@@ -32,7 +32,7 @@ export class LeaderOutage {
     this.#electedAtMs = leaderId === undefined ? undefined : nowMs;
   }
 
-  /** Length of the outage that ended with the present leader's election; Infinity if unknown. */
+  /** Length of the outage that ended with the current leader's election; Infinity if unknown. */
   lengthMs(): number {
     return (this.#electedAtMs ?? this.#clock.monotonicMs()) - this.#lostAtMs;
   }

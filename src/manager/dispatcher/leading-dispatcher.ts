@@ -17,12 +17,14 @@ import { RegistrationLimit } from "./registration-limit.ts";
 import { Session, invalidSession } from "./session.ts";
 import { StatusWriter } from "./status-writer.ts";
 
-/** No agent needs more. A larger status could make every transaction with it too large. */
+/**
+ * Larger statuses are rejected, because they could push a batched write over the transaction limit.
+ */
 const MAX_STATUS_BYTES = 64 * 1024;
 
 /**
- * The dispatcher of one leadership: which agents are there, what they said and what they have to
- * be told. Nothing of it outlives the leadership: the next leader's agents register anew.
+ * Dispatcher state for one leadership term: sessions, pending task statuses and failure detection.
+ * It is discarded when leadership ends, and agents register again with the next leader.
  */
 export class LeadingDispatcher {
   readonly #deps: DispatcherDeps;
@@ -68,7 +70,7 @@ export class LeadingDispatcher {
     return this.#clusterUpdates;
   }
 
-  /** Works until `signal` aborts; every session ends then. */
+  /** Runs until `signal` aborts, then ends all sessions. */
   async run(signal: AbortSignal): Promise<void> {
     const { store, stops } = this.#deps;
     const unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
@@ -91,8 +93,8 @@ export class LeadingDispatcher {
   }
 
   /**
-   * Opens a session, or takes up the one that `sessionId` names where it still lives. Resolves
-   * once the node is READY.
+   * Resumes the session `sessionId` if it is still open, or opens a new one. Resolves once the node
+   * is READY.
    */
   async open(registration: Registration, sessionId: string): Promise<Session> {
     const { store } = this.#deps;
@@ -106,7 +108,7 @@ export class LeadingDispatcher {
     try {
       await (isResumed ? refreshReady(store, registration) : writeReady(store, registration));
     } catch (error) {
-      // It stays watched: silent, it is down before long.
+      // The node's timeout keeps running, so it is marked down unless it registers again.
       session.end(invalidSession());
       if (this.#sessions.get(nodeId) === session) this.#sessions.delete(nodeId);
       throw error;
@@ -116,18 +118,18 @@ export class LeadingDispatcher {
     return session;
   }
 
-  /** A Session stream of the agent's ended. Without another one soon its node is down. */
+  /** Starts the reconnect grace period when the agent's last Session stream closes. */
   onStreamClosed(session: Session): void {
     if (session.ended.aborted || session.attachedCount > 0) return;
     this.#failureDetector.onDisconnected(session.nodeId);
   }
 
-  /** The node's daemon is being stopped, perhaps to be restarted. */
+  /** Handles a daemon's shutdown announcement. */
   onStopping(nodeId: string): void {
     this.#failureDetector.onStopping(nodeId);
   }
 
-  /** The session a call names. Throws what makes the agent open a new one. */
+  /** Throws if the session is not current, which makes the agent register again. */
   sessionOf(nodeId: string, sessionId: string): Session {
     const session = this.#sessions.get(nodeId);
     if (session === undefined) {
@@ -137,17 +139,17 @@ export class LeadingDispatcher {
     return session;
   }
 
-  /** Takes a beat and gives the time to the next. */
+  /** Records a heartbeat and returns the jittered delay until the next one. */
   heartbeat({ nodeId }: Session, forwardedBy: string | undefined): Duration {
     this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     const factor = 1 + this.#options.heartbeatJitter * (2 * this.#prng.unit() - 1);
     return durationOf(Math.round(this.#periodMs() * factor));
   }
 
-  /** Takes an agent's word for one of its tasks. Throws when the task is another node's. */
+  /** Queues a task status from an agent. Throws if the task belongs to another node. */
   report(session: Session, taskId: string, status: TaskStatus): void {
     const task = this.#deps.store.view((tx) => tx.tasks.get(taskId));
-    if (task === undefined) return; // Deleted meanwhile: the assignment's removal is on its way.
+    if (task === undefined) return; // Already deleted; the agent will receive the removal.
     if (task.nodeId !== session.nodeId) {
       throw new OperationalError("permissionDenied", "cannot update a task not assigned this node");
     }
@@ -215,7 +217,7 @@ export class LeadingDispatcher {
         this.#clusterUpdates.refresh();
         return;
       default:
-        return; // What a task refers to was sent with it, and does not change.
+        return; // Secrets and configs are immutable and are sent with their tasks.
     }
   }
 
@@ -227,7 +229,6 @@ export class LeadingDispatcher {
   }
 }
 
-/** What every call is refused with where this manager does not lead. */
 export function notLeading(): OperationalError {
   return new OperationalError("unavailable", "This manager does not lead the cluster", {
     reason: "notLeader",

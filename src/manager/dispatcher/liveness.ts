@@ -1,27 +1,26 @@
 import type { Clock } from "../../system/clock.ts";
 
 interface NodeTimer {
-  /** When the node is given up, unless it is heard of before. */
+  /** Monotonic time at which the node times out. */
   deadlineMs: number;
-  /** When the timer fires: at the deadline or before it. */
+  /** Never later than `deadlineMs`. */
   firesAtMs: number;
-  /** How long it had until the deadline, when that was set. */
+  /** The timeout from which the deadline was computed. */
   allowedMs: number;
-  /** The deadline was put off once because this manager itself was held up. */
+  /** True if the deadline was already extended because of a local stall. */
   extended: boolean;
   cancel: () => void;
 }
 
-/** A timer this late says that the event loop was held up. */
+/** A timer that fires later than this indicates an event-loop stall. */
 const LATE_MS = 20;
 
 /**
- * Knows which nodes have been silent for too long. Hearing of a node costs one assignment: its
- * timer is only set anew when it fires and finds that the deadline has moved.
+ * Per-node heartbeat timeouts. A heartbeat only moves the deadline; the timer is re-armed lazily
+ * when it fires.
  *
- * Before a node is given up the manager doubts itself: timers run before the sockets are read, so
- * after a stall the silence may be the manager's own. Once a silence, a node then gets twice as long
- * as the stall took, and at most as long as it had.
+ * After an event-loop stall, timers fire before queued heartbeats are read. So the deadline is
+ * extended once, by twice the stall but at most by the original timeout.
  */
 export class Liveness {
   readonly #clock: Clock;
@@ -35,7 +34,7 @@ export class Liveness {
     this.#onTimeout = onTimeout;
   }
 
-  /** The node was heard of, and must be again within `allowedMs`. */
+  /** Sets the node's deadline to `allowedMs` from now. */
   expect(nodeId: string, allowedMs: number): void {
     const deadlineMs = this.#clock.monotonicMs() + allowedMs;
     const existing = this.#timers.get(nodeId);
@@ -57,7 +56,7 @@ export class Liveness {
     this.#arm(nodeId, timer, deadlineMs);
   }
 
-  /** Something happened to the node that leaves it at most `allowedMs` to be heard of. */
+  /** Moves the deadline to `allowedMs` from now, unless it is already earlier. */
   shortenDeadline(nodeId: string, allowedMs: number): void {
     const existing = this.#timers.get(nodeId);
     const deadlineMs = this.#clock.monotonicMs() + allowedMs;

@@ -7,21 +7,20 @@ import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import type { ReadTx, Store } from "../store/store.ts";
 
-// What the dispatcher writes about nodes. Every function resolves once its change is committed.
+// The dispatcher's writes to node objects. Each resolves once its change is committed.
 
-/** What an agent said about its node when it registered. */
 export interface Registration {
   readonly nodeId: string;
   readonly description: NodeDescription | undefined;
   /** The address the agent called from, without the port. */
   readonly address: string;
-  /** The manager that its calls come through, if that is another one. */
+  /** The manager that forwards the agent's calls, if any. */
   readonly forwardedBy: string | undefined;
 }
 
 /**
- * The node is there. A first registration is always written, for the commit proves that this
- * manager still leads: a deposed one that does not know it yet must not tell agents what to run.
+ * Marks the node READY. A new session always writes, because the commit proves that this manager is
+ * still the leader: a deposed leader must not send assignments.
  */
 export async function writeReady(store: Store, registration: Registration): Promise<void> {
   await store.update((tx) => {
@@ -32,8 +31,8 @@ export async function writeReady(store: Store, registration: Registration): Prom
 }
 
 /**
- * Refuses a WireGuard key that another node has. Peers are known by their keys: the others would send the traffic of
- * one node to the other.
+ * Rejects a WireGuard key that another node uses. WireGuard identifies peers by key, so a duplicate
+ * would misroute traffic.
  */
 function checkKey(tx: ReadTx, { nodeId, description }: Registration): void {
   const key = wireGuardKeyOf({ description });
@@ -47,7 +46,7 @@ function checkKey(tx: ReadTx, { nodeId, description }: Registration): void {
   );
 }
 
-/** The agent of a session came back: nothing is written that the cluster knows already. */
+/** Like `writeReady` for a resumed session, but skips the write if nothing changed. */
 export async function refreshReady(store: Store, registration: Registration): Promise<void> {
   const stored = store.view((tx) => requireNode(tx, registration.nodeId));
   if (!deepEqual(withRegistration(stored, registration), stored))
@@ -57,13 +56,13 @@ export async function refreshReady(store: Store, registration: Registration): Pr
 function withRegistration(node: Node, registration: Registration): Node {
   const description = currentDescription(node, registration);
   const missing = description?.engine?.labels[ENGINE_MISSING_LABEL];
-  // The node can run nothing, though its agent is there.
+  // A node without a working engine cannot run tasks, so it is DOWN.
   const state = missing === undefined ? NodeStatus_State.READY : NodeStatus_State.DOWN;
   const status = makeNodeStatus({ state, message: missing ?? "", addr: registration.address });
   return { ...node, status, description };
 }
 
-/** A node whose engine does not answer cannot describe itself, so the last description is kept. */
+/** Keeps the previous description while the node's engine is unreachable. */
 function currentDescription(
   { description: previous }: Node,
   { description: reported }: Registration,
@@ -74,10 +73,9 @@ function currentDescription(
   return { ...previous, engine: { ...previous.engine, labels } };
 }
 
-/** End of the error for a node that the cluster does not have; the node itself looks for it. */
+/** Keep this text: older nodes match on it. */
 export const UNKNOWN_NODE = "is not part of this cluster";
 
-/** The node, which a call is about. Throws `notFound`. */
 export function requireNode(tx: ReadTx, nodeId: string): Node {
   const node = tx.nodes.get(nodeId);
   if (node !== undefined) return node;
@@ -86,12 +84,12 @@ export function requireNode(tx: ReadTx, nodeId: string): Node {
   });
 }
 
-/** Nodes written in one transaction. */
+/** Keeps log entries small. */
 const NODES_PER_WRITE = 200;
 
 /**
- * Gives the nodes a state, unless `still` says at the last moment that it is not so any more: an
- * agent may have come back while its node's death was waiting to be written.
+ * Sets the state of the nodes. `stillApplies` is checked inside the transaction, because an agent
+ * may reconnect while the write is queued.
  */
 export async function writeState(
   store: Store,
@@ -118,10 +116,10 @@ export async function writeState(
   }
 }
 
-/** Tasks written in one transaction. */
+/** Keeps log entries small. */
 const TASKS_PER_WRITE = 200;
 
-/** Gives up the tasks of a node that has been down for too long. */
+/** Marks the active tasks of a node ORPHANED and returns their number. */
 export async function orphanTasks(
   store: Store,
   nodeId: string,

@@ -1,39 +1,44 @@
-/** How the dispatcher times things. The defaults are for a cluster of this project's own nodes. */
+/** Dispatcher timeouts and limits. The defaults are tuned for Skein nodes. */
 export interface DispatcherOptions {
-  /** How often agents beat where the cluster's spec does not say. */
+  /** Used if the cluster spec sets no heartbeat period. */
   readonly heartbeatPeriodMs: number;
-  /** The part of the period by which an answer may differ from it, so that agents spread out. */
+  /** Random deviation as a fraction of the period, to spread heartbeats out. */
   readonly heartbeatJitter: number;
-  /** A node is down after this many periods without a beat. Source: swarmkit dispatcher. */
+  /** A node is down after this many periods without a heartbeat. Source: swarmkit dispatcher. */
   readonly missedBeats: number;
   /**
-   * How long an agent whose session's connection broke has to come back: longer than a daemon takes to
-   * start again, whose containers have run on meanwhile and would be replaced.
+   * Time allowed for reconnecting after a connection breaks. It exceeds a daemon's startup time, so
+   * that a restart does not replace containers that are still running.
    */
   readonly reconnectGraceMs: number;
-  /** The same if the node announced that its daemon is being stopped, and for Docker Engines, whose restart is slow. */
+  /**
+   * Replaces `reconnectGraceMs` after an announced shutdown and for Docker Engines, which restart
+   * slowly.
+   */
   readonly restartGraceMs: number;
   /**
-   * A new leader waits at least this many times longer for nodes that have not registered, and longer
-   * than that after an outage (`model/reconnect.ts`).
+   * Multiplies the heartbeat timeout for nodes that have not registered with a new leader. An
+   * outage can extend the wait further (`model/reconnect.ts`).
    */
   readonly unknownGraceFactor: number;
-  /** How long a new leader takes the nodes it has not heard of for what they were. */
+  /** Delay before a new leader marks unregistered nodes UNKNOWN. */
   readonly unknownAfterMs: number;
-  /** Tasks of a node that is down this long are given up. Source: swarmkit dispatcher. */
+  /** Time a node must be down before its tasks are orphaned. Source: swarmkit dispatcher. */
   readonly orphanAfterMs: number;
-  /** A node may register this often in `registrationWindowMs`. */
+  /**
+   * Limit per node within `registrationWindowMs`. Further registrations fail with `unavailable`.
+   */
   readonly maxRegistrations: number;
   readonly registrationWindowMs: number;
-  /** Reports that come within this time are written together. */
+  /** Batching window for task status writes. */
   readonly statusFlushMs: number;
-  /** Reports waiting to be written; more are refused. */
+  /** Queue limit. Further statuses fail with `resourceExhausted`. */
   readonly maxPendingStatuses: number;
-  /** Tasks written in one transaction. */
+  /** Larger batches are split into several transactions. */
   readonly maxStatusesPerWrite: number;
-  /** Changes for one agent that come within this time are sent together. */
+  /** Batching window for assignment changes sent to one agent. */
   readonly assignmentBatchMs: number;
-  /** Changes in one message of assignments. */
+  /** Larger incremental updates are split into several messages. */
   readonly maxChangesPerMessage: number;
 }
 

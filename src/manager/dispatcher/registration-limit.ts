@@ -1,6 +1,6 @@
 import type { Clock } from "../../system/clock.ts";
 
-/** Keeps an agent that cannot hold a session from filling the log with its registrations. */
+/** Rate-limits registrations, so that a flapping agent cannot flood the Raft log. */
 export class RegistrationLimit {
   readonly #clock: Clock;
   readonly #maxCount: number;
@@ -13,7 +13,7 @@ export class RegistrationLimit {
     this.#windowMs = windowMs;
   }
 
-  /** Whether the node may register now; counts as a registration if so. */
+  /** Counts a registration and returns true, or returns false if the node is over the limit. */
   admits(nodeId: string): boolean {
     const nowMs = this.#clock.monotonicMs();
     const recent = (this.#timesOf.get(nodeId) ?? []).filter((ms) => nowMs - ms < this.#windowMs);

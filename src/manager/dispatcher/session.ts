@@ -1,12 +1,11 @@
 import { OperationalError } from "../../base/errors.ts";
 import { Wake } from "../../system/async/wake.ts";
 
-/** What one open stream of a session waits for. */
+/** Change notifications for one open stream of a session. */
 export class Feed {
   readonly wake = new Wake();
   readonly #dirty = new Set<string>();
 
-  /** Marks a task as one to look at. */
   mark(taskId: string): void {
     this.#dirty.add(taskId);
     this.wake.set();
@@ -19,7 +18,7 @@ export class Feed {
   }
 }
 
-/** One registration of an agent. Its streams live no longer than it does. */
+/** One registration of an agent. Ending the session ends all of its streams. */
 export class Session {
   readonly id: string;
   readonly nodeId: string;
@@ -32,12 +31,12 @@ export class Session {
     this.nodeId = nodeId;
   }
 
-  /** Aborted, with an OperationalError as the reason, when the session is over. */
+  /** Aborts with an OperationalError when the session ends. */
   get ended(): AbortSignal {
     return this.#ended.signal;
   }
 
-  /** How many Session streams the agent holds open. */
+  /** Number of open Session streams. */
   get attachedCount(): number {
     return this.#sessionFeeds.size;
   }
@@ -46,19 +45,19 @@ export class Session {
     this.#ended.abort(reason);
   }
 
-  /** Throws why, once the session is over. */
+  /** Throws the abort reason if the session has ended. */
   check(): void {
     if (!this.#ended.signal.aborted) return;
     const reason: unknown = this.#ended.signal.reason;
     throw reason instanceof OperationalError ? reason : invalidSession();
   }
 
-  /** Woken when something of the session's message may have changed. */
+  /** Opens a feed that wakes when the session message may have changed. */
   openSessionFeed(): Feed {
     return addFeed(this.#sessionFeeds);
   }
 
-  /** Told of every changed task of the node. */
+  /** Opens a feed that collects the ids of the node's changed tasks. */
   openTaskFeed(): Feed {
     return addFeed(this.#taskFeeds);
   }
@@ -83,7 +82,7 @@ function addFeed(feeds: Set<Feed>): Feed {
   return feed;
 }
 
-/** Source of the text: swarmkit dispatcher, which agents and their logs know. */
+/** Source of the text: swarmkit dispatcher. Docker's agents expect it. */
 export function invalidSession(): OperationalError {
   return new OperationalError("invalidArgument", "session invalid");
 }

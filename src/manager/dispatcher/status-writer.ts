@@ -11,7 +11,7 @@ export interface StatusWriterDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Log;
-  /** The manager that writes, for `appliedBy`. */
+  /** This manager's node id, recorded in `appliedBy`. */
   readonly managerId: string;
   readonly flushMs: number;
   readonly maxPending: number;
@@ -21,8 +21,8 @@ export interface StatusWriterDeps {
 const RETRY_MS = 500;
 
 /**
- * Carries what agents report into the store: the newest report of each task, many tasks at a time.
- * Reports wait while a write is on its way, so that a busy store makes the writes larger, not more.
+ * Writes the latest reported status of each task to the store in batches. Statuses accumulate while
+ * a write is in flight, so a busy store gets larger writes instead of more writes.
  */
 export class StatusWriter {
   readonly #deps: StatusWriterDeps;
@@ -33,7 +33,7 @@ export class StatusWriter {
     this.#deps = deps;
   }
 
-  /** Takes a report in. Throws `resourceExhausted` when too many wait: the agent tries again. */
+  /** Queues a status. Throws `resourceExhausted` if the queue is full; the agent then retries. */
   add(taskId: string, status: TaskStatus): void {
     const waiting = this.#pending.get(taskId);
     if (waiting !== undefined && waiting.state > status.state) return;
@@ -67,8 +67,8 @@ export class StatusWriter {
   }
 
   /**
-   * Two transactions at a time: one on its way to the other managers, one that waits to follow it.
-   * More at once would only make the store hold the event loop for longer.
+   * Keeps one transaction in flight and one queued. More would only block the event loop for
+   * longer.
    */
   async #writeAll(batch: readonly (readonly [string, TaskStatus])[]): Promise<void> {
     const { maxPerWrite } = this.#deps;
@@ -108,7 +108,7 @@ export class StatusWriter {
   }
 }
 
-/** A task that is gone, a state that goes back and a report that says nothing new change nothing. */
+/** Ignores deleted tasks, state regressions and duplicate reports. */
 function applyStatus(tx: WriteTx, taskId: string, status: TaskStatus): void {
   const task = tx.tasks.get(taskId);
   if (task === undefined || !advances(task, status)) return;

@@ -21,10 +21,10 @@ import type { LeadingDispatcher } from "./leading-dispatcher.ts";
 import type { DispatcherOptions } from "./options.ts";
 import type { Feed, Session } from "./session.ts";
 
-// What flows from the dispatcher to an agent. Every stream ends when its caller goes away, and
-// fails with the reason when its session is over.
+// Streams from the dispatcher to an agent. Each ends when the caller cancels, and fails when its
+// session ends.
 
-/** The session itself, told anew whenever something of it changes. */
+/** Yields the session message initially and after every change. */
 export async function* sessionMessages(
   dispatcher: LeadingDispatcher,
   { store }: DispatcherDeps,
@@ -68,7 +68,7 @@ function describeSession(
   });
 }
 
-/** An agent knows its own description and state best. */
+/** Ignores the node's description and status, which originate from the agent. */
 function isEquivalent(lastSent: SessionMessage, message: SessionMessage): boolean {
   const relevantFields = (from: SessionMessage): unknown =>
     from.node && { ...from.node, meta: undefined, status: undefined, description: undefined };
@@ -78,7 +78,7 @@ function isEquivalent(lastSent: SessionMessage, message: SessionMessage): boolea
   );
 }
 
-/** All that the node must hold, and then what changes of it. */
+/** Yields the node's complete assignments, then incremental changes. */
 export async function* assignmentMessages(
   { store, clock, stops }: DispatcherDeps,
   options: DispatcherOptions,
@@ -133,7 +133,7 @@ function applyTaskChanges(
   }
 }
 
-/** The task as its agent may know it: still to run while others have yet to let go of it. */
+/** Hides a stop request from the agent while other nodes still route connections to the task. */
 function withDeferredStop(task: Task, stops: StopGate | undefined): Task {
   if (stops?.isHeld(task.id) !== true) return task;
   const { RUNNING, COMPLETE } = TaskState;
@@ -144,7 +144,7 @@ function lookupIn(tx: ReadTx): Lookup {
   return { secret: (id) => tx.secrets.get(id), config: (id) => tx.configs.get(id) };
 }
 
-/** All of the node's tasks whenever one changes: what agents took before there were assignments. */
+/** The legacy Tasks stream: yields all of the node's tasks after every change. */
 export async function* taskLists(
   { store, clock }: DispatcherDeps,
   options: DispatcherOptions,
@@ -170,7 +170,7 @@ export async function* taskLists(
 
 interface Stream {
   readonly feed: Feed;
-  /** Aborts when the caller goes away or the session ends. */
+  /** Aborts when the caller cancels or the session ends. */
   readonly signal: AbortSignal;
   readonly close: () => void;
 }

@@ -10,7 +10,10 @@ import type { WriteTx } from "../store/store.ts";
 
 const SERVICE_UNALLOCATED = "its service waits for virtual addresses or ports";
 
-/** The service, with its ports and virtual addresses where they can be had. */
+/**
+ * Allocates and writes the service's ports and virtual IPs. On failure, returns the service
+ * unchanged.
+ */
 export function tryAllocateService(
   tx: WriteTx,
   allocator: AddressAllocator,
@@ -24,7 +27,9 @@ export function tryAllocateService(
   return tx.services.get(serviceId);
 }
 
-/** The new task made pending, or still new with the reason why. Writes nothing. */
+/**
+ * Returns the task as PENDING, or as NEW with the allocation error. Does not write to the store.
+ */
 export function tryAllocateTask(
   tx: WriteTx,
   allocator: AddressAllocator,

@@ -4,7 +4,6 @@ import type { Log } from "../../system/log.ts";
 import type { AddressAllocator } from "../allocator/address-allocator.ts";
 import type { Store } from "../store/store.ts";
 
-/** What a leader works with. */
 export interface LeaderDeps {
   readonly store: Store;
   readonly clock: Clock;
@@ -12,8 +11,7 @@ export interface LeaderDeps {
   readonly log: Log;
 }
 
-/** What every loop of a leader works with. */
 export interface LoopDeps extends LeaderDeps {
-  /** Who has which address; all loops of one leadership share it. */
+  /** Shared by all loops during one leadership term. */
   readonly allocator: AddressAllocator;
 }

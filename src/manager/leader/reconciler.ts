@@ -4,41 +4,41 @@ import { WorkQueue } from "./work-queue.ts";
 import type { LoopDeps } from "./loop-deps.ts";
 
 /**
- * One reason for which the store must be put right, key by key. Whatever it looks at is the state as
- * it is, never what happened to it: looking once more is always safe.
+ * A level-triggered control loop over string keys. `reconcile` reads only the current state and is
+ * idempotent, so extra calls are safe.
  */
 export interface Reconciler {
   readonly name: string;
-  /** What a new leader, and the slow pass, looks at. */
+  /** Returns the keys to reconcile at startup and on each resync. */
   allKeys(tx: ReadTx): Iterable<string>;
-  /** What a change makes worth a look; called after the commit. */
+  /** Returns the keys affected by a committed change. */
   keysFor(change: Change, tx: ReadTx): Iterable<string>;
   /**
-   * Puts one key right, within about `MAX_WRITES` writes. Gives in how many ms to look again: 0 when
-   * there is more to do, undefined when only a change can make a difference.
+   * Reconciles one key with at most about `MAX_WRITES` writes. Returns the requeue delay in
+   * milliseconds: 0 if work remains, undefined to wait for the next change.
    */
   reconcile(tx: WriteTx, key: string): number | undefined;
-  /** How long keys are gathered before the first is looked at. */
+  /** Time to collect more keys before processing a batch. */
   readonly batchDelayMs?: number;
 }
 
-/** How many writes belong in one transaction: an entry of the log must not grow too large. */
+/** Write limit per transaction, which keeps log entries small. */
 export const MAX_WRITES = 250;
 
-/** How many keys are looked at side by side; they leave in one entry. */
+/** Keys reconciled concurrently, so that their writes share a group commit. */
 const KEYS_PER_BATCH = 256;
 
-/** Whatever a change did not tell is found by looking at everything, now and then. */
+/** A resync reconciles every key, in case a change was missed. */
 const RESYNC_INTERVAL_MS = 30_000;
 
 const RETRY_MS = 500;
 
-/** A key that took this long rests so many times as long before it is looked at again. */
+/** A key that takes at least this long is throttled for `THROTTLE_FACTOR` times its duration. */
 const SLOW_RECONCILE_MS = 4;
 const THROTTLE_FACTOR = 4;
 const MAX_THROTTLE_MS = 2000;
 
-/** While this manager leads: looks at every key that a change concerns, and at all now and then. */
+/** Runs the reconciler on every commit and resync until `signal` aborts. */
 export async function runReconciler(
   reconciler: Reconciler,
   deps: LoopDeps,
@@ -53,7 +53,7 @@ export async function runReconciler(
       }
     }),
   );
-  // A new leader starts from what is, not from what it saw happen.
+  // The first resync picks up work left by the previous leader.
   let cancelResync = (): void => undefined;
   const resync = (): void => {
     store.view((tx) => {
@@ -69,7 +69,7 @@ export async function runReconciler(
       if (signal.aborted) break;
       const keys = queue.take(KEYS_PER_BATCH);
       await Promise.all(keys.map((key) => reconcileOne(reconciler, key, queue, deps, signal)));
-      // Looks that change nothing wait for nothing: without this many thousands are one turn.
+      // Yield explicitly: reconciling without writes does no I/O and could starve the event loop.
       await clock.sleep(0, signal);
     }
   } finally {
@@ -97,14 +97,14 @@ async function reconcileOne(
       },
       { divisible: true },
     );
-    // What is dear to look at is looked at seldom while it only changes: never most of the time.
+    // Throttle slow keys: one that changes constantly must not dominate the loop.
     if (requeueAfterMs !== 0 && elapsedMs >= SLOW_RECONCILE_MS)
       queue.throttle(key, Math.min(THROTTLE_FACTOR * elapsedMs, MAX_THROTTLE_MS));
     if (requeueAfterMs !== undefined) queue.addAfter(key, requeueAfterMs);
   } catch (error) {
     if (signal.aborted) return;
     queue.addAfter(key, RETRY_MS);
-    // A bug with one key must not keep the others waiting: it is a person's to look at.
+    // Log instead of throwing, so that a bug with one key does not block the others.
     const fields = { reason: `${reconciler.name} ${key}`, error };
     if (error instanceof OperationalError) log.warn("reconciliation failed", fields);
     else log.error("reconciliation failed", fields);

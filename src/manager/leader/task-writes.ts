@@ -14,10 +14,7 @@ import type { WriteTx } from "../store/store.ts";
 import { tryAllocateTask } from "./allocate-objects.ts";
 import type { LoopDeps } from "./loop-deps.ts";
 
-/**
- * Makes a task of the service, and at once gives it what the allocator would: a task that is born
- * pending costs one entry of the log less.
- */
+/** Creates a task and allocates it in the same transaction, which saves one log entry. */
 export function createTask(
   tx: WriteTx,
   { clock, entropy, allocator }: LoopDeps,
@@ -35,7 +32,7 @@ export function createTask(
     desiredState,
     defaultLogDriver: cluster?.spec?.taskDefaults?.logDriver,
   });
-  // Which task of a place follows which is told by when they were made.
+  // Tasks in a slot are ordered by creation time, so the new task must be the newest.
   const predecessor = newestOf(tasksInSlotOf(tx, task));
   tx.create(
     "task",
@@ -46,8 +43,8 @@ export function createTask(
 }
 
 /**
- * Wants the task stopped (`SHUTDOWN`), or stopped and forgotten (`REMOVE`). One that no agent has
- * heard of stops here and now: nobody else would ever say so.
+ * Sets the desired state to `SHUTDOWN` or `REMOVE`. An unassigned task is marked as stopped
+ * immediately, because no agent would report it.
  */
 export function requestStop(
   tx: WriteTx,
@@ -65,7 +62,7 @@ export function requestStop(
       })
     : task.status;
   const changed = { ...task, desiredState, status };
-  // The first reason is the one that a person looks for; removal often follows.
+  // Keep the first reason: it is more useful than that of the removal that often follows.
   const firstReason = stoppedBecause(task) === undefined ? reason : undefined;
   tx.update("task", withCause(changed, STOPPED_BECAUSE, firstReason));
 }

@@ -1,9 +1,9 @@
-/** Keys that wait for something to become free, by what they wait for; the longest waiting first. */
+/** FIFO queues of keys, one for each exhausted resource. */
 export class WaitingKeys {
   readonly #keys = new Map<string, Set<string>>();
   readonly #resources = new Map<string, readonly string[]>();
 
-  /** Waits, as the last, for any of the needs. */
+  /** Moves the key to the back of the queue of each resource. */
   add(key: string, resources: readonly string[]): void {
     this.delete(key);
     this.#resources.set(key, resources);
@@ -22,7 +22,7 @@ export class WaitingKeys {
     this.#resources.delete(key);
   }
 
-  /** The first `most` of those that wait for it. */
+  /** Yields the first `limit` keys waiting for the resource, without removing them. */
   *next(resource: string, limit: number): Iterable<string> {
     let count = 0;
     for (const key of this.#keys.get(resource) ?? []) {

@@ -1,7 +1,7 @@
 import { AddressAllocator, type ObjectChange } from "../allocator/address-allocator.ts";
 import type { Change, Store } from "../store/store.ts";
 
-/** An address book that follows the store's commits until it is let go. */
+/** Creates an address allocator and keeps it in sync with the store until `stop` is called. */
 export function watchAddresses(store: Store): {
   readonly allocator: AddressAllocator;
   readonly stop: () => void;
@@ -32,7 +32,6 @@ function applyChange(allocator: AddressAllocator, change: Change): void {
   }
 }
 
-/** What was before the change and what is after it. */
 function toObjectChange<T>(
   change: { readonly object: T } & (
     { readonly action: "create" | "remove" } | { readonly action: "update"; readonly previous: T }

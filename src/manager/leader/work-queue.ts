@@ -2,14 +2,14 @@ import type { Clock } from "../../system/clock.ts";
 import { Wake } from "../../system/async/wake.ts";
 
 /**
- * The keys that a loop must look at, each once however often it was marked; bounded by the number
- * of keys there are. Keys may also be marked for later.
+ * Deduplicating FIFO queue with delayed adds and per-key throttling. Its size is bounded by the
+ * number of distinct keys.
  */
 export class WorkQueue<K> {
   readonly #clock: Clock;
   readonly #keys = new Set<K>();
   readonly #timers = new Map<K, () => void>();
-  /** Keys that must not be taken for a while, and whether they were marked meanwhile. */
+  /** `marked` is set if the key must be queued when its throttle ends. */
   readonly #throttled = new Map<K, { marked: boolean; readonly cancel: () => void }>();
   readonly #wake = new Wake();
 
@@ -27,7 +27,7 @@ export class WorkQueue<K> {
     this.#wake.set();
   }
 
-  /** Leaves the key alone for so long, however often it is marked: looking at it is dear. */
+  /** Keeps the key out of the queue for `ms`. Adds during that time are deferred. */
   throttle(key: K, ms: number): void {
     const before = this.#throttled.get(key);
     before?.cancel();
@@ -40,7 +40,7 @@ export class WorkQueue<K> {
     this.#throttled.set(key, { marked, cancel });
   }
 
-  /** Marks the key in `ms` from now, and no more at the time that was said before. */
+  /** Adds the key after `ms`, replacing any earlier delayed add. */
   addAfter(key: K, ms: number): void {
     this.#timers.get(key)?.();
     this.#timers.delete(key);
@@ -55,12 +55,12 @@ export class WorkQueue<K> {
     this.#timers.set(key, cancel);
   }
 
-  /** Resolves once there is something to take, or when `signal` is aborted. */
+  /** Resolves when the queue is not empty or `signal` aborts. */
   async wait(signal: AbortSignal): Promise<void> {
     while (this.#keys.size === 0 && !signal.aborted) await this.#wake.wait(signal);
   }
 
-  /** Takes at most `most` keys, those marked first. */
+  /** Removes and returns up to `limit` keys, oldest first. */
   take(limit: number): readonly K[] {
     const batch: K[] = [];
     for (const key of this.#keys) {
@@ -71,7 +71,7 @@ export class WorkQueue<K> {
     return batch;
   }
 
-  /** Forgets everything; nothing is marked later any more. */
+  /** Empties the queue and cancels all timers. */
   close(): void {
     for (const cancel of this.#timers.values()) cancel();
     for (const { cancel } of this.#throttled.values()) cancel();

@@ -15,14 +15,13 @@ import { Listener } from "./listener.ts";
 import { checkSelector } from "./selection.ts";
 import { Subscription, type SubscriptionDeps } from "./subscription.ts";
 
-/** What the broker needs of the manager it is part of. */
 export interface LogBrokerDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly entropy: Entropy;
 }
 
-/** Readers at once; each has a queue of its own. */
+/** Bounds memory, since each subscription has its own queue. More fail with `resourceExhausted`. */
 const MAX_SUBSCRIPTIONS = 1_000;
 
 interface NodeRequest {
@@ -31,8 +30,8 @@ interface NodeRequest {
 }
 
 /**
- * The log broker of one leadership: who reads, which agents listen, and what each of them was asked.
- * Nothing of it outlives the leadership: readers subscribe anew with the next leader.
+ * Log broker state for one leadership term: subscriptions, listening agents and open requests. It
+ * is discarded when leadership ends, and readers subscribe again with the next leader.
  */
 export class LeadingBroker {
   readonly #deps: LogBrokerDeps;
@@ -49,7 +48,7 @@ export class LeadingBroker {
     this.#leadership = leadership;
   }
 
-  /** Follows where tasks go and nodes fall until the leadership ends. */
+  /** Passes task and node changes to the subscriptions until leadership ends. */
   async run(): Promise<void> {
     const stop = this.#deps.store.onCommit(({ changes }) => {
       if (this.#subscriptions.size > 0) for (const change of changes) this.#onChange(change);
@@ -58,7 +57,7 @@ export class LeadingBroker {
     stop();
   }
 
-  /** The logs that a reader wants, as they come. Fails in the end when some could not be had. */
+  /** Streams the selected logs. Throws at the end if some logs could not be retrieved. */
   async *subscribe(
     request: SubscribeLogsRequest,
     caller: AbortSignal,
@@ -94,11 +93,11 @@ export class LeadingBroker {
     if (incomplete !== undefined) throw new OperationalError("unknown", incomplete);
   }
 
-  /** What the node's agent is asked, as long as it listens. */
+  /** Streams log requests to the node's agent. */
   async *listen(nodeId: string, caller: AbortSignal): AsyncGenerator<SubscriptionMessage> {
     const { signal, end, release } = this.#whileLeading(caller);
     const listener = new Listener();
-    // An agent that lost its connection may be back before that was seen here.
+    // An agent may reconnect before its old stream is detected as broken.
     this.#listeners.get(nodeId)?.end();
     this.#listeners.set(nodeId, { listener, end: () => end(streamReplacedError()) });
     try {
@@ -114,7 +113,7 @@ export class LeadingBroker {
     }
   }
 
-  /** Takes what the node's agent sends in answer to one thing it was asked. */
+  /** Receives an agent's log messages for one request. */
   async publish(
     nodeId: string,
     messages: AsyncIterable<PublishLogsMessage>,
@@ -127,7 +126,7 @@ export class LeadingBroker {
         requestId ??= message.subscriptionId;
         const request = this.#checkPublish(nodeId, requestId, message);
         if (message.close) break;
-        // Meanwhile the reader may have gone, or the node have been asked anew.
+        // The subscription may end or the request may be replaced during this wait.
         const hasRoom = await request.subscription.queue.hasRoom(signal);
         if (!hasRoom || this.#requests.get(requestId) !== request) return;
         request.subscription.push(message.messages);
@@ -143,7 +142,10 @@ export class LeadingBroker {
     }
   }
 
-  /** What the node was asked, if it may answer that with `message`. Source: swarmkit broker.go. */
+  /**
+   * Validates a published message and returns the request that it answers. Source: swarmkit
+   * broker.go.
+   */
   #checkPublish(nodeId: string, requestId: string, message: PublishLogsMessage): NodeRequest {
     if (message.subscriptionId === "") {
       throw new OperationalError("invalidArgument", "missing subscription ID");
@@ -169,7 +171,7 @@ export class LeadingBroker {
     return request;
   }
 
-  /** Readers tell lines apart by task and service: a node may only name its own. */
+  /** Prevents a node from forging log lines for another node's tasks or for another service. */
   #checkTasks(nodeId: string, messages: readonly LogMessage[]): void {
     this.#deps.store.view((tx) => {
       for (const { context } of messages) {
@@ -219,7 +221,7 @@ export class LeadingBroker {
     }
   }
 
-  /** A signal that aborts with the caller's, or when this manager leads no more. */
+  /** Derives a signal that aborts when the caller cancels or leadership ends. */
   #whileLeading(caller: AbortSignal): {
     readonly signal: AbortSignal;
     readonly end: (reason: Error) => void;

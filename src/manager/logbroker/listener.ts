@@ -2,13 +2,13 @@ import { makeSubscriptionMessage } from "../../model/generated/types.ts";
 import type { SubscriptionMessage } from "../../model/generated/types.ts";
 import { Wake } from "../../system/async/wake.ts";
 
-/** What one node's agent is to be told, over the stream that it listens on. */
+/** Outgoing subscription messages for one agent. */
 export class Listener {
   readonly #outbox = new Map<string, SubscriptionMessage>();
   readonly #openIds = new Set<string>();
   readonly #wake = new Wake();
 
-  /** To be told next. What was closed before it was told is never told; an unknown close neither. */
+  /** Queues a message. A close cancels an unsent request, and is dropped if its id is unknown. */
   put(message: SubscriptionMessage): void {
     if (message.close && this.#outbox.delete(message.id)) return;
     if (message.close && !this.#openIds.delete(message.id)) return;
@@ -16,13 +16,13 @@ export class Listener {
     this.#wake.set();
   }
 
-  /** What the agent has not been told, until `signal` aborts. */
+  /** Yields queued messages until `signal` aborts. */
   async *messages(signal: AbortSignal): AsyncGenerator<SubscriptionMessage> {
     while (!signal.aborted) {
       for (const [id, message] of this.#outbox) {
         this.#outbox.delete(id);
         if (!message.close) this.#openIds.add(id);
-        // Agents know a close by its id alone.
+        // A close message needs only the id.
         yield message.close ? makeSubscriptionMessage({ id, close: true }) : message;
         if (signal.aborted) return;
       }

@@ -4,17 +4,15 @@ import type { Route } from "../../system/rpc.ts";
 import { LogBrokerService, LogsService } from "../../wire/generated/services.ts";
 import { LeadingBroker, notLeading, type LogBrokerDeps } from "./leading-broker.ts";
 
-/** A manager's part in logs: it passes readers' wishes to agents, and what those send to readers. */
+/** Forwards log subscriptions from readers to agents, and log messages back to readers. */
 export interface LogBroker {
-  /** For those who read logs. */
   readonly readerRoutes: readonly Route[];
-  /** For the agents. */
   readonly agentRoutes: readonly Route[];
-  /** Works until `signal` aborts; calls are refused with `unavailable` while it does not. */
+  /** Runs until `signal` aborts. At other times, calls fail with `unavailable`. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** The manager's side of logs. Source of the protocol: swarmkit manager/logbroker. */
+/** Source of the protocol: swarmkit manager/logbroker. */
 export function createLogBroker(deps: LogBrokerDeps): LogBroker {
   let leading: LeadingBroker | undefined;
   const current = (): LeadingBroker => {

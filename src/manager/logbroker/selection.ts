@@ -4,7 +4,7 @@ import type { LogSelector, Task } from "../../model/generated/types.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { ReadTx } from "../store/store.ts";
 
-/** Refuses a selector that selects nothing, or what does not exist. */
+/** Rejects a selector that is empty or names a missing object. */
 export function checkSelector(selector: LogSelector | undefined, tx: ReadTx): LogSelector {
   const { serviceIds = [], nodeIds = [], taskIds = [] } = selector ?? {};
   if (selector === undefined || serviceIds.length + nodeIds.length + taskIds.length === 0) {
@@ -21,7 +21,6 @@ export function checkSelector(selector: LogSelector | undefined, tx: ReadTx): Lo
   return selector;
 }
 
-/** Whether the task's logs are asked for. */
 export function selects({ serviceIds, nodeIds, taskIds }: LogSelector, task: Task): boolean {
   return (
     serviceIds.includes(task.serviceId) ||
@@ -30,7 +29,6 @@ export function selects({ serviceIds, nodeIds, taskIds }: LogSelector, task: Tas
   );
 }
 
-/** Every task whose logs are asked for. */
 export function selectedTasks(selector: LogSelector, tx: ReadTx): readonly Task[] {
   const found = [
     ...selector.serviceIds.flatMap((id) => tx.tasks.ofService(id)),
@@ -40,12 +38,12 @@ export function selectedTasks(selector: LogSelector, tx: ReadTx): readonly Task[
   return [...new Map(found.map((task) => [task.id, task])).values()];
 }
 
-/** Waits for a node, and is still meant to run. */
+/** True if the task should run but has no node yet. */
 export function isUnscheduled({ nodeId, desiredState }: Task): boolean {
   return nodeId === "" && desiredState <= TaskState.COMPLETE;
 }
 
-/** Single tasks are asked for, and none of them will ever print another line. */
+/** True if the selector names only individual tasks and all of them have ended. */
 export function isFinished(selector: LogSelector, tx: ReadTx): boolean {
   if (selector.serviceIds.length + selector.nodeIds.length > 0) return false;
   return selector.taskIds.every((id) => {

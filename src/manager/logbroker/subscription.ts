@@ -21,37 +21,36 @@ import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import { LOG_QUEUE_LIMITS } from "../../system/async/queue-limits.ts";
 import { isFinished, isUnscheduled, selectedTasks, selects } from "./selection.ts";
 
-/** What a subscription needs of the broker that it is one of. */
 export interface SubscriptionDeps {
   readonly store: Store;
   readonly clock: Clock;
-  /** A new name for what one node is asked, by which its answer is known. */
+  /** Registers a request to a node and returns its id, which the node's response must carry. */
   readonly newAskId: (nodeId: string) => string;
   readonly forgetAsk: (requestId: string) => void;
-  /** Passes a message to the node's agent; false when it does not listen. */
+  /** Sends a message to the node's agent. Returns false if the agent is not listening. */
   readonly tell: (nodeId: string, message: SubscriptionMessage) => boolean;
 }
 
-/** How one node does its part. */
+/** One node's share of a subscription. */
 interface NodeStream {
   readonly nodeId: string;
-  /** What it was asked last, while an answer is due. */
+  /** Id of the open request, if any. */
   requestId: string | undefined;
   wasRequested: boolean;
   state: "requested" | "absent" | "done" | "lost";
-  /** Ends the wait for a node that is absent. */
+  /** Cancels the reconnect timer. */
   cancel: () => void;
 }
 
-/** An agent that lost its manager, or whose manager lost its leadership, is back within this time. */
+/** Time allowed for an agent to reconnect after a manager failure or leader change. */
 const GRACE_MS = 3_000;
-/** Clocks of managers and workers may differ by this much. */
+/** Tolerated clock skew between managers and workers. */
 const SKEW_MS = 5_000;
 
 /**
- * One reader's wish for logs: asks every node that has them, and collects what comes. A node that
- * comes back is asked again from where it was interrupted. What cannot be had is said in the end,
- * or, to those who follow, at once, as a message that is of no stream.
+ * One reader's log subscription: requests logs from all relevant nodes and merges them. A node that
+ * reconnects resumes where it was interrupted. Missing logs are reported as an error at the end or,
+ * in follow mode, immediately as a message with stream UNKNOWN.
  * Source of the protocol: swarmkit manager/logbroker/subscription.go.
  */
 export class Subscription {
@@ -77,7 +76,7 @@ export class Subscription {
     this.#follow = this.#options.follow;
   }
 
-  /** Asks all nodes that have something. */
+  /** Sends the initial requests to the selected nodes. */
   begin(): void {
     const { tasks, finished } = this.#deps.store.view((tx) => ({
       tasks: selectedTasks(this.#selector, tx),
@@ -94,20 +93,19 @@ export class Subscription {
     this.#endIfComplete();
   }
 
-  /** Why not all could be had; undefined when it could. Source of the words: swarmkit. */
+  /** The error text if some logs are missing, otherwise undefined. Source of the text: swarmkit. */
   get incomplete(): string | undefined {
     if (this.#missing.length === 0) return undefined;
     return `warning: incomplete log stream. some logs could not be retrieved for the following reasons: ${this.#missing.join(", ")}`;
   }
 
-  /** A task is new, or somewhere else, or over. */
+  /** Called when a task is created, is assigned or changes state. */
   onTaskChange(task: Task): void {
     if (!this.#follow || !selects(this.#selector, task)) return;
     if (task.nodeId !== "") this.#include(task.nodeId);
     if (this.#deps.store.view((tx) => isFinished(this.#selector, tx))) this.#stopFollowing();
   }
 
-  /** The node's agent listens, now or again. */
   onConnected(nodeId: string): void {
     const stream = this.#streams.get(nodeId);
     if (stream === undefined) return;
@@ -115,20 +113,19 @@ export class Subscription {
       this.#request(stream);
   }
 
-  /** The node's agent listens no more. */
   onDisconnected(nodeId: string): void {
     const stream = this.#streams.get(nodeId);
     if (stream?.state === "requested") this.#awaitReconnect(stream, "disconnected unexpectedly");
   }
 
-  /** The node is down, or no part of the cluster any more: nothing comes from it. */
+  /** Called when the node is down or removed. */
   onNodeLost(nodeId: string): void {
     const stream = this.#streams.get(nodeId);
     if (stream?.state === "requested" || stream?.state === "absent")
       this.#markLost(stream, "is not available");
   }
 
-  /** The node has sent all it has. */
+  /** Called when the node has sent all of its logs. */
   onPublishDone(nodeId: string, requestId: string): void {
     const stream = this.#streams.get(nodeId);
     if (stream?.requestId !== requestId) return;
@@ -137,18 +134,18 @@ export class Subscription {
     this.#endIfComplete();
   }
 
-  /** What the node sends broke off. Its agent may be about to come back. */
+  /** Waits for the agent to reconnect before reporting its logs as missing. */
   onPublishFailed(nodeId: string, requestId: string): void {
     const stream = this.#streams.get(nodeId);
     if (stream?.requestId === requestId) this.#awaitReconnect(stream, "stopped sending its logs");
   }
 
-  /** Takes in what a node sent, after there was room in the queue. */
+  /** Queues messages, skipping duplicates. The caller must first wait for queue capacity. */
   push(messages: readonly LogMessage[]): void {
     this.queue.push(messages.filter((message) => this.#position.accept(message)));
   }
 
-  /** The reader is gone: nobody need send anything more. */
+  /** Ends the subscription and closes all open requests. */
   end(): void {
     this.queue.end();
     for (const stream of this.#streams.values()) {
@@ -189,7 +186,7 @@ export class Subscription {
     }
   }
 
-  /** From where the node was interrupted, if it ever was asked. */
+  /** A repeated request resumes from the last message received from the node. */
   #optionsFor(stream: NodeStream): LogSubscriptionOptions {
     const options = { ...this.#options, follow: this.#follow };
     if (!stream.wasRequested) return options;
@@ -199,7 +196,7 @@ export class Subscription {
     const since = this.#position.since(taskIds);
     if (since !== undefined) return { ...options, since, tail: 0 };
     if (options.tail === 0) return options;
-    // Some task has sent nothing: what it printed since the reader came is all that may be missing.
+    // Some task has no position yet, so request everything since the subscription started.
     const started = timestampOf(this.#startedMs - SKEW_MS);
     const isLater = options.since !== undefined && compareTimes(options.since, started) > 0;
     return { ...options, since: isLater ? options.since : started, tail: 0 };
@@ -227,7 +224,10 @@ export class Subscription {
     this.#endIfComplete();
   }
 
-  /** Tells a reader who follows what he misses. It is no line of a program: it has no stream. */
+  /**
+   * Warns a following reader about missing logs. Stream UNKNOWN distinguishes the warning from task
+   * output.
+   */
   #notify(nodeId: string, text: string): void {
     const message = makeLogMessage({
       context: makeLogContext({ nodeId }),
@@ -244,7 +244,7 @@ export class Subscription {
     return hostname === "" ? nodeId : `${hostname} (${nodeId})`;
   }
 
-  /** No line will come that is not there already: asks for the rest of them, which has an end. */
+  /** Requests the remaining lines without `follow`, so that the subscription ends. */
   #stopFollowing(): void {
     this.#follow = false;
     for (const stream of this.#streams.values()) {

@@ -10,9 +10,8 @@ import {
 import { hasSpecVersion, stateOf } from "./task-order.ts";
 
 /**
- * Whether the task no longer is what its service asks for, so that an update must replace it. A
- * change that makes no difference to it leaves it alone: other constraints that its node satisfies
- * too, or other credentials for an image that it has pulled already.
+ * True if an update must replace the task. Two spec changes are ignored: new constraints that the
+ * task's node satisfies, and new credentials for an image that is already pulled.
  * Source: swarmkit manager/orchestrator/task.go IsTaskDirty.
  */
 export function isDirty(service: Service, task: Task, node: Node | undefined): boolean {

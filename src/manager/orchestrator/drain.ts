@@ -10,11 +10,9 @@ import { durationText } from "../../model/duration-text.ts";
 import { availabilityOf, isDown } from "./node-fitness.ts";
 import { byAge, createdAtMs, hasSpecVersion, isWanted, stateOf } from "./task-order.ts";
 
-/** What to do next about a task that shall leave its node without its service losing a replica. */
+/** Next step in moving a task off a drained node without losing a replica. */
 export type DrainStep =
-  /** It is nobody's business here. */
   | { readonly kind: "none" }
-  /** Another one is made beside it. */
   | { readonly kind: "createReplacement" }
   | { readonly kind: "wait"; readonly inMs: number }
   | { readonly kind: "stop"; readonly taskId: string; readonly because: string };
@@ -22,15 +20,15 @@ export type DrainStep =
 export interface DrainView {
   readonly service: Service;
   readonly task: Task;
-  /** All tasks of its slot, itself among them. */
+  /** All tasks in the slot, including `task`. */
   readonly slotTasks: readonly Task[];
   readonly node: Node | undefined;
   readonly nowMs: number;
 }
 
 /**
- * Whether the task runs on a drained node that can go on running it until another has taken its
- * place. Everything else on such a node is moved at once, as Swarm does.
+ * True if the task may keep running on its drained node until a replacement runs. All other tasks
+ * are moved immediately, as in Swarm.
  */
 export function leavesGracefully(service: Service, task: Task, node: Node | undefined): boolean {
   return (
@@ -45,9 +43,9 @@ export function leavesGracefully(service: Service, task: Task, node: Node | unde
 }
 
 /**
- * The old task stops when its replacement runs, which includes its health check, or when the
- * service's limit for that has passed: a cluster without room must not keep a node from being
- * emptied. When the node takes tasks again before that, the replacement goes instead.
+ * Stops the old task when its replacement is running and healthy, or when the service's drain limit
+ * expires, so that a full cluster cannot block a drain. If the drain is cancelled first, stops the
+ * replacement instead.
  */
 export function nextDrainStep(view: DrainView): DrainStep {
   const { service, task, slotTasks, node, nowMs } = view;
@@ -70,7 +68,10 @@ export function nextDrainStep(view: DrainView): DrainStep {
   return { kind: "stop", taskId: task.id, because };
 }
 
-/** The node takes tasks again: of the two that are there for it, one is too many. */
+/**
+ * Stops one of the slot's two tasks: the old one if the replacement is running, otherwise the
+ * replacement.
+ */
 function resolveCancelledDrain(task: Task, newer: readonly Task[]): DrainStep {
   const replacement = newer.find(
     (other) => isWanted(other) && hasSpecVersion(other, task.specVersion),

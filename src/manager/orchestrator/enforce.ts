@@ -12,9 +12,8 @@ import { isUpdating } from "./update.ts";
 import { byAge, isLive, isWanted } from "./task-order.ts";
 
 /**
- * The tasks that may not stay on the node, now that it is as it is: its labels no longer satisfy
- * their service's constraints, or it has less than they reserve. Where there is too little for all,
- * the oldest stay. Source: swarmkit manager/orchestrator/constraintenforcer.
+ * Returns the tasks whose constraints or reservations the node no longer satisfies. If resources
+ * are short, the oldest tasks stay. Source: swarmkit manager/orchestrator/constraintenforcer.
  */
 export function findNoncompliantTasks(
   node: Node,
@@ -23,11 +22,11 @@ export function findNoncompliantTasks(
 ): readonly Task[] {
   if (availabilityOf(node) !== NodeSpec_Availability.ACTIVE) return [];
   const resources = node.description?.resources;
-  const remaining = resources && new RemainingResources(resources); // A node that has not told has what it has.
+  const remaining = resources && new RemainingResources(resources); // Not enforced if unreported.
   const candidates = tasks.filter((task) => isWanted(task) && isLive(task));
   return [...candidates].sort(byAge).filter((task) => {
     const service = findService(task.serviceId);
-    // While an update runs, its own constraints: it is replaced when its turn comes.
+    // During an update, use the task's own constraints: the updater will replace it.
     const updating = service !== undefined && isUpdating(service);
     const spec = updating ? task.spec : (service?.spec?.task ?? task.spec);
     if (!satisfiesAll(node, spec?.placement?.constraints ?? [])) return true;
@@ -35,7 +34,6 @@ export function findNoncompliantTasks(
   });
 }
 
-/** What of a node's resources no task has taken. */
 class RemainingResources {
   #nanoCpus: number;
   #memoryBytes: number;
@@ -51,12 +49,12 @@ class RemainingResources {
     }
   }
 
-  /** Takes what the task reserved, if all of it is there. */
+  /** Subtracts the task's reservations. Returns false and changes nothing if they do not fit. */
   take({ spec, assignedGenericResources }: Task): boolean {
     const reservations = spec?.resources?.reservations;
     const nanoCpus = Number(reservations?.nanoCpus ?? 0);
     const memoryBytes = Number(reservations?.memoryBytes ?? 0);
-    // A task that reserved none may stay even where there is less than none.
+    // A task without a reservation may stay even on an overcommitted node.
     if (nanoCpus > 0 && nanoCpus > this.#nanoCpus) return false;
     if (memoryBytes > 0 && memoryBytes > this.#memoryBytes) return false;
     if (!assignedGenericResources.every((resource) => this.#has(resource))) return false;

@@ -11,9 +11,9 @@ import { tasksFillingSlot, removalOf, type Decision } from "./replicated.ts";
 import { isWanted } from "./task-order.ts";
 
 /**
- * What must change for every eligible node to run exactly one task of a global service. Eligible is
- * a node that is up, not drained, and as the constraints ask; a paused one keeps its task and gets
- * no new one. Applying the decisions and deciding again yields none.
+ * Returns the decisions that leave exactly one task of a global service on every eligible node. A
+ * node is eligible if it is up, not drained and satisfies the constraints. A paused node keeps its
+ * task but gets no new one. Idempotent.
  * Source: swarmkit manager/orchestrator/global.
  */
 export function reconcileGlobal(
@@ -42,7 +42,7 @@ export function reconcileGlobal(
       decisions.push({ kind: "createTask", slot: 0, nodeId: node.id });
     }
   }
-  // What is left was on nodes that are gone, and its history with them.
+  // The remaining tasks were on removed nodes. Remove them, including history.
   for (const nodeTasks of tasksByNode.values()) decisions.push(...removalOf(nodeTasks));
   return decisions;
 }

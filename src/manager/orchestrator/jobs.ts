@@ -14,12 +14,11 @@ import { isOfIteration, isWanted } from "./task-order.ts";
 const FIRST_SLOT = 0;
 
 /**
- * What must change for a job to go on: as many tasks side by side as it allows, until as many slots
- * as it wants have been completed. A slot whose task failed for good is spent: it is neither tried
- * again nor replaced by another. Tasks of earlier runs are removed. Applying the decisions and
- * deciding again yields none.
- * Source: swarmkit manager/orchestrator/jobs/replicated; slots count from 0, which the
- * docker command line relies on when it waits for a job.
+ * Runs up to `maxConcurrent` tasks until `totalCompletions` slots are finished. A slot whose task
+ * failed permanently is not retried or replaced. Tasks of earlier iterations are removed.
+ * Idempotent.
+ * Source: swarmkit manager/orchestrator/jobs/replicated. Slots start at 0, which the Docker CLI
+ * relies on when it waits for a job.
  */
 export function reconcileReplicatedJob(
   service: Service,
@@ -58,8 +57,8 @@ export function reconcileReplicatedJob(
 }
 
 /**
- * What must change for every eligible node to complete one task of a global job, once in each run;
- * nodes that come later included. Source: swarmkit manager/orchestrator/jobs/global.
+ * Runs one task per iteration on every eligible node, including nodes that join later. Source:
+ * swarmkit manager/orchestrator/jobs/global.
  */
 export function reconcileGlobalJob(
   service: Service,
@@ -81,9 +80,8 @@ export function reconcileGlobalJob(
 }
 
 /**
- * A task may turn out to have done its work after another took its place, because its node was out
- * of reach: what the other is to do would be done twice. It is forgotten, so that whoever looks at the
- * place sees the completion.
+ * A task on an unreachable node may report completion after it was replaced. Removes the
+ * replacement, so that the work is not repeated and the slot shows the completed task.
  */
 function removalOfDuplicates(tasks: readonly Task[]): readonly Decision[] {
   return removalOf(tasks.filter((task) => isWanted(task) && !isCompletedJobTask(task)));

@@ -9,24 +9,26 @@ import {
   type Timestamp,
 } from "../../model/generated/types.ts";
 
-/** Where a task belongs: a replica's number, or the node of a global service's task. */
+/** A replica's slot number, or the node of a global task. */
 export interface TaskSlot {
-  /** From 1; 0 for a global service's task. */
+  /** Starts at 1 for replicated services. 0 for global tasks. */
   readonly slot: number;
   /** Empty until the scheduler chooses one. */
   readonly nodeId: string;
 }
 
-/** What a new task needs beyond its service. */
 export interface NewTask extends TaskSlot {
   readonly id: string;
   readonly at: Timestamp;
   readonly desiredState: TaskState;
-  /** The cluster's, for tasks that do not say. */
+  /** The cluster default, used if the task spec sets no log driver. */
   readonly defaultLogDriver: Driver | undefined;
 }
 
-/** A task that runs the service's spec. Source: swarmkit manager/orchestrator/task.go NewTask. */
+/**
+ * Builds a task from the service's current spec. Source: swarmkit manager/orchestrator/task.go
+ * NewTask.
+ */
 export function newTask(service: Service, options: NewTask): Task {
   const { spec, specVersion } = service;
   return makeTask({

@@ -9,8 +9,8 @@ export function availabilityOf({ spec }: Node): NodeSpec_Availability {
 }
 
 /**
- * Tasks cannot stay on the node: it is gone, down or being emptied. On one that is merely not heard
- * of yet, as all are under a new leader, they stay. Source: swarmkit orchestrator.InvalidNode.
+ * True if tasks must leave the node because it is removed, down or drained. They stay on UNKNOWN
+ * nodes, which are common after a leader change. Source: swarmkit orchestrator.InvalidNode.
  */
 export function isInvalidNode(node: Node | undefined): boolean {
   return node === undefined || isDown(node) || availabilityOf(node) === NodeSpec_Availability.DRAIN;

@@ -4,10 +4,9 @@ import { completedOrFailed } from "./restart.ts";
 import { byAge, hasSpecVersion, isUnassigned, isWanted, newestOf, stateOf } from "./task-order.ts";
 
 /**
- * Which of a slot's tasks are to be forgotten: those whose removal was asked for once they have
- * stopped, those of a service that is gone, and history beyond `historyLimit` tasks a slot, oldest
- * first. What still decides something is kept: the ends that count as restart attempts, and the
- * last one while its successor waits to be started.
+ * Returns the stopped tasks to delete from a slot: tasks marked for removal, tasks of a deleted
+ * service, and the oldest tasks beyond `historyLimit`. Retains tasks that count as restart
+ * attempts, and the predecessor of a task that is waiting to start.
  * Source: swarmkit manager/orchestrator/taskreaper.
  */
 export function reapable(
@@ -25,7 +24,7 @@ export function reapable(
   return excess > 0 ? [...removable, ...oldest(rest, excess, maxAttempts)] : removable;
 }
 
-/** No agent holds the task any more, or none ever will. */
+/** True if the task has ended or will never be assigned. */
 function hasStopped(task: Task): boolean {
   const neverRuns = isUnassigned(task) && !isWanted(task);
   return isTerminal(stateOf(task)) || neverRuns;
@@ -43,7 +42,7 @@ function oldest(tasks: readonly Task[], count: number, maxAttempts: number): rea
   const newest = newestOf(tasks);
   const isAttempt = (task: Task): boolean =>
     maxAttempts > 0 && completedOrFailed(task) && hasSpecVersion(task, newest?.specVersion);
-  // The ends that count against the newest's attempts: without them it would be tried for ever.
+  // Retain counted attempts: without them `maxAttempts` would never be reached.
   const attempts = tasks.filter((task) => task !== newest && isAttempt(task)).sort(byAge);
   const retained = new Set([predecessor, ...attempts.slice(-maxAttempts)]);
   if (newest !== undefined && isAttempt(newest)) retained.add(newest);

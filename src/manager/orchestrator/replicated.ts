@@ -8,24 +8,22 @@ import { creatableTasks } from "./creation-limit.ts";
 import { mayRestart } from "./restart.ts";
 import { isWanted, newestOf, stateOf } from "./task-order.ts";
 
-/** One change that a service's tasks need. */
+/** A change to a service's set of tasks. */
 export type Decision =
   | { readonly kind: "createTask"; readonly slot: number; readonly nodeId: string }
   | { readonly kind: "removeTask"; readonly taskId: string }
   | { readonly kind: "stopTask"; readonly taskId: string };
 
-/** A replica's place and the tasks that keep it filled. */
 export interface Slot {
   readonly number: number;
   readonly tasks: readonly Task[];
 }
 
 /**
- * What must change for `tasks` to fill exactly as many slots as the service has replicas.
+ * Returns the decisions that fill exactly as many slots as the service has replicas. Idempotent.
  *
- * A slot is filled while one of its tasks is wanted, or when the last one ended and may not be
- * restarted. Removal is only asked for: the reaper deletes a task once its agent has stopped it.
- * Applying the decisions and deciding again yields none.
+ * A slot is filled if one of its tasks should run, or if its last task ended and may not be
+ * restarted. Surplus tasks are only marked for removal: the reaper deletes them after they stop.
  * Source: swarmkit manager/orchestrator/replicated.
  */
 export function reconcileReplicas(service: Service, tasks: readonly Task[]): readonly Decision[] {
@@ -48,7 +46,7 @@ export function reconcileReplicas(service: Service, tasks: readonly Task[]): rea
   ];
 }
 
-/** What must change when a service is gone: all of its tasks go. */
+/** Returns a removal for each task that is not already marked for one. */
 export function removalOf(tasks: readonly Task[]): readonly Decision[] {
   return tasks
     .filter(({ desiredState }) => desiredState < TaskState.REMOVE)
@@ -65,7 +63,7 @@ export function slotsOf(tasks: readonly Task[]): ReadonlyMap<number, Slot> {
   return new Map([...slots].map(([number, slotTasks]) => [number, { number, tasks: slotTasks }]));
 }
 
-/** The tasks on account of which the slot needs no new one. */
+/** An empty result means that the slot needs a new task. */
 export function tasksFillingSlot(
   slot: { readonly tasks: readonly Task[] },
   service: Service,
@@ -78,7 +76,7 @@ export function tasksFillingSlot(
   return mayRestart(last, slot.tasks) ? [] : [last];
 }
 
-/** The lowest `count` numbers from `first` that are not taken. */
+/** Returns the lowest `count` unused numbers, starting at `first`. */
 export function freeSlotNumbers(
   usedNumbers: ReadonlySet<number>,
   count: number,
@@ -92,9 +90,8 @@ export function freeSlotNumbers(
 }
 
 /**
- * Orders slots by how much they would be missed: those that are alone on their node before second
- * copies there, and so on; running before others; low numbers first. Slots without a node, or in
- * the middle of an update, come last.
+ * Sorts slots for scaling down, with those to keep first. Prefers an even spread across nodes, then
+ * running tasks, then low numbers. Unassigned slots and slots being updated come last.
  */
 function sortByRetention(filled: readonly Slot[]): readonly Slot[] {
   const countsByNode = new Map<string, number>();
@@ -109,7 +106,7 @@ function isRunning({ tasks }: Slot): boolean {
   return tasks.some((task) => stateOf(task) === TaskState.RUNNING);
 }
 
-/** The slot's rank among the service's on its node, from 1; beyond all others where it has none. */
+/** The slot's 1-based rank on its node, or Infinity if it has no single node. */
 function rankOnNode({ tasks }: Slot, countsByNode: Map<string, number>): number {
   const [only] = tasks;
   if (only === undefined || tasks.length > 1 || only.nodeId === "") return Infinity;

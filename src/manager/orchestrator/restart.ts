@@ -27,29 +27,26 @@ export const DEFAULT_RESTART_DELAY_MS = 5000;
 /** How long a replacement waits for the old task to stop. Source: swarmkit defaultOldTaskTimeout. */
 const OLD_TASK_TIMEOUT_MS = 60_000;
 
-/** What the enforcer says of a task that it ended: the node changed, the task did nothing wrong. */
+/**
+ * Status message of tasks evicted by the constraint enforcer. Evictions do not count as failures.
+ */
 export const ENFORCER_MESSAGE = "task rejected by constraint enforcer";
 
-/**
- * What to do about a task that stopped or cannot stay where it is: nothing, ask it to stop, or ask
- * it to stop and put another in its place.
- */
+/** "retire" stops the task; "replace" also creates a successor. */
 export type RestartDecision = "nothing" | "retire" | "replace";
 
-/** What surrounds a task whose restart is decided. */
 export interface RestartView {
   readonly task: Task;
-  /** All tasks of its slot, or of its service on its node; itself among them. */
+  /** All tasks in the slot (on the node, for a global service), including `task`. */
   readonly slotTasks: readonly Task[];
-  /** The task's node, if it has one and that is still there. */
+  /** Undefined if the task is unassigned or its node was removed. */
   readonly node: Node | undefined;
   readonly isGlobal: boolean;
 }
 
 /**
- * Whether the task must be replaced. One that ended is restarted as its policy says. One whose node
- * is down, gone or drained is moved: that is no failure and costs none of its attempts. A global
- * service's task has no other node to go to.
+ * Applies the restart policy to a task. A task whose node is down, removed or drained is moved
+ * without using a restart attempt. Global tasks cannot move to another node.
  * Source: swarmkit manager/orchestrator/restart.
  */
 export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView): RestartDecision {
@@ -57,7 +54,7 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
   const ended = isTerminal(stateOf(task));
   const displaced = task.nodeId !== "" && isInvalidNode(node);
   if (!ended && !displaced) return "nothing";
-  // Another has taken its place already: an update that starts the new one first.
+  // A start-first update may already have created a replacement.
   const replaced = slotTasks.some((other) => isWanted(other) && byAge(other, task) > 0);
   if (replaced || !mayRestart(task, slotTasks)) return "retire";
   if (!isGlobal) return "replace";
@@ -65,7 +62,7 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
   return usable && availabilityOf(node) === NodeSpec_Availability.ACTIVE ? "replace" : "retire";
 }
 
-/** Whether the policy lets another task follow this one, which ended or is displaced. */
+/** True if the restart policy allows replacing this ended or displaced task. */
 export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
   const policy = task.spec?.restart;
   if (isCompletedJobTask(task)) return false;
@@ -83,8 +80,8 @@ export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
 }
 
 /**
- * How many restarts count against this one: each task of the same spec in the slot that ended by
- * itself was restarted once, at that moment. The reaper keeps as many of them as matter.
+ * Counts the restarts within the policy's window: one for each other task of the same spec and slot
+ * that completed or failed. The reaper retains enough history for this count.
  */
 export function countRestarts(task: Task, slotTasks: readonly Task[]): number {
   const windowMs = durationMs(task.spec?.restart?.window, 0);
@@ -100,14 +97,14 @@ export function countRestarts(task: Task, slotTasks: readonly Task[]): number {
 }
 
 /**
- * The task ended before its restart delay was over: its image is nowhere, say. It is replaced when it
- * would have started, or each replacement would follow the last at once.
+ * True if the task ended during its restart delay, e.g. because its image is missing. It is
+ * replaced only after the delay, to avoid a tight restart loop.
  */
 export function endedEarly(task: Task): boolean {
   return task.desiredState === TaskState.READY && completedOrFailed(task);
 }
 
-/** The task finished or failed, rather than being stopped, moved or lost with its node. */
+/** False for tasks that were stopped, evicted or orphaned. */
 export function completedOrFailed(task: Task): boolean {
   const state = stateOf(task);
   if (state === TaskState.REJECTED) return task.status?.message !== ENFORCER_MESSAGE;
@@ -115,10 +112,10 @@ export function completedOrFailed(task: Task): boolean {
 }
 
 /**
- * In how many ms a task that waits to be started (desired ready) may be, if nothing changes before.
- * It waits a while for those it replaces to stop, unless their node is down and cannot tell, and for
- * its restart delay if it follows one of the same spec that ended by itself. All of this is read
- * from the store, so that a new leader waits no longer than the old one would have.
+ * Returns the time until a task with desired state READY may start. It waits, up to a timeout, for
+ * its predecessors to stop, unless their node is down. It also waits for the restart delay if a
+ * predecessor with the same spec completed or failed. All inputs come from the store, so a leader
+ * change does not extend the wait.
  */
 export function startInMs(
   task: Task,
@@ -133,7 +130,7 @@ export function startInMs(
   return Math.max(delayMs, OLD_TASK_TIMEOUT_MS - ageMs, 0);
 }
 
-/** An older task of the place that has yet to stop, on a node that can tell when it has. */
+/** Returns an older task in the slot that is still stopping on a live node. */
 export function stoppingPredecessor(
   task: Task,
   slotTasks: readonly Task[],
@@ -148,7 +145,7 @@ export function stoppingPredecessor(
 
 function delayOf(task: Task, predecessor: Task | undefined): number {
   const delayMs = durationMs(task.spec?.restart?.delay, DEFAULT_RESTART_DELAY_MS);
-  if (predecessor === undefined) return delayMs; // Its story is lost: rather late than a tight loop.
+  if (predecessor === undefined) return delayMs; // No history: delay, to avoid a tight loop.
   const restarted =
     hasSpecVersion(predecessor, task.specVersion) &&
     isOfIteration(predecessor, task.jobIteration) &&

@@ -2,22 +2,21 @@ import { TaskState, type Task } from "../../model/generated/types.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { timestampMs } from "../../model/time.ts";
 
-/** How far the task got. */
 export function stateOf(task: Task): TaskState {
   return task.status?.state ?? TaskState.NEW;
 }
 
-/** The task is still meant to run, now or later. */
+/** True if the task should run, now or later. */
 export function isWanted({ desiredState }: Task): boolean {
   return desiredState <= TaskState.COMPLETE;
 }
 
-/** No agent has heard of the task, so none will ever report that it stopped. */
+/** True if no agent has received the task, so no agent will report its status. */
 export function isUnassigned(task: Task): boolean {
   return stateOf(task) < TaskState.ASSIGNED;
 }
 
-/** The task runs or may run somewhere. */
+/** True if the task is assigned and has not ended. */
 export function isLive(task: Task): boolean {
   return !isUnassigned(task) && !isTerminal(stateOf(task));
 }
@@ -27,8 +26,8 @@ export function createdAtMs({ meta }: Task): number {
 }
 
 /**
- * When the task got to its present state, by the manager's clock where one noted it: agents' clocks
- * may differ.
+ * Time at which the task entered its current state. Prefers the manager's timestamp, because agent
+ * clocks may be skewed.
  */
 export function reachedAtMs({ status }: Task): number {
   return timestampMs(status?.appliedAt ?? status?.timestamp);
@@ -48,12 +47,12 @@ export function newestOf(tasks: readonly Task[]): Task | undefined {
   );
 }
 
-/** The task was made from the service's newest spec. */
+/** A missing version counts as 0. */
 export function hasSpecVersion(task: Task, version: Task["specVersion"]): boolean {
   return (task.specVersion?.index ?? 0) === (version?.index ?? 0);
 }
 
-/** The task belongs to that run of its job; to a service that is none, all of its tasks do. */
+/** Always true for tasks of services that are not jobs. */
 export function isOfIteration(task: Task, iteration: Task["jobIteration"]): boolean {
   return (task.jobIteration?.index ?? 0) === (iteration?.index ?? 0);
 }

@@ -35,25 +35,26 @@ const DEFAULT_UPDATE: UpdateConfig = makeUpdateConfig({
   monitor: durationOf(DEFAULT_MONITOR_MS),
 });
 
-/** How far apart the notes of one moment may be: of an update's start and of its first task. */
+/** An update's first task may be timestamped up to this long before the update's start. */
 const START_TOLERANCE_MS = 1000;
 
-/** Replicas that are too many leave before the others are updated: none is updated in vain. */
+/**
+ * Recheck interval while a scale-down is pending. Scaling first avoids updating surplus replicas.
+ */
 const SCALE_DOWN_WAIT_MS = 100;
 
-/** One change that the update makes next. */
 export type UpdateStep =
   | {
       readonly kind: "replace";
       readonly slot: number;
       readonly nodeId: string;
       readonly stopTaskIds: readonly string[];
-      /** Ready where it waits for the old one to stop, running where it starts first. */
+      /** READY for stop-first updates, RUNNING for start-first updates. */
       readonly desiredState: TaskState;
     }
   | { readonly kind: "stopTask"; readonly taskId: string };
 
-/** What becomes of the update as a whole. */
+/** The state transition of the overall update. */
 export type UpdateVerdict =
   | { readonly kind: "goOn" | "start" | "complete" }
   | { readonly kind: "pause" | "rollBack"; readonly message: string };
@@ -61,7 +62,7 @@ export type UpdateVerdict =
 export interface UpdatePlan {
   readonly verdict: UpdateVerdict;
   readonly steps: readonly UpdateStep[];
-  /** When time alone will change the plan. */
+  /** Delay after which the plan must be recomputed even if the store is unchanged. */
   readonly lookAgainInMs?: number | undefined;
 }
 
@@ -69,20 +70,20 @@ export interface UpdateView {
   readonly service: Service;
   readonly tasks: readonly Task[];
   readonly findNode: (nodeId: string) => Node | undefined;
-  /** When a task was seen to run, where that is known: the store forgets it once the task ends. */
+  /** The task's start time, if known. The store loses it when the task ends. */
   readonly runningSinceMs: (taskId: string) => number | undefined;
   readonly nowMs: number;
 }
 
-/** A replica's slot, or a node of a global service, in the course of an update. */
+/** Update state of one replica slot, or of one node for a global service. */
 interface UpdateSlot {
   readonly slot: number;
   readonly nodeId: string;
   readonly clean: readonly Task[];
   readonly dirty: readonly Task[];
-  /** The first task that this update made here: on what becomes of it the update is judged. */
+  /** The first task that this update created in the slot. It is monitored for failure. */
   readonly fresh: Task | undefined;
-  /** The one for which the update waits here: the first, or its successor if it was moved. */
+  /** The task that the update waits for: `fresh`, or its successor if it was moved. */
   readonly awaited: Task | undefined;
 }
 
@@ -108,9 +109,9 @@ function isPaused({ updateStatus }: Service): boolean {
 }
 
 /**
- * What a rolling update does next: so many places at a time, each replaced and then left alone for
- * the delay; stopped, or rolled back, when too many of the new tasks end within the monitoring time.
- * All but that last time is read from the store, so a new leader goes on where the old one was.
+ * Plans the next steps of a rolling update. Replaces `parallelism` slots at a time, with `delay`
+ * after each. Pauses or rolls back if too many new tasks end within the monitoring period. All
+ * inputs except task start times come from the store, so a new leader can resume the update.
  * Source: swarmkit manager/orchestrator/update.
  */
 export function planUpdate(view: UpdateView): UpdatePlan {
@@ -155,8 +156,8 @@ export function planUpdate(view: UpdateView): UpdatePlan {
 }
 
 /**
- * How long the task's place is still occupied by its update: while it does not run, until the update
- * waits for it no longer.
+ * Returns how much longer the update waits for the task: until `afterMs` after it started or, if it
+ * has not started, until the update limit.
  */
 function busyForMs(task: Task, afterMs: number, view: UpdateView): number {
   if (stateOf(task) < TaskState.RUNNING) {
@@ -170,7 +171,7 @@ function minOf(values: readonly number[]): number | undefined {
   return values.length === 0 ? undefined : Math.min(...values);
 }
 
-/** What too many early ends amount to; undefined while there are few enough. */
+/** Returns the pause or rollback verdict if failures exceed `maxFailureRatio`. */
 function failureOf(
   slots: readonly UpdateSlot[],
   config: UpdateConfig,
@@ -186,7 +187,7 @@ function failureOf(
   const cause = `due to failure or early termination of task ${first}`;
   const { service } = view;
   if (isRollback(service)) {
-    // Never rolls back a rollback; whatever its policy says, it stops here.
+    // A failed rollback is never rolled back again.
     if (config.failureAction === UpdateConfig_FailureAction.CONTINUE) return undefined;
     return { kind: "pause", message: `rollback paused ${cause}` };
   }
@@ -204,7 +205,7 @@ function failureOf(
   return { kind: "pause", message: `update paused ${cause}` };
 }
 
-/** The task that failed here for the update, and how where that is not plain from its state. */
+/** Returns the id of the slot's failed task, with the cause appended if it timed out. */
 function failureAt(
   { fresh, awaited }: UpdateSlot,
   monitorMs: number,
@@ -222,7 +223,7 @@ function failureAt(
   return `${awaited.id}: it did not run within ${limit}: ${reason}`;
 }
 
-/** A place where old and new are both wanted: the old go, when that is due. */
+/** In a start-first update, the old tasks stop only once a new task is running. */
 function stopOldTasks({ clean, dirty }: UpdateSlot, config: UpdateConfig): readonly UpdateStep[] {
   const startsFirst = config.order === UpdateConfig_UpdateOrder.START_FIRST;
   const isReplaced =
@@ -242,7 +243,7 @@ function replacement({ slot, nodeId, dirty }: UpdateSlot, config: UpdateConfig):
   };
 }
 
-/** The places that are filled and may be updated, in order. */
+/** Returns the filled slots that may be updated, sorted by slot number and node. */
 function updateSlotsOf(view: UpdateView): readonly UpdateSlot[] {
   const { service, tasks, findNode } = view;
   const isGlobal = service.spec?.global !== undefined;
@@ -279,7 +280,7 @@ function mayUpdateOn(node: Node | undefined): boolean {
   );
 }
 
-/** The first task of the new spec that followed one of another here, since the update began. */
+/** Returns the first task created by this update as the successor of a task with another spec. */
 function firstUpdatedTask(group: readonly Task[], service: Service): Task | undefined {
   const sinceMs = isUpdating(service)
     ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS

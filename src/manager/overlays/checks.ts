@@ -10,9 +10,9 @@ import {
 import type { Clock } from "../../system/clock.ts";
 import { Wake } from "../../system/async/wake.ts";
 
-/** For so long the nodes' findings are waited for. */
+/** Nodes that have not responded by then are reported as timed out. */
 export const CHECK_LIMIT_MS = 10_000;
-/** Checks at once: more only look at the same. */
+/** Limit of concurrent checks. More fail with `resourceExhausted`. */
 const MAX_CHECKS = 16;
 
 interface Check {
@@ -21,13 +21,13 @@ interface Check {
   readonly wake: Wake;
 }
 
-/** A node that carries a network; an engine of Docker's by itself cannot be asked. */
+/** A node on the checked network. `tells` is false for Docker Engines, which cannot run checks. */
 export interface CheckTarget {
   readonly nodeId: string;
   readonly tells: boolean;
 }
 
-/** Checks of networks that wait for what nodes find. */
+/** Collects the nodes' findings for network checks in progress. */
 export class Checks {
   readonly #clock: Clock;
   readonly #open = new Map<string, Check>();
@@ -41,7 +41,7 @@ export class Checks {
     return this.#open.size >= MAX_CHECKS;
   }
 
-  /** Has nodes asked by `ask`, and waits until all have answered, or for as long as that is sensible. */
+  /** Sends the check to each target and waits for all responses, for at most `CHECK_LIMIT_MS`. */
   async run(
     networkId: string,
     targets: readonly CheckTarget[],
@@ -78,7 +78,6 @@ export class Checks {
     });
   }
 
-  /** A node has answered. */
   addFindings(nodeId: string, checkId: string, findings: readonly NetworkFinding[]): void {
     const check = this.#open.get(checkId);
     if (check?.nodeIds.has(nodeId) !== true) return;

@@ -17,16 +17,18 @@ import { isServing } from "../assignment/describe-networks.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
 
-/** Changes that come within this time are told together. */
+/** Batching window for changes sent to a node. */
 const BATCH_DELAY_MS = 5;
 
-/** A node that watches, and what ends that. */
 interface Watch {
   readonly watcher: Watcher;
   readonly controller: AbortController;
 }
 
-/** The networks of one leadership: who carries what, who was told what and has it in force. */
+/**
+ * Overlay state for one leadership term: network membership, and the changes that each node has
+ * received and applied.
+ */
 export class LeadingOverlays {
   readonly #store: Store;
   readonly #clock: Clock;
@@ -35,7 +37,7 @@ export class LeadingOverlays {
   readonly #withdrawals: Withdrawals;
   readonly #checks: Checks;
   readonly #unsubscribe: () => void;
-  /** Grows by every commit that changes anything for anybody. */
+  /** Incremented by every commit that affects an overlay. */
   #version = 1;
 
   constructor(
@@ -65,7 +67,9 @@ export class LeadingOverlays {
     }
   }
 
-  /** Everything that concerns the node, and then what changes. A newer call of its ends the older. */
+  /**
+   * Yields the node's full overlay state, then changes. A new call ends the node's previous stream.
+   */
   async *watch(nodeId: string, caller: AbortSignal): AsyncGenerator<OverlayChange> {
     this.#watches.get(nodeId)?.controller.abort();
     const { controller, release } = childController(caller);
@@ -88,15 +92,15 @@ export class LeadingOverlays {
     }
   }
 
-  /** All changes up to the version are in force on the node. */
+  /** Records that the node has applied all changes up to `version`. */
   onApplied(nodeId: string, version: number): void {
     const watcher = this.#watches.get(nodeId)?.watcher;
-    if (!watcher || version > this.#version) return; // What it heard from another leader.
+    if (!watcher || version > this.#version) return; // A version from another leader.
     watcher.applied = Math.max(watcher.applied, version);
     this.#withdrawals.onApplied(nodeId, version);
   }
 
-  /** Has every node that carries the network look at it. */
+  /** Runs a network check on every node attached to the network. */
   async check(networkId: string, signal: AbortSignal): Promise<CheckNetworkResponse> {
     if (this.#store.view((tx) => tx.networks.get(networkId)) === undefined) {
       throw new OperationalError("notFound", `network ${networkId} not found`);
@@ -136,15 +140,15 @@ export class LeadingOverlays {
   #notifyWatchers(entry: NetworkEntryKey): void {
     const { nodes } = this.#usage.on(entry.networkId);
     for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.mark(entry);
-    // Which networks a node carries follows from its own attachments.
+    // A peer change may also change that node's own set of networks.
     if (entry.kind === "peer") this.#watches.get(entry.id)?.watcher.wake.set();
-    // The first and the last published port bring the mesh up and down on every node.
+    // Publishing the first port enables the mesh on all nodes; removing the last disables it.
     if (entry.kind === "service" && this.#usage.on(entry.networkId).services.size <= 1) {
       for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.wake.set();
     }
   }
 
-  /** Tasks that were told to stop are let go of first, by whoever may lead connections to them. */
+  /** Defers stopping tasks until the nodes on their networks no longer route to them. */
   #withdraw(changes: readonly Change[]): void {
     const groups = new Map<string, string[]>();
     for (const change of changes) {
@@ -160,7 +164,6 @@ export class LeadingOverlays {
     }
   }
 
-  /** The nodes that were told of the network. */
   #watchingNodeIds(networkId: string): readonly string[] {
     return [...this.#usage.on(networkId).nodes].filter(
       (nodeId) => this.#watches.get(nodeId)?.watcher.hasNetwork(networkId) === true,
@@ -168,7 +171,7 @@ export class LeadingOverlays {
   }
 }
 
-/** A task that connections are led to is to stop from now on. */
+/** True if the change requests a serving task to stop. */
 function isStopRequest(change: ChangeOf<"task">): boolean {
   if (change.action !== "update") return false;
   const { object: task, previous } = change;
@@ -181,7 +184,6 @@ function hasAddress({ networks }: Task): boolean {
   return networks.some(({ addresses }) => addresses.length > 0);
 }
 
-/** It has not ended by itself. */
 function hasSameState(task: Task, previous: Task): boolean {
   return task.status?.state === previous.status?.state;
 }

@@ -9,22 +9,21 @@ import { OverlaysService } from "../../wire/generated/services.ts";
 import type { Store } from "../store/store.ts";
 import { LeadingOverlays } from "./leading-overlays.ts";
 
-/** Which tasks must not hear yet that they are to stop. */
+/** Tasks whose stop request must not be sent to the agent yet. */
 export interface HeldStops {
-  /** Some node still leads connections to the task. */
+  /** True while some node still routes connections to the task. */
   isHeld(taskId: string): boolean;
-  /** Calls `listener` with each task that is held no more; gives the function that ends it. */
+  /** Calls `listener` when a task may stop. Returns a function that unsubscribes. */
   onRelease(listener: (taskId: string) => void): () => void;
 }
 
-/** A manager's side of the networks that nodes carry. */
 export interface Overlays {
-  /** Every call is refused with `unavailable` while `run` is not running. */
+  /** Calls fail with `unavailable` unless `run` is active. */
   readonly routes: readonly Route[];
-  /** Those among them that managers' own users call. */
+  /** The subset of `routes` called on behalf of API users. */
   readonly readerRoutes: readonly Route[];
   readonly stops: HeldStops;
-  /** Works until `signal` aborts. One at a time. */
+  /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
 }
 
@@ -33,7 +32,10 @@ export interface OverlaysDeps {
   readonly clock: Clock;
 }
 
-/** Tells each node what it must know of the others to carry the networks that its tasks are on. */
+/**
+ * Creates the service that sends each node the peers, endpoints and services of its overlay
+ * networks.
+ */
 export function createOverlays(deps: OverlaysDeps): Overlays {
   let leading: LeadingOverlays | undefined;
   const listeners = new Set<(taskId: string) => void>();

@@ -14,13 +14,13 @@ import {
 } from "../assignment/describe-networks.ts";
 
 /**
- * What one node has been told of the networks that it carries, and what it has not yet. Which
- * networks those are changes seldom: it is then told everything anew.
+ * Tracks unsent overlay changes for one node. When the node's set of networks changes, which is
+ * rare, the full state is resent.
  */
 export class Watcher {
   readonly nodeId: string;
   readonly wake = new Wake();
-  /** The version up to which everything is in force on the node. */
+  /** The highest version that the node has applied. */
   applied = -1;
   #networkIds: ReadonlySet<string> | undefined;
   #dirty = new Map<string, NetworkEntryKey>();
@@ -30,19 +30,19 @@ export class Watcher {
     this.nodeId = nodeId;
   }
 
-  /** Whether the node was told of the network. */
+  /** True if the network has been sent to the node. */
   hasNetwork(networkId: string): boolean {
     return this.#networkIds?.has(networkId) === true;
   }
 
-  /** Something of a network that the node may carry changed. */
+  /** Marks an entry as changed, if the node has its network. */
   mark(entry: NetworkEntryKey): void {
     if (!this.hasNetwork(entry.networkId)) return;
     this.#dirty.set(`${entry.kind}/${entry.networkId}/${entry.id}`, entry);
     this.wake.set();
   }
 
-  /** Has the node look at a network that it carries; false where it does not. */
+  /** Queues a check. Returns false if the node does not have the network. */
   requestCheck(check: OverlayCheck): boolean {
     if (!this.hasNetwork(check.networkId)) return false;
     this.#checks.push(check);
@@ -50,7 +50,7 @@ export class Watcher {
     return true;
   }
 
-  /** What the node has to be told; undefined when nothing. Counts as told from now on. */
+  /** Returns and clears the unsent changes, or undefined if there are none. */
   take(tx: ReadTx, usage: NetworkUsage, version: number): OverlayChange | undefined {
     const networkIds = usage.activeNetworksOf(tx.nodes.get(this.nodeId));
     const before = this.#networkIds;

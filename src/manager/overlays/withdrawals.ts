@@ -1,9 +1,9 @@
 import type { Clock } from "../../system/clock.ts";
 
-/** For so long a task's stop waits at most for nodes to let go of it. */
+/** After this time a task stops even if some nodes have not acknowledged its withdrawal. */
 export const WITHDRAWAL_LIMIT_MS = 2000;
 
-/** Tasks that one commit told to stop, and the nodes that have yet to let go of them. */
+/** The tasks stopped by one commit, and the nodes that have not applied that commit yet. */
 interface Withdrawal {
   readonly version: number;
   readonly taskIds: readonly string[];
@@ -12,8 +12,8 @@ interface Withdrawal {
 }
 
 /**
- * Holds back that tasks are to stop until every node that leads connections to them has let go: the
- * task stops when nobody comes any more. No node is waited for longer than the limit.
+ * Defers stopping tasks until all nodes have stopped routing connections to them, for at most
+ * `WITHDRAWAL_LIMIT_MS`.
  */
 export class Withdrawals {
   readonly #clock: Clock;
@@ -30,7 +30,7 @@ export class Withdrawals {
     return this.#held.has(taskId);
   }
 
-  /** Holds the tasks until each of the nodes is as far as `version`. */
+  /** Holds the tasks until all of the nodes have applied `version`. */
   hold(taskIds: readonly string[], nodeIds: Iterable<string>, version: number): void {
     const pendingNodeIds = new Set(nodeIds);
     if (pendingNodeIds.size === 0 || taskIds.length === 0) return;
@@ -43,19 +43,18 @@ export class Withdrawals {
     }
   }
 
-  /** Everything up to `version` is in force on the node. */
   onApplied(nodeId: string, version: number): void {
     for (const withdrawal of [...(this.#byNode.get(nodeId) ?? [])]) {
       if (withdrawal.version <= version) this.#acknowledge(withdrawal, nodeId);
     }
   }
 
-  /** The node is down or gone: nobody waits for it any more. */
+  /** Stops waiting for a node that is down or removed. */
   onNodeLost(nodeId: string): void {
     this.onApplied(nodeId, Infinity);
   }
 
-  /** Holds nothing any more, and tells nobody. */
+  /** Drops all holds without calling `onRelease`. */
   close(): void {
     for (const { cancel } of this.#held.values()) cancel();
     this.#held.clear();

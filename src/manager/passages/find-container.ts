@@ -2,33 +2,33 @@ import type { Task } from "../../model/generated/types.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
 
-/** Shorter beginnings of ids are words as well, and mean something else. */
+/** Shorter hex strings, such as `db`, are more likely names than id prefixes. */
 const MIN_PREFIX_LENGTH = 4;
 const ID = /^[0-9a-f]{4,64}$/;
-/** A task's name is its service's, its slot or node, and its own id. */
+/** Task names have the form `service.slotOrNode.taskId`. */
 const NAME = /^([^.]+)\.[^.]+\.([^.]+)$/;
 
-/** What was found: a task with a container of its own; several where the reference fits many. */
+/** "several" means that the reference is ambiguous. */
 export type ContainerMatch = Task | "none" | "several";
 
-/** The id of the container that runs the task; undefined for a task that has none of its own. */
+/** Returns undefined if the task has no container of its own. */
 export function containerIdOf({ spec, status }: Task): string | undefined {
-  // Such a task lends its networks to a container that is somebody else's.
+  // An attachment task only connects a standalone container to a network.
   if (spec?.attachment !== undefined) return undefined;
   const id = status?.container?.containerId ?? "";
   return id === "" ? undefined : id;
 }
 
 /**
- * The task whose container `reference` means: by the container's id, the task's name, or the beginning
- * of either's id. Source of the order: moby container store, pkg/truncindex.
+ * Finds a task by container id or task name. The container id or task id may be abbreviated. Source
+ * of the order: moby container store, pkg/truncindex.
  */
 export function findContainer(tx: ReadTx, reference: string): ContainerMatch {
   const name = reference.startsWith("/") ? reference.slice(1) : reference;
   const [, serviceName = "", taskId = ""] = NAME.exec(name) ?? [];
   if (taskId !== "") return byName(tx, name, serviceName, taskId);
   if (!ID.test(name) || name.length < MIN_PREFIX_LENGTH) return "none";
-  // What is called so is asked for by its name, by clients that try every kind of object in turn.
+  // A service name wins over an id prefix, because clients try each object kind in turn.
   if (tx.services.byName(name) !== undefined) return "none";
   const matching: Task[] = [];
   for (const task of tx.tasks.all()) {
@@ -40,7 +40,7 @@ export function findContainer(tx: ReadTx, reference: string): ContainerMatch {
   return uniqueMatch(matching);
 }
 
-/** Whether the engine that has the container knows it by `reference`, and so was asked already. */
+/** True if the container's engine can resolve `reference` without the manager. */
 export function isKnownToEngine(task: Task, reference: string): boolean {
   if (reference === "") return false;
   const name = reference.startsWith("/") ? reference.slice(1) : reference;

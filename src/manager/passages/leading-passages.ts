@@ -25,20 +25,20 @@ export interface PassagesDeps {
   readonly entropy: Entropy;
 }
 
-/** Passages at once: more are more than people and their tools can have a use for. */
+/** Limits of open passages, well above normal use. More fail with `resourceExhausted`. */
 const MAX_PASSAGES = 1024;
 export const MAX_PASSAGES_PER_NODE = 128;
-/** A node that listens takes up a passage within this time. */
+/** Opening a passage fails with `unavailable` if the node does not accept it in time. */
 export const ACCEPT_TIMEOUT_MS = 10_000;
 
-/** A node that waits to be called. */
+/** A node's open Listen stream. */
 interface Listener {
   readonly calls: PassageCall[];
   readonly wake: Wake;
   readonly controller: AbortController;
 }
 
-/** The passages of one leadership: who listens, and what is open. */
+/** Listening nodes and open passages during one leadership term. */
 export class LeadingPassages {
   readonly #deps: PassagesDeps;
   readonly #listeners = new Map<string, Listener>();
@@ -57,7 +57,7 @@ export class LeadingPassages {
     }
   }
 
-  /** The passages that the node is asked to take up. A newer call of its ends the older. */
+  /** Streams passage requests to the node. A new call ends the node's previous stream. */
   async *listen(nodeId: string, caller: AbortSignal): AsyncGenerator<PassageCall> {
     this.#closeListener(nodeId);
     const { controller, release } = childController(caller);
@@ -73,12 +73,12 @@ export class LeadingPassages {
       }
     } finally {
       release();
-      // What was open went through the session that this was part of.
+      // The node's open passages used the same session, so they fail too.
       if (this.#listeners.get(nodeId) === listener) this.#closeListener(nodeId);
     }
   }
 
-  /** Opens a passage for a manager; says what it leads to, and then what comes out of it. */
+  /** Opens a passage for a manager. Yields a description of the target, then the node's data. */
   async *open(request: OpenPassageRequest, context: CallContext): AsyncGenerator<PassageBytes> {
     const managerId = callerIdOf(context);
     const { task, hostname, containerId } = this.#resolve(request, managerId);
@@ -107,14 +107,14 @@ export class LeadingPassages {
     }
   }
 
-  /** A passage that the node is the other end of. */
+  /** Throws `notFound` unless the passage leads to this node. */
   ofNode(passageId: string, nodeId: string): Passage {
     const passage = this.#passages.get(passageId);
     if (passage?.nodeId !== nodeId) throw passageNotFound(passageId);
     return passage;
   }
 
-  /** A passage that the manager has opened. */
+  /** Throws `notFound` unless this manager opened the passage. */
   ofManager(passageId: string, managerId: string): Passage {
     const passage = this.#passages.get(passageId);
     if (passage?.managerId !== managerId) throw passageNotFound(passageId);

@@ -4,19 +4,19 @@ import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { BYTE_STREAM_LIMITS } from "../../system/async/queue-limits.ts";
 
-/** One of the four streams that meet in a passage. */
+/** The four RPC streams of a passage: two from the manager and two from the node. */
 export type PassageStream = "open" | "send" | "receive" | "answer";
 
 export interface PassageIdentity {
   readonly id: string;
-  /** The manager that has opened it, and the node whose engine is at its other end. */
+  /** The manager that opened the passage. */
   readonly managerId: string;
   readonly nodeId: string;
 }
 
 /**
- * Where what a manager sends meets what a node's engine answers: two streams of each. It lasts until
- * both directions have ended; what breaks off in one takes everything along.
+ * Relays bytes in both directions between a manager and a node's engine. It closes when both
+ * directions have ended. A failure of any stream fails all of them.
  */
 export class Passage implements PassageIdentity {
   readonly id: string;
@@ -27,7 +27,6 @@ export class Passage implements PassageIdentity {
   readonly #started = new Set<PassageStream>();
   readonly #ended = new Set<PassageStream>();
   readonly #accepted = new Wake();
-  /** Who must hear at once that it failed. */
   readonly #failureListeners = new Set<(failure: Error) => void>();
   readonly #onClose: () => void;
   #failure: Error | undefined;
@@ -39,7 +38,7 @@ export class Passage implements PassageIdentity {
     this.#onClose = onClose;
   }
 
-  /** Resolves once the node has taken it up; throws when it never will. */
+  /** Resolves when the node accepts the passage. Rejects if the passage fails first. */
   async waitForAccept(signal: AbortSignal): Promise<void> {
     while (!this.#started.has("receive") && this.#failure === undefined && !signal.aborted) {
       await this.#accepted.wait(signal);
@@ -48,7 +47,7 @@ export class Passage implements PassageIdentity {
     signal.throwIfAborted();
   }
 
-  /** What has come for this end, until the other side has no more. */
+  /** Yields the peer's data until the peer closes its direction. */
   async *read(stream: "open" | "receive", signal: AbortSignal): AsyncGenerator<Uint8Array> {
     this.#begin(stream);
     if (stream === "receive") this.#accepted.set();
@@ -56,19 +55,19 @@ export class Passage implements PassageIdentity {
       yield* (stream === "open" ? this.#toManager : this.#toNode).read(signal);
       this.#finish(stream);
     } finally {
-      // Whoever reads has gone away before the end.
+      // The reader disconnected before the end of the stream.
       if (!this.#ended.has(stream)) this.fail(disconnectedError(stream));
     }
   }
 
-  /** Passes on what this end says, until it has no more to say. Throws as soon as the passage fails. */
+  /** Forwards all messages to the peer. Rejects as soon as the passage fails. */
   write(
     stream: "send" | "answer",
     messages: AsyncIterable<PassageBytes>,
     signal: AbortSignal,
   ): Promise<void> {
     this.#begin(stream);
-    // One that says nothing would not hear of it otherwise.
+    // Without a listener, an idle writer would not detect the failure.
     return new Promise((resolve, reject) => {
       this.#failureListeners.add(reject);
       this.#forward(stream, messages, signal)
@@ -119,7 +118,7 @@ export class Passage implements PassageIdentity {
   #finish(stream: PassageStream): void {
     this.#ended.add(stream);
     if (this.#isClosed) this.#onClose();
-    // An answer to nothing: whoever opened it will not come back.
+    // The response ended before the manager opened its Send stream, so it never will.
     else if (stream === "open" && !this.#started.has("send")) this.fail(disconnectedError(stream));
   }
 }

@@ -10,17 +10,16 @@ import { PassagesService } from "../../wire/generated/services.ts";
 import { LeadingPassages, notLeading, type PassagesDeps } from "./leading-passages.ts";
 import type { Passage } from "./passage.ts";
 
-/** A manager's part in requests for containers on other nodes. */
+/** Relays requests from managers to containers on other nodes. */
 export interface Passages {
-  /** For managers, in the name of their own users. */
+  /** Called by managers on behalf of API users. */
   readonly openerRoutes: readonly Route[];
-  /** For the agents of the nodes that have the containers. */
+  /** Called by the agent of the container's node. */
   readonly agentRoutes: readonly Route[];
-  /** Works until `signal` aborts; calls are refused with `unavailable` while it does not. */
+  /** Runs until `signal` aborts. At other times, calls fail with `unavailable`. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** Joins what managers ask of engines on other nodes to what those answer. */
 export function createPassages(deps: PassagesDeps): Passages {
   let leading: LeadingPassages | undefined;
   const current = (): LeadingPassages => {
@@ -60,7 +59,7 @@ export function createPassages(deps: PassagesDeps): Passages {
   };
 }
 
-/** Passes messages on, of which the first says which passage they are for. */
+/** Forwards a client stream. Its first message identifies the passage. */
 async function write(
   end: "send" | "answer",
   messages: AsyncIterable<PassageBytes>,

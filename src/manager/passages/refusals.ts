@@ -5,7 +5,7 @@ import { forbidsRemoteContainers } from "../../model/labels/remote-containers.ts
 import { taskName } from "../../model/task/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
 
-/** Throws where the cluster as a whole forbids to reach containers on other nodes. */
+/** Throws if remote container access is disabled for the cluster. */
 export function checkAllowed(tx: ReadTx): void {
   for (const { spec } of tx.clusters.all()) {
     if (!forbidsRemoteContainers(spec?.annotations?.labels ?? {})) continue;
@@ -17,7 +17,7 @@ export function checkAllowed(tx: ReadTx): void {
   }
 }
 
-/** Why a node that has the container does not take requests for it, and what to do instead. */
+/** Builds an error that explains why the container's node accepts no passages, with a remedy. */
 export function notListeningError(
   task: Task,
   containerId: string,

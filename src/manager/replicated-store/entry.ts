@@ -3,7 +3,7 @@ import { fromStoreAction, toStoreAction } from "../store/action.ts";
 import { makeInternalRaftRequest } from "../../model/generated/types.ts";
 import { InternalRaftRequestCodec } from "../../wire/generated/codecs.ts";
 
-/** The data of an entry that holds these actions, without the request's id. */
+/** Encodes actions as entry data, without a request id. */
 export function encodeActions(actions: readonly Action[]): Uint8Array {
   return InternalRaftRequestCodec.encode(
     makeInternalRaftRequest({ action: actions.map(toStoreAction) }),
@@ -11,8 +11,8 @@ export function encodeActions(actions: readonly Action[]): Uint8Array {
 }
 
 /**
- * One entry's data from several transactions' and the request's id. Protobuf messages written one
- * after the other are one message with the lists of all of them, so nothing is encoded twice.
+ * Joins a request id and encoded transactions into one entry. Concatenating protobuf messages
+ * merges their repeated fields, so nothing is re-encoded.
  */
 export function joinEntry(id: bigint, parts: readonly Uint8Array[]): Uint8Array {
   const head = InternalRaftRequestCodec.encode(makeInternalRaftRequest({ id }));
@@ -27,7 +27,7 @@ export function joinEntry(id: bigint, parts: readonly Uint8Array[]): Uint8Array 
   return joined;
 }
 
-/** What an entry asks for; throws `invalidArgument` or `unimplemented`. */
+/** Throws `invalidArgument` for malformed data and `unimplemented` for unknown actions. */
 export function decodeActions(data: Uint8Array): readonly Action[] {
   return InternalRaftRequestCodec.decode(data).action.map(fromStoreAction);
 }

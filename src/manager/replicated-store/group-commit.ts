@@ -5,26 +5,25 @@ import type { WriteTx } from "../store/store.ts";
 import { Transaction, type Stamp } from "../store/transaction.ts";
 import { encodeActions } from "./entry.ts";
 
-/** A transaction whose turn has not come. */
 export interface QueuedTransaction {
-  /** Whether it may become several entries if it is too large for one. */
+  /** Allows splitting an oversized transaction across entries. */
   readonly divisible: boolean;
-  /** Runs it; gives what to call once it is committed. */
+  /** Runs the transaction and returns a callback to invoke after the commit. */
   run(tx: WriteTx): () => void;
   reject(error: unknown): void;
 }
 
-/** No entry is larger: Docker's managers refuse more. Source: swarmkit store.MaxTransactionBytes. */
+/** Docker's managers reject larger entries. Source: swarmkit store.MaxTransactionBytes. */
 const MAX_ENTRY_BYTES = 1.5 * 1024 * 1024;
 
-/** A group is closed at this size: encoding it must not hold the event loop for long. */
+/** A group is closed at this size, so that encoding does not block the event loop for long. */
 const GROUP_BYTES = 512 * 1024;
 
-/** A group is closed at this many changes, or transactions, for the same reason. */
+/** Count limits that also close a group, to bound event-loop time. */
 const GROUP_ACTIONS = 500;
 const GROUP_TRANSACTIONS = 500;
 
-/** What one entry will hold, and who waits for it. */
+/** The contents of one log entry and the transactions waiting for its commit. */
 class PendingEntry {
   readonly actions: Action[] = [];
   readonly data: Uint8Array[] = [];
@@ -44,9 +43,9 @@ class PendingEntry {
 }
 
 /**
- * Transactions that run one after the other on the same state and leave together, in one entry or,
- * where that would be too large, in a few. Those that fail leave nothing behind, but even they are
- * answered only after those before them, on whose changes they may have failed.
+ * Runs transactions in sequence on one batch and packs them into as few log entries as possible. A
+ * failed transaction is rolled back. It is rejected only after the earlier ones commit, because its
+ * failure may depend on their changes.
  */
 export class GroupCommit {
   readonly #batch: Batch;
@@ -62,7 +61,7 @@ export class GroupCommit {
     return this.#entries;
   }
 
-  /** Runs as many as belong in one group; tells how many. */
+  /** Runs transactions until the group is full. Returns how many ran. */
   runAll(transactions: readonly QueuedTransaction[]): number {
     let count = 0;
     for (const transaction of transactions) {
@@ -114,13 +113,13 @@ export class GroupCommit {
   }
 }
 
-/** Actions that one entry can hold, and their encoding. */
+/** Actions that fit into one entry, with their encoding. */
 interface EncodedChunk {
   readonly actions: readonly Action[];
   readonly data: Uint8Array;
 }
 
-/** All actions in one piece, or in as few as they need where that is allowed. */
+/** Encodes the actions, splitting them if they exceed one entry and `divisible` is set. */
 function encode(actions: readonly Action[], divisible: boolean): readonly EncodedChunk[] {
   if (actions.length === 0) return [];
   const data = encodeActions(actions);

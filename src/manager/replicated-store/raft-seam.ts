@@ -1,16 +1,16 @@
-/** Where the store's entries go; raft's node fits. */
+/** The subset of `RaftNode` that the store uses. */
 export interface Proposer {
   /**
-   * Appends an entry and resolves with its index once it is committed and applied here. Rejects with
-   * `unavailable` where this manager does not lead, with `aborted` or `cancelled` when the outcome
-   * is unknown. `local` comes back to `apply`.
+   * Appends an entry and resolves with its index once it is committed and applied locally. Rejects
+   * with `unavailable` on a non-leader, and with `aborted` or `cancelled` if the outcome is
+   * unknown. `local` is passed back to `apply`.
    */
   propose(data: Uint8Array, local: unknown, signal: AbortSignal): Promise<number>;
-  /** A leader that has not applied all from before its term yet; absent where it always has. */
+  /** True while a new leader has unapplied entries from earlier terms. */
   readonly catchingUp?: boolean;
 }
 
-/** Who takes part in consensus: part of a snapshot, and raft's alone to make sense of. */
+/** Raft's member list. It is saved in snapshots but is opaque to the store. */
 export interface RaftMembership {
   readonly members: readonly {
     readonly raftId: bigint;

@@ -12,15 +12,15 @@ import type { Proposer, RaftMembership } from "./raft-seam.ts";
 import { decodeSnapshot } from "./snapshot-reader.ts";
 import { encodeSnapshot } from "./snapshot.ts";
 
-/** How many transactions may wait; more would only wait longer. */
+/** Queue limit. Further transactions fail with `resourceExhausted`. */
 const MAX_WAITING = 20_000;
 
-/** One entry of this manager's own on its way through raft. */
+/** An in-flight entry proposed by this manager. */
 class LocalEntry {
   readonly actions: readonly Action[];
-  /** The index of the last entry that its transactions saw. */
+  /** The applied index on which the entry's transactions ran. */
   readonly base: number;
-  /** Set when applied: an entry that does not fit is refused by every manager alike. */
+  /** The error, if the entry was rejected when it was applied. */
   refusal: unknown;
 
   constructor(actions: readonly Action[], base: number) {
@@ -30,9 +30,9 @@ class LocalEntry {
 }
 
 /**
- * The store of one manager: the state machine that raft feeds, and the transactions that become its
- * entries. While one entry is on its way, transactions wait; then all that wait run in order on the
- * newest state and leave together, so that many writers cost as little as one.
+ * A manager's store: the Raft state machine and the queue of transactions to propose. Transactions
+ * wait while an entry is in flight, then run in order on the latest state and are proposed together
+ * (group commit).
  */
 export class ReplicatedStore implements Store {
   readonly #clock: Clock;
@@ -51,12 +51,14 @@ export class ReplicatedStore implements Store {
     this.#log = deps.log;
   }
 
-  /** Lets transactions commit through `proposer` until `signal` aborts; before, they are refused. */
+  /**
+   * Commits transactions through `proposer` until `signal` aborts. Writes fail before this call.
+   */
   connect(proposer: Proposer, signal: AbortSignal): void {
     this.#raft = { proposer, signal };
   }
 
-  /** The index of the last entry that changed anything here, which is the store's version. */
+  /** Index of the last entry applied to the store. It serves as the store's version. */
   get appliedIndex(): number {
     return this.#appliedIndex;
   }
@@ -90,7 +92,7 @@ export class ReplicatedStore implements Store {
     return () => this.#listeners.delete(wrapper);
   }
 
-  /** Raft's: applies a committed entry; `local` is what this store gave with its proposal. */
+  /** Called by Raft with each committed entry. `local` is the value passed to `propose`, if any. */
   apply(index: number, data: Uint8Array, local: unknown): void {
     const entry = local instanceof LocalEntry ? local : undefined;
     const exact = entry?.base === this.#appliedIndex;
@@ -102,18 +104,23 @@ export class ReplicatedStore implements Store {
       this.#publish(index, changes);
     } catch (error) {
       if (!(error instanceof OperationalError)) throw error;
-      // Refused on every manager alike, as it depends on nothing but the entries before.
+      // The failure depends only on earlier entries, so every manager rejects this entry.
       if (entry) entry.refusal = error;
       this.#log.warn("an entry does not fit the store and changes nothing", { index, error });
     }
   }
 
-  /** Raft's: the whole state as it is at the call, and `membership` with it, part by part. */
+  /**
+   * Called by Raft. Captures the current state and `membership`, and encodes them lazily in chunks.
+   */
   snapshot(membership: RaftMembership): Iterable<Uint8Array> {
     return encodeSnapshot(this.#state.toSnapshot(), membership);
   }
 
-  /** Raft's: becomes what `pieces` hold, all at once, and gives back the membership in it. */
+  /**
+   * Called by Raft. Atomically replaces the state with a snapshot and returns the snapshot's
+   * membership.
+   */
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<RaftMembership> {
     const { membership, store } = await decodeSnapshot(chunks);
     const changes = await this.#inSteps(this.#state.restoreInSteps(store));
@@ -126,7 +133,7 @@ export class ReplicatedStore implements Store {
     };
   }
 
-  /** Lets others have their turn after each step. */
+  /** Yields to the event loop after each step. */
   async #inSteps<T>(steps: Generator<undefined, T>): Promise<T> {
     const { signal } = new AbortController();
     for (;;) {
@@ -142,10 +149,10 @@ export class ReplicatedStore implements Store {
     for (const listener of [...this.#listeners]) listener(commit);
   }
 
-  /** Runs what waits, one group after the other, until nothing does. */
+  /** Commits groups until the queue is empty. */
   async #drain(): Promise<void> {
     while (this.#waiting.length > 0) {
-      // Callers of the same moment belong in the same group.
+      // Let transactions queued in the same tick join this group.
       await Promise.resolve();
       if (this.#isCatchingUp()) {
         const refused = this.#waiting;
@@ -194,7 +201,7 @@ export class ReplicatedStore implements Store {
       throw new OperationalError("unavailable", "This manager has not joined its peers yet");
     }
     if (base !== this.#appliedIndex) {
-      // Only after leadership was lost and won again between two parts.
+      // Leadership was lost and regained between two entries of the group.
       throw new OperationalError("aborted", "The store changed meanwhile; try again");
     }
     const { proposer, signal } = this.#raft;

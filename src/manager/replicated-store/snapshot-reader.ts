@@ -6,21 +6,20 @@ import {
 } from "../../model/generated/types.ts";
 import { SnapshotCodec, StoreSnapshotCodec } from "../../wire/generated/codecs.ts";
 
-/** The field `store` of the message Snapshot. */
+/** Field number of `Snapshot.store`. */
 const STORE_FIELD = 3;
 const LENGTH_DELIMITED = 2;
-/** Objects are decoded when so many bytes of them are there: a few milliseconds of work. */
+/** Limits each decoding step to a few milliseconds. */
 const STEP_BYTES = 256 << 10;
 
-/** A snapshot's contents. */
 export interface DecodedSnapshot {
   readonly membership: ClusterSnapshot | undefined;
   readonly store: StoreSnapshot;
 }
 
 /**
- * Decodes a snapshot from pieces that may be cut anywhere, without ever holding all of its bytes:
- * the objects of each piece are decoded as it comes. Throws `dataLoss` for what is none.
+ * Decodes a snapshot incrementally from chunks with arbitrary boundaries, without buffering all of
+ * it. Throws `dataLoss` if it is malformed.
  */
 export async function decodeSnapshot(chunks: AsyncIterable<Uint8Array>): Promise<DecodedSnapshot> {
   const decoder = new Decoder();
@@ -28,21 +27,21 @@ export async function decodeSnapshot(chunks: AsyncIterable<Uint8Array>): Promise
   return decoder.finish();
 }
 
-/** One field of a message, whole. */
+/** Location of a protobuf field in a buffer. */
 interface Field {
   readonly number: number;
   readonly wireType: number;
-  /** Where its contents begin and end. */
+  /** Start offset of the payload. */
   readonly from: number;
   readonly end: number;
 }
 
 class Decoder {
   readonly #parts: StoreSnapshot[] = [];
-  /** Fields of the Snapshot itself, put back together. */
+  /** Encoded top-level fields other than `store`. */
   readonly #head: Uint8Array[] = [];
   #rest: Uint8Array = new Uint8Array(0);
-  /** Bytes of the store's message that are still to come. */
+  /** Unread bytes of the current `store` field. */
   #storeBytesLeft = 0;
 
   take(chunk: Uint8Array): void {
@@ -64,7 +63,7 @@ class Decoder {
     return { membership, store: mergeSnapshots(this.#parts) };
   }
 
-  /** A field of the Snapshot; of the store only what is before its contents. */
+  /** Consumes one top-level field. For `store`, consumes only the tag and length. */
   #takeField(bytes: Uint8Array, at: number): number {
     const field = fieldAt(bytes, at, bytes.length, true);
     if (!field) return at;
@@ -77,7 +76,7 @@ class Decoder {
     return field.end;
   }
 
-  /** As many whole objects of the store as are there, within a step. */
+  /** Decodes the complete objects available, up to about `STEP_BYTES`. */
   #takeObjects(bytes: Uint8Array, from: number): number {
     const end = Math.min(bytes.length, from + this.#storeBytesLeft);
     let at = from;
@@ -92,7 +91,6 @@ class Decoder {
   }
 }
 
-/** The lists of all parts as one. */
 function mergeSnapshots(parts: readonly StoreSnapshot[]): StoreSnapshot {
   return makeStoreSnapshot({
     nodes: parts.flatMap(({ nodes }) => nodes),
@@ -109,8 +107,8 @@ function mergeSnapshots(parts: readonly StoreSnapshot[]): StoreSnapshot {
 }
 
 /**
- * The field that begins at `at`; undefined when it is not all there before `end`. `open` accepts one
- * whose contents are still to come.
+ * Locates the field at `at`. Returns undefined if it extends past `end`. With `allowPartial`, only
+ * its header must be complete.
  */
 function fieldAt(
   bytes: Uint8Array,

@@ -8,10 +8,10 @@ import {
 import { SnapshotCodec, StoreSnapshotCodec } from "../../wire/generated/codecs.ts";
 import type { RaftMembership } from "./raft-seam.ts";
 
-/** How many objects are encoded in one step: a few milliseconds of work. */
+/** Limits each encoding step to a few milliseconds. */
 const STEP_OBJECTS = 200;
 
-/** The field `store` of the message Snapshot: number 3, with a length before it. */
+/** Tag of `Snapshot.store`: field 3, length-delimited. */
 const STORE_TAG = (3 << 3) | 2;
 
 const LISTS = [
@@ -28,10 +28,9 @@ const LISTS = [
 ] as const satisfies readonly (keyof StoreSnapshot)[];
 
 /**
- * Encodes a snapshot part by part, so that whoever takes the parts can let others have their turn in
- * between: `store` must not change meanwhile, which frozen lists do not. The parts one after the other
- * are one message: what comes several times in it is one with the lists of all. Source: protobuf
- * encoding, "last one wins".
+ * Encodes a snapshot in chunks, so that the caller can yield between them. `store` must not change
+ * during iteration. The concatenated chunks form one message, because protobuf merges repeated
+ * occurrences of a message field. Source: protobuf encoding, "last one wins".
  */
 export function* encodeSnapshot(
   store: StoreSnapshot,
@@ -63,7 +62,7 @@ function join(head: Uint8Array, tail: Uint8Array): Uint8Array {
   return joined;
 }
 
-/** Seven bits a byte, low ones first. Source: protobuf encoding. */
+/** Seven bits per byte, least significant first. Source: protobuf encoding. */
 function varint(value: number): readonly number[] {
   const bytes: number[] = [];
   let rest = value;

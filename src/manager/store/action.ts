@@ -4,7 +4,7 @@ import type { ObjectKind, ObjectTypes } from "./store.ts";
 
 export type ActionName = "create" | "update" | "remove";
 
-/** One object to create, update or remove, whole: what an entry of the log is made of. */
+/** A create, update or remove with the complete object. A log entry is a list of actions. */
 export type ActionOf<K extends ObjectKind> = {
   readonly [P in K]: {
     readonly action: ActionName;
@@ -38,7 +38,7 @@ export function toStoreAction(action: Action): StoreAction {
   return makeStoreAction({ action: WIRE_KINDS[action.action], [action.kind]: action.object });
 }
 
-/** What a peer's entry asks for; `unimplemented` for what a newer peer may know and we do not. */
+/** Throws `unimplemented` for an unknown action, which a newer manager may have written. */
 export function fromStoreAction(stored: StoreAction): Action {
   const name = nameOf(stored.action);
   const kind = OBJECT_KINDS.find((candidate) => stored[candidate] !== undefined);
@@ -46,7 +46,7 @@ export function fromStoreAction(stored: StoreAction): Action {
   if (name === undefined || kind === undefined || object === undefined) {
     throw new OperationalError("unimplemented", "The entry holds a store action of unknown kind");
   }
-  return { action: name, kind, object } as Action; // Kind and object were taken from one property.
+  return { action: name, kind, object } as Action; // Safe: `object` was read from the property `kind`.
 }
 
 function nameOf(kind: StoreActionKind): ActionName | undefined {

@@ -8,12 +8,12 @@ import type { ObjectKind, ObjectTypes, ReadTx } from "./store.ts";
 type UncommittedTables = { readonly [K in ObjectKind]: UncommittedTable<ObjectTypes[K]> };
 
 /**
- * Changes on top of the committed tables, each checked against all before it. Part of them can be
- * taken back, so that a transaction that fails leaves no trace in a batch of several.
+ * Uncommitted changes on top of the committed tables, each validated against the earlier ones.
+ * Savepoints let a failed transaction roll back without affecting the others.
  */
 export class Batch {
   readonly tables: UncommittedTables;
-  /** The same, as everyone sees tables. */
+  /** Read-only view of `tables`. */
   readonly view: ReadTx;
   readonly #undo: (() => void)[] = [];
 
@@ -33,19 +33,19 @@ export class Batch {
     this.view = readTx(this.tables);
   }
 
-  /** Where the batch is now, for `rollBack`. */
+  /** Returns a savepoint for `rollBack`. */
   mark(): number {
     return this.#undo.length;
   }
 
-  /** Takes back everything since `mark`. */
+  /** Undoes all changes since the savepoint. */
   rollBack(mark: number): void {
     while (this.#undo.length > mark) this.#undo.pop()?.();
   }
 
   /**
-   * Makes one change, or throws and makes none: `alreadyExists` for an id or a name in use,
-   * `notFound` for an object that is not there. Source: swarmkit manager/state/store/memory.go.
+   * Applies one action. Throws `alreadyExists` for a duplicate id or name and `notFound` for a
+   * missing object, without changing anything. Source: swarmkit manager/state/store/memory.go.
    */
   perform<K extends ObjectKind>({ action, kind, object }: ActionOf<K>): void {
     const table: UncommittedTable<ObjectTypes[K]> = this.tables[kind];
@@ -77,7 +77,7 @@ function idTaken(kind: ObjectKind, id: string): OperationalError {
   return new OperationalError("alreadyExists", `${kind} ${id} already exists`);
 }
 
-/** The changes one after the other; the first that does not fit throws, and none is made. */
+/** Applies the actions atomically: if one throws, all are rolled back. */
 export function performAll(batch: Batch, actions: readonly Action[]): void {
   const mark = batch.mark();
   try {

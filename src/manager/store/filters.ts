@@ -2,7 +2,10 @@ import { ownValue } from "../../base/object/own-value.ts";
 import type { Annotations } from "../../model/generated/types.ts";
 import type { NamedTable } from "./store.ts";
 
-/** The filters that every list has. Within one, any value may match; all filters must. */
+/**
+ * Filters shared by all list calls. An object must match every filter, and any one value of each
+ * list.
+ */
 export interface CommonFilters {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -10,7 +13,7 @@ export interface CommonFilters {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The fewest objects that a list with these names can show: through the index where it asks for any. */
+/** Looks the names up in the index, or returns all objects if `names` is empty. */
 export function candidatesByName<T>(
   table: Pick<NamedTable<T>, "all" | "byName">,
   names: readonly string[],
@@ -34,12 +37,12 @@ export function matchesCommon(
   );
 }
 
-/** No wish at all is met by anything. */
+/** An empty filter matches everything. */
 export function anyOf<T>(values: readonly T[], matches: (value: T) => boolean): boolean {
   return values.length === 0 || values.some(matches);
 }
 
-/** A wished label without a value asks only that it be there. */
+/** A required label with an empty value matches any value. */
 export function hasLabels(
   labels: Readonly<Record<string, string>>,
   required: Readonly<Record<string, string>>,

@@ -11,10 +11,9 @@ import type {
 } from "./store.ts";
 import type { TableReader } from "./table.ts";
 
-/** All tables, each by the kind of its objects. */
 export type Readers = { readonly [K in ObjectKind]: TableReader<ObjectTypes[K]> };
 
-/** The tables as everyone sees them. */
+/** Wraps the raw tables in the typed query interface. */
 export function readTx(tables: Readers): ReadTx {
   return {
     nodes: nodeTable(tables.node),

@@ -8,18 +8,18 @@ import type {
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import type { ObjectKind, ObjectTypes } from "./store.ts";
 
-/** By what objects are found, other than their id. */
+/** Names of the secondary indexes. */
 export type IndexName = "name" | "hostname" | "key" | "service" | "slot" | "node" | "uses" | "port";
 
-/** What an object may refer to in its spec. */
+/** Kinds of objects that a spec can reference. */
 export type ReferenceKind = "secret" | "config" | "network";
 
-/** Under which keys an object stands in one index. */
+/** Returns an object's keys in one index. */
 export type KeysOf<T> = (object: T) => readonly string[];
 
 export type TableSchema<T> = Readonly<Partial<Record<IndexName, KeysOf<T>>>>;
 
-/** When two versions of an object stand under the same key, by index. */
+/** Per-index checks that two versions of an object have the same key. */
 export type SameKeys<T> = Readonly<Partial<Record<IndexName, (left: T, right: T) => boolean>>>;
 
 const NO_KEYS: readonly string[] = [];
@@ -36,7 +36,7 @@ export function portKey(protocol: PortConfig_Protocol, publishedPort: number): s
   return `${protocol}/${publishedPort}`;
 }
 
-/** Names that differ only in case are the same name. */
+/** Names are case-insensitive. */
 export function nameKey(name: string): string {
   return name.toLowerCase();
 }
@@ -67,7 +67,7 @@ export const SCHEMAS: { readonly [K in ObjectKind]: TableSchema<ObjectTypes[K]> 
   volume: { name: ({ spec }) => nameKeys(spec?.annotations) },
 };
 
-/** The index of tasks that has as many keys as tasks, but for a few. */
+/** Task indexes with only a few tasks per key. */
 export const NARROW_TASK_INDEXES: SameKeys<Task> = {
   slot: (left, right) => left.slot === right.slot && left.serviceId === right.serviceId,
 };
@@ -82,7 +82,7 @@ function nameKeys(annotations: Annotations | undefined): readonly string[] {
     : [nameKey(annotations.name)];
 }
 
-/** Ports that the service asks for, and those that it was given. */
+/** Both requested and allocated ports. */
 function publishedPorts({ spec, endpoint }: Service): readonly string[] {
   const ports = [...(spec?.endpoint?.ports ?? []), ...(endpoint?.ports ?? [])];
   if (ports.length === 0) return NO_KEYS;
@@ -102,7 +102,7 @@ function serviceReferences({ spec }: Service): readonly string[] {
   return [...new Set([...taskKeys, ...networkKeys])];
 }
 
-/** A service's tasks share its spec, so its references are worked out once. */
+/** Cached per spec object, which all tasks of a service share. */
 const referencesOfSpec = new WeakMap<TaskSpec, readonly string[]>();
 
 function specReferences(spec: TaskSpec): readonly string[] {

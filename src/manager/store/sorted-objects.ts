@@ -1,25 +1,23 @@
-/** What every kind of object has. */
 export interface Identified {
   readonly id: string;
 }
 
-/** Orders by id, the same on every machine. */
+/** Orders by id, independent of locale. */
 export function byId(left: Identified, right: Identified): number {
   return left.id < right.id ? -1 : left.id > right.id ? 1 : 0;
 }
 
 /**
- * Objects by id, with a list in order of id that is made when asked for: a change costs nothing but
- * the map's, and a list that nothing changed since is the same list again.
+ * Map of objects by id, with a sorted list that is built lazily and cached until the next change.
  */
 export class SortedObjects<T extends Identified> {
   readonly #objects = new Map<string, T>();
   #list: readonly T[] | undefined;
-  /** The ids in order, but for those added since. */
+  /** Sorted ids as of the last `list()` call. */
   #order: string[] = [];
   #added: string[] = [];
   #removedCount = 0;
-  /** What was asked for last: it mostly is asked for again, while a change is checked and made. */
+  /** One-entry cache: validating and applying a change looks up the same object repeatedly. */
   #last: T | undefined;
 
   get size(): number {
@@ -48,7 +46,7 @@ export class SortedObjects<T extends Identified> {
     this.#list = undefined;
   }
 
-  /** In order of id. May be kept: later changes make a new list. */
+  /** Returns the objects sorted by id. Later changes do not modify the returned array. */
   list(): readonly T[] {
     this.#list ??= this.#makeList();
     return this.#list;
@@ -56,7 +54,7 @@ export class SortedObjects<T extends Identified> {
 
   #makeList(): readonly T[] {
     if (this.#removedCount > 0 || this.#added.length > 0) {
-      // Merging a sorted run with a few newcomers is what the sort is best at.
+      // TimSort is fast on a sorted run followed by a few new items.
       const ids = this.#added.length > 0 ? [...this.#order, ...this.#added] : this.#order;
       if (this.#added.length > 0) ids.sort(compareText);
       this.#order = this.#removedCount > 0 ? ids.filter(this.#isFirstPresent()) : ids;
@@ -71,7 +69,7 @@ export class SortedObjects<T extends Identified> {
     return list;
   }
 
-  /** An id that was removed and added again stands twice in a row. */
+  /** Also drops duplicates: an id that was removed and re-added appears twice. */
   #isFirstPresent(): (id: string, index: number, ids: readonly string[]) => boolean {
     return (id, index, ids) => id !== ids[index - 1] && this.#objects.has(id);
   }

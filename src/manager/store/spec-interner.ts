@@ -1,20 +1,20 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { Service, Task, Version } from "../../model/generated/types.ts";
 
-/** The parts of a task that are alike in all tasks of a service. */
+/** Fields that are usually equal across a service's tasks. */
 type InternedFields = Pick<Task, "spec" | "serviceAnnotations" | "endpoint" | "logDriver">;
 
-/** How many specs are remembered; forgetting costs memory, never truth. */
+/** The cache is cleared at this size. That only reduces sharing and does not affect correctness. */
 const MAX_SPECS = 10_000;
 
 /**
- * Lets the tasks of a service share the one spec that they were made from. Every task on the wire
- * carries a copy of its own, and those copies would be most of what a manager keeps in memory.
+ * Interns task specs, so that all tasks of a service share one spec object. Each decoded task has
+ * its own copy, and these copies would dominate a manager's memory.
  */
 export class SpecInterner {
   readonly #cache = new Map<string, InternedFields>();
 
-  /** A service is known: what its next tasks will carry. */
+  /** Seeds the cache with the spec that the service's new tasks will have. */
   addService({ id, spec, specVersion }: Service): void {
     const key = keyOf(id, specVersion);
     const cached = this.#cache.get(key);
@@ -22,7 +22,7 @@ export class SpecInterner {
     this.#remember(key, { ...cached, spec: spec.task, serviceAnnotations: spec.annotations });
   }
 
-  /** The task with equal parts replaced by those that others of its service hold. */
+  /** Returns a copy of the task that uses the cached objects for equal fields. */
   intern(task: Task): Task {
     if (task.serviceId === "") return task;
     const key = keyOf(task.serviceId, task.specVersion);

@@ -26,43 +26,41 @@ function emptyTables(): Tables {
   };
 }
 
-/** Objects of a snapshot that are put in their place in one step. */
+/** Number of objects restored between yields to the event loop. */
 const STEP_OBJECTS = 500;
 
 /**
- * Everything the cluster keeps, as of the last committed entry. The same entries in the same order
- * give the same state on every manager, whichever of them proposed.
+ * The committed cluster state. It is deterministic: the same entries produce the same state on
+ * every manager.
  */
 export class StoreState {
   #tables = emptyTables();
   #view = readTx(this.#tables);
   readonly #interner = new SpecInterner();
 
-  /** Reads the committed state. */
   get view(): ReadTx {
     return this.#view;
   }
 
-  /** A place for changes that are not committed yet. */
   beginBatch(): Batch {
     return new Batch(this.#tables);
   }
 
   /**
-   * Applies what an entry asks for, all or nothing: an action that does not fit throws and leaves
-   * everything as it was, on every manager alike. Source: swarmkit MemoryStore.ApplyStoreActions.
+   * Validates and applies an entry's actions atomically. An invalid action throws and leaves the
+   * state unchanged. Source: swarmkit MemoryStore.ApplyStoreActions.
    */
   apply(actions: readonly Action[]): readonly Change[] {
     performAll(this.beginBatch(), actions);
     return actions.map((action) => this.#commit(internAction(action, this.#interner)));
   }
 
-  /** Applies what was performed on a batch begun on exactly this state. */
+  /** Applies actions without validation. They must come from a batch begun on the current state. */
   commit(actions: readonly Action[]): readonly Change[] {
     return actions.map((action) => this.#commit(action));
   }
 
-  /** Everything, in order of id: equal states give equal snapshots. */
+  /** Objects are sorted by id, so equal states produce equal snapshots. */
   toSnapshot(): StoreSnapshot {
     return makeStoreSnapshot({
       nodes: this.#tables.node.all(),
@@ -78,7 +76,7 @@ export class StoreState {
     });
   }
 
-  /** Becomes what the snapshot holds; gives what that changed. */
+  /** Replaces the state with the snapshot and returns the differences. */
   restore(snapshot: StoreSnapshot): readonly Change[] {
     const steps = this.restoreInSteps(snapshot);
     for (;;) {
@@ -87,7 +85,10 @@ export class StoreState {
     }
   }
 
-  /** The same in steps of a few milliseconds, all of which are seen at once at the end. */
+  /**
+   * Like `restore`, but yields every few milliseconds. The new state becomes visible atomically at
+   * the end.
+   */
   *restoreInSteps(snapshot: StoreSnapshot): Generator<undefined, readonly Change[]> {
     const before = this.#tables;
     const after = emptyTables();
@@ -123,7 +124,7 @@ function commitTo<K extends ObjectKind>(
     action === "update"
       ? { action, kind, object, previous }
       : { action, kind, object: previous ?? object };
-  return change as unknown as Change; // Its parts belong together by K, unseen by the compiler.
+  return change as unknown as Change; // The compiler cannot correlate `kind` and `object`.
 }
 
 function internAction(action: Action, interner: SpecInterner): Action {
@@ -134,7 +135,7 @@ function internAction(action: Action, interner: SpecInterner): Action {
 
 function actionsOf(snapshot: StoreSnapshot): readonly Action[] {
   const created = <K extends ObjectKind>(kind: K, objects: readonly ObjectTypes[K][]): Action[] =>
-    // As above: kind and object belong together.
+    // The compiler cannot correlate `kind` and `object`.
     objects.map((object) => ({ action: "create", kind, object }) as unknown as Action);
   return [
     ...created("node", snapshot.nodes),
@@ -162,5 +163,5 @@ function differences(kind: ObjectKind, before: Tables, after: Tables): Change[] 
   for (const object of before[kind].all()) {
     if (after[kind].get(object.id) === undefined) changes.push({ action: "remove", kind, object });
   }
-  return changes as Change[]; // As above: kind and objects belong together.
+  return changes as Change[]; // Safe: all objects come from the table of `kind`.
 }

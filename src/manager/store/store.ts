@@ -13,7 +13,7 @@ import type {
   Timestamp,
 } from "../../model/generated/types.ts";
 
-/** Every kind of object the cluster keeps, by the name of its table. */
+/** Maps each table name to its object type. */
 export interface ObjectTypes {
   readonly node: Node;
   readonly service: Service;
@@ -32,7 +32,7 @@ export type ObjectKind = keyof ObjectTypes;
 /** One object created, updated or removed in a commit. Objects are frozen. */
 export type ChangeOf<K extends ObjectKind> = {
   readonly kind: K;
-  /** As it is now; as it last was when removed. */
+  /** The new version, or the last version of a removed object. */
   readonly object: ObjectTypes[K];
 } & (
   | { readonly action: "create" | "remove" }
@@ -41,7 +41,7 @@ export type ChangeOf<K extends ObjectKind> = {
 
 export type Change = { readonly [K in ObjectKind]: ChangeOf<K> }[ObjectKind];
 
-/** What one log entry changed, in order. */
+/** The changes of one log entry, in order. */
 export interface Commit {
   /** The raft index of the entry. */
   readonly version: number;
@@ -55,7 +55,7 @@ export interface Table<T> {
   readonly size: number;
 }
 
-/** Names are unique in their table, whatever their case. Source: swarmkit manager/state/store. */
+/** Names are unique per table and case-insensitive. Source: swarmkit manager/state/store. */
 export interface NamedTable<T> extends Table<T> {
   byName(name: string): T | undefined;
 }
@@ -69,7 +69,7 @@ export interface TaskTable extends Table<Task> {
 }
 
 export interface ServiceTable extends NamedTable<Service> {
-  /** Services that ask for the published port, or were given it. */
+  /** Services that request or were allocated the published port. */
   publishing(protocol: PortConfig_Protocol, publishedPort: number): readonly Service[];
   using(kind: "secret" | "config" | "network", id: string): readonly Service[];
 }
@@ -79,7 +79,7 @@ export interface NodeTable extends Table<Node> {
   byWireGuardKey(key: string): readonly Node[];
 }
 
-/** The cluster's objects as of one commit, plus what the transaction itself changed. */
+/** The cluster's objects as of one commit, including the transaction's own writes. */
 export interface ReadTx {
   readonly nodes: NodeTable;
   readonly services: ServiceTable;
@@ -94,13 +94,15 @@ export interface ReadTx {
 }
 
 /**
- * A transaction's changes. Meta (version, created, updated) is the store's to write. Refused, with
- * an OperationalError: creating an id that exists or a name in use (`alreadyExists`), updating or
- * removing what is not there (`notFound`), updating from an older version than the stored one
- * (`unknown`, "update out of sequence").
+ * A read-write transaction. The store sets `meta`. Writes throw an OperationalError for a duplicate
+ * id or name (`alreadyExists`), a missing object (`notFound`) or a stale version (`unknown`,
+ * "update out of sequence").
  */
 export interface WriteTx extends ReadTx {
-  /** Created later than `newerThan`, whatever the clock says: clocks go back, and leaders' clocks differ. */
+  /**
+   * `createdAt` is forced to be later than `newerThan`, because clocks can jump back and differ
+   * between leaders.
+   */
   create<K extends ObjectKind>(kind: K, object: ObjectTypes[K], newerThan?: Timestamp): void;
   update<K extends ObjectKind>(kind: K, object: ObjectTypes[K]): void;
   remove(kind: ObjectKind, id: string): void;
@@ -108,28 +110,27 @@ export interface WriteTx extends ReadTx {
 
 export interface UpdateOptions {
   /**
-   * Whether a transaction that is too large for one entry of the log may become several: for changes that can be
-   * completed later if a failure leaves only the first ones. Others are refused with `resourceExhausted`.
+   * Allows splitting an oversized transaction across log entries. Use it only if a partial commit
+   * can be completed later. Without it, such a transaction fails with `resourceExhausted`.
    */
   readonly divisible?: boolean;
 }
 
-/** The replicated store, as everyone but raft sees it. */
+/** The client interface of the replicated store. */
 export interface Store {
-  /** Reads committed state. What `read` returns may be kept: it is frozen. */
+  /** Reads committed state. Stored objects are frozen, so callers may keep references to them. */
   view<T>(read: (tx: ReadTx) => T): T;
   /**
-   * Runs `change` against the newest state and resolves with its result once the changes are
-   * committed on a quorum and applied here; a `change` that throws changes nothing and rejects.
-   * Transactions run in order, and those that wait leave together in one entry (group commit), so
-   * `change` must be synchronous and may run well after the call. Rejects with `unavailable` where
-   * this manager does not lead, and with `aborted` when leadership was lost meanwhile: the outcome
-   * is unknown then.
+   * Runs `change` on the latest state and resolves with its result once the writes are committed
+   * and applied locally. If `change` throws, nothing is written. Transactions are queued for group
+   * commit, so `change` must be synchronous and may run well after the call. Rejects with
+   * `unavailable` on a non-leader, and with `aborted` if leadership was lost and the outcome is
+   * unknown.
    */
   update<T>(change: (tx: WriteTx) => T, options?: UpdateOptions): Promise<T>;
   /**
-   * Calls `listener` after every commit, in order and synchronously; it may only mark and wake.
-   * Gives the function that ends it.
+   * Calls `listener` synchronously after every commit, in order. The listener should only queue
+   * work. Returns a function that unsubscribes.
    */
   onCommit(listener: (commit: Commit) => void): () => void;
 }

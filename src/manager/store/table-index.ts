@@ -1,19 +1,19 @@
 import type { IndexName, KeysOf } from "./schema.ts";
 import { SortedObjects, byId, type Identified } from "./sorted-objects.ts";
 
-/** Finds the objects of a table that stand under a key. */
+/** A secondary index of a table. */
 export interface TableIndex<T> {
   readonly name: IndexName;
-  /** In order of id. */
+  /** Returns the matching objects, sorted by id. */
   list(key: string): readonly T[];
-  /** The object as it is now, which was `previous`. */
+  /** Indexes `object`, replacing its `previous` version. */
   put(object: T, previous: T | undefined): void;
   delete(object: T): void;
 }
 
 const EMPTY: readonly never[] = Object.freeze([]);
 
-/** Where many objects may stand under a key: the list under it is kept until one of them changes. */
+/** Index for keys with many objects. Caches each key's list until one of its objects changes. */
 export class WideIndex<T extends Identified> implements TableIndex<T> {
   readonly name: IndexName;
   readonly #keysOf: KeysOf<T>;
@@ -58,8 +58,8 @@ export class WideIndex<T extends Identified> implements TableIndex<T> {
 }
 
 /**
- * Where a key has one object, or a handful: it keeps their ids and nothing else. There are as many keys as
- * objects, so that a map for each would be most of the store, and its upkeep most of a change.
+ * Index for keys with few objects. Stores only ids, because a map per key would dominate both
+ * memory and update time.
  */
 export class NarrowIndex<T extends Identified> implements TableIndex<T> {
   readonly name: IndexName;
@@ -68,7 +68,7 @@ export class NarrowIndex<T extends Identified> implements TableIndex<T> {
   readonly #get: (id: string) => T | undefined;
   readonly #ids = new Map<string, string | readonly string[]>();
 
-  /** `isSameKey` says, for less than it costs to make keys, that two stand under the same. */
+  /** `isSameKey` is a fast path that avoids building keys on updates. */
   constructor(
     name: IndexName,
     keysOf: KeysOf<T>,

@@ -2,12 +2,11 @@ import type { IndexName, SameKeys, TableSchema } from "./schema.ts";
 import { SortedObjects, type Identified } from "./sorted-objects.ts";
 import { NarrowIndex, WideIndex, type TableIndex } from "./table-index.ts";
 
-/** Objects of one kind, found by id or by index; lists are in order of id. */
+/** Looks up objects of one kind by id or index. Lists are sorted by id. */
 export interface TableReader<T> {
   readonly size: number;
   get(id: string): T | undefined;
   all(): readonly T[];
-  /** Those that stand under `key` in the index. */
   list(index: IndexName, key: string): readonly T[];
 }
 
@@ -18,7 +17,7 @@ export class StoredTable<T extends Identified> implements TableReader<T> {
   readonly #objects = new SortedObjects<T>();
   readonly #indexes: readonly TableIndex<T>[];
 
-  /** `narrow` names the indexes that have few objects under each key. */
+  /** `narrow` selects the indexes that have few objects per key. */
   constructor(schema: TableSchema<T>, narrow: SameKeys<T> = {}) {
     this.#indexes = Object.entries(schema).map(([key, keysOf]) => {
       const name = key as IndexName; // The keys of a TableSchema are index names.

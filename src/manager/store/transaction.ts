@@ -6,14 +6,16 @@ import type { Action, ActionName, ActionOf } from "./action.ts";
 import { missing, type Batch } from "./batch.ts";
 import type { ObjectKind, ObjectTypes, ReadTx, WriteTx } from "./store.ts";
 
-/** What a transaction writes into the objects it changes. */
+/** Metadata that a transaction writes to each changed object. */
 export interface Stamp {
-  /** The applied index at the start, as Swarm's managers write it; below the entry's own index. */
+  /**
+   * The applied index when the transaction starts, as in Swarm. It is lower than the entry's index.
+   */
   readonly version: number;
   readonly at: Timestamp;
 }
 
-/** One transaction's view of a batch; `actions` is what it did. */
+/** Writes to a batch and records the writes in `actions`. */
 export class Transaction implements WriteTx {
   readonly nodes: ReadTx["nodes"];
   readonly services: ReadTx["services"];
@@ -63,7 +65,7 @@ export class Transaction implements WriteTx {
     const stored: ObjectTypes[K] | undefined = this.#batch.tables[kind].get(object.id);
     if (stored === undefined) throw missing(kind, object.id);
     if (versionOf(object.meta) !== versionOf(stored.meta)) {
-      // Source: swarmkit manager/state/store ErrSequenceConflict, whose text tools know.
+      // Clients match on this text. Source: swarmkit manager/state/store ErrSequenceConflict.
       throw new OperationalError("unknown", "update out of sequence", { reason: "outdated" });
     }
     const version = makeVersion({ index: this.#stamp.version });
@@ -80,13 +82,13 @@ export class Transaction implements WriteTx {
   #perform<K extends ObjectKind>(action: ActionName, kind: K, object: ObjectTypes[K]): void {
     const change: ActionOf<K> = { action, kind, object: deepFreeze(object) };
     this.#batch.perform(change);
-    this.#record(change as Action); // An ActionOf of one kind is one of the union.
+    this.#record(change as Action); // `ActionOf<K>` is a member of the union.
   }
 
   /**
-   * Adds to what the entry will hold. A task changed several times in a transaction is written
-   * once, as it is in the end; objects with unique names keep every step, for a name may have
-   * moved from one to the other in between.
+   * Records an action for the log entry. Repeated writes to a task or node are coalesced. Objects
+   * with unique names keep every write, because a name may move between objects within a
+   * transaction.
    */
   #record(change: Action): void {
     const coalesced = change.kind === "task" || change.kind === "node";
@@ -105,13 +107,13 @@ export class Transaction implements WriteTx {
   }
 }
 
-/** What two changes of one object amount to; a task removed and made anew is an update. */
+/** A remove followed by a create becomes an update. */
 function mergeActions(earlier: ActionName, later: ActionName): ActionName {
   if (later === "remove") return "remove";
   return earlier === "create" ? "create" : "update";
 }
 
-/** `at`, or the moment after `other` where that is no earlier. */
+/** Returns `at` if it is later than `other`, otherwise `other` plus 1 ms. */
 function laterThan(other: Timestamp | undefined, at: Timestamp): Timestamp {
   if (other === undefined || timestampMs(other) < timestampMs(at)) return at;
   return timestampOf(timestampMs(other) + 1);

@@ -3,15 +3,15 @@ import { byId, type Identified } from "./sorted-objects.ts";
 import type { TableReader } from "./table.ts";
 
 /**
- * A table as it would be with some changes that are not committed yet. Costs what changed, not what
- * is there: reads fall through to the table below.
+ * Copy-on-write view of a table. Stores only the changes; other reads fall through to the base
+ * table.
  */
 export class UncommittedTable<T extends Identified> implements TableReader<T> {
   readonly #base: TableReader<T>;
   readonly #indexes: readonly (readonly [name: string, keysOf: KeysOf<T>])[];
-  /** By id; undefined where removed. */
+  /** Changed objects by id. Undefined marks a removal. */
   readonly #changed = new Map<string, T | undefined>();
-  /** Changed objects by index and key: `service/…`. Made when first asked for: most batches never ask. */
+  /** Ids of changed objects by `index/key`. Built lazily, because most batches use no index. */
   #indexed: Map<string, Set<string>> | undefined;
   #size: number;
 
@@ -40,7 +40,7 @@ export class UncommittedTable<T extends Identified> implements TableReader<T> {
     return this.#merge(this.#base.list(index, key), changed);
   }
 
-  /** Puts the object there, or takes the id away, and gives the function that undoes it. */
+  /** Stores the object, or removes it if undefined. Returns an undo function. */
   set(id: string, object: T | undefined): () => void {
     const wasChanged = this.#changed.has(id);
     const before = this.#changed.get(id);

@@ -19,7 +19,7 @@ const RESTART = makeRestartPolicy({
 const UPDATE = makeUpdateConfig({ parallelism: 1, monitor: durationOf(5_000) });
 const STOP_GRACE = durationOf(10_000);
 
-/** The spec as it is carried out: what its author left out, said. */
+/** Returns the effective spec, with defaults for omitted fields. */
 export function withDefaults(spec: ServiceSpec): ServiceSpec {
   return {
     ...spec,

@@ -1,11 +1,11 @@
 import { OperationalError, type Reason } from "../../base/errors.ts";
 
-/** The request itself is wrong: the message names the field. */
+/** Rejects a malformed request. The message should name the field. */
 export function invalid(message: string, reason?: Reason): never {
   throw new OperationalError("invalidArgument", message, { reason });
 }
 
-/** The request is sound and the cluster is not in the state for it. */
+/** Rejects a valid request that the cluster's current state does not allow. */
 export function precondition(message: string): never {
   throw new OperationalError("failedPrecondition", message);
 }
@@ -14,12 +14,12 @@ export function notFound(kind: string, id: string): never {
   throw new OperationalError("notFound", `${kind} ${id} not found`);
 }
 
-/** The cluster does not do this yet: said rather than silently left out. */
+/** Rejects an unsupported feature instead of silently ignoring it. */
 export function unimplemented(message: string): never {
   throw new OperationalError("unimplemented", message);
 }
 
-/** The caller changed an older version than the stored one. The text is the one tools match on. */
+/** Rejects an update based on a stale version. Clients match on the error text. */
 export function checkVersion(
   callerVersion: { readonly index: number } | undefined,
   stored: { readonly version?: { readonly index: number } | undefined } | undefined,

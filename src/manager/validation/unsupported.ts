@@ -6,7 +6,7 @@ interface Unsupported {
   readonly message: string;
 }
 
-/** What Swarm's specs can say and this cluster does not do yet. One line each, to be deleted. */
+/** Swarm spec features that are not implemented yet. Delete an entry when adding its feature. */
 const UNSUPPORTED: readonly Unsupported[] = [
   {
     when: ({ task }) => task?.attachment !== undefined || task?.generic !== undefined,

@@ -2,8 +2,8 @@ import type { Annotations, Duration, Resources } from "../../model/generated/typ
 import { durationMs } from "../../model/time.ts";
 import { invalid } from "./refuse.ts";
 
-// The texts are Swarm's own: tools match on them. Source: swarmkit manager/controlapi.
-// One way only to match any name: what matches in several takes ages to say no.
+// The error texts are Swarm's: clients match on them. Source: swarmkit manager/controlapi. Keep
+// this pattern unambiguous, to avoid catastrophic backtracking.
 const DNS_NAME = /^[a-zA-Z0-9](?:[-_]*[A-Za-z0-9])*$/;
 const MAX_NAME_LENGTH = 63;
 const MIN_NANO_CPUS = 1_000_000;
@@ -16,7 +16,6 @@ export function validateName(annotations: Annotations | undefined): void {
   if (!DNS_NAME.test(name)) invalid("name must be valid as a DNS name component");
 }
 
-/** Refuses a negative span; `what` names the field. */
 export function validateDuration(duration: Duration | undefined, field: string): void {
   if (durationMs(duration, 0) < 0) invalid(`TaskSpec: ${field} cannot be negative`);
 }
@@ -35,7 +34,7 @@ export function validateResources(resources: Resources | undefined): void {
   validateGeneric(resources.generic);
 }
 
-/** A number of units is reserved once for each kind; units reserved by name are of any kind. */
+/** Each discrete kind may appear once. Named resources may repeat a kind with different values. */
 function validateGeneric(generic: Resources["generic"]): void {
   const kinds = generic.flatMap((each) => each.discreteResourceSpec?.kind ?? []);
   if (new Set(kinds).size !== kinds.length)
@@ -52,7 +51,7 @@ function validateGeneric(generic: Resources["generic"]): void {
   }
 }
 
-/** As Go prints it: an exponent has two digits. */
+/** Matches Go's formatting, which pads exponents to two digits. */
 function cpuText(nanoCpus: number): string {
   return String(nanoCpus / 1e9).replace(/e-(\d)$/, "e-0$1");
 }

@@ -13,13 +13,12 @@ const DIGEST = "[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{
 const REFERENCE = new RegExp(
   `^(?:${HOST}/)?${COMPONENT}(?:/${COMPONENT})*(?::${TAG})?(?:@${DIGEST})?$`,
 );
-/** A name of 255, a tag of 128 and a digest, with room to spare. */
+/** Enough for a 255-character name, a 128-character tag and a digest. */
 const MAX_REFERENCE_LENGTH = 1024;
-/** Could be an image's id, which says nothing to other engines. */
+/** Image ids are rejected, because other engines cannot pull by id. */
 const IMAGE_ID = /^[a-f0-9]{64}$/;
 const MIN_HEALTH_MS = 1;
 
-/** Refuses what no engine could run. */
 export function validateContainer(container: ContainerSpec): void {
   const { image, healthcheck, stopGracePeriod } = container;
   if (image === "") invalid("ContainerSpec: image reference must be provided");
@@ -31,7 +30,7 @@ export function validateContainer(container: ContainerSpec): void {
   }
   if (healthcheck) validateHealth(healthcheck);
   for (const nameserver of container.dnsConfig?.nameservers ?? []) {
-    // Clients whose type for the field is an address could not read the service.
+    // Clients that parse this field as an IP address would fail to read the service.
     if (parseIpAddress(nameserver.replace(/%.+$/, "")) !== undefined) continue;
     invalid(
       `ContainerSpec: DNSConfig.Nameservers: "${nameserver}" is not an IP address: name servers cannot be given by name`,

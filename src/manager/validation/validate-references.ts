@@ -9,21 +9,21 @@ import type { ReadTx } from "../store/store.ts";
 import { nameOf } from "../store/filters.ts";
 import { invalid } from "./refuse.ts";
 
-// What a container's spec says of secrets and configs. The texts are Swarm's own: tools match on them.
-// Source: swarmkit manager/controlapi/service.go.
+// Validates a container's references to secrets and configs. The error texts are Swarm's: clients
+// match on them. Source: swarmkit manager/controlapi/service.go.
 
-/** A reference of either kind. */
+/** A secret or config reference. */
 interface Reference {
   readonly id: string;
   readonly name: string;
   readonly file: FileTarget | undefined;
-  /** It is for the runtime, and no file. */
+  /** True if the target is the runtime instead of a file. */
   readonly isForRuntime: boolean;
 }
 
 type Kind = "secret" | "config";
 
-/** Refuses references that are wrong by themselves. */
+/** Rejects malformed or conflicting references, without reading the store. */
 export function validateReferences(container: ContainerSpec): void {
   validateTargets("secret", secretsOf(container));
   validateTargets("config", configsOf(container));
@@ -38,7 +38,7 @@ export function validateReferences(container: ContainerSpec): void {
   );
 }
 
-/** Refuses references to what is not there, or has another name by now. */
+/** Rejects references to objects that are missing or have a different name. */
 export function checkReferences(tx: ReadTx, task: TaskSpec | undefined): void {
   const container = task?.container;
   if (!container) return;
@@ -87,7 +87,7 @@ function checkPresent(
   const missing = references
     .filter(({ id, name }) => {
       const found = find(id);
-      // A later version of what a stack stores may be called by the name of the first.
+      // A rotated stack secret or config may be referenced by its base name.
       return found === undefined || ![nameOf(found), found.labels[STACK_BASE_LABEL]].includes(name);
     })
     .map(({ name }) => name);

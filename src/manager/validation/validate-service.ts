@@ -21,7 +21,7 @@ import { validateContainer } from "./validate-container.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateTemplates } from "./validate-templates.ts";
 
-/** Refuses a spec that is wrong by itself, whatever else the cluster holds. In Swarm's order. */
+/** Validates a spec without reading the store. The checks run in the same order as in Swarm. */
 export function validateServiceSpec(spec: ServiceSpec | undefined): asserts spec is ServiceSpec {
   if (!spec) invalid("spec: a service spec must be provided");
   validateName(spec.annotations);
@@ -34,7 +34,7 @@ export function validateServiceSpec(spec: ServiceSpec | undefined): asserts spec
   refuseUnsupported(spec);
 }
 
-/** Labels of ours that say what specs cannot. */
+/** Validates the `skein.*` labels, which hold options that specs have no field for. */
 function validateOptions(annotations: Annotations | undefined): void {
   const fault = findOptionError(annotations?.labels ?? {});
   if (fault !== undefined) invalid(`Annotations: ${fault}`);
@@ -58,7 +58,7 @@ function validateTask(
   }
 }
 
-/** What is wrong with a constraint has no code of its own in Swarm. */
+/** Swarm reports invalid constraints with the code `unknown`. */
 function validateConstraints(constraints: readonly string[]): void {
   const parsed = parseConstraints(constraints);
   if (!parsed.ok) throw new OperationalError("unknown", parsed.error);
@@ -108,14 +108,13 @@ function validateEndpoint(endpoint: EndpointSpec | undefined): void {
   }
 }
 
-/** Two services, or two ports of one, cannot both have it. */
 function portKey({ protocol, publishedPort }: PortConfig): string {
   return `${protocol}/${publishedPort}`;
 }
 
 /**
- * Refuses a port that another service has, declared or allotted. Only where one of the two is
- * published on every node: two services may publish the same port on nodes of their own.
+ * Rejects a port that another service requests or was allocated, unless both publish it in host
+ * mode.
  * Source: swarmkit manager/controlapi checkPortConflicts, but inside the transaction.
  */
 export function checkPorts(

@@ -8,8 +8,8 @@ import type { ReadTx } from "../store/store.ts";
 import { invalid } from "./refuse.ts";
 
 /**
- * Rejects a service that asks for more tasks than the managers can hold. One that asked for more before, in a cluster
- * of an older version, can be changed and scaled down.
+ * Rejects a service that requests more tasks than the managers can store. An oversized service
+ * accepted by an older version can still be updated and scaled down.
  */
 export function checkTaskCount(
   tx: ReadTx,

@@ -5,13 +5,14 @@ import { TASK_FUNCTIONS } from "../../base/template/task-functions.ts";
 import type { Annotations, ContainerSpec, Mount } from "../../model/generated/types.ts";
 import { invalid } from "./refuse.ts";
 
-// For all templates of a container together: the leader answers no other request while it expands them.
+// Limits across all templates of a container, because expanding them blocks the leader's event
+// loop.
 const MAX_LENGTH = 256 << 10;
 const MAX_WORK = 1 << 20;
 
 /**
- * Fills in the templates of a container as its node will, for a task that does not exist, so that a
- * mistake is told to its author and not task by task. Source: swarmkit controlapi, template/expand.go.
+ * Expands a container's templates for a dummy task, so that errors fail the request instead of
+ * every task. Source: swarmkit controlapi, template/expand.go.
  */
 export function validateTemplates(
   container: ContainerSpec,

@@ -5,7 +5,10 @@ import { explainService, explainTask } from "../../orchestrator/explain/explain.
 import type { ControlDeps } from "../control-deps.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 
-/** Why tasks and services are as they are: read from the store, so that every manager says the same. */
+/**
+ * Explains the state of tasks and services. Reads only the store, so all managers return the same
+ * text.
+ */
 export function explanationRoutes({ store, clock }: ControlDeps): readonly Route[] {
   return [
     serve(ExplanationsService.Explain, async ({ taskId, serviceId }) => {

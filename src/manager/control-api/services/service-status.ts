@@ -7,7 +7,10 @@ import {
 } from "../../../model/generated/types.ts";
 import type { ReadTx } from "../../store/store.ts";
 
-/** How far a service is: zeros for one that does not exist. Source: swarmkit manager/controlapi. */
+/**
+ * Counts a service's tasks. All counts are zero for an unknown service. Source: swarmkit
+ * manager/controlapi.
+ */
 export function serviceStatus(
   tx: ReadTx,
   serviceId: string,
@@ -23,7 +26,7 @@ export function serviceStatus(
   const { replicated, replicatedJob, global, globalJob } = service?.spec ?? {};
   return makeListServiceStatusesResponse_ServiceStatus({
     serviceId,
-    // What a dead node last said of its tasks is no longer so.
+    // Task states reported by a node that is now down are stale.
     runningTasks: count(
       ({ status, nodeId }) =>
         status?.state === TaskState.RUNNING &&

@@ -32,7 +32,7 @@ import { checkTaskCount } from "../../validation/validate-task-count.ts";
 import { checkPorts, validateServiceSpec } from "../../validation/validate-service.ts";
 import { checkSize } from "./validate-size.ts";
 
-/** Services: declared, changed, rolled back and removed. Checks run inside the transaction. */
+/** Routes for services. Checks against other objects run inside the transaction. */
 export function serviceRoutes(deps: ControlDeps): readonly Route[] {
   const { store } = deps;
   return [
@@ -89,7 +89,6 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
   ];
 }
 
-/** Declares a service. */
 function createRoutes(deps: ControlDeps): readonly Route[] {
   const { store, entropy } = deps;
   return [
@@ -137,10 +136,10 @@ function runtimeOf(spec: ServiceSpec | undefined): string {
 }
 
 /**
- * True when the version, of the service as its caller has seen it, is younger than its spec: what has
- * changed since is how far an update has come, which nobody's change can undo. Swarm refuses this, so
- * that a second change fails while the first is carried out. After a rollback a version says nothing of
- * the spec's age.
+ * True if the caller's version already had the current spec. Only the update status has changed
+ * since then, so there is no real conflict. Swarm rejects this case, which makes updates fail while
+ * another is rolling out. Always false after a rollback, because a rollback restores an older spec
+ * version.
  */
 function hasSeenCurrentSpec(
   { meta, specVersion, previousSpecVersion, updateStatus }: Service,
@@ -159,7 +158,7 @@ const ROLLBACK_STATES: ReadonlySet<UpdateStatus_UpdateState | undefined> = new S
   UpdateStatus_UpdateState.ROLLBACK_COMPLETED,
 ]);
 
-/** The orchestrator sees the service gone and tells its tasks to go. */
+/** The orchestrator stops and removes the service's tasks afterwards. */
 function removeService(tx: WriteTx, id: string): void {
   if (!tx.services.get(id)) notFound("service", id);
   tx.remove("service", id);
@@ -167,7 +166,7 @@ function removeService(tx: WriteTx, id: string): void {
 
 function checkImmutableFields({ spec: old }: Service, spec: ServiceSpec): void {
   if (!old) return;
-  // Moving to the task's networks is a change of both.
+  // Migrating networks from the service spec to the task spec changes both fields.
   const moved = !deepEqual(old.task?.networks ?? [], spec.task?.networks ?? []);
   if (!moved && !deepEqual(old.networks, spec.networks)) {
     unimplemented("networks must be migrated to TaskSpec before being changed");
@@ -189,7 +188,7 @@ function isJob(spec: ServiceSpec): boolean {
   return spec.replicatedJob !== undefined || spec.globalJob !== undefined;
 }
 
-/** The service as the update makes it. Any update of a job runs it again. */
+/** Applies an update or rollback. Any update of a job starts a new iteration. */
 function nextService(
   service: Service,
   { spec, rollback }: { readonly spec: ServiceSpec; readonly rollback: number },
@@ -212,8 +211,8 @@ function nextService(
 }
 
 /**
- * The version that the service had becomes that of its new spec: tasks that carry another one are
- * looked at. Source: swarmkit manager/controlapi.
+ * The service's current version becomes the new spec version. The updater checks all tasks with a
+ * different spec version. Source: swarmkit manager/controlapi.
  */
 function withNewSpec(service: Service, spec: ServiceSpec): Service {
   return {
@@ -226,7 +225,7 @@ function withNewSpec(service: Service, spec: ServiceSpec): Service {
   };
 }
 
-/** Back to the spec before, and to its version: tasks that still run it stay as they are. */
+/** Restores the previous spec and its version, so that tasks still running it are not replaced. */
 function rolledBack(service: Service, nowMs: number): Service {
   if (!service.previousSpec) precondition(`service ${service.id} does not have a previous spec`);
   return {

@@ -14,7 +14,6 @@ import { anyOf, labelsOf, matchesCommon } from "../../store/filters.ts";
 import { notFound } from "../../validation/refuse.ts";
 import { isUpToDate } from "../up-to-date.ts";
 
-/** Tasks: looked at, and taken out of the history. */
 export function taskRoutes({ store }: ControlDeps): readonly Route[] {
   return [
     serve(ControlService.GetTask, async ({ taskId }) => {
@@ -37,10 +36,10 @@ export function taskRoutes({ store }: ControlDeps): readonly Route[] {
   ];
 }
 
-/** The fewest tasks that can match, through an index where a filter allows it. */
+/** Narrows the search with an index if a filter allows it. */
 function candidates(tx: ReadTx, filters: ListTasksRequest_Filters | undefined): readonly Task[] {
   const { names = [], serviceIds = [], nodeIds = [] } = filters ?? {};
-  // Their names end in their ids.
+  // A task name ends with the task id.
   const ids = new Set(names.map((name) => name.slice(name.lastIndexOf(".") + 1)));
   if (ids.size > 0) return [...ids].flatMap((id) => tx.tasks.get(id) ?? []);
   if (serviceIds.length > 0) return serviceIds.flatMap((id) => tx.tasks.ofService(id));
@@ -50,7 +49,7 @@ function candidates(tx: ReadTx, filters: ListTasksRequest_Filters | undefined): 
 
 function matches(tx: ReadTx, task: Task, filters: ListTasksRequest_Filters | undefined): boolean {
   if (!filters) return true;
-  // Names are put together: of many tasks only where somebody asks for them.
+  // Building task names is expensive, so do it only for name filters.
   const named = filters.names.length + filters.namePrefixes.length > 0;
   const runtime = task.spec?.attachment ? "attachment" : (task.spec?.generic?.kind ?? "container");
   return (

@@ -2,7 +2,10 @@ import type { Service, ServiceSpec } from "../../../model/generated/types.ts";
 import { EndpointSpecCodec, ServiceSpecCodec } from "../../../wire/generated/codecs.ts";
 import { invalid } from "../../validation/refuse.ts";
 
-/** Less than a transaction holds: managers add addresses and the state of an update, and copy specs into tasks. */
+/**
+ * Below the transaction limit, because managers add addresses and update status, and copy specs
+ * into tasks.
+ */
 const MAX_SPEC_BYTES = 1.25 * 1024 * 1024;
 
 /** Rejects a service that managers could store now, but not change later. */

@@ -10,18 +10,18 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
 
-/** So long a node keeps its address on a network that none of its tasks is on any more. */
+/** How long a node keeps its address on a network after its last task there has ended. */
 const IDLE_MS = 5000;
 
-/** So many of those that wait are looked at for each thing that becomes free. */
+/** Number of waiting objects to retry each time an address or port is freed. */
 const RETRY_BATCH_SIZE = 4;
 
-/** What services wait for that found no free port. */
+/** `WaitingKeys` resource for services that need a free port. */
 const PORTS_RESOURCE = "ports";
 
 /**
- * Networks, services, nodes and new tasks get addresses, ports and whatever else they need before a
- * node is chosen. Who finds nothing free waits until something is.
+ * Allocates subnets, addresses and ports for networks, services, nodes and new tasks before
+ * scheduling. If a resource is exhausted, the object is retried when some of it is freed.
  */
 export function allocation(deps: LoopDeps): Reconciler {
   const waiting = new WaitingKeys();
@@ -70,7 +70,7 @@ function isUnallocated(network: Network): boolean {
   return !isNodeLocal(network) && (network.ipam?.configs.length ?? 0) === 0;
 }
 
-/** The node lacks an address on a network that it carries, or has one that it does not need. */
+/** True if the node is missing a network attachment or has an unused one. */
 function hasOutdatedAttachments(node: Node, { allocator }: LoopDeps): boolean {
   const used = allocator.networksUsedOn(node.id);
   const attached = new Set(node.attachments.map(({ network }) => network?.id ?? ""));
@@ -80,7 +80,7 @@ function hasOutdatedAttachments(node: Node, { allocator }: LoopDeps): boolean {
   return [...attached].some((id) => id !== ingressId && !used.has(id));
 }
 
-/** What changed needs something itself. */
+/** Yields the changed object's key if it needs allocation. */
 function* ownKeys(change: Change, deps: LoopDeps): Iterable<string> {
   if (change.action === "remove") return;
   if (change.kind === "network" && isUnallocated(change.object))
@@ -93,7 +93,7 @@ function* ownKeys(change: Change, deps: LoopDeps): Iterable<string> {
   if (change.kind === "task" && isNew(change.object)) yield keyOf("task", change.object);
 }
 
-/** What changed makes others need something, or need it no more. */
+/** Yields the nodes and services whose allocation depends on the changed object. */
 function* dependentKeys(change: Change, tx: ReadTx, deps: LoopDeps): Iterable<string> {
   if (change.kind === "task" && change.object.networks.length > 0) {
     const node = affectsNodeNetworks(change) ? tx.nodes.get(change.object.nodeId) : undefined;
@@ -108,17 +108,17 @@ function* dependentKeys(change: Change, tx: ReadTx, deps: LoopDeps): Iterable<st
   }
 }
 
-/** The task came to its node, or onto networks there, or is over. */
+/** True if the task was created, deleted, assigned or allocated, or has just ended. */
 function affectsNodeNetworks(change: ChangeOf<"task">): boolean {
   if (change.action !== "update") return true;
   const { object: task, previous } = change;
   if (task.nodeId !== previous.nodeId) return true;
-  // Tasks of global services and attachments have their node from the start, and networks later.
+  // Global and attachment tasks are created with a node and get their networks later.
   if (task.networks.length !== previous.networks.length) return true;
   return stateOf(task) > TaskState.RUNNING && stateOf(previous) <= TaskState.RUNNING;
 }
 
-/** Those that may now get what they wait for. */
+/** Yields the keys that are waiting for a resource that the change may have freed. */
 function* unblockedKeys(change: Change, waiting: WaitingKeys): Iterable<string> {
   switch (change.kind) {
     case "task": {

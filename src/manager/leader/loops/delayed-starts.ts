@@ -10,13 +10,14 @@ import { endedEarly } from "../../orchestrator/restart.ts";
 import { start, startIfDue } from "./replacements.ts";
 
 /**
- * A replacement that waits is started when its delay is over and what it replaces has stopped. One that
- * ended before then is no longer waited for either, so that it is replaced in its turn.
+ * Starts a replacement task once its restart delay has passed and its predecessor has stopped. A
+ * replacement that fails while waiting is released at the same time, so that it is replaced in
+ * turn.
  */
 export function delayedStarts(deps: LoopDeps): Reconciler {
   /**
-   * When each is started at the latest, on this leader's own clock: one that was made by a leader
-   * whose clock was ahead seems to be of the future for as long as that.
+   * Start deadlines in monotonic time. They bound the wait if the task's creation time is in the
+   * future because an earlier leader's clock was ahead.
    */
   const deadlinesMs = new Map<string, number>();
   return {

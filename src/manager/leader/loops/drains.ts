@@ -14,7 +14,9 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { requestStop, createTask } from "../task-writes.ts";
 
-/** Tasks of start-first services leave a drained node only once others run in their place. */
+/**
+ * Moves start-first tasks off drained nodes, stopping each only after its replacement is running.
+ */
 export function drains(deps: LoopDeps): Reconciler {
   return {
     name: "drains",
@@ -70,7 +72,7 @@ function drain(tx: WriteTx, deps: LoopDeps, service: Service, task: Task): numbe
       const reason = `task ${task.id} has to move: ${departureCause(tx, task)}`;
       const target = { slot: task.slot, nodeId: "" };
       createTask(tx, deps, service, target, TaskState.RUNNING, reason);
-      return undefined; // Its creation brings us back.
+      return undefined; // Creating the task requeues this key.
     }
     case "stop": {
       const surplus = tx.tasks.get(step.taskId);

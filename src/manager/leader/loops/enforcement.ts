@@ -6,8 +6,8 @@ import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 
 /**
- * Tasks that their node may no longer hold, because it changed, are rejected in the agent's stead;
- * restarting then places them elsewhere.
+ * Marks tasks REJECTED when their node no longer satisfies their constraints or reservations. The
+ * replacement loop then moves them to other nodes.
  */
 export function enforcement({ clock }: LoopDeps): Reconciler {
   return {

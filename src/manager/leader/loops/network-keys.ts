@@ -7,16 +7,15 @@ import {
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 
-// Docker's engines gossip among themselves who is where on a network, and encrypt that, and the
-// traffic of encrypted networks, with keys that their managers hand out. Source of all figures:
-// swarmkit manager/keymanager.
+// Docker Engines encrypt their network gossip and encrypted overlay traffic with keys from the
+// managers. Source of all values: swarmkit manager/keymanager.
 const SUBSYSTEMS = ["networking:gossip", "networking:ipsec"];
 const KEY_BYTES = 16;
-/** The one before, the one in use, and the one that comes next. */
+/** The previous, current and next key. */
 const KEYS_PER_SUBSYSTEM = 3;
 const ROTATION_MS = 12 * 3_600_000;
 
-/** The cluster has network keys, and new ones from time to time. */
+/** Creates the cluster's network keys and rotates them periodically. */
 export function networkKeys({ clock, entropy }: LoopDeps): Reconciler {
   let rotateAtMs = clock.monotonicMs() + ROTATION_MS;
   return {
@@ -44,7 +43,7 @@ export function networkKeys({ clock, entropy }: LoopDeps): Reconciler {
   };
 }
 
-/** The cluster with so many new keys for each purpose; the oldest go. */
+/** Adds `count` keys per subsystem and drops the oldest ones. */
 export function withNewKeys(
   cluster: Cluster,
   count: number,

@@ -6,9 +6,8 @@ import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 
 /**
- * Tasks whose node is gone are orphaned: no agent will ever report what became of them. A few at a
- * time, so that no entry of the log grows too large. (A node that is only down for very long is the
- * dispatcher's to give up.)
+ * Marks the tasks of removed nodes ORPHANED, since no agent will report on them again. Writes in
+ * batches to keep log entries small. The dispatcher handles nodes that are only down.
  */
 export function orphans({ clock }: LoopDeps): Reconciler {
   return {

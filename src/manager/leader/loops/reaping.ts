@@ -9,11 +9,11 @@ import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 /** Source: swarmkit manager/manager.go defaultTaskHistoryRetentionLimit. */
 const DEFAULT_HISTORY_LIMIT = 5;
 
-/** Tasks that ended are forgotten when asked to be, or when newer ones have pushed them out. */
+/** Deletes ended tasks that are marked for removal or exceed the history limit. */
 export function reaping(): Reconciler {
   return {
     name: "reaping",
-    // Nobody waits for it, and much of it comes at once. Source: swarmkit reaperBatchingInterval.
+    // Reaping is not urgent and comes in bursts. Source: swarmkit reaperBatchingInterval.
     batchDelayMs: 250,
 
     *allKeys(tx) {
@@ -39,10 +39,13 @@ function isReapCandidate(task: Task): boolean {
   return isTerminal(stateOf(task)) || !isWanted(task);
 }
 
-/** Names a slot (`service/3`), a node of a global service (`service@node`) or a lone task (`/id`). */
+/**
+ * Identifies a slot (`service/3`), a node of a global service (`service@node`) or a standalone task
+ * (`/id`).
+ */
 function historyKey({ id, serviceId, slot, nodeId }: Task, tx: ReadTx): string {
   if (serviceId === "") return `/${id}`;
-  // The slots of a job count from 0, and a task of it may never have had a node.
+  // Job slots start at 0, and a job task may never have been assigned.
   const isSlot =
     slot > 0 || nodeId === "" || tx.services.get(serviceId)?.spec?.replicatedJob !== undefined;
   return isSlot ? `${serviceId}/${slot}` : `${serviceId}@${nodeId}`;
@@ -58,7 +61,7 @@ function reapableAt(tx: ReadTx, key: string): readonly Task[] {
   return reapable(tx.services.get(serviceId), tasks, Number(limit ?? DEFAULT_HISTORY_LIMIT));
 }
 
-/** A task of no service stands for a container that someone attached to a network, and ends with it. */
+/** A task without a service represents a container's network attachment and keeps no history. */
 function reapableStandaloneTask(tx: ReadTx, id: string): readonly Task[] {
   const task = tx.tasks.get(id);
   if (!task) return [];

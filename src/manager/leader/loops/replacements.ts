@@ -13,7 +13,7 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { requestStop, createTask } from "../task-writes.ts";
 
-/** A task that ended, or whose node is down, gone or drained, is replaced as its policy says. */
+/** Applies the restart policy to tasks that ended or whose node is down, removed or drained. */
 export function replacements(deps: LoopDeps): Reconciler {
   return {
     name: "restarts",
@@ -53,12 +53,12 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   const service = tryAllocateService(tx, deps.allocator, task.serviceId);
   if (service === undefined) return;
   const isGlobal = isPerNode(service);
-  // What is left of an earlier run of a job is removed, not run again.
+  // Tasks of an earlier job iteration are removed, not restarted.
   if (isJob(service) && !isOfIteration(task, service.jobStatus?.jobIteration)) return;
   const slotTasks = tasksInSlotOf(tx, task);
   const node = tx.nodes.get(task.nodeId);
-  if (endedEarly(task)) return; // Once it is due to start.
-  if (leavesGracefully(service, task, node)) return; // Draining sees to it.
+  if (endedEarly(task)) return; // Replaced after its restart delay.
+  if (leavesGracefully(service, task, node)) return; // Handled by the drain loop.
   const decision = decideRestart({ task, slotTasks, node, isGlobal });
   if (decision === "nothing") return;
   const ended = isTerminal(stateOf(task));
@@ -70,7 +70,7 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   startIfDue(tx, deps, successor);
 }
 
-/** A replacement that has nothing to wait for is wanted running from the start. */
+/** Starts the task if it need not wait. Returns the remaining wait in milliseconds. */
 export function startIfDue(tx: WriteTx, deps: LoopDeps, task: Task): number {
   const nodeOf = (nodeId: string): ReturnType<ReadTx["nodes"]["get"]> => tx.nodes.get(nodeId);
   const inMs = startInMs(task, tasksInSlotOf(tx, task), nodeOf, deps.clock.wallMs());
@@ -78,7 +78,6 @@ export function startIfDue(tx: WriteTx, deps: LoopDeps, task: Task): number {
   return inMs;
 }
 
-/** A replacement is wanted running from now on. */
 export function start(tx: WriteTx, task: Task): void {
   tx.update("task", { ...task, desiredState: finalState(task) });
 }

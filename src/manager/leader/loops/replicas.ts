@@ -16,17 +16,20 @@ import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { TaskLimitReports } from "./task-limit-reports.ts";
 import { requestStop, createTask } from "../task-writes.ts";
 
-/** What was decided for a service and is not written yet: too much for one transaction. */
+/** Decisions for a service that did not fit into the previous transaction. */
 interface Backlog {
-  /** Decided for this service as it was; anything else is decided anew. */
+  /** The backlog is discarded if the service no longer equals this version. */
   readonly service: Service | undefined;
   readonly decisions: readonly Decision[];
 }
 
-/** How soon a service that may not have all of its tasks yet is checked again. */
+/** Retry interval for a service whose task creation is blocked by a limit. */
 const THROTTLED_RECHECK_MS = 1_000;
 
-/** Every service has as many tasks as it wants, and a service that is gone has none. */
+/**
+ * Creates and removes tasks to match each service's mode and replica count. Also removes the tasks
+ * of deleted services.
+ */
 export function replicaCounts(deps: LoopDeps): Reconciler {
   const backlogs = new Map<string, Backlog>();
   const reports = new TaskLimitReports(deps.log);
@@ -50,7 +53,7 @@ export function replicaCounts(deps: LoopDeps): Reconciler {
       const service = tryAllocateService(tx, deps.allocator, serviceId);
       const backlog = backlogs.get(serviceId);
       backlogs.delete(serviceId);
-      // Deciding looks at all of a service's tasks: not once for every part of a long list.
+      // Deciding scans all tasks of the service, so reuse the backlog between batches.
       const resumesBacklog = backlog !== undefined && backlog.service === service;
       const wanted = resumesBacklog ? backlog.decisions : decide(tx, serviceId, service);
       const decisions = resumesBacklog ? wanted : withinTaskLimit(tx, wanted);
@@ -61,7 +64,8 @@ export function replicaCounts(deps: LoopDeps): Reconciler {
       }
       const rest = decisions.slice(MAX_WRITES);
       if (rest.length > 0) backlogs.set(serviceId, { service, decisions: rest });
-      // After the last part, everything is looked at once more: much may have changed meanwhile.
+      // Requeue after the last batch too: the tasks may have changed since the backlog was
+      // computed.
       if (rest.length > 0 || resumesBacklog) return 0;
       reports.check(serviceId, service, isClusterFull);
       const throttled = service && isThrottled(service, tx.tasks.ofService(serviceId));
@@ -70,7 +74,7 @@ export function replicaCounts(deps: LoopDeps): Reconciler {
   };
 }
 
-/** Leaves out new tasks that the managers' memory has no room for. */
+/** Drops task creations beyond `MAX_STORED_TASKS`, to protect the managers' memory. */
 function withinTaskLimit(tx: ReadTx, decisions: readonly Decision[]): readonly Decision[] {
   const capacity = MAX_STORED_TASKS - tx.tasks.size;
   if (decisions.length <= capacity) return decisions;
@@ -78,12 +82,12 @@ function withinTaskLimit(tx: ReadTx, decisions: readonly Decision[]): readonly D
   return decisions.filter(({ kind }) => kind !== "createTask" || ++created <= capacity);
 }
 
-/** Whether what was decided some transactions ago is not wrong by now. */
+/** Rechecks a backlog decision against the current state. */
 function isStillValid(tx: ReadTx, serviceId: string, decision: Decision): boolean {
   if (decision.kind !== "createTask") return true;
   const { slot, nodeId } = decision;
   const target = { serviceId, slot, nodeId };
-  // A job's slot 0 has no node yet either.
+  // Slot 0 of a replicated job has no preassigned node either.
   const isNodeEligible = slot > 0 || nodeId === "" || !isInvalidNode(tx.nodes.get(nodeId));
   return isNodeEligible && !tasksInSlotOf(tx, target).some(isWanted);
 }
@@ -142,18 +146,17 @@ function removalCause(
   return kind === "removeTask" ? "its node was removed" : "its node may not run it any more";
 }
 
-/** A wanted task is gone, or no longer wanted, and none in its place is. */
+/** True if the task change may leave its service with the wrong number of tasks. */
 function leavesGap(change: ChangeOf<"task">, tx: ReadTx): boolean {
   const { object: task } = change;
   if (task.serviceId === "") return false;
   if (change.action === "create") return !tx.services.get(task.serviceId);
-  if (isCompletedJobTask(task)) return change.action === "update"; // Room for the job's next one.
+  if (isCompletedJobTask(task)) return change.action === "update"; // The job can start its next task.
   const before = change.action === "update" ? change.previous : task;
   const lost = isWanted(before) && (change.action === "remove" || !isWanted(task));
   return lost && !tasksInSlotOf(tx, task).some(isWanted);
 }
 
-/** What decides on which nodes a global service runs may have changed. */
 function affectsGlobalServices(change: ChangeOf<"node">): boolean {
   if (change.action !== "update") return true;
   const { object: after, previous: before } = change;

@@ -10,19 +10,21 @@ import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { MAX_WRITES } from "../reconciler.ts";
 
-/** Rounds are at least this far apart, so that what comes together is placed together. */
+/** Minimum gap between rounds, so that a burst of tasks is scheduled together. */
 const COALESCE_MS = 25;
 
-/** How many tasks one round places, and how many changes are taken in at once: ~10 ms of work. */
+/** These two limits keep each synchronous step at about 10 ms. */
 const ROUND_TASKS = 2500;
 const CHANGES_PER_STEP = 2000;
 
-/** How often a waiting task's figures are rewritten while the reason stays the same. */
+/**
+ * Minimum interval between rewrites of a pending task's explanation if only its details changed.
+ */
 const REFRESH_MS = 10_000;
 
 const RETRY_MS = 200;
 
-/** While this manager leads: gives every pending task a node, or the reason why there is none. */
+/** Leader loop that assigns pending tasks to nodes, or records why no node is suitable. */
 export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Promise<void> {
   const { store, clock } = deps;
   const buffer = new ChangeBuffer();
@@ -39,7 +41,7 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
       if (idleMs < COALESCE_MS && !scheduler.hasUntried)
         await clock.sleep(COALESCE_MS - idleMs, signal);
       while (!signal.aborted && !store.view((tx) => buffer.feed(scheduler, tx, clock.wallMs()))) {
-        await clock.sleep(0, signal); // Others get their turn.
+        await clock.sleep(0, signal); // Yield to the event loop.
       }
       if (signal.aborted) return;
       const { placements, misfits, unfinished } = scheduler.schedule(clock.wallMs(), ROUND_TASKS);
@@ -47,9 +49,9 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
       await writeExplanations(misfits, deps, signal);
       if (unfinished) {
         buffer.wake.set();
-        await clock.sleep(0, signal); // Where nothing was written, too.
+        await clock.sleep(0, signal); // Yield even if the round wrote nothing.
       }
-      // A round that had nothing to do does not make the next one wait.
+      // An empty round does not delay the next one.
       if (placements.length > 0 || misfits.length > 0) lastEndMs = clock.monotonicMs();
     }
   } finally {
@@ -57,14 +59,14 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
   }
 }
 
-/** What the scheduler must be told of. */
+/** Store changes that have not been passed to the scheduler yet. */
 class ChangeBuffer {
   readonly wake = new Wake();
-  /** Tasks as they were committed, in that order: the last one of a task is how it is. */
+  /** Task versions in commit order. */
   readonly #tasks: { readonly task: Task; readonly isGone: boolean }[] = [];
-  /** How many of those the scheduler knows. */
+  /** Number of entries in `#tasks` already passed to the scheduler. */
   #fedCount = 0;
-  /** Tasks that it takes for placed and that are not. */
+  /** Tasks that the scheduler placed but whose assignment was not committed. */
   readonly #refused = new Set<string>();
   readonly #nodes = new Set<string>();
 
@@ -86,7 +88,7 @@ class ChangeBuffer {
     this.wake.set();
   }
 
-  /** Tells the scheduler how some of them are now; true when it knows of all. */
+  /** Passes one batch of changes to the scheduler. Returns true when the buffer is empty. */
   feed(scheduler: Scheduler, tx: ReadTx, nowMs: number): boolean {
     const labels = tx.clusters.all()[0]?.spec?.annotations?.labels;
     scheduler.setDefaultPlacement(labels?.[PLACEMENT_LABEL] === "binpack" ? "binpack" : "spread");
@@ -115,7 +117,7 @@ class ChangeBuffer {
   }
 }
 
-/** Writes the placements; what is not written is told to the scheduler again as it is. */
+/** Commits the placements. Tasks whose placement fails are returned to the scheduler. */
 async function writePlacements(
   placements: readonly Placement[],
   buffer: ChangeBuffer,
@@ -202,7 +204,7 @@ function needsRewrite(
   return !fresh || reasonOf(status.err) !== reasonOf(explanation);
 }
 
-/** The explanation without its figures. */
+/** Strips the details after the first colon. */
 function reasonOf(explanation: string): string {
   return explanation.split(": ", 1)[0] ?? "";
 }

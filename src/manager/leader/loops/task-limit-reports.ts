@@ -6,7 +6,9 @@ import {
 } from "../../../model/task/task-limits.ts";
 import type { Log } from "../../../system/log.ts";
 
-/** Reports services that do not get all of their tasks because of a limit, each once until that has changed. */
+/**
+ * Logs services that are missing tasks because of a limit. Repeats only when the reason changes.
+ */
 export class TaskLimitReports {
   readonly #log: Log;
   readonly #reported = new Map<string, string>();

@@ -24,13 +24,13 @@ import { requestStop, createTask } from "../task-writes.ts";
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
 
-/** Tasks that are not as their service asks are replaced, as its update policy says. */
+/** Runs rolling updates: replaces outdated tasks according to the service's update config. */
 export function updates(deps: LoopDeps): Reconciler {
-  // Since when ended tasks had run: the store keeps only when they ended.
+  // Start times of ended tasks. The store records only their end time.
   const startTimesMs = new Map<string, number>();
   return {
     name: "updates",
-    // A service's tasks change often while it is updated, and each look is at all of them.
+    // Tasks change often during an update, and each pass scans all tasks of the service.
     batchDelayMs: 20,
 
     allKeys: (tx) => tx.services.all().map(({ id }) => id),
@@ -104,7 +104,7 @@ function updateCause(service: Service): string {
   return `the service was updated to version ${service.specVersion?.index ?? 0} of its spec`;
 }
 
-/** Writes what became of the update, in the words that people and tools know from Swarm. */
+/** The status messages are Swarm's: clients match on them. */
 function writeUpdateStatus(
   tx: WriteTx,
   { clock, log }: LoopDeps,

@@ -5,7 +5,7 @@ import { availabilityOf, isDown } from "../node-fitness.ts";
 import { completedOrFailed, countRestarts } from "../restart.ts";
 import { stateOf } from "../task-order.ts";
 
-/** Why the task cannot stay on its node: `host1 is drained`. */
+/** Describes why the task must leave its node, e.g. `host1 is drained`. */
 export function departureCause(view: ClusterView, task: Task): string {
   const node = view.nodes.get(task.nodeId);
   const name = nodeName(view, task.nodeId);
@@ -15,7 +15,7 @@ export function departureCause(view: ClusterView, task: Task): string {
   return `${name} no longer meets what it asks for`;
 }
 
-/** Why another task must follow this one, which ended or cannot stay where it is. */
+/** Describes why an ended or displaced task is being replaced. */
 export function replacementCause(
   view: ClusterView,
   task: Task,

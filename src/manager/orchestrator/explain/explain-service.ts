@@ -12,7 +12,7 @@ import { isDirty } from "../dirty.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { hasSpecVersion, isOfIteration, isUnassigned, isWanted, stateOf } from "../task-order.ts";
 
-/** How far a service is, and what holds it up, task for task counted. */
+/** Summarizes a service's task counts, update progress and blocked tasks. */
 export function explainProgress(
   view: ClusterView,
   service: Service,
@@ -81,7 +81,7 @@ function updateText(
   ];
 }
 
-/** What tasks wait for, the commonest reason first. */
+/** Groups unassigned tasks by reason, most common first. */
 function waitingText(tasks: readonly Task[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const task of tasks) {

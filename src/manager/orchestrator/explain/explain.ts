@@ -24,11 +24,8 @@ import { isDown, isInvalidNode } from "../node-fitness.ts";
 import { byAge, isLive, isUnassigned, isWanted, newestOf, stateOf } from "../task-order.ts";
 
 /**
- * Why a task is as it is, in sentences with figures: where it stands and since when, why it was
- * made, why it stops, and what comes next. Everything is read from the store, so every manager says
- * the same. `view` is a read transaction; an unknown id gives no sentence.
- *
- *     store.view((tx) => explainTask(tx, taskId, clock.wallMs()))
+ * Explains a task in sentences: its state, why it was created or stopped, and the next step. Reads
+ * only the store, so all managers return the same text. Returns an empty list for an unknown id.
  */
 export function explainTask(view: ClusterView, taskId: string, nowMs: number): readonly string[] {
   const task = view.tasks.get(taskId);
@@ -43,8 +40,8 @@ export function explainTask(view: ClusterView, taskId: string, nowMs: number): r
 }
 
 /**
- * Why a service is as it is: how many of its tasks run, what the others wait for, what its update
- * does, which places it gave up and which tasks are next. As `explainTask` else.
+ * Explains a service: its overall progress, then individual tasks that are not running. Returns an
+ * empty list for an unknown id.
  */
 export function explainService(
   view: ClusterView,
@@ -67,10 +64,7 @@ export function explainService(
   ];
 }
 
-/**
- * Why a node is as it is to the orchestrators: whether it takes tasks, and when it shall be left,
- * how many are still there and what they wait for.
- */
+/** Reports a node's task count and, if it is down or drained, why tasks remain on it. */
 export function explainNode(view: ClusterView, nodeId: string, nowMs: number): readonly string[] {
   const node = view.nodes.get(nodeId);
   if (node === undefined) return [];
@@ -87,7 +81,7 @@ export function explainNode(view: ClusterView, nodeId: string, nowMs: number): r
   ];
 }
 
-/** What a task waits for that shall leave its node. */
+/** Describes the replacement that a task on a drained node is waiting for. */
 function replacementText(view: ClusterView, task: Task, nowMs: number): string {
   const newer = tasksInSlotOf(view, task).filter((other) => byAge(other, task) > 0);
   const replacement = newer.find(isWanted);
@@ -106,10 +100,10 @@ function countText(count: number, noun: string): string {
   return count === 1 ? `1 ${noun}` : `${count} ${noun}s`;
 }
 
-/** How many single tasks an explanation of their service speaks of. */
+/** Keeps explanations of large services short. */
 const MAX_LISTED_TASKS = 10;
 
-/** The tasks that a person asks about: the newest of each place, where it does not simply run. */
+/** Returns the newest task of each slot, unless it is running or has completed its job. */
 function notableTasks(
   view: ClusterView,
   service: Service,
@@ -157,7 +151,7 @@ function stopText(task: Task, slotTasks: readonly Task[]): readonly string[] {
   return successorText === "" ? [] : [successorText.trim()];
 }
 
-/** What happens next, and when, if nothing changes before. */
+/** Describes the next expected event for the task. */
 function nextStep(
   view: ClusterView,
   task: Task,
