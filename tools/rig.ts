@@ -9,7 +9,7 @@
 import { spawnSync } from "node:child_process";
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
 import { environment } from "../test/e2e/rig/shell.ts";
-import { Rig, type HostWish } from "../test/e2e/rig/rig.ts";
+import { Rig, type HostSpec } from "../test/e2e/rig/rig.ts";
 
 const [verb = "", ...args] = process.argv.slice(2);
 process.exitCode = await main(verb, args);
@@ -42,7 +42,7 @@ async function main(verb: string, args: readonly string[]): Promise<number> {
 }
 
 async function up(args: readonly string[]): Promise<number> {
-  const specs: HostWish[] = args.flatMap((arg): HostWish[] =>
+  const specs: HostSpec[] = args.flatMap((arg): HostSpec[] =>
     arg === "newer" ? [{ engine: "newer" }] : Array.from({ length: Number(arg) }, () => ({})),
   );
   const started = performance.now();

@@ -4,13 +4,13 @@ import { forSeeds } from "../support/seeds.ts";
 import { chaos } from "./chaos.ts";
 
 const GROUPS = 10;
-const SEEDS_A_GROUP = 2;
+const SEEDS_PER_GROUP = 2;
 
 // Several short tests, so that ava sees progress on a slow machine.
 for (let group = 0; group < GROUPS; group++) {
-  const first = group * SEEDS_A_GROUP + 1;
+  const first = group * SEEDS_PER_GROUP + 1;
   test.serial(
     `chaos: nothing wrong under any faults, everything right after them, from ${first}`,
-    (t) => forSeeds(t, SEEDS_A_GROUP, (seed) => chaos(new SimRun({ seed: first - 1 + seed }))),
+    (t) => forSeeds(t, SEEDS_PER_GROUP, (seed) => chaos(new SimRun({ seed: first - 1 + seed }))),
   );
 }

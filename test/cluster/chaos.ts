@@ -21,10 +21,10 @@ export interface ChaosOptions {
   readonly watch?: (cluster: SimCluster) => () => void;
 }
 
-const FAULTY_MS = 8_000;
+const FAULT_PHASE_MS = 8_000;
 const CHURN_MS = 12_000;
-const HEALED_MS = 90_000;
-const MOST_CLIENTS = 3;
+const CONVERGE_MS = 90_000;
+const MAX_CLIENTS = 3;
 
 /**
  * Runs a cluster under random faults. Checks safety throughout, and convergence after the faults
@@ -39,31 +39,31 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
   };
   const cluster = await SimCluster.boot(run.seed, { limits });
   const { sim, operator } = cluster;
-  const atTheEnd = options.watch?.(cluster);
-  const climate = drawClimate(sim.fork("climate"), faults);
-  run.kinds = climate.kinds;
+  const finalCheck = options.watch?.(cluster);
+  const faultMix = drawClimate(sim.fork("climate"), faults);
+  run.kinds = faultMix.kinds;
 
-  const day = new AbortController();
+  const faultPhase = new AbortController();
   const meanGapMs = sim.prng.pick([200, 1000]);
-  const clients = Array.from({ length: sim.prng.between(1, MOST_CLIENTS) }, (_, index) =>
-    operator.work(workload, sim.fork(`client ${index}`), meanGapMs, day.signal),
+  const clients = Array.from({ length: sim.prng.between(1, MAX_CLIENTS) }, (_, index) =>
+    operator.work(workload, sim.fork(`client ${index}`), meanGapMs, faultPhase.signal),
   );
   const churn = options.churns ? new Churn(cluster) : undefined;
   if (churn) {
     // Bypasses the operator's history, which checks the sizes of the workload's services.
     await sim.finish(operator.call(ControlService.CreateService, { spec: GLOBAL }));
-    clients.push(churn.work(meanGapMs, day.signal));
+    clients.push(churn.work(meanGapMs, faultPhase.signal));
   }
-  await runFaults(cluster, climate, churn ? CHURN_MS : FAULTY_MS, run);
+  await runFaults(cluster, faultMix, churn ? CHURN_MS : FAULT_PHASE_MS, run);
 
-  cluster.heal(losesMachines ? drawCore(cluster, sim.fork("core")) : cluster.machines);
-  day.abort();
+  cluster.heal(losesMachines ? pickSurvivors(cluster, sim.fork("core")) : cluster.machines);
+  faultPhase.abort();
   await sim.finish(Promise.all(clients));
   await sim.finish(operator.activateAll(new AbortController().signal));
   await churn?.settle();
   if (options.strandsNodes) await guideStranded(cluster);
-  await cluster.converge(HEALED_MS);
-  atTheEnd?.();
+  await cluster.converge(CONVERGE_MS);
+  finalCheck?.();
   run.count("requests", operator.history.size);
   run.count("commits", cluster.history.lastVersion);
   run.count("terms with a leader", cluster.leaders.termCount);
@@ -76,7 +76,7 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
  * Picks the survivors: all machines in half of the runs, otherwise a majority of the managers and a
  * random subset of the workers.
  */
-function drawCore({ machines }: SimCluster, prng: Prng): readonly SimMachine[] {
+function pickSurvivors({ machines }: SimCluster, prng: Prng): readonly SimMachine[] {
   if (prng.chance(0.5)) return machines;
   const managers = prng.shuffle(machines.filter(({ name }) => name.startsWith("m")));
   const workers = prng.shuffle(machines.filter(({ name }) => name.startsWith("w")));

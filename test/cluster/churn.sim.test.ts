@@ -6,7 +6,7 @@ import { forSeeds } from "../support/seeds.ts";
 
 const SEEDS = 2;
 
-async function running(seed: number): Promise<SimCluster> {
+async function bootWithService(seed: number): Promise<SimCluster> {
   const cluster = await SimCluster.boot(seed);
   await cluster.sim.finish(cluster.operator.create("web", 6));
   await cluster.converge(10_000);
@@ -19,8 +19,8 @@ async function rejoin(
   role: "manager" | "worker",
 ): Promise<void> {
   cluster.join(machine, role, cluster.sim.fork("rejoin"));
-  const joined = (): boolean => !cluster.isBlank(machine);
-  await cluster.sim.runUntil(joined, 20_000, `${machine.name} to have joined`);
+  const hasJoined = (): boolean => !cluster.isBlank(machine);
+  await cluster.sim.runUntil(hasJoined, 20_000, `${machine.name} to have joined`);
 }
 
 async function removeNode(cluster: SimCluster, nodeId: string): Promise<void> {
@@ -30,7 +30,7 @@ async function removeNode(cluster: SimCluster, nodeId: string): Promise<void> {
 
 test.serial("churn: a worker that leaves rejoins with a new node id", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const machine = cluster.machine("w1");
     const nodeId = cluster.nodeIdOf(machine);
 
@@ -47,34 +47,34 @@ test.serial("churn: a worker that leaves rejoins with a new node id", async (t) 
 
 test.serial("churn: a wiped worker removes its old containers after rejoining", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const machine = cluster.machine("w1");
     const nodeId = cluster.nodeIdOf(machine);
-    const [left] = machine.engine.running;
+    const [leftover] = machine.engine.running;
 
     cluster.wipe(machine, "state");
     await rejoin(cluster, machine, "worker");
     await removeNode(cluster, nodeId);
     await cluster.converge(30_000);
 
-    t.not(left, undefined);
-    t.false(machine.engine.containers.some(({ id }) => id === left?.id));
+    t.not(leftover, undefined);
+    t.false(machine.engine.containers.some(({ id }) => id === leftover?.id));
   });
 });
 
 test.serial("churn: a manager that leaves or is wiped can rejoin as a new manager", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
-    for (const [name, how] of [
+    const cluster = await bootWithService(seed);
+    for (const [name, departure] of [
       ["m1", "leaves"],
       ["m2", "is wiped"],
     ] as const) {
       const machine = cluster.machine(name);
       const nodeId = cluster.nodeIdOf(machine);
-      if (how === "leaves") await cluster.sim.finish(cluster.leave(machine));
+      if (departure === "leaves") await cluster.sim.finish(cluster.leave(machine));
       else cluster.wipe(machine, "everything");
-      const replaced = (): boolean => cluster.leader !== undefined;
-      await cluster.sim.runUntil(replaced, 5_000, "a leader");
+      const hasLeader = (): boolean => cluster.leader !== undefined;
+      await cluster.sim.runUntil(hasLeader, 5_000, "a leader");
       await cluster.sim.advance(2_000);
       const demote = (): Promise<void> => cluster.operator.changeRole(nodeId);
       t.true(await cluster.sim.finish(cluster.operator.attempt(demote)));
@@ -90,13 +90,14 @@ test.serial("churn: a manager that leaves or is wiped can rejoin as a new manage
 
 test.serial("churn: a running node detects its removal and can rejoin", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const machine = cluster.machine("w2");
     const nodeId = cluster.nodeIdOf(machine);
 
     await removeNode(cluster, nodeId);
-    const isTold = (): boolean => cluster.memberOf(machine)?.fault.includes("removed") === true;
-    await cluster.sim.runUntil(isTold, 20_000, "word of its removal");
+    const detectedRemoval = (): boolean =>
+      cluster.memberOf(machine)?.fault.includes("removed") === true;
+    await cluster.sim.runUntil(detectedRemoval, 20_000, "word of its removal");
     await cluster.sim.finish(cluster.leave(machine));
     await rejoin(cluster, machine, "worker");
     await cluster.converge(30_000);

@@ -3,7 +3,7 @@ import { SimCluster } from "../sim/cluster.ts";
 import type { SimMachine } from "../sim/machine.ts";
 import { forSeeds } from "../support/seeds.ts";
 
-async function running(seed: number, replicas = 6): Promise<SimCluster> {
+async function bootWithService(seed: number, replicas = 6): Promise<SimCluster> {
   const cluster = await SimCluster.boot(seed);
   await cluster.sim.finish(cluster.operator.create("web", replicas));
   await cluster.converge(10_000);
@@ -17,8 +17,8 @@ function leaderOf(cluster: SimCluster): SimMachine {
 }
 
 async function newLeader(cluster: SimCluster, old: SimMachine): Promise<SimMachine> {
-  const another = (): boolean => cluster.leader !== undefined && cluster.leader !== old;
-  await cluster.sim.runUntil(another, 5_000, "another leader");
+  const hasNewLeader = (): boolean => cluster.leader !== undefined && cluster.leader !== old;
+  await cluster.sim.runUntil(hasNewLeader, 5_000, "another leader");
   return leaderOf(cluster);
 }
 
@@ -39,7 +39,7 @@ test.serial(
   "cluster: containers follow the creation, scaling and removal of a service",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
-      const cluster = await running(seed);
+      const cluster = await bootWithService(seed);
       t.is(containers(cluster).length, 6);
       // Spread over all six machines.
       t.true(cluster.machines.every((machine) => countOn(machine) === 1));
@@ -57,7 +57,7 @@ test.serial(
 
 test.serial("cluster: a write succeeds within 1.5 s after the leader is killed", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const before = containers(cluster);
     const leader = leaderOf(cluster);
     const killedAtMs = cluster.sim.nowMs;
@@ -80,13 +80,13 @@ test.serial("cluster: a write succeeds within 1.5 s after the leader is killed",
 
 test.serial("cluster: replicas are rescheduled when their machine loses power", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const lost = cluster.machine("w2");
     const lostAtMs = cluster.sim.nowMs;
 
     lost.losePower();
-    const elsewhere = (): boolean => containers(cluster).length === 6;
-    await cluster.sim.runUntil(elsewhere, 20_000, "six containers elsewhere");
+    const isRescheduled = (): boolean => containers(cluster).length === 6;
+    await cluster.sim.runUntil(isRescheduled, 20_000, "six containers elsewhere");
 
     t.is(countOn(lost), 0);
     t.true(cluster.sim.nowMs - lostAtMs < 10_000, `${cluster.sim.nowMs - lostAtMs} ms`);
@@ -99,7 +99,7 @@ test.serial(
   "cluster: the majority side of a partition keeps working, and the cluster converges after healing",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
-      const cluster = await running(seed);
+      const cluster = await bootWithService(seed);
       const old = leaderOf(cluster);
       const others = cluster.machines.filter((machine) => machine !== old);
 
@@ -109,8 +109,9 @@ test.serial(
       );
       await newLeader(cluster, old);
       await cluster.sim.finish(cluster.operator.scale("web", 9), 10_000);
-      const running9 = (): boolean => others.reduce((sum, each) => sum + countOn(each), 0) === 9;
-      await cluster.sim.runUntil(running9, 20_000, "nine containers with the majority");
+      const hasNineReplicas = (): boolean =>
+        others.reduce((sum, each) => sum + countOn(each), 0) === 9;
+      await cluster.sim.runUntil(hasNineReplicas, 20_000, "nine containers with the majority");
       // The isolated node receives no new assignments, so it keeps its container.
       t.is(countOn(old), 1);
 
@@ -123,7 +124,7 @@ test.serial(
 
 test.serial("cluster: a paused machine stops its rescheduled tasks when it resumes", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const frozen = cluster.machine("w1");
     const [stale] = frozen.engine.running;
 
@@ -140,7 +141,7 @@ test.serial("cluster: a paused machine stops its rescheduled tasks when it resum
 
 test.serial("cluster: containers and node ids survive a restart of all daemons", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const before = containers(cluster);
     const ids = cluster.machines.map((machine) => cluster.nodeIdOf(machine));
 
@@ -159,7 +160,7 @@ test.serial("cluster: containers and node ids survive a restart of all daemons",
 
 test.serial("cluster: services recover from a power loss on all machines", async (t) => {
   await forSeeds(t, SEEDS, async (seed) => {
-    const cluster = await running(seed);
+    const cluster = await bootWithService(seed);
     const ids = cluster.machines.map((machine) => cluster.nodeIdOf(machine));
     // Lose power while a write is in flight.
     const writing = cluster.operator.create("late", 3);
@@ -183,7 +184,7 @@ test.serial(
   "cluster: a failed task is replaced, and a missing image is reported in the task status",
   async (t) => {
     await forSeeds(t, 1, async (seed) => {
-      const cluster = await running(seed, 3);
+      const cluster = await bootWithService(seed, 3);
       const [victim] = cluster.machines.flatMap(({ engine }) => engine.running);
       for (const { engine } of cluster.machines) engine.endContainer(victim!.task.id, 1);
       await cluster.sim.advance(1_000);
@@ -208,7 +209,7 @@ test.serial(
   "cluster: a former leader's fast clock does not delay a replacement task",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
-      const cluster = await running(seed);
+      const cluster = await bootWithService(seed);
       const ahead = leaderOf(cluster);
       ahead.process?.clock.stepWall(300_000);
       const worker = cluster.machine("w1");
@@ -253,14 +254,14 @@ test.serial(
   "cluster: the first manager rejoins the raft group after a demotion and a promotion",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
-      const cluster = await running(seed);
-      const [founder] = cluster.machines;
-      if (founder === undefined) throw new Error("No machines");
-      const nodeId = cluster.nodeIdOf(founder);
-      const isManager = (): boolean => cluster.memberOf(founder)?.manager !== undefined;
+      const cluster = await bootWithService(seed);
+      const [firstManager] = cluster.machines;
+      if (firstManager === undefined) throw new Error("No machines");
+      const nodeId = cluster.nodeIdOf(firstManager);
+      const isManager = (): boolean => cluster.memberOf(firstManager)?.manager !== undefined;
       const voters = (): number =>
         cluster
-          .memberOf(founder)
+          .memberOf(firstManager)
           ?.manager?.status()
           .members.filter(({ learner }) => !learner).length ?? 0;
       t.true(isManager());
@@ -281,14 +282,14 @@ test.serial(
   "cluster: a manager that is demoted and promoted while down becomes a voter",
   async (t) => {
     await forSeeds(t, SEEDS, async (seed) => {
-      const cluster = await running(seed);
+      const cluster = await bootWithService(seed);
       const machine = cluster.machine("w1");
       const nodeId = cluster.nodeIdOf(machine);
       const members = (): readonly { nodeId: string; learner: boolean }[] =>
         cluster.managers[0]?.status().members.filter((member) => member.nodeId === nodeId) ?? [];
       await cluster.changeRole(machine);
-      const begun = (): boolean => cluster.memberOf(machine)?.state.raftId !== undefined;
-      await cluster.sim.runUntil(begun, 20_000, "a member");
+      const hasRaftId = (): boolean => cluster.memberOf(machine)?.state.raftId !== undefined;
+      await cluster.sim.runUntil(hasRaftId, 20_000, "a member");
       // Still a learner: it will not campaign, and the group will not contact it after its removal.
       t.true(members().every(({ learner }) => learner));
 

@@ -18,8 +18,8 @@ import type { SimMachine } from "../sim/machine.ts";
 import { guideStranded } from "../sim/stranded.ts";
 import type { SimRun } from "../simulation/run.ts";
 
-const LEAD_MS = 10_000;
-const ROLE_MS = 60_000;
+const ELECTION_MS = 10_000;
+const ROLE_CHANGE_MS = 60_000;
 const REPLACED_MS = 30_000;
 const CONVERGE_MS = 90_000;
 
@@ -42,20 +42,22 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   const pairs = pairsOf(cluster.machines);
   const workers = cluster.machines.filter((machine) => !managers.includes(machine));
   // If two managers force a cluster, they are also isolated from each other.
-  const own = forcing.length === 1 ? workers.filter(() => prng.chance(0.5)) : [];
+  const isolatedWorkers = forcing.length === 1 ? workers.filter(() => prng.chance(0.5)) : [];
   for (const [one, other] of pairs) {
     const isForced = [one, other].some((machine) => forcing.includes(machine));
-    const isTogether = [one, other].every((each) => forcing.includes(each) || own.includes(each));
-    const isApart = isForced || own.includes(one) !== own.includes(other);
+    const isTogether = [one, other].every(
+      (each) => forcing.includes(each) || isolatedWorkers.includes(each),
+    );
+    const isApart = isForced || isolatedWorkers.includes(one) !== isolatedWorkers.includes(other);
     if (isApart && !(isTogether && forcing.length === 1)) links.partition([one.name], [other.name]);
   }
-  if (forcing.length === 1) await giveUp(cluster, forcing[0]!, prng);
+  if (forcing.length === 1) await maybeEvict(cluster, forcing[0]!, prng);
   for (const machine of forcing) {
     await sim.advance(prng.below(3000));
     await cluster.force(machine);
     await sim.runUntil(
       () => cluster.managerOf(machine)?.isFoundedAnew() === true,
-      LEAD_MS,
+      ELECTION_MS,
       `${machine.name} to lead a new cluster`,
     );
     await write(cluster, machine);
@@ -64,7 +66,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   const epoch = epochIn(cluster, winner);
   const lost: SimMachine[] = [];
   if (forcing.length === 1) {
-    const newer = [winner, ...own];
+    const newer = [winner, ...isolatedWorkers];
     const older = cluster.machines.filter((machine) => !newer.includes(machine));
     for (const side of prng.shuffle([newer, older])) {
       lost.push(...(await replaceManagers(cluster, side, run, prng)));
@@ -104,7 +106,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
     controlOf(cluster, must(cluster.leader, "nobody leads")).unary(
       ControlService.ListConfigs,
       makeListConfigsRequest(),
-      never(),
+      callOptions(),
     ),
   );
   const names = configs.map(({ spec }) => spec?.annotations?.name).join();
@@ -115,12 +117,12 @@ export async function forcedClusters(run: SimRun): Promise<void> {
 }
 
 /** The majority may demote or remove the isolated manager, and then never contacts it again. */
-async function giveUp(cluster: SimCluster, away: SimMachine, prng: Prng): Promise<void> {
-  const how = prng.pick(["not", "demote", "remove"] as const);
-  if (how === "not") return;
-  const others = cluster.machines.filter((machine) => machine !== away);
-  await changeRole(cluster, others, away, NodeRole.WORKER);
-  if (how === "remove") await removeNode(cluster, others, away);
+async function maybeEvict(cluster: SimCluster, isolated: SimMachine, prng: Prng): Promise<void> {
+  const action = prng.pick(["not", "demote", "remove"] as const);
+  if (action === "not") return;
+  const others = cluster.machines.filter((machine) => machine !== isolated);
+  await changeRole(cluster, others, isolated, NodeRole.WORKER);
+  if (action === "remove") await removeNode(cluster, others, isolated);
 }
 
 /**
@@ -135,19 +137,19 @@ async function replaceManagers(
 ): Promise<readonly SimMachine[]> {
   const before = side.filter((machine) => cluster.managerOf(machine));
   const promoted = side.filter((machine) => !before.includes(machine));
-  const how = prng.pick(["not", "promote", "demote", "lose", "replace"] as const);
-  if (how === "not" || promoted.length === 0) return [];
-  const kinds = [`${how} among ${side.map(({ name }) => name).join(" ")}`];
+  const action = prng.pick(["not", "promote", "demote", "lose", "replace"] as const);
+  if (action === "not" || promoted.length === 0) return [];
+  const kinds = [`${action} among ${side.map(({ name }) => name).join(" ")}`];
   run.kinds = [...run.kinds, ...kinds];
   for (const machine of promoted) await changeRole(cluster, side, machine, NodeRole.MANAGER);
-  const gone = prng.pick(before);
+  const victim = prng.pick(before);
   // Two voters tolerate no failure.
-  if (how === "lose" && side.length > 2) {
-    gone.kill();
-    return [gone];
+  if (action === "lose" && side.length > 2) {
+    victim.kill();
+    return [victim];
   }
-  if (how === "promote") return [];
-  for (const machine of how === "replace" ? before : [gone]) {
+  if (action === "promote") return [];
+  for (const machine of action === "replace" ? before : [victim]) {
     try {
       await changeRole(cluster, side, machine, NodeRole.WORKER);
     } catch (error) {
@@ -156,7 +158,7 @@ async function replaceManagers(
       throw error;
     }
     const hasStopped = (): boolean => cluster.managerOf(machine) === undefined;
-    await cluster.sim.runUntil(hasStopped, ROLE_MS, `${machine.name} to be a worker`);
+    await cluster.sim.runUntil(hasStopped, ROLE_CHANGE_MS, `${machine.name} to be a worker`);
   }
   return [];
 }
@@ -175,11 +177,11 @@ async function changeRole(
     const { node } = await control.unary(
       ControlService.GetNode,
       makeGetNodeRequest({ nodeId }),
-      never(),
+      callOptions(),
     );
     const spec = { ...must(node?.spec, "the node has no spec"), desiredRole };
     const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node?.meta?.version, spec });
-    await control.unary(ControlService.UpdateNode, request, never());
+    await control.unary(ControlService.UpdateNode, request, callOptions());
   };
   await sim.finish(change());
   const votes = (): boolean | undefined =>
@@ -187,8 +189,12 @@ async function changeRole(
       .map((each) => cluster.managerOf(each)?.status())
       .find((status) => status?.leading)
       ?.members.some((member) => member.nodeId === nodeId && !member.learner);
-  const wanted = desiredRole === NodeRole.MANAGER;
-  await sim.runUntil(() => votes() === wanted, ROLE_MS, `the new role of ${machine.name}`);
+  const shouldVote = desiredRole === NodeRole.MANAGER;
+  await sim.runUntil(
+    () => votes() === shouldVote,
+    ROLE_CHANGE_MS,
+    `the new role of ${machine.name}`,
+  );
 }
 
 async function removeNode(
@@ -198,13 +204,13 @@ async function removeNode(
 ): Promise<void> {
   const removal = makeRemoveNodeRequest({ nodeId: cluster.nodeIdOf(machine), force: true });
   const control = controlOf(cluster, await leaderAmong(cluster, side));
-  await cluster.sim.finish(control.unary(ControlService.RemoveNode, removal, never()));
+  await cluster.sim.finish(control.unary(ControlService.RemoveNode, removal, callOptions()));
 }
 
 async function leaderAmong(cluster: SimCluster, side: readonly SimMachine[]): Promise<SimMachine> {
   const leader = (): SimMachine | undefined =>
     side.find((machine) => cluster.managerOf(machine)?.status().leading === true);
-  await cluster.sim.runUntil(() => leader() !== undefined, LEAD_MS, "a leader");
+  await cluster.sim.runUntil(() => leader() !== undefined, ELECTION_MS, "a leader");
   return leader()!;
 }
 
@@ -217,7 +223,7 @@ async function write(cluster: SimCluster, machine: SimMachine): Promise<void> {
   const spec = makeConfigSpec({ annotations, data: new Uint8Array([1]) });
   const request = makeCreateConfigRequest({ spec });
   await cluster.sim.finish(
-    controlOf(cluster, machine).unary(ControlService.CreateConfig, request, never()),
+    controlOf(cluster, machine).unary(ControlService.CreateConfig, request, callOptions()),
   );
 }
 
@@ -228,7 +234,9 @@ function controlOf(
   return must(cluster.managerOf(machine), `${machine.name} is no manager`).control();
 }
 
-const never = (): { readonly signal: AbortSignal } => ({ signal: new AbortController().signal });
+const callOptions = (): { readonly signal: AbortSignal } => ({
+  signal: new AbortController().signal,
+});
 
 function pairsOf(machines: readonly SimMachine[]): readonly (readonly [SimMachine, SimMachine])[] {
   return machines.flatMap((one, at) =>

@@ -32,10 +32,10 @@ import { forSeeds } from "../support/seeds.ts";
 // they end.
 
 const SEEDS = 3;
-const FAULTY_MS = 6000;
-const HEALED_MS = 60_000;
+const FAULT_PHASE_MS = 6000;
+const CONVERGE_MS = 60_000;
 
-function ask<Request, Response>(
+function callLeader<Request, Response>(
   cluster: SimCluster,
   method: UnaryMethod<Request, Response>,
   request: Request,
@@ -47,9 +47,9 @@ function ask<Request, Response>(
 
 async function create(cluster: SimCluster, spec: Partial<ServiceSpec>): Promise<Service> {
   const annotations = makeAnnotations({ name: "web" });
-  const whole = makeServiceSpec({ annotations, task: taskSpec("app:1"), ...spec });
-  const request = makeCreateServiceRequest({ spec: whole });
-  return (await ask(cluster, ControlService.CreateService, request)).service!;
+  const fullSpec = makeServiceSpec({ annotations, task: taskSpec("app:1"), ...spec });
+  const request = makeCreateServiceRequest({ spec: fullSpec });
+  return (await callLeader(cluster, ControlService.CreateService, request)).service!;
 }
 
 function taskSpec(image: string, command: readonly string[] = []): TaskSpec {
@@ -57,22 +57,22 @@ function taskSpec(image: string, command: readonly string[] = []): TaskSpec {
 }
 
 /** Reads the leader's store. Returns undefined without a leader. */
-function read<T>(cluster: SimCluster, look: (tx: ReadTx) => T): T | undefined {
+function read<T>(cluster: SimCluster, query: (tx: ReadTx) => T): T | undefined {
   const { leader } = cluster;
-  return leader && cluster.managerOf(leader)?.store.view(look);
+  return leader && cluster.managerOf(leader)?.store.view(query);
 }
 
 const tasksOf = (cluster: SimCluster): readonly Task[] =>
   read(cluster, (tx) => tx.tasks.all()) ?? [];
 
-async function weather(cluster: SimCluster, seed: number): Promise<void> {
-  const climate = drawClimate(cluster.sim.fork("climate"), ALL_FAULTS);
-  await runFaults(cluster, climate, FAULTY_MS, new SimRun({ seed }));
+async function injectFaults(cluster: SimCluster, seed: number): Promise<void> {
+  const faultMix = drawClimate(cluster.sim.fork("climate"), ALL_FAULTS);
+  await runFaults(cluster, faultMix, FAULT_PHASE_MS, new SimRun({ seed }));
   cluster.heal();
 }
 
-async function until(cluster: SimCluster, is: () => boolean, what: string): Promise<void> {
-  await cluster.sim.runUntil(is, HEALED_MS, what);
+async function until(cluster: SimCluster, condition: () => boolean, what: string): Promise<void> {
+  await cluster.sim.runUntil(condition, CONVERGE_MS, what);
 }
 
 test.serial(
@@ -93,8 +93,8 @@ test.serial(
       const { id: serviceId } = service;
       const serviceVersion = read(cluster, (tx) => tx.services.get(serviceId)?.meta?.version);
       const request = makeUpdateServiceRequest({ serviceId, serviceVersion, spec });
-      await ask(cluster, ControlService.UpdateService, request);
-      await weather(cluster, seed);
+      await callLeader(cluster, ControlService.UpdateService, request);
+      await injectFaults(cluster, seed);
 
       const state = (): number | undefined =>
         read(cluster, (tx) => tx.services.get(serviceId)?.updateStatus?.state);
@@ -103,7 +103,7 @@ test.serial(
         () => state() === UpdateStatus_UpdateState.COMPLETED,
         "the update to complete",
       );
-      await cluster.converge(HEALED_MS);
+      await cluster.converge(CONVERGE_MS);
       const running = cluster.machines.flatMap((machine) => machine.engine.running);
       t.is(running.length, 6);
       t.true(running.every(({ task }) => task.spec?.container?.image === "app:2"));
@@ -117,7 +117,7 @@ test.serial("orchestration: a job under faults completes every slot once", (t) =
       task: taskSpec("app:1", ["sleep", "700"]),
       replicatedJob: makeReplicatedJob({ totalCompletions: 20, maxConcurrent: 4 }),
     });
-    await weather(cluster, seed);
+    await injectFaults(cluster, seed);
 
     const completed = (): readonly Task[] =>
       tasksOf(cluster).filter(({ status }) => status?.state === TaskState.COMPLETE);
@@ -135,7 +135,7 @@ test.serial("orchestration: a global job under faults completes once on every no
       task: taskSpec("app:1", ["sleep", "500"]),
       globalJob: makeGlobalJob(),
     });
-    await weather(cluster, seed);
+    await injectFaults(cluster, seed);
 
     const nodes = (): ReadonlySet<string> =>
       new Set(
@@ -163,10 +163,10 @@ test.serial("orchestration: a drain under faults empties the node, and keeps the
     const node = read(cluster, (tx) => tx.nodes.get(nodeId))!;
     const spec = { ...node.spec!, availability: NodeSpec_Availability.DRAIN };
     const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node.meta?.version, spec });
-    await ask(cluster, ControlService.UpdateNode, request);
-    await weather(cluster, seed);
+    await callLeader(cluster, ControlService.UpdateNode, request);
+    await injectFaults(cluster, seed);
 
-    await cluster.converge(HEALED_MS);
+    await cluster.converge(CONVERGE_MS);
     t.is(machine.engine.running.length, 0);
     t.is(cluster.machines.flatMap(({ engine }) => engine.running).length, 8);
   }),
@@ -188,7 +188,7 @@ test.serial(
       const node = read(cluster, (tx) => tx.nodes.get(nodeId))!;
       const spec = { ...node.spec!, availability: NodeSpec_Availability.DRAIN };
       const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node.meta?.version, spec });
-      await ask(cluster, ControlService.UpdateNode, request);
+      await callLeader(cluster, ControlService.UpdateNode, request);
       let fewest = Infinity;
       await until(
         cluster,

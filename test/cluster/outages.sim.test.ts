@@ -45,7 +45,7 @@ function restartLater(machines: readonly SimMachine[]): () => void {
 }
 
 /** Records when each node is marked down. */
-function followDownNodes(cluster: SimCluster): ReadonlyMap<string, number> {
+function trackDownNodes(cluster: SimCluster): ReadonlyMap<string, number> {
   const downAtMs = new Map<string, number>();
   cluster.history.witness(({ changes }) => {
     for (const change of changes) {
@@ -69,13 +69,13 @@ async function loseQuorum(seed: number): Promise<string> {
   const { sim } = cluster;
   await sim.finish(cluster.operator.create("db", 6));
   await cluster.converge(10_000);
-  const downAtMs = followDownNodes(cluster);
+  const downAtMs = trackDownNodes(cluster);
   const prng = sim.fork("outage");
   const managers = prng.shuffle(cluster.machines.filter(({ name }) => name.startsWith("m")));
-  const what = prng.pick(Object.keys(FAULTS));
+  const faultName = prng.pick(Object.keys(FAULTS));
   const outageMs = 10_000 * 60 ** prng.unit();
 
-  const heal = FAULTS[what]!(cluster, managers);
+  const heal = FAULTS[faultName]!(cluster, managers);
   await sim.advance(outageMs / 2);
   const dead = cluster.machine("w3");
   dead.losePower();
@@ -87,20 +87,20 @@ async function loseQuorum(seed: number): Promise<string> {
   const before = healthy.map(containersOf);
   await sim.advance(30_000);
 
-  const story = `${what} for ${Math.round(outageMs / 1_000)} s`;
+  const scenario = `${faultName} for ${Math.round(outageMs / 1_000)} s`;
   for (const [index, machine] of healthy.entries()) {
     const isDown = downAtMs.has(cluster.nodeIdOf(machine));
-    if (isDown) throw new Error(`${story}: ${machine.name} was marked down`);
+    if (isDown) throw new Error(`${scenario}: ${machine.name} was marked down`);
     const now = containersOf(machine);
     if (!before[index]!.every((id) => now.includes(id))) {
-      throw new Error(`${story}: ${machine.name} replaced a container`);
+      throw new Error(`${scenario}: ${machine.name} replaced a container`);
     }
   }
   const tookMs = (downAtMs.get(cluster.nodeIdOf(dead)) ?? Infinity) - electedAtMs;
   if (tookMs > reconnectLimitMs(Infinity) + SLACK_MS) {
-    throw new Error(`${story}: the dead worker was marked down after ${tookMs} ms`);
+    throw new Error(`${scenario}: the dead worker was marked down after ${tookMs} ms`);
   }
-  return story;
+  return scenario;
 }
 
 test.serial(

@@ -25,10 +25,10 @@ function countCertificates(cluster: SimCluster): ReadonlyMap<string, number> {
 }
 
 /** Fails the run when a node rejects a peer's certificate. */
-function forbidRefusals(cluster: SimCluster): void {
+function failOnRejectedCertificate(cluster: SimCluster): void {
   cluster.sim.logBook.onLine(({ source, message, fields }) => {
-    const told = `${message} ${String(fields.reason)} ${String(fields.error)}`;
-    if (told.includes("issued by another root")) cluster.sim.fail(new Error(`${source}: ${told}`));
+    const line = `${message} ${String(fields.reason)} ${String(fields.error)}`;
+    if (line.includes("issued by another root")) cluster.sim.fail(new Error(`${source}: ${line}`));
   });
 }
 
@@ -63,12 +63,12 @@ test.serial(
     await forSeeds(t, 5, async (seed) => {
       const cluster = await SimCluster.boot(seed, { engine: { answerMs: 12_000 } });
       const counts = countCertificates(cluster);
-      forbidRefusals(cluster);
+      failOnRejectedCertificate(cluster);
 
       await rotate(cluster);
-      const isOver = (): boolean =>
+      const isRotated = (): boolean =>
         cluster.leader !== undefined && rootOf(cluster)?.rootRotation === undefined;
-      await cluster.sim.runUntil(isOver, 120_000, "the next root");
+      await cluster.sim.runUntil(isRotated, 120_000, "the next root");
       await cluster.converge(90_000);
 
       t.deepEqual([...counts.values()], [1, 1, 1, 1, 1, 1], `seed ${seed}`);
@@ -93,8 +93,8 @@ async function rotateWithout(cluster: SimCluster, away: SimMachine): Promise<voi
   const others = cluster.machines.filter((each) => each !== away).map(({ name }) => name);
   cluster.network.links.partition([away.name], others);
   slow.resume();
-  const isOver = (): boolean => rootOf(cluster)?.rootRotation === undefined;
-  await cluster.sim.runUntil(isOver, 60_000, "the next root");
+  const isRotated = (): boolean => rootOf(cluster)?.rootRotation === undefined;
+  await cluster.sim.runUntil(isRotated, 60_000, "the next root");
 }
 
 for (const name of ["w3", "m3"]) {

@@ -78,22 +78,22 @@ export function clockConformance(
   });
 
   check("an abort ends a sleep at once and leaves nothing on the signal", async (t, clock) => {
-    const life = new AbortController();
+    const controller = new AbortController();
     const before = clock.monotonicMs();
-    const sleeping = clock.sleep(60_000, life.signal);
-    clock.after(1, () => life.abort());
+    const sleeping = clock.sleep(60_000, controller.signal);
+    clock.after(1, () => controller.abort());
     await sleeping;
 
-    await clock.sleep(60_000, life.signal);
+    await clock.sleep(60_000, controller.signal);
     t.true(clock.monotonicMs() - before < 10_000);
-    t.is(getEventListeners(life.signal, "abort").length, 0);
+    t.is(getEventListeners(controller.signal, "abort").length, 0);
   });
 
   check("a sleep that ends by itself leaves nothing on its signal", async (t, clock) => {
-    const life = new AbortController();
-    await clock.sleep(1, life.signal);
+    const controller = new AbortController();
+    await clock.sleep(1, controller.signal);
 
-    t.is(getEventListeners(life.signal, "abort").length, 0);
+    t.is(getEventListeners(controller.signal, "abort").length, 0);
   });
 }
 

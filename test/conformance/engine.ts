@@ -19,14 +19,14 @@ export interface Programs {
   /** Runs until stopped, then exits with 0. */
   readonly endless: Partial<ContainerSpec>;
   /** Ignores its stop signal. */
-  readonly stubborn: Partial<ContainerSpec>;
+  readonly ignoringStop: Partial<ContainerSpec>;
   /** Exits with `exitCode` after `ms`. */
-  readonly lasting: (ms: number, exitCode: number) => Partial<ContainerSpec>;
+  readonly exitingAfter: (ms: number, exitCode: number) => Partial<ContainerSpec>;
   /** Exits with the value of the environment variable EXIT_CODE. */
-  readonly obedient: Partial<ContainerSpec>;
+  readonly exitingFromEnv: Partial<ContainerSpec>;
   /** Prints "one" to stdout and "two" to stderr, then runs until stopped. */
-  readonly talking: Partial<ContainerSpec>;
-  readonly impossible: Partial<ContainerSpec>;
+  readonly printing: Partial<ContainerSpec>;
+  readonly unstartable: Partial<ContainerSpec>;
 }
 
 const shell = (script: string): Partial<ContainerSpec> => ({ command: ["sh", "-c", script] });
@@ -34,13 +34,13 @@ const shell = (script: string): Partial<ContainerSpec> => ({ command: ["sh", "-c
 /** For engines that run real programs. */
 export const SHELL_PROGRAMS: Programs = {
   endless: shell("trap 'exit 0' TERM; while :; do sleep 0.05; done"),
-  stubborn: shell("trap '' TERM; while :; do sleep 0.05; done"),
-  lasting: (ms, exitCode) => shell(`sleep ${ms / 1000}; exit ${exitCode}`),
-  obedient: shell('exit "$EXIT_CODE"'),
-  talking: shell(
+  ignoringStop: shell("trap '' TERM; while :; do sleep 0.05; done"),
+  exitingAfter: (ms, exitCode) => shell(`sleep ${ms / 1000}; exit ${exitCode}`),
+  exitingFromEnv: shell('exit "$EXIT_CODE"'),
+  printing: shell(
     "echo one; sleep 0.2; echo two >&2; exec 2>/dev/null; trap 'exit 0' TERM; while :; do sleep 0.05; done",
   ),
-  impossible: { command: ["/no/such/program"] },
+  unstartable: { command: ["/no/such/program"] },
 };
 
 export interface EngineUnderTest {
@@ -90,20 +90,20 @@ export function engineConformance(
 ): void {
   const check = (
     behaviour: string,
-    body: (t: ExecutionContext, world: World) => Promise<void>,
+    body: (t: ExecutionContext, fixture: EngineFixture) => Promise<void>,
   ): void => {
     register(`${name} engine: ${behaviour}`, async (t) => {
-      const world = new World(await underTest());
+      const fixture = new EngineFixture(await underTest());
       try {
-        await body(t, world);
+        await body(t, fixture);
       } finally {
-        await world.clear();
+        await fixture.clear();
       }
     });
   };
 
-  check("describes the node", async (t, world) => {
-    const engine = await world.open();
+  check("describes the node", async (t, fixture) => {
+    const engine = await fixture.open();
 
     const { hostname, platform, resources, engine: software } = await engine.describe(NEVER);
 
@@ -115,9 +115,9 @@ export function engineConformance(
     t.not(software?.engineVersion ?? "", "");
   });
 
-  check("runs a task to its good end", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.lasting(3000, 0));
+  check("runs a task to its good end", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.exitingAfter(3000, 0));
 
     t.is(await engine.inspect(task, NEVER), undefined);
     await engine.prepare(task, NEVER);
@@ -134,11 +134,11 @@ export function engineConformance(
     t.deepEqual([ended?.container.pid, ended?.container.exitCode], [0, 0]);
   });
 
-  check("tells the exit code of a task that failed", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.lasting(300, 3));
+  check("tells the exit code of a task that failed", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.exitingAfter(300, 3));
 
-    await world.run(engine, task);
+    await fixture.run(engine, task);
 
     t.deepEqual(await engine.wait(task, NEVER), {
       exitCode: 3,
@@ -147,11 +147,11 @@ export function engineConformance(
     t.is((await engine.inspect(task, NEVER))?.container.exitCode, 3);
   });
 
-  check("tells the end to all who wait, early or late", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.lasting(300, 0));
+  check("tells the end to all who wait, early or late", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.exitingAfter(300, 0));
 
-    await world.run(engine, task);
+    await fixture.run(engine, task);
     const early = engine.wait(task, NEVER);
     await engine.wait(task, NEVER);
     await engine.wait(task, NEVER);
@@ -159,19 +159,19 @@ export function engineConformance(
     t.deepEqual(await early, { exitCode: 0 });
   });
 
-  check("gives a task its environment", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task({ ...world.programs.obedient, env: ["EXIT_CODE=7"] });
+  check("gives a task its environment", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task({ ...fixture.programs.exitingFromEnv, env: ["EXIT_CODE=7"] });
 
-    await world.run(engine, task); // The task may exit before it is ever observed running.
+    await fixture.run(engine, task); // The task may exit before it is ever observed running.
 
     t.is((await engine.wait(task, NEVER)).exitCode, 7);
   });
 
-  check("stops a task by its signal, within its grace period", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.endless);
-    await world.run(engine, task);
+  check("stops a task by its signal, within its grace period", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.endless);
+    await fixture.run(engine, task);
 
     await engine.shutDown(task, NEVER);
 
@@ -179,10 +179,13 @@ export function engineConformance(
     t.deepEqual(await engine.list(NEVER), [{ taskId: task.id, running: false }]);
   });
 
-  check("kills a task that does not stop in time", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task({ ...world.programs.stubborn, stopGracePeriod: durationOf(1000) });
-    await world.run(engine, task);
+  check("kills a task that does not stop in time", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task({
+      ...fixture.programs.ignoringStop,
+      stopGracePeriod: durationOf(1000),
+    });
+    await fixture.run(engine, task);
 
     await engine.shutDown(task, NEVER);
 
@@ -192,9 +195,9 @@ export function engineConformance(
     });
   });
 
-  check("does nothing twice when it is asked twice", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.endless);
+  check("does nothing twice when it is asked twice", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.endless);
 
     await engine.prepare(task, NEVER);
     await engine.prepare(task, NEVER);
@@ -213,9 +216,9 @@ export function engineConformance(
     t.deepEqual(await engine.list(NEVER), []);
   });
 
-  check("has nothing to stop or remove where nothing is", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.endless);
+  check("has nothing to stop or remove where nothing is", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.endless);
 
     await t.notThrowsAsync(engine.shutDown(task, NEVER));
     await t.notThrowsAsync(engine.remove(task.id, NEVER));
@@ -226,10 +229,10 @@ export function engineConformance(
     t.is(await engine.inspect(task, NEVER), undefined);
   });
 
-  check("never starts a task a second time", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.lasting(300, 0));
-    await world.run(engine, task);
+  check("never starts a task a second time", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.exitingAfter(300, 0));
+    await fixture.run(engine, task);
     await engine.wait(task, NEVER);
 
     await engine.start(task, NEVER);
@@ -237,10 +240,10 @@ export function engineConformance(
     t.deepEqual(await engine.list(NEVER), [{ taskId: task.id, running: false }]);
   });
 
-  check("removes a task that still runs", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.endless);
-    await world.run(engine, task);
+  check("removes a task that still runs", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.endless);
+    await fixture.run(engine, task);
 
     await engine.remove(task.id, NEVER);
 
@@ -248,58 +251,58 @@ export function engineConformance(
     t.is(await engine.inspect(task, NEVER), undefined);
   });
 
-  check("finds its tasks again after a restart of the daemon", async (t, world) => {
-    const before = await world.open();
-    const running = world.task(world.programs.endless);
-    const prepared = world.task(world.programs.endless);
-    await world.run(before, running);
+  check("finds its tasks again after a restart of the daemon", async (t, fixture) => {
+    const before = await fixture.open();
+    const running = fixture.task(fixture.programs.endless);
+    const prepared = fixture.task(fixture.programs.endless);
+    await fixture.run(before, running);
     await before.prepare(prepared, NEVER);
-    const seen = await before.inspect(running, NEVER);
+    const status = await before.inspect(running, NEVER);
     await before.close();
 
-    const after = await world.open();
+    const after = await fixture.open();
 
-    const held = (await after.list(NEVER)).map(({ taskId, running }) => `${taskId} ${running}`);
-    t.deepEqual(held.sort(), [`${running.id} true`, `${prepared.id} false`].sort());
-    t.deepEqual(await after.inspect(running, NEVER), seen);
+    const listed = (await after.list(NEVER)).map(({ taskId, running }) => `${taskId} ${running}`);
+    t.deepEqual(listed.sort(), [`${running.id} true`, `${prepared.id} false`].sort());
+    t.deepEqual(await after.inspect(running, NEVER), status);
     await after.start(running, NEVER);
     await after.shutDown(running, NEVER);
     t.deepEqual(await after.wait(running, NEVER), { exitCode: 0 });
   });
 
-  check("knows how a task ended while no daemon ran", async (t, world) => {
-    const before = await world.open();
-    const task = world.task(world.programs.lasting(300, 4));
-    await world.run(before, task);
+  check("knows how a task ended while no daemon ran", async (t, fixture) => {
+    const before = await fixture.open();
+    const task = fixture.task(fixture.programs.exitingAfter(300, 4));
+    await fixture.run(before, task);
     await before.close();
-    await world.sleep(600);
+    await fixture.sleep(600);
 
-    const after = await world.open();
+    const after = await fixture.open();
 
     t.is((await after.wait(task, NEVER)).exitCode, 4);
   });
 
-  check("a wait can be given up, and the task runs on", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.endless);
-    await world.run(engine, task);
-    const patience = new AbortController();
+  check("a wait can be given up, and the task runs on", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.endless);
+    await fixture.run(engine, task);
+    const controller = new AbortController();
 
-    const waiting = engine.wait(task, patience.signal);
-    patience.abort(new OperationalError("cancelled", "Enough"));
+    const waiting = engine.wait(task, controller.signal);
+    controller.abort(new OperationalError("cancelled", "Enough"));
 
     await t.throwsAsync(waiting, { message: "Enough" });
     t.deepEqual(await engine.list(NEVER), [{ taskId: task.id, running: true }]);
   });
 
-  check("gives what a task has printed, and what it prints from then on", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.talking);
-    const { signal, abort } = patience();
+  check("gives what a task has printed, and what it prints from then on", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.printing);
+    const { signal, abort } = cancellation();
     const follow = makeLogSubscriptionOptions({ follow: true });
     const following = linesOf(engine.logs(task, follow, signal)); // No container exists yet.
-    await world.run(engine, task);
-    await world.sleep(1500);
+    await fixture.run(engine, task);
+    await fixture.sleep(1500);
     const all = await linesOf(engine.logs(task, makeLogSubscriptionOptions(), signal));
 
     t.deepEqual(all, ["1 one\n", "2 two\n"]);
@@ -315,11 +318,11 @@ export function engineConformance(
     abort();
   });
 
-  check("gives the lines from a moment on, which are the same each time", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.talking);
-    await world.run(engine, task);
-    await world.sleep(1500);
+  check("gives the lines from a moment on, which are the same each time", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.printing);
+    await fixture.run(engine, task);
+    await fixture.sleep(1500);
     const all = [];
     for await (const line of engine.logs(task, makeLogSubscriptionOptions(), NEVER)) all.push(line);
     const since = all.at(-1)?.timestamp;
@@ -334,23 +337,23 @@ export function engineConformance(
     t.deepEqual(last, all.filter(isFrom));
   });
 
-  check("a reader of logs can give up, and the task runs on", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.talking);
-    await world.run(engine, task);
-    const { signal, abort } = patience();
+  check("a reader of logs can give up, and the task runs on", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.printing);
+    await fixture.run(engine, task);
+    const { signal, abort } = cancellation();
     const follow = makeLogSubscriptionOptions({ follow: true });
     const following = linesOf(engine.logs(task, follow, signal));
-    await world.sleep(100);
+    await fixture.sleep(100);
     abort();
 
     await t.throwsAsync(following, { message: "Enough" });
     t.deepEqual(await engine.list(NEVER), [{ taskId: task.id, running: true }]);
   });
 
-  check("says for good that a task cannot be started", async (t, world) => {
-    const engine = await world.open();
-    const task = world.task(world.programs.impossible);
+  check("says for good that a task cannot be started", async (t, fixture) => {
+    const engine = await fixture.open();
+    const task = fixture.task(fixture.programs.unstartable);
 
     await engine.prepare(task, NEVER);
     const error = await t.throwsAsync(engine.start(task, NEVER));
@@ -358,14 +361,14 @@ export function engineConformance(
     t.false(isTemporary(error));
   });
 
-  check("runs many tasks side by side", async (t, world) => {
-    const engine = await world.open();
+  check("runs many tasks side by side", async (t, fixture) => {
+    const engine = await fixture.open();
     const codes = [0, 1, 2, 3, 4, 5];
-    const many = codes.map((code) => world.task(world.programs.lasting(500, code)));
+    const many = codes.map((code) => fixture.task(fixture.programs.exitingAfter(500, code)));
 
     const exits = await Promise.all(
       many.map(async (task) => {
-        await world.run(engine, task);
+        await fixture.run(engine, task);
         return engine.wait(task, NEVER);
       }),
     );
@@ -377,7 +380,7 @@ export function engineConformance(
   });
 }
 
-function patience(): { readonly signal: AbortSignal; readonly abort: () => void } {
+function cancellation(): { readonly signal: AbortSignal; readonly abort: () => void } {
   const controller = new AbortController();
   const abort = (): void => controller.abort(new OperationalError("cancelled", "Enough"));
   return { signal: controller.signal, abort };
@@ -392,11 +395,11 @@ async function linesOf(logs: AsyncIterable<LogLine>): Promise<string[]> {
 }
 
 /** Tracks the engine clients and tasks of one test for cleanup. */
-class World {
+class EngineFixture {
   readonly programs: Programs;
   readonly sleep: (ms: number) => Promise<void>;
   readonly #underTest: EngineUnderTest;
-  readonly #opened: Engine[] = [];
+  readonly #engines: Engine[] = [];
 
   constructor(underTest: EngineUnderTest) {
     this.#underTest = underTest;
@@ -406,7 +409,7 @@ class World {
 
   async open(): Promise<Engine> {
     const engine = await this.#underTest.open();
-    this.#opened.push(engine);
+    this.#engines.push(engine);
     return engine;
   }
 
@@ -422,7 +425,7 @@ class World {
   async clear(): Promise<void> {
     const engine = await this.open();
     for (const { taskId } of await engine.list(NEVER)) await engine.remove(taskId, NEVER);
-    for (const opened of this.#opened) await opened.close();
+    for (const opened of this.#engines) await opened.close();
     await this.#underTest.release?.();
   }
 }

@@ -51,7 +51,7 @@ export function storageConformance(
   };
   contents(check);
   ranges(check);
-  lives(check);
+  lifecycle(check);
 }
 
 type Check = (
@@ -60,13 +60,13 @@ type Check = (
 ) => void;
 
 const SYNC = { sync: true };
-const LAZY = { sync: false };
+const NO_SYNC = { sync: false };
 
 function contents(check: Check): void {
   check("a key has the value that was put last, until it is deleted", async (t, storage) => {
     t.is(await storage.get("a"), undefined);
     await storage.batch([put("a", "1"), put("b", "")], SYNC);
-    await storage.batch([put("a", "2")], LAZY);
+    await storage.batch([put("a", "2")], NO_SYNC);
     t.deepEqual(await read(storage), ["a=2", "b="]);
 
     await storage.batch(
@@ -74,7 +74,7 @@ function contents(check: Check): void {
         { type: "del", key: "a" },
         { type: "del", key: "never there" },
       ],
-      LAZY,
+      NO_SYNC,
     );
     t.is(await storage.get("a"), undefined);
     t.deepEqual(await storage.get("b"), new Uint8Array(0));
@@ -99,9 +99,9 @@ function contents(check: Check): void {
   });
 
   check("values are copies: nobody's buffer is shared", async (t, storage) => {
-    const mine = Uint8Array.of(1, 2, 3);
-    const written = storage.batch([{ type: "put", key: "a", value: mine }], LAZY);
-    mine.fill(9);
+    const buffer = Uint8Array.of(1, 2, 3);
+    const written = storage.batch([{ type: "put", key: "a", value: buffer }], NO_SYNC);
+    buffer.fill(9);
     await written;
     const first = await storage.get("a");
     t.deepEqual([...first!], [1, 2, 3]);
@@ -182,16 +182,16 @@ function ranges(check: Check): void {
   });
 }
 
-function lives(check: Check): void {
+function lifecycle(check: Check): void {
   check("what was written is there when it is opened again", async (t, storage, open) => {
     await storage.batch([put("a", "1")], SYNC);
-    await storage.batch([put("b", "2")], LAZY);
+    await storage.batch([put("b", "2")], NO_SYNC);
     await storage.close();
     await storage.close();
 
-    const again = await open();
-    t.deepEqual(await read(again), ["a=1", "b=2"]);
-    await again.close();
+    const reopened = await open();
+    t.deepEqual(await read(reopened), ["a=1", "b=2"]);
+    await reopened.close();
   });
 
   check("closing waits for what was called before", async (t, storage, open) => {
@@ -199,9 +199,9 @@ function lives(check: Check): void {
     await storage.close();
     await writing;
 
-    const again = await open();
-    t.deepEqual(await read(again), ["a=1"]);
-    await again.close();
+    const reopened = await open();
+    t.deepEqual(await read(reopened), ["a=1"]);
+    await reopened.close();
   });
 
   check("closing waits for all that wait for one another", async (t, storage, open) => {
@@ -209,9 +209,9 @@ function lives(check: Check): void {
     await storage.close();
     await Promise.all(writing);
 
-    const again = await open();
-    t.deepEqual(await read(again), ["a=4"]);
-    await again.close();
+    const reopened = await open();
+    t.deepEqual(await read(reopened), ["a=4"]);
+    await reopened.close();
   });
 
   check("a closed one refuses everything with a reason", async (t, storage) => {
@@ -219,7 +219,7 @@ function lives(check: Check): void {
     const closed = { instanceOf: OperationalError, message: /closed/ };
 
     t.is((await t.throwsAsync(() => storage.get("a"), closed)).code, "unavailable");
-    await t.throwsAsync(() => storage.batch([put("a", "1")], LAZY), closed);
+    await t.throwsAsync(() => storage.batch([put("a", "1")], NO_SYNC), closed);
     await t.throwsAsync(() => read(storage), closed);
   });
 

@@ -24,7 +24,7 @@ async function startAgent(manager: LoneManager, host: Host, directory: string) {
   const credentials = await (manager.nodes().length > 0
     ? Promise.resolve(undefined)
     : manager.admit("w1"));
-  known = credentials ?? known;
+  workerCredentials = credentials ?? workerCredentials;
   const engine = new DockerEngine({
     socketPath: host.socketPath,
     owner: "w1",
@@ -34,9 +34,9 @@ async function startAgent(manager: LoneManager, host: Host, directory: string) {
   });
   const storage = await openLevelStorage(directory, { create: true });
   const controller = new AbortController();
-  const life = runAgent(
+  const agentDone = runAgent(
     {
-      dialer: grpcDialer(() => known!),
+      dialer: grpcDialer(() => workerCredentials!),
       managers: [manager.address],
       engine,
       storage,
@@ -51,13 +51,13 @@ async function startAgent(manager: LoneManager, host: Host, directory: string) {
   );
   return async (): Promise<void> => {
     controller.abort();
-    await life;
+    await agentDone;
     await engine.close();
     await storage.close();
   };
 }
 
-let known: Awaited<ReturnType<LoneManager["admit"]>> | undefined;
+let workerCredentials: Awaited<ReturnType<LoneManager["admit"]>> | undefined;
 
 rigTest("agent: Docker tasks survive restarts of the agent and the manager", async (t) => {
   await using rig = await Rig.up({ hosts: 1 });
@@ -86,7 +86,7 @@ rigTest("agent: Docker tasks survive restarts of the agent and the manager", asy
   t.is(await host.docker("ps", "--quiet", "--no-trunc"), before);
 
   // A container that exits while the manager is down is reported once the manager is back.
-  await manager.cease();
+  await manager.stop();
   const [first] = before.split("\n");
   await host.docker("kill", first ?? "");
   await manager.serve();

@@ -12,22 +12,22 @@ const RETRIES = 20;
 const RETRY_MS = 100;
 
 /** Describes the first difference between the two servers' responses, if any. */
-async function differenceOf(ask: Ask, ours: Asker, theirs: Asker): Promise<string | undefined> {
+async function differenceOf(request: Ask, ours: Asker, theirs: Asker): Promise<string | undefined> {
   const answers = await Promise.all(
-    [ours, theirs].map(async (asker) => asker.neutral(await asker.ask(ask))),
+    [ours, theirs].map(async (client) => client.neutral(await client.ask(request))),
   );
-  const [mine, yours] = answers.map((answer, at) =>
+  const [actual, expected] = answers.map((answer, at) =>
     // Docker returns 5xx for some client errors. Skein must return 400 for them.
     JSON.stringify(
-      ask.isMistake && at === 1 && answer.status >= 500 ? { ...answer, status: 400 } : answer,
+      request.isMistake && at === 1 && answer.status >= 500 ? { ...answer, status: 400 } : answer,
     ),
   );
-  if (mine === undefined || yours === undefined || mine === yours) return undefined;
+  if (actual === undefined || expected === undefined || actual === expected) return undefined;
   let at = 0;
-  while (mine[at] === yours[at]) at++;
+  while (actual[at] === expected[at]) at++;
   const around = (text: string): string => text.slice(Math.max(0, at - 80), at + 200);
-  const asked = `${ask.method} ${ask.path} ${JSON.stringify(ask.body) ?? ""}`;
-  return `${asked}\n  ours   ${around(mine)}\n  theirs ${around(yours)}`;
+  const requestLine = `${request.method} ${request.path} ${JSON.stringify(request.body) ?? ""}`;
+  return `${requestLine}\n  ours   ${around(actual)}\n  theirs ${around(expected)}`;
 }
 
 rigTest("api: responses match those of a Docker Engine in swarm mode byte for byte", async (t) => {
@@ -37,37 +37,37 @@ rigTest("api: responses match those of a Docker Engine in swarm mode byte for by
   await daemon.start();
   const [ours, theirs] = [new Asker(daemon.socket), new Asker(other.socketPath)];
   const differences: string[] = [];
-  const compare = async (asks: readonly Ask[]): Promise<void> => {
-    for (const ask of asks) {
-      let difference = await differenceOf(ask, ours, theirs);
+  const compare = async (requests: readonly Ask[]): Promise<void> => {
+    for (const request of requests) {
+      let difference = await differenceOf(request, ours, theirs);
       // Retry reads, because managers fill in some fields asynchronously.
-      for (let at = 0; at < RETRIES && difference !== undefined && ask.method === "GET"; at++) {
+      for (let at = 0; at < RETRIES && difference !== undefined && request.method === "GET"; at++) {
         await sleep(RETRY_MS);
-        difference = await differenceOf(ask, ours, theirs);
+        difference = await differenceOf(request, ours, theirs);
       }
       if (difference !== undefined) differences.push(difference);
     }
   };
 
   await compare(OUTSIDE);
-  for (const [asker, address] of [
+  for (const [client, address] of [
     [ours, host.address],
     [theirs, other.address],
   ] as const) {
     const body = { ListenAddr: "0.0.0.0:2377", AdvertiseAddr: `${address}:2377` };
     const init: Ask = { method: "POST", path: "/swarm/init", body };
-    asker.know("address", address);
-    asker.know("node", String(JSON.parse((await asker.ask(init)).body)));
+    client.know("address", address);
+    client.know("node", String(JSON.parse((await client.ask(init)).body)));
     await until("the node is ready", async () =>
-      (await asker.ask({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
+      (await client.ask({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
     );
   }
   await compare(MANAGING);
   const running = '/tasks?filters={"service":["runs"],"desired-state":["running"]}';
-  for (const asker of [ours, theirs]) {
-    for (const ask of OF_TASKS.slice(0, 1)) await asker.ask(ask);
+  for (const client of [ours, theirs]) {
+    for (const request of OF_TASKS.slice(0, 1)) await client.ask(request);
     await until("the tasks run", async () => {
-      const { body } = await asker.ask({ method: "GET", path: running });
+      const { body } = await client.ask({ method: "GET", path: running });
       return body.split('"State":"running"').length === 3;
     });
   }

@@ -18,39 +18,45 @@ rigTest("api: errors for bad requests match those of a Docker Engine in swarm mo
   await daemon.start();
   const [ours, theirs] = [new Asker(daemon.socket), new Asker(other.socketPath)];
   const differences: string[] = [];
-  const answerOf = async (asker: Asker, ask: BadAsk): Promise<string> => {
-    const { status, body } = asker.neutral(await asker.ask(ask));
+  const answerOf = async (client: Asker, request: BadAsk): Promise<string> => {
+    const { status, body } = client.neutral(await client.ask(request));
     return `${status} ${messageIn(body).replace(/\b[0-9a-z]{25}\b/g, "<id>")}`;
   };
   const compare = async ({ title, asks }: BadAsks): Promise<Section> => {
     const rows: Row[] = [];
-    for (const ask of asks) {
-      const [mine, yours] = [await answerOf(ours, ask), await answerOf(theirs, ask)];
-      const { what, better } = ask;
+    for (const request of asks) {
+      const [actual, expected] = [await answerOf(ours, request), await answerOf(theirs, request)];
+      const { what, better } = request;
       if (what === undefined) {
-        if (!(mine.startsWith("2") && yours.startsWith("2")))
-          differences.push(`${title}: ${ask.method} ${ask.path}: ${mine}; ${yours}`);
+        if (!(actual.startsWith("2") && expected.startsWith("2")))
+          differences.push(`${title}: ${request.method} ${request.path}: ${actual}; ${expected}`);
         continue;
       }
-      rows.push({ what, request: `${ask.method} ${ask.path}`, ours: mine, theirs: yours, better });
-      if (mine !== yours && better === undefined) {
-        differences.push(`${title}: ${what}\n  ours   ${mine}\n  theirs ${yours}`);
+      rows.push({
+        what,
+        request: `${request.method} ${request.path}`,
+        ours: actual,
+        theirs: expected,
+        better,
+      });
+      if (actual !== expected && better === undefined) {
+        differences.push(`${title}: ${what}\n  ours   ${actual}\n  theirs ${expected}`);
       }
     }
     return { title, rows };
   };
 
   const sections = [await compare(BAD_OUTSIDE)];
-  for (const [asker, address] of [
+  for (const [client, address] of [
     [ours, host.address],
     [theirs, other.address],
   ] as const) {
     const body = { ListenAddr: "0.0.0.0:2377", AdvertiseAddr: `${address}:2377` };
-    const init = await asker.ask({ method: "POST", path: "/swarm/init", body });
-    asker.know("address", address);
-    asker.know("node", String(JSON.parse(init.body)));
+    const init = await client.ask({ method: "POST", path: "/swarm/init", body });
+    client.know("address", address);
+    client.know("node", String(JSON.parse(init.body)));
     await until("the node is ready", async () =>
-      (await asker.ask({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
+      (await client.ask({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
     );
   }
   for (const asks of BAD_MANAGING) sections.push(await compare(asks));

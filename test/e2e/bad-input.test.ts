@@ -14,12 +14,12 @@ rigTest(
     await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 1 });
     const first = cluster.daemon(1);
     const outside = new Daemon(cluster.rig.host(2));
-    const alone = new Daemon(cluster.rig.host(3));
-    await Promise.all([outside.start(), alone.start()]);
-    await alone.must("init", "--advertise-addr", alone.host.address);
+    const otherSwarm = new Daemon(cluster.rig.host(3));
+    await Promise.all([outside.start(), otherSwarm.start()]);
+    await otherSwarm.must("init", "--advertise-addr", otherSwarm.host.address);
     const manager = `${first.host.address}:2377`;
     const token = await cluster.token("worker");
-    const foreign = await alone.must("join-token", "-q", "worker");
+    const foreign = await otherSwarm.must("join-token", "-q", "worker");
     const wrong = token.slice(0, -25) + "0".repeat(25);
     await first.must("service", "create", "--detach", "--name", "taken", "--replicas", "0", IMAGE);
     const services = async (): Promise<string> =>
@@ -172,15 +172,15 @@ rigTest(
     // The cluster port taken by another program.
     const listen =
       "require('net').createServer().listen(2377, '0.0.0.0', () => console.log('ready'))";
-    const squatter = await second.host.spawn([process.execPath, "-e", listen], {
+    const portHolder = await second.host.spawn([process.execPath, "-e", listen], {
       stdio: ["ignore", "pipe", "inherit"],
     });
-    await new Promise((ready) => squatter.stdout?.once("data", ready));
+    await new Promise((ready) => portHolder.stdout?.once("data", ready));
     await second.start();
     const init = await second.skein("init", "--advertise-addr", second.host.address);
     t.not(init.code, 0);
     t.regex(init.stderr, /Cannot listen on 0\.0\.0\.0:2377: the port is in use/);
-    squatter.kill("SIGKILL");
+    portHolder.kill("SIGKILL");
     await until(
       "the port is free and nothing is left of the attempt",
       async () => (await second.skein("init", "--advertise-addr", second.host.address)).code === 0,
@@ -188,16 +188,16 @@ rigTest(
     await second.kill();
 
     // A state directory that lost its state file.
-    const half = join(second.host.directory, "half");
-    mkdirSync(join(half, "raft"), { recursive: true });
+    const incompleteDirectory = join(second.host.directory, "half");
+    mkdirSync(join(incompleteDirectory, "raft"), { recursive: true });
     const started = await attempt(
       [
         process.execPath,
         "build/bin/skeind.js",
         "--state-dir",
-        half,
+        incompleteDirectory,
         "--host",
-        `unix://${half}.sock`,
+        `unix://${incompleteDirectory}.sock`,
       ],
       { timeoutMs: 20_000 },
     );

@@ -58,7 +58,7 @@ async function withEngine(
 const MIB = 1024 * 1024;
 
 /** Every field that a Linux container can have. */
-const EVERYTHING: Partial<ContainerSpec> = {
+const FULL_SPEC: Partial<ContainerSpec> = {
   image: IMAGE,
   labels: { tier: "front" },
   command: ["sh", "-c"],
@@ -133,8 +133,8 @@ const EVERYTHING: Partial<ContainerSpec> = {
   oomScoreAdj: 500,
 };
 
-function everything(): Task {
-  const task = engineTask(EVERYTHING, {
+function fullTask(): Task {
+  const task = engineTask(FULL_SPEC, {
     logDriver: makeDriver({ name: "json-file", options: { "max-size": "1m" } }),
   });
   const limits = makeResources({ nanoCpus: 500_000_000, memoryBytes: 32 * MIB });
@@ -146,7 +146,7 @@ for (const [index, version] of ["docker 20.10", "docker 26.1"].entries()) {
   rigTest(`container fields: ${version} has every one of them as the spec says`, async (t) => {
     const host = (await hosts()).host(index + 1);
     await withEngine(host, async (engine) => {
-      const task = everything();
+      const task = fullTask();
       await engine.prepare(task, NEVER);
       await engine.start(task, NEVER); // Also waits for the health check.
       const [container] = JSON.parse(await host.docker("inspect", taskName(task))) as [object];
@@ -193,7 +193,7 @@ for (const [index, version] of ["docker 20.10", "docker 26.1"].entries()) {
         },
       });
       // The engine reorders or extends these fields.
-      const { Config, HostConfig, Mounts } = container as unknown as Inspected;
+      const { Config, HostConfig, Mounts } = container as unknown as ContainerInspection;
       t.true(Config.Env.includes("A=1") && Config.Env.includes("B=two words"));
       t.is(Config.Labels["tier"], "front");
       t.deepEqual([...HostConfig.SecurityOpt].sort(), [
@@ -214,7 +214,7 @@ for (const [index, version] of ["docker 20.10", "docker 26.1"].entries()) {
   });
 }
 
-interface Inspected {
+interface ContainerInspection {
   readonly Config: { readonly Env: string[]; readonly Labels: Record<string, string> };
   readonly HostConfig: {
     readonly SecurityOpt: readonly string[];
@@ -234,7 +234,7 @@ interface Inspected {
 rigTest("container fields: the settings take effect inside the container", async (t) => {
   const host = (await hosts()).host(1);
   await withEngine(host, async (engine) => {
-    const task = everything();
+    const task = fullTask();
     await engine.prepare(task, NEVER);
     await engine.start(task, NEVER);
     const inside = async (script: string): Promise<string> =>
@@ -278,19 +278,19 @@ rigTest(
       // Docker uses URL-safe base64 with padding.
       const base64 = Buffer.from(JSON.stringify(auth)).toString("base64");
       const registryAuth = base64.replaceAll("+", "-").replaceAll("/", "_");
-      const stranger = engineTask({ image, args: ["sleep", "1000"] });
-      await t.throwsAsync(engine.prepare(stranger, NEVER), {
+      const anonymousTask = engineTask({ image, args: ["sleep", "1000"] });
+      await t.throwsAsync(engine.prepare(anonymousTask, NEVER), {
         message:
           /^No such image: .*team\/private:1 \(it could not be pulled: .*(credentials|authorized|denied)/,
       });
-      const guest = engineTask({
+      const authenticatedTask = engineTask({
         ...{ image, args: ["sleep", "1000"], stopGracePeriod: durationOf(0) },
         pullOptions: { registryAuth },
       });
-      await engine.prepare(guest, NEVER);
-      await engine.start(guest, NEVER);
+      await engine.prepare(authenticatedTask, NEVER);
+      await engine.start(authenticatedTask, NEVER);
 
-      t.deepEqual(await engine.list(NEVER), [{ taskId: guest.id, running: true }]);
+      t.deepEqual(await engine.list(NEVER), [{ taskId: authenticatedTask.id, running: true }]);
     });
   },
 );

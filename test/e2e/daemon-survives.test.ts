@@ -12,7 +12,7 @@ import type { Daemon } from "./skein/daemon.ts";
 const rigTest = await rigTests();
 
 /** Sends a DNS query, and prints whether an answer came within half a second. */
-const ASK = `
+const QUERY_SCRIPT = `
 const socket = require("node:dgram").createSocket("udp4");
 const finish = (word) => () => { console.log(word); process.exit(); };
 socket.on("message", finish("answered"));
@@ -27,22 +27,22 @@ rigTest("nameserver: a query from source port 0 does not crash the daemon", asyn
   await daemon.must("service", "create", "--name", "web", ...command);
   const [container = ""] = await cluster.containersOn(daemon, "web");
   const format = "{{.State.Pid}} {{index .HostConfig.Dns 0}}";
-  const facts = await daemon.host.docker("inspect", "--format", format, container);
-  const [containerPid = "", nameserver = ""] = facts.split(" ");
+  const inspection = await daemon.host.docker("inspect", "--format", format, container);
+  const [containerPid = "", nameserver = ""] = inspection.split(" ");
   const inside = ["nsenter", "--target", containerPid, "--net"];
   const query = Buffer.from(queryFor("web", 1)).toString("hex");
-  const ask = (): Promise<string> =>
-    run([...inside, process.execPath, "-e", ASK, nameserver, query]);
+  const sendQuery = (): Promise<string> =>
+    run([...inside, process.execPath, "-e", QUERY_SCRIPT, nameserver, query]);
 
-  await until("queries are answered", async () => (await ask()) === "answered");
+  await until("queries are answered", async () => (await sendQuery()) === "answered");
   // The kernel never assigns port 0, so an nft rule in the container rewrites the source port.
   const table =
     "add table inet zero; add chain inet zero out { type filter hook output priority 300; }";
   await run([...inside, "nft", `${table}; add rule inet zero out udp dport 53 udp sport set 0`]);
-  t.is(await ask(), "silent");
+  t.is(await sendQuery(), "silent");
   await run([...inside, "nft", "delete table inet zero"]);
 
-  await until("queries are answered again", async () => (await ask()) === "answered");
+  await until("queries are answered again", async () => (await sendQuery()) === "answered");
 });
 
 /** The limit at which a process can open `spare` more files. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { neutral, type Heard } from "./cli/neutral.ts";
+import { normalizeOutput, type CommandOutput } from "./cli/neutral.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
 import { attempt } from "./rig/shell.ts";
@@ -14,7 +14,7 @@ const terminal = (command: string): string => `script -qefc "${command}" /dev/nu
 /**
  * Shell commands, run in order. `NAME` is replaced with a different name in each of the two runs.
  */
-const TYPED: readonly string[] = [
+const COMMANDS: readonly string[] = [
   `docker run --rm ${IMAGE} echo hello`,
   `docker run --rm ${IMAGE} sh -c 'echo out; echo err >&2; exit 7'`,
   `echo typed | docker run --rm -i ${IMAGE} cat`,
@@ -59,7 +59,7 @@ rigTest(
     const daemon = new Daemon(host);
     await daemon.start();
     const since = String(Math.floor(Date.now() / 1000));
-    const typed = async (line: string, name: string, socket: string): Promise<Heard> => {
+    const runShell = async (line: string, name: string, socket: string): Promise<CommandOutput> => {
       const temporary = join(host.directory, name);
       const { code, stdout, stderr } = await attempt(
         ["sh", "-c", `mkdir -p "$TMP"; ${line.replaceAll("NAME", name)}`],
@@ -75,12 +75,12 @@ rigTest(
       );
       // script(1) sends a NUL at the end of its input, which the terminal sometimes echoes.
       const out = stdout.replaceAll("^@", "");
-      return neutral({ code, out, err: stderr }, [[name, "NAME"]]);
+      return normalizeOutput({ code, out, err: stderr }, [[name, "NAME"]]);
     };
     const differences: string[] = [];
-    for (const line of TYPED) {
-      const ours = await typed(line, "through", daemon.socket);
-      const theirs = await typed(line, "straight", host.socketPath);
+    for (const line of COMMANDS) {
+      const ours = await runShell(line, "through", daemon.socket);
+      const theirs = await runShell(line, "straight", host.socketPath);
       if (JSON.stringify(ours) !== JSON.stringify(theirs)) {
         differences.push(
           `${line}\n  ours   ${JSON.stringify(ours)}\n  theirs ${JSON.stringify(theirs)}`,

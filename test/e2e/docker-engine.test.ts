@@ -38,9 +38,9 @@ let owners = 0;
 const open = (host: Host, owner = `owner-${owners++}`): DockerEngine =>
   new DockerEngine({
     ...{ socketPath: host.socketPath, owner, clock: realClock, log: silent },
-    memoryDirectory: memoryOf(owner),
+    memoryDirectory: memoryDirectoryOf(owner),
   });
-const memoryOf = (owner: string): string => `/dev/shm/skein-e2e-${process.pid}-${owner}`;
+const memoryDirectoryOf = (owner: string): string => `/dev/shm/skein-e2e-${process.pid}-${owner}`;
 
 for (const [index, name] of ["docker 20.10", "docker 26.1"].entries()) {
   engineConformance(name, rigTest, async () => {
@@ -114,13 +114,13 @@ rigTest("docker engine: pulls images by tag and by digest", async (t) => {
   await withEngine(async (engine, host) => {
     const registry = await startRegistry(host);
     const image = `${registry}/team/busybox:7`;
-    const forget = (): Promise<string> => host.docker("rmi", "--force", image);
+    const removeImage = (): Promise<string> => host.docker("rmi", "--force", image);
     await host.docker("tag", IMAGE, image);
     const pushed = await host.docker("push", image);
     const digest = /sha256:[0-9a-f]{64}/.exec(pushed)?.[0] ?? "";
 
     for (const reference of [image, `${image}@${digest}`]) {
-      await forget();
+      await removeImage();
       const tasks = [1, 2, 3, 4].map(() => engineTask({ ...sleeper, image: reference }));
       await Promise.all(tasks.map((task) => run(engine, task)));
       t.is((await engine.list(NEVER)).filter(({ running }) => running).length, 4);
@@ -190,9 +190,9 @@ rigTest("docker engine: published host ports are reported once and reachable", a
     const response = await fetch(`http://${host.address}:8080/`);
     t.is(response.status, 404);
 
-    const rival = engineTask(sleeper, { endpoint: makeEndpoint({ ports: [port] }) });
-    await engine.prepare(rival, NEVER);
-    const error = await t.throwsAsync(engine.start(rival, NEVER), {
+    const conflictingTask = engineTask(sleeper, { endpoint: makeEndpoint({ ports: [port] }) });
+    await engine.prepare(conflictingTask, NEVER);
+    const error = await t.throwsAsync(engine.start(conflictingTask, NEVER), {
       message: /^starting container failed: .*port is already allocated/,
     });
     t.false(isTemporary(error));

@@ -34,16 +34,16 @@ rigTest(
     if (!lost) throw new Error("The engine has no connection to a manager");
     t.log(`its manager: ${lost.name}, the leader: ${(await cluster.leader()).name}`);
     await cluster.rig.network.cut(lost.name);
-    const asked = cluster.daemons.find((each) => each !== lost) ?? first;
-    await cluster.untilDown(lost.name, asked);
+    const survivor = cluster.daemons.find((each) => each !== lost) ?? first;
+    await cluster.untilDown(lost.name, survivor);
     const hasAnother = async (): Promise<boolean> => {
       const manager = await managerOf(cluster, engine);
       return manager !== undefined && manager !== lost;
     };
     await until("the engine has another manager", hasAnother, { withinMs: 90_000 });
-    await cluster.untilReady(3, asked);
+    await cluster.untilReady(3, survivor);
 
     t.is(await engine.docker("ps", "-q", "--no-trunc"), before);
-    t.is((await asked.get<readonly unknown[]>("/tasks"))?.length, 1, "no task was replaced");
+    t.is((await survivor.get<readonly unknown[]>("/tasks"))?.length, 1, "no task was replaced");
   },
 );

@@ -84,8 +84,8 @@ print("done")
 `;
 
 rigTest("docker-py: swarm and engine calls work", async (t) => {
-  const known = await attempt(["/usr/bin/python3", "-c", "import docker"]);
-  if (known.code !== 0) await installPackages(["python3-docker"]);
+  const importCheck = await attempt(["/usr/bin/python3", "-c", "import docker"]);
+  if (importCheck.code !== 0) await installPackages(["python3-docker"]);
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
   const sockets = [1, 2].map((number) => cluster.daemon(number).socket);
   const { stdout, stderr } = await attempt(["/usr/bin/python3", "-c", SCRIPT, ...sockets]);

@@ -68,29 +68,29 @@ for (const { engine, version } of [
       const before = await docker.docker("ps", "-q", "--no-trunc");
       const leader = await cluster.leader();
       await leader.kill();
-      const asked = cluster.daemons.find((each) => each !== leader);
-      if (!asked) throw new Error("No manager is left");
+      const survivor = cluster.daemons.find((each) => each !== leader);
+      if (!survivor) throw new Error("No manager is left");
       await until("another manager accepts a write", async () => {
-        return (await asked.skein("service", "scale", "--detach", "web=10")).code === 0;
+        return (await survivor.skein("service", "scale", "--detach", "web=10")).code === 0;
       });
-      await cluster.untilRunning(asked, "web", 10);
+      await cluster.untilRunning(survivor, "web", 10);
       // The scheduler skips nodes that have not reconnected yet, so wait for the engine.
-      await cluster.untilReady(3, asked);
-      await asked.must("service", "scale", "--detach", "web=12");
-      await cluster.untilRunning(asked, "web", 12);
+      await cluster.untilReady(3, survivor);
+      await survivor.must("service", "scale", "--detach", "web=12");
+      await cluster.untilRunning(survivor, "web", 12);
       const after = await docker.docker("ps", "-q", "--no-trunc");
       t.true(before.split("\n").every((id) => after.includes(id)));
       t.is(await runningOn(docker), 4);
 
       await docker.docker("swarm", "leave");
       await until("its tasks run elsewhere", async () => {
-        const spread = await cluster.spread(asked, "web");
+        const spread = await cluster.spread(survivor, "web");
         return (
           spread["h4"] === undefined && Object.values(spread).reduce((a, b) => a + b, 0) === 12
         );
       });
       t.is(await runningOn(docker), 0);
-      const table = await asked.must("node", "ls", "--format", "{{.Hostname}} {{.Status}}");
+      const table = await survivor.must("node", "ls", "--format", "{{.Hostname}} {{.Status}}");
       t.regex(table, /h4 Down/);
     },
   );

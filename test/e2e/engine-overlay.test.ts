@@ -39,31 +39,31 @@ async function containersOn(host: Host): Promise<readonly Container[]> {
 }
 
 /** Waits until every container resolves `web` to all replicas and can ping each of them. */
-async function untilAllMeet(
+async function untilConnected(
   t: ExecutionContext,
   engines: readonly Host[],
   count: number,
 ): Promise<void> {
   const fromMs = performance.now();
   let last = "";
-  const meet = async (): Promise<boolean> => {
+  const areConnected = async (): Promise<boolean> => {
     const all = (await Promise.all(engines.map(containersOn))).flat();
     last = `${all.length} containers run`;
     if (all.length !== count) return false;
     const addresses = all.map(({ address }) => address).sort();
     for (const { host, id } of all) {
       const answer = await host.attemptDocker("exec", id, "nslookup", "web");
-      const meant = [...answer.stdout.matchAll(/^Address: (\S+)$/gm)].map(([, found]) => found);
-      last = `in ${id} on ${host.name} web is ${meant.join(" ")}, of ${addresses.join(" ")}`;
-      if (meant.sort().join() !== addresses.join()) return false;
+      const resolved = [...answer.stdout.matchAll(/^Address: (\S+)$/gm)].map(([, found]) => found);
+      last = `in ${id} on ${host.name} web is ${resolved.join(" ")}, of ${addresses.join(" ")}`;
+      if (resolved.sort().join() !== addresses.join()) return false;
       const pings = addresses.map((address) => `ping -c1 -W1 ${address}`).join(" && ");
-      const reached = await host.attemptDocker("exec", id, "sh", "-c", pings);
-      last = `from ${id} on ${host.name}: ${reached.stdout}`;
-      if (reached.code !== 0) return false;
+      const ping = await host.attemptDocker("exec", id, "sh", "-c", pings);
+      last = `from ${id} on ${host.name}: ${ping.stdout}`;
+      if (ping.code !== 0) return false;
     }
     return true;
   };
-  await until(`all containers meet`, meet, { withinMs: 60_000 }).catch((error: unknown) => {
+  await until(`all containers meet`, areConnected, { withinMs: 60_000 }).catch((error: unknown) => {
     throw new Error(`${String(error)}\n${last}`);
   });
   t.log(`${count} containers meet after ${Math.round(performance.now() - fromMs)} ms`);
@@ -85,7 +85,7 @@ rigTest(
       ...["--network", "back", "--endpoint-mode", "dnsrr", "--constraint", "node.hostname!=h1"],
       ...["--stop-grace-period", "1s", IMAGE, "sleep", "100000"],
     );
-    await untilAllMeet(t, engines, 2);
+    await untilConnected(t, engines, 2);
 
     // A restarted engine rediscovers its peers through the manager.
     await engines[1].killEngine();
@@ -93,14 +93,14 @@ rigTest(
     await engines[1].startEngine();
     await cluster.untilReady(3);
     await manager.must("service", "scale", "--detach", "web=4");
-    await untilAllMeet(t, engines, 4);
+    await untilConnected(t, engines, 4);
 
     // An engine's entries disappear when it leaves, and new ones appear when it rejoins.
     await engines[0].docker("swarm", "leave");
     await cluster.untilDown("h2", manager);
     await joinEngine(cluster, engines[0]);
     await manager.must("service", "scale", "--detach", "web=6");
-    await untilAllMeet(t, engines, 6);
+    await untilConnected(t, engines, 6);
     t.pass();
   },
 );
@@ -123,11 +123,11 @@ rigTest(
       ...["--stop-grace-period", "1s", IMAGE, "sleep", "100000"],
     );
     const all = [manager.host, ...engines];
-    await untilAllMeet(t, all, 3);
+    await untilConnected(t, all, 3);
     await manager.must("service", "scale", "--detach", "web=6");
-    await untilAllMeet(t, all, 6);
+    await untilConnected(t, all, 6);
     await manager.must("service", "scale", "--detach", "web=3");
-    await untilAllMeet(t, all, 3);
+    await untilConnected(t, all, 3);
     const check = await manager.skein("network", "check", "back");
     t.is(check.code, 0, check.stdout);
     t.regex(check.stdout, /h1 +mtu +h2 +ok/);
@@ -137,6 +137,6 @@ rigTest(
     await manager.kill();
     await manager.start();
     await cluster.untilReady(3);
-    await untilAllMeet(t, all, 3);
+    await untilConnected(t, all, 3);
   },
 );

@@ -11,11 +11,11 @@ const rigTest = await rigTests();
 const SKEIN = resolve("build/bin/skein.js");
 
 /** Prints the container's host name and an increasing counter in an endless loop. */
-const TALK = 'i=0; while :; do i=$((i+1)); echo "$(hostname) $i"; sleep 0.1; done';
+const COUNTER_SCRIPT = 'i=0; while :; do i=$((i+1)); echo "$(hostname) $i"; sleep 0.1; done';
 
 interface Reader {
   /** Counter values per container, in the order received. */
-  readonly said: () => ReadonlyMap<string, readonly number[]>;
+  readonly counters: () => ReadonlyMap<string, readonly number[]>;
   readonly text: () => string;
   readonly stop: () => void;
 }
@@ -33,19 +33,19 @@ async function follow(daemon: Daemon, service: string): Promise<Reader> {
   return {
     text,
     stop: () => void child.kill(),
-    said: () => {
-      const said = new Map<string, number[]>();
+    counters: () => {
+      const counters = new Map<string, number[]>();
       for (const [, name = "", number = ""] of text().matchAll(/^([0-9a-f]{12}) (\d+)$/gm)) {
-        said.set(name, [...(said.get(name) ?? []), Number(number)]);
+        counters.set(name, [...(counters.get(name) ?? []), Number(number)]);
       }
-      return said;
+      return counters;
     },
   };
 }
 
 /** Reports each container with a missing, duplicated or reordered line. */
-function gaps(said: ReadonlyMap<string, readonly number[]>): string[] {
-  return [...said].flatMap(([name, numbers]) => {
+function gaps(counters: ReadonlyMap<string, readonly number[]>): string[] {
+  return [...counters].flatMap(([name, numbers]) => {
     const wrong = numbers.findIndex((number, index) => number !== index + 1);
     return wrong < 0 ? [] : [`${name}: ${numbers[wrong] ?? "?"} instead of ${wrong + 1}`];
   });
@@ -58,15 +58,15 @@ rigTest("logs: following survives a leader change and a task replacement", async
   const worker = cluster.daemon(4);
   await reader.must(
     ...["service", "create", "--detach", "--name", "chat", "--replicas", "4"],
-    ...["--stop-grace-period", "0s", IMAGE, "sh", "-c", TALK],
+    ...["--stop-grace-period", "0s", IMAGE, "sh", "-c", COUNTER_SCRIPT],
   );
   await cluster.untilRunning(reader, "chat", 4);
-  const followed = await follow(reader, "chat");
-  const heard = (count: number, least: number) => () => {
-    const numbers = [...followed.said().values()];
-    return numbers.filter((each) => each.length >= least).length >= count;
+  const logs = await follow(reader, "chat");
+  const hasLines = (count: number, minLines: number) => () => {
+    const numbers = [...logs.counters().values()];
+    return numbers.filter((each) => each.length >= minLines).length >= count;
   };
-  await until("all four are heard", heard(4, 5));
+  await until("all four are heard", hasLines(4, 5));
 
   // The leader restarts. Its containers keep running, and none of their lines may be lost.
   await leader.kill();
@@ -76,16 +76,16 @@ rigTest("logs: following survives a leader change and a task replacement", async
   });
   await leader.start();
   await cluster.untilReady(4, reader);
-  const before = Math.max(...[...followed.said().values()].map(({ length }) => length));
-  await until("all four are heard again", heard(4, before + 20));
-  t.deepEqual(gaps(followed.said()), []);
+  const before = Math.max(...[...logs.counters().values()].map(({ length }) => length));
+  await until("all four are heard again", hasLines(4, before + 20));
+  t.deepEqual(gaps(logs.counters()), []);
 
   // A replacement task is followed from its first line.
   await reader.must("node", "update", "--availability", "drain", worker.name);
-  await until("a fifth container is heard", () => followed.said().size >= 5);
-  await until("it goes on", heard(5, 5));
-  t.deepEqual(gaps(followed.said()), []);
-  followed.stop();
+  await until("a fifth container is heard", () => logs.counters().size >= 5);
+  await until("it goes on", hasLines(5, 5));
+  t.deepEqual(gaps(logs.counters()), []);
+  logs.stop();
 
   // Without --follow, the command prints the existing lines and exits, on any manager.
   const all = await leader.must("service", "logs", "--raw", "--tail", "3", "chat");

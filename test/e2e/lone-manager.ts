@@ -45,7 +45,7 @@ export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text
 const CERTIFICATES = x509Certificates(realClock);
 const VALIDITY_MS = 3_600_000;
 
-interface Parts {
+interface ManagerSetup {
   readonly clusterId: string;
   readonly host: string;
   readonly root: SigningRoot;
@@ -61,21 +61,21 @@ interface Parts {
 export class LoneManager implements AsyncDisposable {
   readonly store: ReplicatedStore;
   readonly workerToken: string;
-  readonly #parts: Parts;
+  readonly #setup: ManagerSetup;
   #port = 0;
   #server: RpcServer | undefined;
   #readers: Channel | undefined;
   #controller = new AbortController();
-  #life: Promise<void> = Promise.resolve();
+  #loops: Promise<void> = Promise.resolve();
 
-  private constructor(parts: Parts) {
-    this.#parts = parts;
-    this.store = parts.store;
-    this.workerToken = parts.workerToken;
+  private constructor(setup: ManagerSetup) {
+    this.#setup = setup;
+    this.store = setup.store;
+    this.workerToken = setup.workerToken;
   }
 
   get address(): string {
-    return `${this.#parts.host}:${this.#port}`;
+    return `${this.#setup.host}:${this.#port}`;
   }
 
   static async start(host: string): Promise<LoneManager> {
@@ -108,7 +108,7 @@ export class LoneManager implements AsyncDisposable {
 
   /** Starts serving as leader. After `stop`, it reuses the same port. */
   async serve(): Promise<void> {
-    const { store, credentials, clusterId, host } = this.#parts;
+    const { store, credentials, clusterId, host } = this.#setup;
     const deps = { clock: realClock, entropy: realEntropy, log: SILENT };
     this.#controller = new AbortController();
     const nodeId = "manager";
@@ -142,26 +142,26 @@ export class LoneManager implements AsyncDisposable {
       clock: realClock,
     });
     this.#port = this.#server.port;
-    this.#life = runConcurrently(this.#controller.signal, [
+    this.#loops = runConcurrently(this.#controller.signal, [
       (signal) => dispatcher.run(signal),
       (signal) => authority.run(signal),
       (signal) => broker.run(signal),
     ]);
   }
 
-  async cease(): Promise<void> {
+  async stop(): Promise<void> {
     this.#controller.abort();
-    await this.#life;
+    await this.#loops;
     await this.#server?.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.cease();
+    return this.stop();
   }
 
   /** Registers a worker and issues its credentials, bypassing the join protocol. */
   async admit(nodeId: string): Promise<NodeCredentials> {
-    const { root, clusterId } = this.#parts;
+    const { root, clusterId } = this.#setup;
     await this.store.update((tx) => tx.create("node", makeNode({ id: nodeId })));
     return certify(root, { nodeId, role: NodeRole.WORKER, organization: clusterId });
   }

@@ -14,10 +14,10 @@ function alive(cluster: Cluster, ...dead: readonly Daemon[]): readonly Daemon[] 
 
 async function counts(
   cluster: Cluster,
-  asked: Daemon,
+  manager: Daemon,
   service: string,
 ): Promise<readonly number[]> {
-  return Object.values(await cluster.spread(asked, service)).sort((a, b) => a - b);
+  return Object.values(await cluster.spread(manager, service)).sort((a, b) => a - b);
 }
 
 rigTest(
@@ -47,10 +47,10 @@ rigTest(
     await first.must("service", "scale", "--detach", "web=10");
     await cluster.untilRunning(first, "web", 10);
     await until("the containers are gone as well", async () => {
-      const held = await Promise.all(
+      const containers = await Promise.all(
         cluster.daemons.map((each) => cluster.containersOn(each, "web")),
       );
-      return held.flat().length === 10;
+      return containers.flat().length === 10;
     });
 
     // A worker dies, and its tasks run elsewhere.
@@ -68,14 +68,16 @@ rigTest(
     // The leader dies, and scaling still works.
     const leader = await cluster.leader();
     await leader.kill();
-    const [asked] = alive(cluster, leader).filter(({ name }) => ["h1", "h2", "h3"].includes(name));
-    if (!asked) throw new Error("No manager is left");
+    const [manager] = alive(cluster, leader).filter(({ name }) =>
+      ["h1", "h2", "h3"].includes(name),
+    );
+    if (!manager) throw new Error("No manager is left");
     await until("another manager accepts the next scale", async () => {
-      return (await asked.skein("service", "scale", "--detach", "web=15")).code === 0;
+      return (await manager.skein("service", "scale", "--detach", "web=15")).code === 0;
     });
-    await cluster.untilRunning(asked, "web", 15);
+    await cluster.untilRunning(manager, "web", 15);
     await leader.start();
-    await cluster.untilReady(5, asked);
+    await cluster.untilReady(5, manager);
   },
 );
 

@@ -5,14 +5,14 @@ import { REPORTED, malformedRequests } from "../api/support/malformed-requests.t
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster, type NodeFacts } from "./skein/cluster.ts";
+import { Cluster, type NodeJson } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 const COUNT = Number(process.env["SKEIN_REQUESTS"] ?? 300);
 
 /** Managers keep up to 80 MiB of raft log in memory, and the heap shrinks slowly. */
-const KEPT_MIB = 200;
+const MAX_GROWTH_MIB = 200;
 
 rigTest(
   "malformed requests and files: managers reject them within 2 s without affecting other clients, nodes or tasks",
@@ -45,7 +45,7 @@ rigTest(
     t.deepEqual(await tasksOf(cluster), tasks, "no task is replaced");
     t.is((await cluster.leader()).name, leader);
     await until("the managers' memory is released", () =>
-      pids.every((pid, index) => residentMib(pid) < (memory[index] ?? 0) + KEPT_MIB),
+      pids.every((pid, index) => residentMib(pid) < (memory[index] ?? 0) + MAX_GROWTH_MIB),
     );
     for (const { name, logFile } of daemons) {
       const lines = readFileSync(logFile, "utf8").split("\n");
@@ -122,9 +122,9 @@ async function useCluster(
 }
 
 function unready(body: string): readonly string[] {
-  const nodes = JSON.parse(body) as readonly NodeFacts[] | { readonly message: string };
+  const nodes = JSON.parse(body) as readonly NodeJson[] | { readonly message: string };
   if (!Array.isArray(nodes)) return [];
-  return (nodes as readonly NodeFacts[])
+  return (nodes as readonly NodeJson[])
     .filter(({ Status }) => Status.State !== "ready")
     .map(({ Description, Status }) => `${Description.Hostname} is ${Status.State}`);
 }

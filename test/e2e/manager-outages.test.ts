@@ -17,11 +17,11 @@ const RECOVERY_MS = 15_000;
 const WRITE_MS = 30_000;
 const NAMES = ["h1", "h2", "h3"];
 
-let written = 0;
+let writeCount = 0;
 
 /** Creates a config through this manager; true if the cluster has acknowledged it. */
 function write(daemon: Daemon): Promise<boolean> {
-  const body = JSON.stringify({ Name: `write-${++written}`, Data: "eA==" });
+  const body = JSON.stringify({ Name: `write-${++writeCount}`, Data: "eA==" });
   return new Promise((resolve) => {
     const call = request(
       {

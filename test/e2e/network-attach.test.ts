@@ -6,7 +6,7 @@ import type { Host } from "./rig/host.ts";
 
 const rigTest = await rigTests();
 
-const SERVING = [
+const HTTP_SERVER = [
   ...["sh", "-c"],
   "mkdir -p /tmp/www && hostname > /tmp/www/index.html && exec httpd -f -p 8080 -h /tmp/www",
 ];
@@ -19,12 +19,12 @@ const fetchFrom = (host: Host, container: string, name: string): Promise<string>
 
 /** Retries, because the container starts before it is connected to its network. */
 async function untilFetched(host: Host, container: string, name: string): Promise<string> {
-  let said = "";
+  let output = "";
   await until(`${container} reaches ${name}`, async () => {
-    said = await fetchFrom(host, container, name).catch(() => "");
-    return said !== "";
+    output = await fetchFrom(host, container, name).catch(() => "");
+    return output !== "";
   });
-  return said.trim();
+  return output.trim();
 }
 
 rigTest("networks: a standalone container can join an attachable network", async (t) => {
@@ -33,19 +33,19 @@ rigTest("networks: a standalone container can join an attachable network", async
   await first.must("network", "create", "--attachable", "backend");
   await first.must("network", "create", "closed");
   const on = ["--network", "backend", "--constraint", "node.hostname==h1"];
-  const created = ["service", "create", "--detach", "--name", "web", ...on, IMAGE, ...SERVING];
+  const created = ["service", "create", "--detach", "--name", "web", ...on, IMAGE, ...HTTP_SERVER];
   await first.must(...created);
   await cluster.untilRunning(first, "web", 1);
   const [web = ""] = await cluster.containersOn(first, "web");
 
   // Use a worker that does not have the network yet.
-  const runAsking = (host: Host, name: string, network: string): Promise<string> =>
+  const runAttached = (host: Host, name: string, network: string): Promise<string> =>
     host.docker(
       ...["run", "--detach", "--name", name, "--label", `skein.network=${network}`],
-      ...[IMAGE, ...SERVING],
+      ...[IMAGE, ...HTTP_SERVER],
     );
-  await runAsking(second.host, "visitor", "backend");
-  await runAsking(second.host, "refused", "closed");
+  await runAttached(second.host, "visitor", "backend");
+  await runAttached(second.host, "refused", "closed");
   const name = (await first.host.docker("exec", web, "hostname")).trim();
   t.is(await untilFetched(second.host, "visitor", "web"), name, "by name and virtual address");
   const hostname = (await second.host.docker("exec", "visitor", "hostname")).trim();
@@ -55,12 +55,12 @@ rigTest("networks: a standalone container can join an attachable network", async
   await second.kill();
   await second.start();
   t.is(await untilFetched(second.host, "visitor", "web"), name);
-  const addressOf = (which: string): Promise<string> =>
+  const addressOf = (container: string): Promise<string> =>
     second.host.docker(
-      ...["inspect", "--format", "{{.NetworkSettings.Networks.backend.IPAddress}}", which],
+      ...["inspect", "--format", "{{.NetworkSettings.Networks.backend.IPAddress}}", container],
     );
   const address = await addressOf("visitor");
-  await runAsking(second.host, "other", "backend");
+  await runAttached(second.host, "other", "backend");
   t.is(await untilFetched(second.host, "other", "tasks.web"), name);
   t.not(await addressOf("other"), address);
   t.regex(await second.host.docker("inspect", "refused"), /"Networks": \{\s*"bridge"/);
@@ -68,26 +68,32 @@ rigTest("networks: a standalone container can join an attachable network", async
 
   // Through the daemon, --network and --network-alias work, and unusable networks are rejected with
   // a reason.
-  const through = (...args: string[]): Promise<string> =>
+  const dockerViaSkein = (...args: string[]): Promise<string> =>
     run(["docker", "--host", `unix://${first.socket}`, ...args]);
   const plain = [IMAGE, "sleep", "1000"];
   const aliased = ["--network", "backend", "--network-alias", "helper"];
-  await through("run", "--detach", "--name", "guest", ...aliased, IMAGE, ...SERVING);
+  await dockerViaSkein("run", "--detach", "--name", "guest", ...aliased, IMAGE, ...HTTP_SERVER);
   t.is((await fetchFrom(first.host, "guest", "web")).trim(), name, "as soon as docker run returns");
   t.not(await untilFetched(second.host, "visitor", "helper"), "");
-  await t.throwsAsync(through("run", "--detach", "--network", "closed", ...plain), {
+  await t.throwsAsync(dockerViaSkein("run", "--detach", "--network", "closed", ...plain), {
     message: /not manually attachable: make it with --attachable/,
   });
-  await t.throwsAsync(through("run", "--detach", "--network", "nowhere", ...plain), {
+  await t.throwsAsync(dockerViaSkein("run", "--detach", "--network", "nowhere", ...plain), {
     message: /network nowhere not found/,
   });
-  await through("rm", "--force", "guest");
+  await dockerViaSkein("rm", "--force", "guest");
 
   // Removing the container releases its name and addresses.
   await second.host.docker("rm", "--force", "visitor", "other", "refused");
   await until("nobody is called visitor", async () => {
-    const said = await first.host.docker("exec", web, "sh", "-c", "nslookup visitor 2>&1 || true");
-    return !said.includes(address);
+    const output = await first.host.docker(
+      "exec",
+      web,
+      "sh",
+      "-c",
+      "nslookup visitor 2>&1 || true",
+    );
+    return !output.includes(address);
   });
   t.notRegex(second.log(), /task failed/);
   await first.must("service", "rm", "web");

@@ -1,7 +1,7 @@
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster, type TaskFacts } from "./skein/cluster.ts";
+import { Cluster, type TaskJson } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
 
@@ -16,24 +16,24 @@ rigTest("network check: reports passed and failed checks for every node", async 
   await first.must("service", "create", "--detach", "--name", "web", ...replicas);
   await cluster.untilRunning(first, "web", 2);
 
-  let said = "";
+  let output = "";
   await until("all is well", async () => {
     const { code, stdout } = await first.skein("network", "check", "backend");
-    said = stdout;
+    output = stdout;
     return code === 0;
   }).catch((error: unknown) => {
-    throw new Error(`${String(error)}\n${said}\n${second.log()}`);
+    throw new Error(`${String(error)}\n${output}\n${second.log()}`);
   });
   for (const [host, other] of [
     ["h1", "h2"],
     ["h2", "h1"],
   ]) {
-    t.regex(said, new RegExp(`${host} +network +backend +ok +MTU 1450`));
-    t.regex(said, new RegExp(`${host} +path +${other} +ok +10\\.`));
-    t.regex(said, new RegExp(`${host} +mtu +${other} +ok +packets of 1450 bytes pass`));
-    t.regex(said, new RegExp(`${host} +name +web +ok +10\\.`));
-    t.regex(said, new RegExp(`${host} +virtual address +web +ok +leads to 2 tasks`));
-    t.regex(said, new RegExp(`${host} +task +[0-9a-f]{12} +ok`));
+    t.regex(output, new RegExp(`${host} +network +backend +ok +MTU 1450`));
+    t.regex(output, new RegExp(`${host} +path +${other} +ok +10\\.`));
+    t.regex(output, new RegExp(`${host} +mtu +${other} +ok +packets of 1450 bytes pass`));
+    t.regex(output, new RegExp(`${host} +name +web +ok +10\\.`));
+    t.regex(output, new RegExp(`${host} +virtual address +web +ok +leads to 2 tasks`));
+    t.regex(output, new RegExp(`${host} +task +[0-9a-f]{12} +ok`));
   }
 
   // Drop large packets between the hosts. DNS and small responses still pass.
@@ -82,11 +82,11 @@ rigTest("network check: a bridge that is down is reported, repaired and logged",
   // A repair may come between the two commands.
   await until("the check names the cause", async () => {
     await second.host.exec(["ip", "link", "set", bridge, "down"]);
-    const said = await check();
-    t.notRegex(said, /UDP port/);
+    const output = await check();
+    t.notRegex(output, /UDP port/);
     return (
-      new RegExp(`h2 +network +backend +wrong +bridge ${bridge} is down`).test(said) &&
-      /h1 +path +h2 +wrong +\S+ does not answer: see network backend on h2/.test(said)
+      new RegExp(`h2 +network +backend +wrong +bridge ${bridge} is down`).test(output) &&
+      /h1 +path +h2 +wrong +\S+ does not answer: see network backend on h2/.test(output)
     );
   });
   await until("it is repaired", async () => (await check()).trim() === "");
@@ -129,7 +129,7 @@ rigTest(
     await first.must("service", "create", "--detach", "--name", "web", ...options, IMAGE);
     const reason = `subnet ${net}.192/26 contains ${net}.254, the default gateway`;
     await until("the tasks are rejected", async () => {
-      const tasks = (await first.get<readonly TaskFacts[]>("/tasks")) ?? [];
+      const tasks = (await first.get<readonly TaskJson[]>("/tasks")) ?? [];
       const rejected = tasks.filter(({ Status }) => Status.State === "rejected");
       return rejected.length === 2 && rejected.every(({ Status }) => Status.Err?.includes(reason));
     });

@@ -5,7 +5,7 @@ import { assert } from "../../src/base/assert.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster, type TaskFacts } from "./skein/cluster.ts";
+import { Cluster, type TaskJson } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 import { footprintOf } from "./skein/footprint.ts";
 
@@ -17,32 +17,34 @@ const rigTest = await rigTests();
  */
 const CYCLES = Number(process.env["SKEIN_CYCLES"] ?? "10");
 const HOSTS = Number(process.env["SKEIN_HOSTS"] ?? "3");
-const FEW = HOSTS;
-const MANY = 2 * HOSTS;
+const MIN_REPLICAS = HOSTS;
+const MAX_REPLICAS = 2 * HOSTS;
 /** Barely large enough for the tasks and nodes, so that an address leak soon exhausts it. */
 const SUBNET = "10.44.0.0/27";
 const PREFIX = "10.44.0.";
 
-interface AttachedTask extends TaskFacts {
+interface AttachedTask extends TaskJson {
   readonly NetworksAttachments?: readonly { readonly Addresses?: readonly string[] }[];
 }
 
 /** Steps that run in rotation. `count` is the number of tasks after the step. */
-const HAPPENINGS: readonly {
+const STEPS: readonly {
   readonly count: number;
-  readonly happen: (cluster: Cluster, cycle: number) => Promise<unknown>;
+  readonly apply: (cluster: Cluster, cycle: number) => Promise<unknown>;
 }[] = [
   {
-    count: MANY,
-    happen: ({ daemons: [first] }) => first!.must("service", "scale", "--detach", `web=${MANY}`),
+    count: MAX_REPLICAS,
+    apply: ({ daemons: [first] }) =>
+      first!.must("service", "scale", "--detach", `web=${MAX_REPLICAS}`),
   },
-  { count: MANY, happen: killContainer },
+  { count: MAX_REPLICAS, apply: killContainer },
   {
-    count: FEW,
-    happen: ({ daemons: [first] }) => first!.must("service", "scale", "--detach", `web=${FEW}`),
+    count: MIN_REPLICAS,
+    apply: ({ daemons: [first] }) =>
+      first!.must("service", "scale", "--detach", `web=${MIN_REPLICAS}`),
   },
-  { count: FEW, happen: updateService },
-  { count: FEW, happen: restartDaemon },
+  { count: MIN_REPLICAS, apply: updateService },
+  { count: MIN_REPLICAS, apply: restartDaemon },
 ];
 
 async function updateService({ daemons: [first] }: Cluster, cycle: number): Promise<void> {
@@ -68,10 +70,10 @@ async function restartDaemon({ daemons }: Cluster): Promise<void> {
 }
 
 /** Returns the addresses of the running tasks according to the managers. */
-async function addressesOf(cluster: Cluster, asked: Daemon): Promise<readonly string[]> {
-  const tasks = (await cluster.wanted(asked, "web")) as readonly AttachedTask[] | undefined;
-  const places = tasks?.flatMap(({ NetworksAttachments = [] }) => NetworksAttachments) ?? [];
-  return places
+async function addressesOf(cluster: Cluster, manager: Daemon): Promise<readonly string[]> {
+  const tasks = (await cluster.wanted(manager, "web")) as readonly AttachedTask[] | undefined;
+  const attachments = tasks?.flatMap(({ NetworksAttachments = [] }) => NetworksAttachments) ?? [];
+  return attachments
     .flatMap(({ Addresses = [] }) => Addresses)
     .filter((address) => address.startsWith(PREFIX))
     .map((address) => address.split("/", 1)[0] ?? "")
@@ -79,7 +81,7 @@ async function addressesOf(cluster: Cluster, asked: Daemon): Promise<readonly st
 }
 
 /** Reads lines of `NAMESERVER NAME…` from stdin and prints the resolved addresses. */
-const ASK = `
+const RESOLVE_SCRIPT = `
 const { Resolver } = require("node:dns").promises;
 require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
   const [nameserver, ...names] = line.split(" ");
@@ -90,7 +92,7 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
 });`;
 
 /** Resolves names from inside a container's network namespace. */
-class Asker {
+class DnsProbe {
   readonly container: string;
   readonly #nameserver: string;
   readonly #process: ChildProcess;
@@ -104,16 +106,16 @@ class Asker {
     this.#answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   }
 
-  static async of({ host }: Daemon, container: string): Promise<Asker> {
+  static async of({ host }: Daemon, container: string): Promise<DnsProbe> {
     const pid = await host.docker("inspect", "--format", "{{.State.Pid}}", container);
     const resolv = await host.docker("exec", container, "cat", "/etc/resolv.conf");
     const [, nameserver = ""] = /nameserver (\S+)/.exec(resolv) ?? [];
-    const args = [`--net=/proc/${pid}/ns/net`, process.execPath, "-e", ASK];
+    const args = [`--net=/proc/${pid}/ns/net`, process.execPath, "-e", RESOLVE_SCRIPT];
     const child = spawn("nsenter", args, { stdio: ["pipe", "pipe", "inherit"] });
-    return new Asker(container, nameserver, child);
+    return new DnsProbe(container, nameserver, child);
   }
 
-  async ask(names: readonly string[]): Promise<string[][]> {
+  async resolve(names: readonly string[]): Promise<string[][]> {
     this.#process.stdin?.write(`${[this.#nameserver, ...names].join(" ")}\n`);
     const answer = await this.#answers.next();
     return JSON.parse(String(answer.value)) as string[][];
@@ -125,26 +127,26 @@ class Asker {
 }
 
 /** One probe per node. A probe's container is replaced only if its node is marked down. */
-class Askers {
+class DnsProbes {
   readonly #cluster: Cluster;
-  readonly #byNode = new Map<Daemon, Asker>();
+  readonly #byNode = new Map<Daemon, DnsProbe>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
-  async on(daemon: Daemon): Promise<Asker> {
+  async on(daemon: Daemon): Promise<DnsProbe> {
     const [id = ""] = await this.#cluster.containersOn(daemon, "asker");
-    const known = this.#byNode.get(daemon);
-    if (known?.container === id) return known;
-    known?.stop();
-    const asker = await Asker.of(daemon, id);
-    this.#byNode.set(daemon, asker);
-    return asker;
+    const cached = this.#byNode.get(daemon);
+    if (cached?.container === id) return cached;
+    cached?.stop();
+    const probe = await DnsProbe.of(daemon, id);
+    this.#byNode.set(daemon, probe);
+    return probe;
   }
 
   stop(): void {
-    for (const asker of this.#byNode.values()) asker.stop();
+    for (const probe of this.#byNode.values()) probe.stop();
   }
 }
 
@@ -152,28 +154,28 @@ class Askers {
  * Checks that every node resolves the service to its current tasks and no longer resolves removed
  * tasks.
  */
-async function sameEverywhere(
+async function checkDns(
   cluster: Cluster,
-  askers: Askers,
-  gone: readonly string[],
+  probes: DnsProbes,
+  removedNames: readonly string[],
 ): Promise<void> {
   const each = cluster.daemons.map(async (daemon) => {
-    const asker = await askers.on(daemon);
-    let wanted: readonly string[] = [];
-    let told: readonly string[] = [];
+    const probe = await probes.on(daemon);
+    let expected: readonly string[] = [];
+    let actual: readonly string[] = [];
     await until(
       `${daemon.name} tells who serves`,
       async () => {
-        wanted = await addressesOf(cluster, cluster.daemon(1));
-        const [serving = [], ...others] = await asker.ask(["tasks.web", ...gone]);
-        told = serving.sort();
+        expected = await addressesOf(cluster, cluster.daemon(1));
+        const [serving = [], ...others] = await probe.resolve(["tasks.web", ...removedNames]);
+        actual = serving.sort();
         const stale = others.flat();
         if (stale.length > 0) throw new Error(`${daemon.name} still tells of ${stale.join()}`);
-        return told.join() === wanted.join();
+        return actual.join() === expected.join();
       },
       { withinMs: 10_000 },
     ).catch((error: unknown) => {
-      const what = `${told.join()} instead of ${wanted.join()}`;
+      const what = `${actual.join()} instead of ${expected.join()}`;
       const logs = cluster.daemons.map((each) => `${each.name}:\n${each.log()}`);
       throw new Error(`${String(error)}: ${what}\n${logs.join("\n")}`, { cause: error });
     });
@@ -190,10 +192,10 @@ rigTest("networks: cycles of scaling, updates and restarts leak no network state
   await first.must("network", "create", "--subnet", SUBNET, "backend");
   const create = (...more: string[]): Promise<string> =>
     first.must("service", "create", "--detach", "--network", "backend", ...more);
-  const soon = ["--stop-grace-period", "0s", "--restart-delay", "100ms"];
+  const shortDelays = ["--stop-grace-period", "0s", "--restart-delay", "100ms"];
   const count = [
     "--replicas",
-    String(FEW),
+    String(MIN_REPLICAS),
     "--update-parallelism",
     "3",
     "--update-monitor",
@@ -201,26 +203,30 @@ rigTest("networks: cycles of scaling, updates and restarts leak no network state
   ];
   await create("--name", "asker", "--mode", "global", IMAGE, "sleep", "100000");
   const publish = ["--name", "web", "--publish", "8000:8080"];
-  await create(...publish, ...count, ...soon, IMAGE, "httpd", "-f", "-p", "8080");
+  await create(...publish, ...count, ...shortDelays, IMAGE, "httpd", "-f", "-p", "8080");
   await cluster.untilRunning(first, "asker", HOSTS);
-  await cluster.untilRunning(first, "web", FEW);
+  await cluster.untilRunning(first, "web", MIN_REPLICAS);
 
-  const askers = new Askers(cluster);
+  const probes = new DnsProbes(cluster);
   try {
-    await leaveNothing(t, cluster, askers);
+    await checkNoLeaks(t, cluster, probes);
   } finally {
-    askers.stop();
+    probes.stop();
   }
 });
 
-async function leaveNothing(t: ExecutionContext, cluster: Cluster, askers: Askers): Promise<void> {
+async function checkNoLeaks(
+  t: ExecutionContext,
+  cluster: Cluster,
+  probes: DnsProbes,
+): Promise<void> {
   // Warm up before taking the baseline: state created on first use is not a leak.
-  await turn(t, cluster, askers, HAPPENINGS.length, 0);
-  const before = await settled(cluster);
-  const began = performance.now();
-  await turn(t, cluster, askers, CYCLES, HAPPENINGS.length);
-  t.log(`${CYCLES} cycles in ${Math.round((performance.now() - began) / 1000)} s`);
-  let after = await settled(cluster);
+  await runCycles(t, cluster, probes, STEPS.length, 0);
+  const before = await settledFootprint(cluster);
+  const startMs = performance.now();
+  await runCycles(t, cluster, probes, CYCLES, STEPS.length);
+  t.log(`${CYCLES} cycles in ${Math.round((performance.now() - startMs) / 1000)} s`);
+  let after = await settledFootprint(cluster);
   // The rules and entries of recently stopped tasks may not be removed yet.
   await until("nothing is left", async () => {
     after = await footprintOf(cluster.rig.hosts);
@@ -229,23 +235,23 @@ async function leaveNothing(t: ExecutionContext, cluster: Cluster, askers: Asker
   t.deepEqual(after, before);
 }
 
-async function turn(
+async function runCycles(
   t: ExecutionContext,
   cluster: Cluster,
-  askers: Askers,
+  probes: DnsProbes,
   cycles: number,
   from: number,
 ): Promise<void> {
-  const gone = new Set<string>();
+  const removedNames = new Set<string>();
   for (let cycle = from; cycle < from + cycles; cycle++) {
     t.timeout(120_000);
-    const { count, happen } = HAPPENINGS[cycle % HAPPENINGS.length]!;
+    const { count, apply } = STEPS[cycle % STEPS.length]!;
     const before = await containerNames(cluster);
-    await happen(cluster, cycle);
+    await apply(cluster, cycle);
     await cluster.untilRunning(cluster.daemon(1), "web", count);
     const after = new Set(await containerNames(cluster));
-    for (const name of before) if (!after.has(name)) gone.add(name);
-    await sameEverywhere(cluster, askers, [...gone].slice(-3));
+    for (const name of before) if (!after.has(name)) removedNames.add(name);
+    await checkDns(cluster, probes, [...removedNames].slice(-3));
   }
 }
 
@@ -255,16 +261,16 @@ async function containerNames(cluster: Cluster): Promise<readonly string[]> {
   const each = cluster.daemons.map(({ host }) =>
     host.docker("ps", "--format", "{{.Names}}", ...filter),
   );
-  return (await Promise.all(each)).flatMap((said) => said.split("\n").filter(Boolean));
+  return (await Promise.all(each)).flatMap((output) => output.split("\n").filter(Boolean));
 }
 
 /** Scales to one task per node, waits for the others to stop, and returns the footprint. */
-async function settled(cluster: Cluster): Promise<Record<string, number>> {
+async function settledFootprint(cluster: Cluster): Promise<Record<string, number>> {
   const first = cluster.daemon(1);
-  await first.must("service", "scale", "--detach", `web=${FEW}`);
-  await cluster.untilRunning(first, "web", FEW);
+  await first.must("service", "scale", "--detach", `web=${MIN_REPLICAS}`);
+  await cluster.untilRunning(first, "web", MIN_REPLICAS);
   await until("containers that have ended are off the networks", async () => {
-    return (await containerNames(cluster)).length === FEW;
+    return (await containerNames(cluster)).length === MIN_REPLICAS;
   });
   return footprintOf(cluster.rig.hosts);
 }

@@ -13,8 +13,8 @@ const rigTest = await rigTests();
 const RATE = 200;
 const PORT = 8000;
 
-const HEALTHY = ["--health-cmd", "wget -q -O /dev/null http://127.0.0.1:8080/"];
-const OFTEN = ["--health-interval", "1s", "--health-retries", "5"];
+const HEALTH_COMMAND = ["--health-cmd", "wget -q -O /dev/null http://127.0.0.1:8080/"];
+const HEALTH_TIMING = ["--health-interval", "1s", "--health-retries", "5"];
 
 interface Loads {
   readonly mesh: Load;
@@ -25,13 +25,13 @@ interface Loads {
  * Starts two loads: from outside to each host's published port, and from a container to the service
  * name.
  */
-async function beginLoads(cluster: Cluster, entrances: readonly Daemon[]): Promise<Loads> {
+async function startLoads(cluster: Cluster, ingressNodes: readonly Daemon[]): Promise<Loads> {
   const [caller, daemon] = await findCaller(cluster);
   const inspected = await daemon.host.docker("inspect", "--format", "{{.State.Pid}}", caller);
   const pid = Number(inspected);
   const resolv = await daemon.host.docker("exec", caller, "cat", "/etc/resolv.conf");
   const [, nameserver = ""] = /nameserver (\S+)/.exec(resolv) ?? [];
-  const targets = entrances.map(({ host }) => `${host.address}:${PORT}`);
+  const targets = ingressNodes.map(({ host }) => `${host.address}:${PORT}`);
   return {
     mesh: Load.begin({ rate: RATE, targets }),
     virtual: Load.begin({ rate: RATE, targets: ["web:8080"], nameserver, pid }),
@@ -46,41 +46,49 @@ async function findCaller(cluster: Cluster): Promise<[id: string, daemon: Daemon
   throw new Error("The caller runs nowhere");
 }
 
-async function during(
+async function underLoad(
   t: ExecutionContext,
   cluster: Cluster,
   what: string,
   work: () => Promise<unknown>,
 ): Promise<void> {
-  const loads = await beginLoads(cluster, cluster.daemons);
+  const loads = await startLoads(cluster, cluster.daemons);
   using mesh = loads.mesh;
   using virtual = loads.virtual;
   await pause(1_000);
   await work();
   await pause(1_000);
-  for (const [way, load] of [
+  for (const [route, load] of [
     ["mesh", mesh],
     ["virtual address", virtual],
   ] as const) {
     const report = await load.end();
-    t.log(`${what}, ${way}: ${describe(report)}`);
-    const known = await Promise.all(report.failures.map(({ error }) => tracked(cluster, error)));
-    t.deepEqual(report.failures, [], [`${what}, ${way}: ${describe(report)}`, ...known].join("\n"));
+    t.log(`${what}, ${route}: ${describe(report)}`);
+    const entries = await Promise.all(
+      report.failures.map(({ error }) => conntrackEntries(cluster, error)),
+    );
+    t.deepEqual(
+      report.failures,
+      [],
+      [`${what}, ${route}: ${describe(report)}`, ...entries].join("\n"),
+    );
     t.true(report.count > RATE * 2, "it was a load");
   }
 }
 
 /** Returns each host's conntrack entries for a failed connection. */
-async function tracked(cluster: Cluster, error: string): Promise<string> {
+async function conntrackEntries(cluster: Cluster, error: string): Promise<string> {
   const [, port] = /from port (\d+)/.exec(error) ?? [];
   if (port === undefined) return "";
   const list = ["conntrack", "-L", "-p", "tcp", "--orig-port-src", port];
-  const known = cluster.daemons.map(async ({ name, host }) => `${name}: ${await host.exec(list)}`);
-  return (await Promise.all(known)).join("\n");
+  const entries = cluster.daemons.map(
+    async ({ name, host }) => `${name}: ${await host.exec(list)}`,
+  );
+  return (await Promise.all(entries)).join("\n");
 }
 
 /** Reads a container's conntrack timeout for unanswered SYNs, in seconds. */
-async function memoryOfTheUnanswered(cluster: Cluster): Promise<string> {
+async function synSentTimeout(cluster: Cluster): Promise<string> {
   const caller = cluster.daemon(2);
   const [container = ""] = await cluster.containersOn(caller, "caller");
   const file = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent";
@@ -103,23 +111,23 @@ rigTest(
     const create = (name: string, ...more: string[]): Promise<string> =>
       first.must("service", "create", "--detach", "--name", name, "--network", "backend", ...more);
     // Pin the client to a node that is never drained or killed.
-    const stays = ["--constraint", "node.hostname==h2"];
-    await create("caller", ...stays, IMAGE, "sleep", "100000");
+    const constraint = ["--constraint", "node.hostname==h2"];
+    await create("caller", ...constraint, IMAGE, "sleep", "100000");
     const publish = ["--publish", `${PORT}:8080`, "--stop-grace-period", "5s"];
-    const options = ["--replicas", "5", ...publish, ...HEALTHY, ...OFTEN];
+    const options = ["--replicas", "5", ...publish, ...HEALTH_COMMAND, ...HEALTH_TIMING];
     await create("web", ...programService("named-server", options));
     await cluster.untilRunning(first, "caller", 1);
     await cluster.untilRunning(first, "web", 5);
-    t.is(await memoryOfTheUnanswered(cluster), "3");
+    t.is(await synSentTimeout(cluster), "3");
 
     for (const order of ["stop-first", "start-first"]) {
-      await during(t, cluster, `update, ${order}`, async () => {
+      await underLoad(t, cluster, `update, ${order}`, async () => {
         const update = ["--update-order", order, "--update-parallelism", "2"];
         await first.must("service", "update", "web", ...update, "--env-add", `ORDER=${order}`);
         await cluster.untilRunning(first, "web", 5);
       });
     }
-    await during(t, cluster, "drain", async () => {
+    await underLoad(t, cluster, "drain", async () => {
       for (const name of ["h4", "h1"]) {
         await first.must("node", "update", "--availability", "drain", name);
         await cluster.untilRunning(first, "web", 5);
@@ -129,7 +137,7 @@ rigTest(
     for (const name of ["h4", "h1"]) {
       await first.must("node", "update", "--availability", "active", name);
     }
-    await during(t, cluster, "scale", async () => {
+    await underLoad(t, cluster, "scale", async () => {
       for (const count of [2, 8, 5]) {
         await first.must("service", "scale", `web=${count}`);
         await cluster.untilRunning(first, "web", count);
@@ -154,7 +162,7 @@ async function killWorker(t: ExecutionContext, cluster: Cluster): Promise<void> 
   await until("the worker serves", async () => {
     return (await cluster.containersOn(worker, "web")).length > 0;
   });
-  const loads = await beginLoads(cluster, others);
+  const loads = await startLoads(cluster, others);
   using mesh = loads.mesh;
   using virtual = loads.virtual;
   await pause(500);

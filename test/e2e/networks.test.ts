@@ -12,39 +12,39 @@ const docker = (daemon: Daemon, ...args: readonly string[]): Promise<string> =>
   run(["docker", "--host", `unix://${daemon.socket}`, ...args]);
 
 /** An HTTP server that responds with its container's host name. */
-const SERVING = [
+const HTTP_SERVER = [
   ...["sh", "-c"],
   "mkdir -p /tmp/www && hostname > /tmp/www/index.html && exec httpd -f -p 8080 -h /tmp/www",
 ];
 const FETCH = "fetch(process.argv[1]).then(async (got) => console.log(await got.text()))";
 const get = (url: string): string[] => ["node", "-e", FETCH, url];
 
-interface Held {
+interface Container {
   readonly daemon: Daemon;
   readonly id: string;
 }
 
-async function containersOf(cluster: Cluster, service: string): Promise<readonly Held[]> {
+async function containersOf(cluster: Cluster, service: string): Promise<readonly Container[]> {
   const each = cluster.daemons.map(async (daemon) => {
     const ids = await cluster.containersOn(daemon, service);
-    return ids.map((id): Held => ({ daemon, id }));
+    return ids.map((id): Container => ({ daemon, id }));
   });
   return (await Promise.all(each)).flat();
 }
 
-const inside = ({ daemon, id }: Held, script: string): Promise<string> =>
+const inside = ({ daemon, id }: Container, script: string): Promise<string> =>
   daemon.host.docker("exec", id, "sh", "-c", script);
 
 /** Resolves a name inside a container. */
-async function resolve(held: Held, name: string): Promise<readonly string[]> {
-  const said = await inside(held, `nslookup ${name} 2>&1 || true`);
-  const answers = said.split(/Name:/).slice(1).join();
+async function resolve(container: Container, name: string): Promise<readonly string[]> {
+  const output = await inside(container, `nslookup ${name} 2>&1 || true`);
+  const answers = output.split(/Name:/).slice(1).join();
   return [...answers.matchAll(/(\d+\.\d+\.\d+\.\d+)/g)].map(([address]) => address).sort();
 }
 
-const fetchFrom = (held: Held, host: string, port: number): Promise<string> =>
+const fetchFrom = (container: Container, host: string, port: number): Promise<string> =>
   inside(
-    held,
+    container,
     `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 3 nc ${host} ${port} | tail -n 1 | grep .`,
   );
 
@@ -82,7 +82,7 @@ rigTest(
       "--publish",
       "8000:8080",
       IMAGE,
-      ...SERVING,
+      ...HTTP_SERVER,
     );
     await create(
       "direct",
@@ -95,7 +95,7 @@ rigTest(
       "--endpoint-mode",
       "dnsrr",
       IMAGE,
-      ...SERVING,
+      ...HTTP_SERVER,
     );
     await create("lonely", "--replicas", "1", "--network", "frontend", IMAGE, "sleep", "100000");
     await create(
@@ -111,15 +111,15 @@ rigTest(
       webs.map(async (each) => (await inside(each, "hostname")).trim()),
     );
 
-    await reachEachOther(t, webs, names.toSorted());
-    await reachFromTheWorld(t, cluster, names.toSorted());
-    await reachInSecret(t, await containersOf(cluster, "direct"));
+    await checkServiceDiscovery(t, webs, names.toSorted());
+    await checkPublishedPort(t, cluster, names.toSorted());
+    await checkEncryptedNetwork(t, await containersOf(cluster, "direct"));
     await cluster.untilRunning(first, "told", 1);
-    await tellWhoCalls(t, cluster);
-    const [lonely] = await containersOf(cluster, "lonely");
-    t.deepEqual(await resolve(lonely!, "web"), [], "another network's names mean nothing");
+    await checkProxyProtocol(t, cluster);
+    const [isolated] = await containersOf(cluster, "lonely");
+    t.deepEqual(await resolve(isolated!, "web"), [], "another network's names mean nothing");
     const [address] = await resolve(webs[0]!, "tasks.web");
-    await t.throwsAsync(fetchFrom(lonely!, address!, 8080));
+    await t.throwsAsync(fetchFrom(isolated!, address!, 8080));
 
     // A dead worker's task is removed from DNS, the virtual IP and the routing mesh.
     const worker = cluster.daemon(5);
@@ -146,79 +146,84 @@ rigTest(
   },
 );
 
-async function reachEachOther(
+async function checkServiceDiscovery(
   t: ExecutionContext,
-  webs: readonly Held[],
+  webs: readonly Container[],
   names: readonly string[],
 ): Promise<void> {
   t.is(webs.length, 5);
-  for (const held of webs) {
-    const tasks = await resolve(held, "tasks.web");
+  for (const container of webs) {
+    const tasks = await resolve(container, "tasks.web");
     t.is(tasks.length, 5);
-    t.is((await resolve(held, "direct")).length, 2);
-    const [virtual, ...others] = await resolve(held, "web");
+    t.is((await resolve(container, "direct")).length, 2);
+    const [virtual, ...others] = await resolve(container, "web");
     t.deepEqual(others, []);
-    const byAddress = await Promise.all(tasks.map((address) => fetchFrom(held, address, 8080)));
+    const byAddress = await Promise.all(
+      tasks.map((address) => fetchFrom(container, address, 8080)),
+    );
     t.deepEqual(byAddress.map((name) => name.trim()).sort(), names);
-    const heard = new Set<string>();
+    const responses = new Set<string>();
     for (let count = 0; count < 10; count++)
-      heard.add((await fetchFrom(held, virtual!, 8080)).trim());
-    t.deepEqual([...heard].sort(), names, "the virtual address, in turn");
+      responses.add((await fetchFrom(container, virtual!, 8080)).trim());
+    t.deepEqual([...responses].sort(), names, "the virtual address, in turn");
   }
 }
 
-async function reachFromTheWorld(
+async function checkPublishedPort(
   t: ExecutionContext,
   cluster: Cluster,
   names: readonly string[],
 ): Promise<void> {
   for (const { host } of cluster.daemons) {
-    const ways: (() => Promise<string>)[] = [
+    const requests: (() => Promise<string>)[] = [
       () => host.exec(get("http://127.0.0.1:8000/")),
       () => host.exec(get("http://[::1]:8000/")),
       () => host.exec(get(`http://${host.address}:8000/`)),
       async () => (await attempt(get(`http://${host.address}:8000/`))).stdout,
     ];
-    for (const [at, way] of ways.entries()) {
-      const heard = new Set<string>();
-      for (let count = 0; count < 8; count++) heard.add((await way()).trim());
-      t.deepEqual([...heard].sort(), names, `${host.name}, way ${at}`);
+    for (const [at, request] of requests.entries()) {
+      const responses = new Set<string>();
+      for (let count = 0; count < 8; count++) responses.add((await request()).trim());
+      t.deepEqual([...responses].sort(), names, `${host.name}, way ${at}`);
     }
   }
 }
 
 /** Checks DNS and connectivity on the encrypted network. */
-async function reachInSecret(t: ExecutionContext, held: readonly Held[]): Promise<void> {
-  t.is(held.length, 2);
+async function checkEncryptedNetwork(
+  t: ExecutionContext,
+  containers: readonly Container[],
+): Promise<void> {
+  t.is(containers.length, 2);
   const names = await Promise.all(
-    held.map(async (each) => (await inside(each, "hostname")).trim()),
+    containers.map(async (each) => (await inside(each, "hostname")).trim()),
   );
-  for (const each of held) {
+  for (const each of containers) {
     const addresses = await resolve(each, "direct.vault");
-    const heard = await Promise.all(addresses.map((address) => fetchFrom(each, address, 8080)));
-    t.deepEqual(heard.map((name) => name.trim()).sort(), names.toSorted());
+    const responses = await Promise.all(addresses.map((address) => fetchFrom(each, address, 8080)));
+    t.deepEqual(responses.map((name) => name.trim()).sort(), names.toSorted());
     const peers = await each.daemon.host.exec(["wg", "show", "all", "allowed-ips"]);
     t.regex(peers, /fd73:6b65:696e:/);
   }
 }
 
 /** Prints the client's address and port, then the server's response. */
-const CALL = `const [host, port] = process.argv.slice(1);
+const CLIENT_SCRIPT = `const [host, port] = process.argv.slice(1);
 const socket = require("node:net").connect(port, host);
 socket.on("connect", () => console.log(socket.localAddress, socket.localPort)).pipe(process.stdout);`;
 
 /** Checks that the task receives the client's address in a PROXY header through every host. */
-async function tellWhoCalls(t: ExecutionContext, cluster: Cluster): Promise<void> {
+async function checkProxyProtocol(t: ExecutionContext, cluster: Cluster): Promise<void> {
   for (const { host } of cluster.daemons) {
     // Retry, because nc does not listen between two connections.
     let lines: readonly string[] = [];
     await until(`an answer by ${host.name}`, async () => {
-      const { stdout } = await attempt(["node", "-e", CALL, host.address, "9001"]);
+      const { stdout } = await attempt(["node", "-e", CLIENT_SCRIPT, host.address, "9001"]);
       lines = stdout.trim().split(/\r?\n/);
       return lines.length === 2;
     });
-    const [self = "", told] = lines;
+    const [self = "", header] = lines;
     const [address, port] = self.split(" ");
-    t.is(told, `PROXY TCP4 ${address} ${host.address} ${port} 9001`);
+    t.is(header, `PROXY TCP4 ${address} ${host.address} ${port} 9001`);
   }
 }

@@ -37,27 +37,27 @@ const NEVER = new AbortController().signal;
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
 /** A network with fixed addresses: node N has .N, tasks start at .11, services at .101. */
-interface Net {
+interface TestNetwork {
   readonly id: string;
-  readonly at: number;
+  readonly index: number;
   readonly ingress?: boolean;
   readonly internal?: boolean;
   readonly encrypted?: boolean;
 }
 
-const BACK: Net = { id: "netback", at: 1 };
-const FRONT: Net = { id: "netfront", at: 2 };
-const MESH: Net = { id: "netmesh", at: 3, ingress: true };
-const CLOSED: Net = { id: "netclosed", at: 4, internal: true };
-const SECRET: Net = { id: "netsecret", at: 5, encrypted: true };
+const BACK: TestNetwork = { id: "netback", index: 1 };
+const FRONT: TestNetwork = { id: "netfront", index: 2 };
+const MESH: TestNetwork = { id: "netmesh", index: 3, ingress: true };
+const INTERNAL: TestNetwork = { id: "netclosed", index: 4, internal: true };
+const ENCRYPTED: TestNetwork = { id: "netsecret", index: 5, encrypted: true };
 
 /** A worker's engine and networks on one host. The test supplies the manager's updates. */
-class Worker {
+class OverlayWorker {
   readonly host: Host;
   readonly nodeId: string;
   readonly engine: DockerEngine;
   readonly networks: NodeNetworks;
-  readonly #life = new AbortController();
+  readonly #controller = new AbortController();
   readonly #running: Promise<void>;
 
   constructor(host: Host) {
@@ -82,7 +82,7 @@ class Worker {
       nodeAddress: () => host.address,
       onNetworks: async () => new Map(),
     });
-    this.#running = this.networks.run(this.#life.signal);
+    this.#running = this.networks.run(this.#controller.signal);
   }
 
   async run(task: Task): Promise<void> {
@@ -94,33 +94,33 @@ class Worker {
     await this.engine.start(task, NEVER);
   }
 
-  async rest(): Promise<void> {
-    this.#life.abort();
+  async stopSync(): Promise<void> {
+    this.#controller.abort();
     await this.#running;
   }
 
   async stop(): Promise<void> {
-    await this.rest();
+    await this.stopSync();
     await this.engine.close();
   }
 }
 
-class Cluster {
-  readonly workers: readonly Worker[];
-  readonly #nets: readonly Net[];
-  readonly #keys = new Map<Worker, string>();
+class OverlayCluster {
+  readonly workers: readonly OverlayWorker[];
+  readonly #nets: readonly TestNetwork[];
+  readonly #keys = new Map<OverlayWorker, string>();
   readonly #endpoints = new Map<string, OverlayEndpoint>();
   #version = 0;
   #services: OverlayChange["services"] = [];
   #taskCount = 0;
 
-  constructor(rig: Rig, nets: readonly Net[]) {
-    this.workers = rig.hosts.map((host) => new Worker(host));
+  constructor(rig: Rig, nets: readonly TestNetwork[]) {
+    this.workers = rig.hosts.map((host) => new OverlayWorker(host));
     this.#nets = nets;
   }
 
   /** Sends the full state to every worker and waits until all have applied it. */
-  async tell(): Promise<void> {
+  async broadcast(): Promise<void> {
     const version = ++this.#version;
     for (const worker of this.workers) {
       const encryption = await worker.networks.encryption(NEVER);
@@ -144,14 +144,14 @@ class Cluster {
 
   /** Starts a task and registers it as a serving endpoint on `nets`. */
   async runTask(
-    worker: Worker,
+    worker: OverlayWorker,
     service: string,
-    nets: readonly Net[],
+    nets: readonly TestNetwork[],
     args: string[],
   ): Promise<Task> {
     const number = ++this.#taskCount;
     const id = `task${number}`;
-    const addressOn = ({ at }: Net): string => `10.99.${at}.${10 + number}/24`;
+    const addressOn = ({ index }: TestNetwork): string => `10.99.${index}.${10 + number}/24`;
     const task = makeTask({
       id,
       slot: number,
@@ -197,7 +197,7 @@ class Cluster {
     this.#services = services;
   }
 
-  forget(task: Task): void {
+  withdraw(task: Task): void {
     for (const key of this.#endpoints.keys())
       if (key.endsWith(`/${task.id}`)) this.#endpoints.delete(key);
   }
@@ -207,10 +207,10 @@ class Cluster {
     this.#services = [];
   }
 
-  #stateFor(worker: Worker, version: number): OverlayChange {
+  #stateFor(worker: OverlayWorker, version: number): OverlayChange {
     const others = this.workers.filter((each) => each !== worker);
-    const gatewayOf = ({ at }: Net, { host }: Worker): string =>
-      `10.99.${at}.${host.name.slice(1)}`;
+    const gatewayOf = ({ index }: TestNetwork, { host }: OverlayWorker): string =>
+      `10.99.${index}.${host.name.slice(1)}`;
     return makeOverlayChange({
       version,
       complete: true,
@@ -218,8 +218,8 @@ class Cluster {
         makeOverlayNetwork({
           id: net.id,
           name: net.id.slice(3),
-          vxlanId: 5000 + net.at,
-          subnets: [`10.99.${net.at}.0/24`],
+          vxlanId: 5000 + net.index,
+          subnets: [`10.99.${net.index}.0/24`],
           gateways: [gatewayOf(net, worker)],
           ingress: net.ingress ?? false,
           internal: net.internal ?? false,
@@ -243,17 +243,17 @@ class Cluster {
   }
 }
 
-const serving = (body: string): string[] => [
+const serverCommand = (body: string): string[] => [
   "sh",
   "-c",
   `mkdir -p /tmp/www && echo ${body} > /tmp/www/index.html && exec httpd -f -p 8080 -h /tmp/www`,
 ];
 
-const inContainer = (worker: Worker, task: Task, ...command: string[]): Promise<string> =>
+const inContainer = (worker: OverlayWorker, task: Task, ...command: string[]): Promise<string> =>
   worker.host.docker("exec", taskName(task), ...command);
 
 /** Uses nc, because the image's wget crashes on name lookups. */
-const fetching = (url: string): string[] => {
+const fetchCommand = (url: string): string[] => {
   const { hostname, port } = new URL(url);
   return [
     "sh",
@@ -268,10 +268,10 @@ const get = (url: string): string[] => ["node", "-e", FETCH, url];
 /**
  * Checks that a packet capture shows the plain network's payload but not the encrypted network's.
  */
-async function onlyCiphertextPasses(
+async function checkEncryption(
   t: ExecutionContext,
-  from: Worker,
-  to: Worker,
+  from: OverlayWorker,
+  to: OverlayWorker,
   task: Task,
 ): Promise<void> {
   const file = join(from.host.directory, "capture.pcap");
@@ -280,13 +280,13 @@ async function onlyCiphertextPasses(
   });
   const ended = once(capture, "exit");
   await once(capture.stderr!, "data"); // tcpdump is now capturing.
-  const marked = (marker: string, address: string): Promise<string> =>
+  const sendMarker = (marker: string, address: string): Promise<string> =>
     inContainer(
       ...[from, task, "sh", "-c"],
       `printf 'GET /${marker} HTTP/1.0\\r\\n\\r\\n' | timeout 3 nc ${address} 8080`,
     );
-  await marked("not-to-be-read", "10.99.5.12");
-  await marked("for-all-to-read", "10.99.1.12");
+  await sendMarker("not-to-be-read", "10.99.5.12");
+  await sendMarker("for-all-to-read", "10.99.1.12");
   await until("the capture has it", async () =>
     (await readFile(file).catch(() => Buffer.of())).includes("for-all-to-read"),
   );
@@ -304,7 +304,7 @@ async function onlyCiphertextPasses(
 const wireGuardPorts = Buffer.from([0x12, 0xb6, 0x12, 0xb6]);
 
 /** Sends unencrypted VXLAN packets for the encrypted network directly to the tunnel's port. */
-const CLEAR_FRAMES = `
+const PLAINTEXT_SCRIPT = `
 const socket = require("node:dgram").createSocket("udp6");
 const vxlan = Buffer.from([8, 0, 0, 0, 0, 5005 >> 8, 5005 & 255, 0]);
 const frame = Buffer.alloc(60);
@@ -316,9 +316,9 @@ const timer = setInterval(() => {
 }, 100);`;
 
 /** Returns true if the encrypted network's tunnel on `to` accepts unencrypted frames. */
-async function takesClearFrames(from: Worker, to: Worker): Promise<boolean> {
-  const own = ["inet", `skein_wg_${from.nodeId}`, "output"]; // This chain would drop the frames.
-  await from.host.exec(["nft", "flush", "chain", ...own]);
+async function acceptsPlaintext(from: OverlayWorker, to: OverlayWorker): Promise<boolean> {
+  const chain = ["inet", `skein_wg_${from.nodeId}`, "output"]; // This chain would drop the frames.
+  await from.host.exec(["nft", "flush", "chain", ...chain]);
   for (const [worker, last] of [
     [from, 1],
     [to, 2],
@@ -326,16 +326,16 @@ async function takesClearFrames(from: Worker, to: Worker): Promise<boolean> {
     const address = `fd99::${last}/64`;
     await worker.host.exec(["ip", "address", "replace", address, "dev", "eth0", "nodad"]);
   }
-  const before = await receivedBy(to, "skv5005");
-  await from.host.exec(["node", "-e", CLEAR_FRAMES, "fd99::2"]);
-  return (await receivedBy(to, "skv5005")) > before;
+  const before = await receivedPackets(to, "skv5005");
+  await from.host.exec(["node", "-e", PLAINTEXT_SCRIPT, "fd99::2"]);
+  return (await receivedPackets(to, "skv5005")) > before;
 }
 
-async function receivedBy({ host }: Worker, link: string): Promise<number> {
+async function receivedPackets({ host }: OverlayWorker, link: string): Promise<number> {
   return Number(await host.exec(["cat", `/sys/class/net/${link}/statistics/rx_packets`]));
 }
 
-async function mtuOf({ host }: Worker, link: string): Promise<number> {
+async function mtuOf({ host }: OverlayWorker, link: string): Promise<number> {
   return Number(await host.exec(["cat", `/sys/class/net/${link}/mtu`]));
 }
 
@@ -343,36 +343,36 @@ rigTest(
   "overlay: containers of three hosts reach each other, by virtual address and through the mesh",
   async (t) => {
     await using rig = await Rig.up({ hosts: 3 });
-    const cluster = new Cluster(rig, [BACK, FRONT, MESH, CLOSED, SECRET]);
+    const cluster = new OverlayCluster(rig, [BACK, FRONT, MESH, INTERNAL, ENCRYPTED]);
     try {
-      await proceed(t, cluster);
+      await checkOverlay(t, cluster);
     } finally {
       await Promise.all(cluster.workers.map((worker) => worker.stop()));
     }
   },
 );
 
-async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
+async function checkOverlay(t: ExecutionContext, cluster: OverlayCluster): Promise<void> {
   const { workers } = cluster;
-  const [w1, w2, w3] = workers as [Worker, Worker, Worker];
-  await cluster.tell();
+  const [w1, w2, w3] = workers as [OverlayWorker, OverlayWorker, OverlayWorker];
+  await cluster.broadcast();
   const webs = [
-    await cluster.runTask(w1, "web", [BACK, MESH, SECRET], serving("one")),
-    await cluster.runTask(w2, "web", [BACK, SECRET, MESH], serving("two")),
-    await cluster.runTask(w3, "web", [SECRET, MESH, BACK], serving("three")),
+    await cluster.runTask(w1, "web", [BACK, MESH, ENCRYPTED], serverCommand("one")),
+    await cluster.runTask(w2, "web", [BACK, ENCRYPTED, MESH], serverCommand("two")),
+    await cluster.runTask(w3, "web", [ENCRYPTED, MESH, BACK], serverCommand("three")),
   ];
-  const stranger = await cluster.runTask(w1, "other", [FRONT], ["sleep", "1000"]);
+  const isolatedTask = await cluster.runTask(w1, "other", [FRONT], ["sleep", "1000"]);
   const inner = [
-    await cluster.runTask(w1, "inner", [CLOSED], ["sleep", "1000"]),
-    await cluster.runTask(w2, "inner", [CLOSED], ["sleep", "1000"]),
+    await cluster.runTask(w1, "inner", [INTERNAL], ["sleep", "1000"]),
+    await cluster.runTask(w2, "inner", [INTERNAL], ["sleep", "1000"]),
   ];
   cluster.publish([
-    ...[BACK, SECRET].map(({ id, at }) =>
+    ...[BACK, ENCRYPTED].map(({ id, index }) =>
       makeOverlayService({
         networkId: id,
         serviceId: "web",
         name: "web",
-        virtualAddresses: [`10.99.${at}.101`],
+        virtualAddresses: [`10.99.${index}.101`],
       }),
     ),
     makeOverlayService({
@@ -382,37 +382,41 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
       ports: [makeOverlayPort({ protocol: "tcp", published: 8000, target: 8080 })],
     }),
   ]);
-  await cluster.tell();
+  await cluster.broadcast();
 
-  for (const net of [BACK, SECRET]) {
+  for (const net of [BACK, ENCRYPTED]) {
     // Every pair, by address.
-    for (const [at, from] of workers.entries()) {
+    for (const [index, from] of workers.entries()) {
       for (const [to, word] of [
         [11, "one"],
         [12, "two"],
         [13, "three"],
       ] as const) {
-        const url = `http://10.99.${net.at}.${to}:8080/`;
-        t.is(await inContainer(from, webs[at]!, ...fetching(url)), word, `${at} to ${url}`);
+        const url = `http://10.99.${net.index}.${to}:8080/`;
+        t.is(
+          await inContainer(from, webs[index]!, ...fetchCommand(url)),
+          word,
+          `${index} to ${url}`,
+        );
       }
     }
     // The virtual IP balances over all tasks, from every host.
-    for (const [at, from] of workers.entries()) {
-      const heard = new Set<string>();
+    for (const [index, from] of workers.entries()) {
+      const responses = new Set<string>();
       for (let count = 0; count < 6; count++) {
-        const url = `http://10.99.${net.at}.101:8080/`;
-        heard.add(await inContainer(from, webs[at]!, ...fetching(url)));
+        const url = `http://10.99.${net.index}.101:8080/`;
+        responses.add(await inContainer(from, webs[index]!, ...fetchCommand(url)));
       }
-      t.deepEqual([...heard].sort(), ["one", "three", "two"], `from ${from.host.name}`);
+      t.deepEqual([...responses].sort(), ["one", "three", "two"], `from ${from.host.name}`);
     }
   }
-  await onlyCiphertextPasses(t, w1, w2, webs[0]!);
+  await checkEncryption(t, w1, w2, webs[0]!);
   // The routing mesh works from outside, from each host and over loopback.
   for (const { host } of workers) {
     for (const url of [`http://${host.address}:8000/`, "http://127.0.0.1:8000/"]) {
-      const heard = new Set<string>();
-      for (let count = 0; count < 6; count++) heard.add((await host.exec(get(url))).trim());
-      t.deepEqual([...heard].sort(), ["one", "three", "two"], `${host.name}: ${url}`);
+      const responses = new Set<string>();
+      for (let count = 0; count < 6; count++) responses.add((await host.exec(get(url))).trim());
+      t.deepEqual([...responses].sort(), ["one", "three", "two"], `${host.name}: ${url}`);
     }
     const outside = new Set<string>();
     for (let count = 0; count < 6; count++)
@@ -420,8 +424,8 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
     t.deepEqual([...outside].sort(), ["one", "three", "two"], `${host.name} from outside`);
   }
   // Networks are isolated from each other, and internal networks from the outside too.
-  await t.throwsAsync(inContainer(w1, stranger, ...fetching("http://10.99.1.11:8080/")));
-  await t.throwsAsync(inContainer(w1, stranger, ...fetching("http://10.99.1.12:8080/")));
+  await t.throwsAsync(inContainer(w1, isolatedTask, ...fetchCommand("http://10.99.1.11:8080/")));
+  await t.throwsAsync(inContainer(w1, isolatedTask, ...fetchCommand("http://10.99.1.12:8080/")));
   await inContainer(w1, inner[0]!, "ping", "-c1", "-W2", "10.99.4.16");
   await t.throwsAsync(inContainer(w1, inner[0]!, "ping", "-c1", "-W1", w2.host.address));
 
@@ -432,7 +436,7 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
   await w1.host.exec(["ip", "link", "del", `skw${w1.nodeId}`]);
   // Without this table, the encrypted network accepts unencrypted frames.
   await w2.host.exec(["nft", "delete", "table", "inet", `skein_wg_${w2.nodeId}`]);
-  t.true(await takesClearFrames(w3, w2));
+  t.true(await acceptsPlaintext(w3, w2));
   await until(
     "it is mended",
     async () => (await w1.host.attempt(["ip", "link", "show", "skv5001"])).code === 0,
@@ -443,31 +447,31 @@ async function proceed(t: ExecutionContext, cluster: Cluster): Promise<void> {
     withinMs: 25_000,
   });
   t.is(w1.networks.repaired["encryption"], 1);
-  t.false(await takesClearFrames(w3, w2));
-  t.is(await inContainer(w1, webs[0]!, ...fetching("http://10.99.5.12:8080/")), "two");
-  t.is(await inContainer(w1, webs[0]!, ...fetching("http://10.99.1.12:8080/")), "two");
+  t.false(await acceptsPlaintext(w3, w2));
+  t.is(await inContainer(w1, webs[0]!, ...fetchCommand("http://10.99.5.12:8080/")), "two");
+  t.is(await inContainer(w1, webs[0]!, ...fetchCommand("http://10.99.1.12:8080/")), "two");
 
   // A withdrawn task gets no new connections once the change is applied.
-  cluster.forget(webs[1]!);
-  await cluster.tell();
+  cluster.withdraw(webs[1]!);
+  await cluster.broadcast();
   for (let count = 0; count < 6; count++) {
     t.not((await w3.host.exec(get("http://127.0.0.1:8000/"))).trim(), "two");
   }
 
   // A service without tasks refuses connections immediately.
-  for (const task of webs) cluster.forget(task);
-  await cluster.tell();
+  for (const task of webs) cluster.withdraw(task);
+  await cluster.broadcast();
   const since = performance.now();
-  await t.throwsAsync(inContainer(w1, webs[0]!, ...fetching("http://10.99.1.101:8080/")));
+  await t.throwsAsync(inContainer(w1, webs[0]!, ...fetchCommand("http://10.99.1.101:8080/")));
   t.true(performance.now() - since < 3_000);
 
   // Cleanup leaves no links, rules or networks.
-  for (const [at, task] of webs.entries()) await workers[at]!.engine.remove(task.id, NEVER);
-  await w1.engine.remove(stranger.id, NEVER);
+  for (const [index, task] of webs.entries()) await workers[index]!.engine.remove(task.id, NEVER);
+  await w1.engine.remove(isolatedTask.id, NEVER);
   await w1.engine.remove(inner[0]!.id, NEVER);
   await w2.engine.remove(inner[1]!.id, NEVER);
   for (const worker of workers) {
-    await worker.rest(); // Otherwise the sync loop would undo `clear`.
+    await worker.stopSync(); // Otherwise the sync loop would undo `clear`.
     await worker.networks.clear(NEVER);
     t.notRegex(await worker.host.exec(["ip", "link"]), /sk[bvw]/);
     t.notRegex(await worker.host.exec(["nft", "list", "ruleset"]), /skein_|skb/);

@@ -74,8 +74,8 @@ rigTest("rig: a new rig cleans up the rig of a dead process", async (t) => {
   const child = spawn(process.execPath, ["--input-type=module", "--eval", script], {
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const [said] = (await once(child.stdout, "data")) as [Buffer];
-  const record = JSON.parse(said.toString()) as { anchorPid: number; directory: string };
+  const [output] = (await once(child.stdout, "data")) as [Buffer];
+  const record = JSON.parse(output.toString()) as { anchorPid: number; directory: string };
   child.kill("SIGKILL");
   await until("the owner is dead", () => startTimeOf(child.pid ?? 0) === undefined);
   t.not(startTimeOf(record.anchorPid), undefined);

@@ -12,18 +12,18 @@ const rigTest = await rigTests();
 const MARK = ["open", "sesame", "8f3a1c"].join("-");
 
 /** Lists the files under `paths` that contain MARK. */
-async function marked(...places: readonly string[]): Promise<string[]> {
-  const { code, stdout } = await attempt(["grep", "-rlaF", "-D", "skip", MARK, ...places]);
+async function filesWithMark(...paths: readonly string[]): Promise<string[]> {
+  const { code, stdout } = await attempt(["grep", "-rlaF", "-D", "skip", MARK, ...paths]);
   return code === 0 ? stdout.trimEnd().split("\n") : [];
 }
 
 /** Lists the task directories in a daemon's tmpfs. */
-async function inMemory(daemon: Daemon): Promise<readonly string[]> {
+async function tmpfsEntries(daemon: Daemon): Promise<readonly string[]> {
   const info = await daemon.get<{ readonly Swarm: { readonly NodeID: string } }>("/info");
   return readdir(join("/dev/shm/skein", info?.Swarm.NodeID ?? "unknown")).catch(() => []);
 }
 
-async function shownByContainer(daemon: Daemon, container: string): Promise<string> {
+async function readInContainer(daemon: Daemon, container: string): Promise<string> {
   return daemon.host.docker("exec", container, "sh", "-c", "cat /run/secrets/pass; cat /conf");
 }
 
@@ -47,20 +47,20 @@ rigTest(
     await cluster.untilRunning(manager, "web", 1);
     const [container = ""] = await cluster.containersOn(worker, "web");
 
-    t.is(await shownByContainer(worker, container), `${MARK}task 1 of web`);
-    const facts = ["stat", "-c", "%u:%g %a", "/run/secrets/pass"];
-    t.is(await worker.host.docker("exec", container, ...facts), "7:8 440");
+    t.is(await readInContainer(worker, container), `${MARK}task 1 of web`);
+    const statCommand = ["stat", "-c", "%u:%g %a", "/run/secrets/pass"];
+    t.is(await worker.host.docker("exec", container, ...statCommand), "7:8 440");
     t.not(
       (await worker.host.attemptDocker("exec", container, "touch", "/run/secrets/pass")).code,
       0,
     );
 
     // The secret is in no state directory, log, engine file or inspect output.
-    const held = await inMemory(worker);
-    t.is(held.length, 1);
-    t.deepEqual(await inMemory(manager), []);
+    const entries = await tmpfsEntries(worker);
+    t.is(entries.length, 1);
+    t.deepEqual(await tmpfsEntries(manager), []);
     for (const { host, stateDirectory, logFile } of cluster.daemons) {
-      t.deepEqual(await marked(stateDirectory, logFile, host.directory), []);
+      t.deepEqual(await filesWithMark(stateDirectory, logFile, host.directory), []);
     }
     t.false((await worker.host.docker("inspect", container)).includes(MARK));
     t.false((await manager.must("secret", "inspect", "pass")).includes(MARK));
@@ -74,15 +74,15 @@ rigTest(
       const running = await cluster.containersOn(worker, "web");
       return running.length === 1 && running[0] !== container;
     });
-    const next = await inMemory(worker);
+    const next = await tmpfsEntries(worker);
     t.is(next.length, 1);
-    t.notDeepEqual(next, held);
+    t.notDeepEqual(next, entries);
 
     await manager.must("service", "rm", "web");
     await until("nothing is left", async () => {
-      return (await inMemory(worker)).length === 0;
+      return (await tmpfsEntries(worker)).length === 0;
     });
-    t.deepEqual(await marked("/dev/shm/skein"), []);
+    t.deepEqual(await filesWithMark("/dev/shm/skein"), []);
     await manager.must("secret", "rm", "pass");
   },
 );

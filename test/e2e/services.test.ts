@@ -11,20 +11,20 @@ const REPLICAS = 20;
 /** Becomes healthy after a second, like a server with a startup delay. */
 const SERVER = ["sh", "-c", "sleep 1; touch /tmp/ready; exec sleep 100000"];
 
-async function hostsOf(cluster: Cluster, asked: Daemon, service: string): Promise<string> {
-  return Object.keys(await cluster.spread(asked, service))
+async function hostsOf(cluster: Cluster, manager: Daemon, service: string): Promise<string> {
+  return Object.keys(await cluster.spread(manager, service))
     .sort()
     .join(" ");
 }
 
-interface ServiceFacts {
+interface ServiceJson {
   readonly Spec: { readonly TaskTemplate: { readonly ContainerSpec: { readonly Image: string } } };
   readonly UpdateStatus?: { readonly State: string; readonly Message: string };
   readonly ServiceStatus?: { readonly CompletedTasks?: number };
 }
 
-function facts(asked: Daemon, service: string): Promise<ServiceFacts | undefined> {
-  return asked.get<ServiceFacts>(`/services/${service}`);
+function inspectService(manager: Daemon, service: string): Promise<ServiceJson | undefined> {
+  return manager.get<ServiceJson>(`/services/${service}`);
 }
 
 rigTest(
@@ -47,7 +47,7 @@ rigTest(
       first.must("service", "update", "--env-add", "GENERATION=2", "web"),
     );
     t.true(Math.min(...updating) >= REPLICAS, `while it was updated: ${updating.join(" ")}`);
-    t.is((await facts(first, "web"))?.UpdateStatus?.State, "completed");
+    t.is((await inspectService(first, "web"))?.UpdateStatus?.State, "completed");
 
     const drained = cluster.daemon(5);
     const draining = await healthyDuring(cluster, "web", () =>
@@ -72,7 +72,7 @@ rigTest(
     t.is(rolling.code, 1, rolling.output);
     t.regex(rolling.output, /rolled back/i);
     t.true(Math.min(...failing) >= REPLICAS, `while it rolled back: ${failing.join(" ")}`);
-    const after = await facts(first, "web");
+    const after = await inspectService(first, "web");
     t.is(after?.UpdateStatus?.State, "rollback_completed");
     t.true(after?.Spec.TaskTemplate.ContainerSpec.Image.startsWith(IMAGE));
     await cluster.untilRunning(first, "web", REPLICAS);
@@ -105,14 +105,14 @@ rigTest(
     });
 
     // 100 completions, at most ten at a time.
-    let most = 0;
+    let peak = 0;
     let done = false;
     const watching = (async (): Promise<void> => {
       while (!done) {
         const all = await Promise.all(
           cluster.daemons.map((each) => cluster.containersOn(each, "sums")),
         );
-        most = Math.max(most, all.flat().length);
+        peak = Math.max(peak, all.flat().length);
       }
     })();
     await first.must(
@@ -121,8 +121,8 @@ rigTest(
     );
     done = true;
     await watching;
-    t.true(most <= 10, `${most} ran at once`);
-    const status = await first.get<readonly ServiceFacts[]>(
+    t.true(peak <= 10, `${peak} ran at once`);
+    const status = await first.get<readonly ServiceJson[]>(
       `/services?status=true&filters=${encodeURIComponent('{"name":["sums"]}')}`,
     );
     t.is(status?.[0]?.ServiceStatus?.CompletedTasks, 100);

@@ -27,7 +27,7 @@ networks: {default: {name: host, external: true}}
 `;
 
 /** A daemon with the process engine, and a folder with a Compose file. */
-class Bench implements AsyncDisposable {
+class StackFixture implements AsyncDisposable {
   readonly folder: string;
   readonly #memory: string;
   readonly #daemon: ChildProcess;
@@ -38,7 +38,7 @@ class Bench implements AsyncDisposable {
     this.#daemon = daemon;
   }
 
-  static async up(): Promise<Bench> {
+  static async up(): Promise<StackFixture> {
     const folder = await mkdtemp(join(tmpdir(), "skein-stacks-"));
     // The directory for secrets must be on a tmpfs.
     const memory = await mkdtemp("/dev/shm/skein-stacks-");
@@ -51,14 +51,14 @@ class Bench implements AsyncDisposable {
       ],
       { stdio: "ignore" },
     );
-    const bench = new Bench(folder, memory, daemon);
-    await until("the daemon answers", async () => (await bench.skein("version")).code === 0);
+    const fixture = new StackFixture(folder, memory, daemon);
+    await until("the daemon answers", async () => (await fixture.skein("version")).code === 0);
     // A loopback address that no concurrent run uses.
     const address = `127.77.${Math.floor(process.pid / 250) % 250}.${1 + (process.pid % 250)}:4377`;
-    await bench.skein("init", "--advertise-addr", address, "--listen-addr", address);
+    await fixture.skein("init", "--advertise-addr", address, "--listen-addr", address);
     await writeFile(join(folder, "compose.yaml"), COMPOSE);
-    await bench.password("one");
-    return bench;
+    await fixture.password("one");
+    return fixture;
   }
 
   password(text: string): Promise<void> {
@@ -90,70 +90,70 @@ class Bench implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.skein("stack", "rm", "--timeout", "20s", "shop");
-    const gone = new Promise((done) => this.#daemon.once("exit", done));
+    const exited = new Promise((done) => this.#daemon.once("exit", done));
     this.#daemon.kill("SIGTERM");
-    await gone;
+    await exited;
     await rm(this.folder, { recursive: true, force: true });
     await rm(this.#memory, { recursive: true, force: true });
   }
 }
 
 test.serial("stacks: deploy, update, secret rotation, prune and removal succeed", async (t) => {
-  await using bench = await Bench.up();
+  await using fixture = await StackFixture.up();
   const running = (): Promise<readonly string[]> =>
-    bench.lines("stack", "services", "--format", "{{.Name}} {{.Replicas}}", "shop");
+    fixture.lines("stack", "services", "--format", "{{.Name}} {{.Replicas}}", "shop");
 
-  const first = await bench.deploy();
+  const first = await fixture.deploy();
   t.is(first.code, 0, first.stderr);
   t.regex(first.stdout, /^shop_web: verify: Service \w+ converged$/m);
   t.deepEqual(await running(), ["shop_web 2/2", "shop_worker 1/1"]);
 
-  await bench.password("two");
-  const rotated = await bench.deploy({ WHO: "moon" });
+  await fixture.password("two");
+  const rotated = await fixture.deploy({ WHO: "moon" });
   t.is(rotated.code, 0, rotated.stderr);
   t.regex(rotated.stdout, /^Updating service shop_web/m);
   t.regex(rotated.stdout, /^Service shop_worker is up to date$/m);
-  t.is((await bench.lines("secret", "ls", "-q")).length, 2);
+  t.is((await fixture.lines("secret", "ls", "-q")).length, 2);
 
-  const rolledBack = await bench.skein("service", "rollback", "--timeout", "60s", "shop_web");
+  const rolledBack = await fixture.skein("service", "rollback", "--timeout", "60s", "shop_web");
   t.is(rolledBack.code, 0, "the secret from before is still there");
 
-  await bench.password("three");
-  const again = await bench.deploy({ WHO: "moon" });
+  await fixture.password("three");
+  const again = await fixture.deploy({ WHO: "moon" });
   t.is(again.code, 0, again.stderr);
 
   await writeFile(
-    join(bench.folder, "compose.yaml"),
+    join(fixture.folder, "compose.yaml"),
     COMPOSE.replace(/ {2}worker:[^]*?1s\nsec/, "sec"),
   );
-  const pruned = await bench.deploy({ WHO: "moon" }, "--prune");
+  const pruned = await fixture.deploy({ WHO: "moon" }, "--prune");
   t.is(pruned.code, 0, pruned.stderr);
   t.regex(pruned.stdout, /^Removing service shop_worker$/m);
   t.deepEqual(await running(), ["shop_web 2/2"]);
 
-  const removed = await bench.skein("stack", "rm", "--timeout", "30s", "shop");
+  const removed = await fixture.skein("stack", "rm", "--timeout", "30s", "shop");
   t.is(removed.code, 0, removed.stderr);
-  t.deepEqual(await bench.lines("service", "ls", "-q"), []);
-  t.deepEqual(await bench.lines("secret", "ls", "-q"), []);
-  t.deepEqual(await bench.lines("config", "ls", "-q"), []);
+  t.deepEqual(await fixture.lines("service", "ls", "-q"), []);
+  t.deepEqual(await fixture.lines("secret", "ls", "-q"), []);
+  t.deepEqual(await fixture.lines("config", "ls", "-q"), []);
 });
 
 test.serial("stacks: a failed deployment exits with 1 and prints the reason", async (t) => {
-  await using bench = await Bench.up();
-  await bench.deploy();
+  await using fixture = await StackFixture.up();
+  await fixture.deploy();
 
-  const paused = await bench.deploy({ TAG: "2", COMMAND: "false" });
+  const paused = await fixture.deploy({ TAG: "2", COMMAND: "false" });
   t.is(paused.code, 1);
   t.regex(paused.stderr, /service update paused: /);
 
-  const mended = await bench.deploy({ TAG: "3" });
-  t.is(mended.code, 0, mended.stderr);
+  const fixed = await fixture.deploy({ TAG: "3" });
+  t.is(fixed.code, 0, fixed.stderr);
 
-  const undone = await bench.deploy({ TAG: "4", COMMAND: "false", ON_FAILURE: "rollback" });
-  t.is(undone.code, 1);
-  t.regex(undone.stderr, /service update rolled back: /);
+  const rolledBack = await fixture.deploy({ TAG: "4", COMMAND: "false", ON_FAILURE: "rollback" });
+  t.is(rolledBack.code, 1);
+  t.regex(rolledBack.stderr, /service update rolled back: /);
 
-  const late = await bench.deploy({ TAG: "5", COMMAND: "no-such-program" }, "--timeout", "3s");
+  const late = await fixture.deploy({ TAG: "5", COMMAND: "no-such-program" }, "--timeout", "3s");
   t.is(late.code, 1);
   t.regex(late.stderr, /update paused|has not converged/);
 });

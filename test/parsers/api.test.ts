@@ -18,15 +18,15 @@ import { holds } from "../support/properties.ts";
 
 /** Valid request bodies with their codecs. */
 const BODIES: Readonly<Record<string, readonly [form: JsonCodec<unknown>, body: unknown]>> = {
-  service: [anyForm(serviceSpec), FULL_SPEC],
+  service: [anyCodec(serviceSpec), FULL_SPEC],
   node: [
-    anyForm(nodeSpec),
+    anyCodec(nodeSpec),
     { Name: "n", Role: "manager", Availability: "drain", Labels: { a: "b" } },
   ],
-  secret: [anyForm(secretSpec), { Name: "s", Labels: { a: "b" }, Data: "aGVsbG8=" }],
-  config: [anyForm(configSpec), { Name: "c", Data: "aGk=", Templating: { Name: "golang" } }],
+  secret: [anyCodec(secretSpec), { Name: "s", Labels: { a: "b" }, Data: "aGVsbG8=" }],
+  config: [anyCodec(configSpec), { Name: "c", Data: "aGk=", Templating: { Name: "golang" } }],
   network: [
-    anyForm(networkCreateRequest),
+    anyCodec(networkCreateRequest),
     {
       Name: "n",
       Driver: "overlay",
@@ -35,18 +35,18 @@ const BODIES: Readonly<Record<string, readonly [form: JsonCodec<unknown>, body: 
     },
   ],
   swarm: [
-    anyForm(swarmSpec),
+    anyCodec(swarmSpec),
     { Name: "default", Raft: { SnapshotInterval: 10 }, CAConfig: { NodeCertExpiry: 7776e12 } },
   ],
 };
 
 /** Erases the value type. This is safe because each codec is used only with its own body. */
-function anyForm<T>(form: JsonCodec<T>): JsonCodec<unknown> {
-  return form;
+function anyCodec<T>(codec: JsonCodec<T>): JsonCodec<unknown> {
+  return codec;
 }
 
 /** Returns a copy of `value` with the nested member at `path` replaced by `other`. */
-function withOther(value: unknown, path: readonly number[], other: unknown): unknown {
+function replaceAt(value: unknown, path: readonly number[], other: unknown): unknown {
   const [first, ...rest] = path;
   if (typeof value !== "object" || value === null || first === undefined) return other;
   const entries = Object.entries(value);
@@ -54,12 +54,12 @@ function withOther(value: unknown, path: readonly number[], other: unknown): unk
   if (at === entries.length) return other;
   const changed = entries.map(([key, member], index) => [
     key,
-    index === at ? withOther(member, rest, other) : (member as unknown),
+    index === at ? replaceAt(member, rest, other) : (member as unknown),
   ]);
   return Array.isArray(value) ? changed.map(([, member]) => member) : Object.fromEntries(changed);
 }
 
-function unlessRefused<T>(read: () => T): T | undefined {
+function unlessBadRequest<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
@@ -81,11 +81,11 @@ test("API request bodies: a mutated body is rejected with status 400 or survives
   holds(
     t,
     fc.property(changed, ([name, path, other]) => {
-      const [form, body] = BODIES[name]!;
-      const value = unlessRefused(() => form.read(withOther(body, path, other), ""));
+      const [codec, body] = BODIES[name]!;
+      const value = unlessBadRequest(() => codec.read(replaceAt(body, path, other), ""));
       if (value === undefined) return;
-      const written = form.write(value);
-      t.deepEqual(form.write(form.read(written, "")), written);
+      const written = codec.write(value);
+      t.deepEqual(codec.write(codec.read(written, "")), written);
       // An accepted spec must be encodable.
       if (name === "service")
         ServiceSpecCodec.encode(value as Parameters<typeof ServiceSpecCodec.encode>[0]);
@@ -102,7 +102,7 @@ test("API filters: a mutated filter is rejected with status 400 or contains only
     t,
     fc.property(fc.oneof(valid, nearly(valid), fc.json()), (text) => {
       const filters =
-        unlessRefused(() => parseFilters(text)) ?? new Map<string, readonly string[]>();
+        unlessBadRequest(() => parseFilters(text)) ?? new Map<string, readonly string[]>();
       return [...filters.values()].flat().every((each) => typeof each === "string");
     }),
     1_000,
@@ -122,19 +122,19 @@ const VALUE = {
 };
 
 /** Parses and executes a template. Either step may return an error, but must not throw. */
-function fill(text: string): boolean {
+function rendersOrRejects(text: string): boolean {
   const template = parseTemplate(text);
   if (!template.ok) return template.error !== "";
   return [{}, TASK_FUNCTIONS].every((functions) => {
-    const filled = executeTemplate(template.value, VALUE, { strict: false, functions });
-    return filled.ok || filled.error !== "";
+    const result = executeTemplate(template.value, VALUE, { strict: false, functions });
+    return result.ok || result.error !== "";
   });
 }
 
 test("templates: a mutated template is rendered or rejected with a reason", (t) => {
-  holds(t, fc.property(nearly(fc.constantFrom(...TEMPLATES)), fill), 3_000);
+  holds(t, fc.property(nearly(fc.constantFrom(...TEMPLATES)), rendersOrRejects), 3_000);
 });
 
 test("templates: very long input does not hang the parser", (t) => {
-  for (const text of TEMPLATES.flatMap((each) => stretched(each))) t.true(fill(text));
+  for (const text of TEMPLATES.flatMap((each) => stretched(each))) t.true(rendersOrRejects(text));
 });

@@ -11,7 +11,7 @@ import { readYaml } from "../../src/cli/stack/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 import { nearly, stretched } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
-import { hasHole, orThrown, testParser } from "./text-parser.ts";
+import { hasInvalidValue, orThrown, testParser } from "./text-parser.ts";
 
 const FOLDER = "test/cli/compose/stacks";
 const STACKS = readdirSync(FOLDER)
@@ -24,7 +24,8 @@ function problemsOf(text: string): readonly string[] {
   if (!read.ok) return [read.error];
   const lookup = (name: string): string | undefined => (name.startsWith("A") ? name : undefined);
   const { model, errors } = loadCompose([read.value], { lookup, profiles: ["*"] });
-  if (errors.length === 0 && hasHole(Object.values(model))) throw new Error("a hole in the model");
+  if (errors.length === 0 && hasInvalidValue(Object.values(model)))
+    throw new Error("a hole in the model");
   return errors.map(findingText);
 }
 
@@ -32,7 +33,7 @@ test("Compose files: a mutated file loads or yields errors with line numbers", (
   // Use prefixes of the files: in a long file, one early syntax error would hide the rest.
   const files = fc
     .tuple(fc.constantFrom(...STACKS), fc.nat())
-    .map(([text, at]) => linesAround(text, at));
+    .map(([text, at]) => firstLines(text, at));
   holds(
     t,
     fc.property(nearly(files), (text) =>
@@ -43,7 +44,7 @@ test("Compose files: a mutated file loads or yields errors with line numbers", (
 });
 
 /** Returns at least the first five lines of `text`; `at` selects how many more. */
-function linesAround(text: string, at: number): string {
+function firstLines(text: string, at: number): string {
   const lines = text.split("\n");
   return lines.slice(0, 5 + (at % lines.length)).join("\n");
 }

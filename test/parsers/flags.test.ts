@@ -13,7 +13,7 @@ import { parsePreference } from "../../src/cli/notation/preference.ts";
 import { parsePublish } from "../../src/cli/flags/publish.ts";
 import { sinceQuery } from "../../src/cli/flags/since.ts";
 import { parseUlimit } from "../../src/cli/flags/ulimit.ts";
-import { hasField, readsBack, testParser } from "./text-parser.ts";
+import { hasField, roundTrips, testParser } from "./text-parser.ts";
 
 const WORDS = ["web", "a", "db-1", "x.y", "constructor", "__proto__", "Zone_1", "é"];
 const word = fc.constantFrom(...WORDS);
@@ -27,7 +27,7 @@ testParser({
   name: "parseCsvRecord",
   parse: parseCsvRecord,
   valid: fc.array(fc.string(), { minLength: 1 }).map((fields) => [csv(fields), fields] as const),
-  isRight: readsBack(parseCsvRecord, csv),
+  isCorrect: roundTrips(parseCsvRecord, csv),
   samples: ['a,"b ""c"", d",e=f'],
 });
 
@@ -50,7 +50,7 @@ testParser({
       [short, [{ ...each, PublishMode: "ingress" }]] as const,
     );
   }),
-  isRight: (_, ports) =>
+  isCorrect: (_, ports) =>
     ports.every(
       ({ TargetPort: target = 0, PublishedPort: published = 1 }) =>
         Math.min(target, published) >= 1 && Math.max(target, published) <= 65_535,
@@ -87,7 +87,7 @@ testParser({
         },
       },
     ]),
-  isRight: (text, { Type: type, Target: target }) => hasField(text, target) && type !== "",
+  isCorrect: (text, { Type: type, Target: target }) => hasField(text, target) && type !== "",
   samples: ["type=bind,source=/data,target=/data,bind-propagation=shared,readonly"],
 });
 
@@ -100,7 +100,7 @@ testParser({
     const text = csv([`name=${name}`, `alias=${alias}`, `driver-opt=${key}=${value}`]);
     return [text, { name, aliases: [alias], driverOptions }];
   }),
-  isRight: (text, { name }) => hasField(text, name),
+  isCorrect: (text, { name }) => hasField(text, name),
   samples: ["name=backend,alias=web,driver-opt=key=value", "backend"],
 });
 
@@ -111,12 +111,12 @@ testParser({
   parse: parseFileFlag,
   valid: fc
     .record({ source: anyText, target: anyText, uid: id, gid: id, mode: fc.nat(0o7777) })
-    .map((wish) => {
-      const { source, target, uid, gid, mode } = wish;
+    .map((flag) => {
+      const { source, target, uid, gid, mode } = flag;
       const fields = [`source=${source}`, `target=${target}`, `uid=${uid}`, `gid=${gid}`];
-      return [csv([...fields, `mode=0${mode.toString(8)}`]), wish];
+      return [csv([...fields, `mode=0${mode.toString(8)}`]), flag];
     }),
-  isRight: (text, { source, mode }) => hasField(text, source) && mode >= 0,
+  isCorrect: (text, { source, mode }) => hasField(text, source) && mode >= 0,
   samples: ["source=key,target=/run/key,uid=0,gid=0,mode=0440"],
 });
 
@@ -124,7 +124,7 @@ testParser({
   name: "parseLabel",
   parse: parseLabel,
   valid: fc.tuple(word, fc.string()).map((pair) => [pair.join("="), pair]),
-  isRight: (text, [key, value]) => text.startsWith(key) && text.endsWith(value),
+  isCorrect: (text, [key, value]) => text.startsWith(key) && text.endsWith(value),
   samples: ["key=value"],
 });
 
@@ -132,7 +132,7 @@ testParser({
   name: "parseFilter",
   parse: parseFilter,
   valid: fc.tuple(fc.constantFrom("name", "label"), word).map((pair) => [pair.join("="), pair]),
-  isRight: (text, [, value]) => text.trim().endsWith(value),
+  isCorrect: (text, [, value]) => text.trim().endsWith(value),
   samples: ["label=key=value"],
 });
 
@@ -149,7 +149,7 @@ testParser({
   name: "parsePreference",
   parse: parsePreference,
   valid: word.map((key) => [`spread=node.labels.${key}`, `node.labels.${key}`]),
-  isRight: (text, descriptor) => text === `spread=${descriptor}`,
+  isCorrect: (text, descriptor) => text === `spread=${descriptor}`,
   samples: ["spread=node.labels.zone"],
 });
 
@@ -169,7 +169,7 @@ testParser({
   name: "parseCapability",
   parse: parseCapability,
   valid: fc.constantFrom(["net_admin", "CAP_NET_ADMIN"], ["ALL", "ALL"], ["CAP_KILL", "CAP_KILL"]),
-  isRight: (_, name) => /^(ALL|CAP_[A-Z0-9_]+)$/.test(name),
+  isCorrect: (_, name) => /^(ALL|CAP_[A-Z0-9_]+)$/.test(name),
   samples: ["CAP_NET_ADMIN"],
 });
 
@@ -184,7 +184,7 @@ testParser({
       `${host}:${bare ? address : `[${address}]`}`,
       `${address} ${host}`,
     ]),
-  isRight: (_, line) => line.startsWith("host-gateway ") || isIP(line.split(" ")[0] ?? "") !== 0,
+  isCorrect: (_, line) => line.startsWith("host-gateway ") || isIP(line.split(" ")[0] ?? "") !== 0,
   samples: ["db:10.0.0.5", "node:host-gateway"],
 });
 
@@ -192,7 +192,7 @@ testParser({
   name: "parseIp",
   parse: parseIp,
   valid: ip.map((address) => [address, address]),
-  isRight: (_, address) => isIP(address) !== 0,
+  isCorrect: (_, address) => isIP(address) !== 0,
   samples: ["fd00::1"],
 });
 
@@ -203,7 +203,7 @@ testParser({
     const text = `tcp://${hostname}:${port}`;
     return [text, { kind: "tcp", hostname, port, text }] as const;
   }),
-  isRight: (_, address) => address.kind === "unix" || address.port <= 65_535,
+  isCorrect: (_, address) => address.kind === "unix" || address.port <= 65_535,
   samples: ["tcp://[fd00::1]:2376"],
 });
 
@@ -213,7 +213,7 @@ testParser({
   valid: fc
     .tuple(fc.ipV4(), portNumber)
     .map(([host, port]) => [`${host}:${port}`, `${host}:${port}`]),
-  isRight: (_, address) => /:\d+$/.test(address),
+  isCorrect: (_, address) => /:\d+$/.test(address),
   samples: ["[fd00::1]:2377"],
 });
 
@@ -223,7 +223,7 @@ testParser({
   valid: fc
     .tuple(fc.domain(), portNumber)
     .map(([host, port]) => [`${host}:${port}`, `${host}:${port}`]),
-  isRight: (_, address) => /:\d+$/.test(address),
+  isCorrect: (_, address) => /:\d+$/.test(address),
   samples: ["[fd00::1]:2377"],
 });
 
@@ -234,12 +234,12 @@ testParser({
     const [soft, hard] = [Math.min(a, b), Math.max(a, b)];
     return [`nofile=${soft}:${hard}`, { Name: "nofile", Soft: soft, Hard: hard }];
   }),
-  isRight: (_, { Soft: soft, Hard: hard }) => hard === -1 || soft <= hard,
+  isCorrect: (_, { Soft: soft, Hard: hard }) => hard === -1 || soft <= hard,
   samples: ["nofile=1024:2048"],
 });
 
 /** Valid dates only: no February 30 and no hour 24. */
-const moment = fc
+const timestamp = fc
   .date({ min: new Date(0), max: new Date("2200-01-01"), noInvalidDate: true })
   .map(
     (date) => [date.toISOString().replace(/\.\d+/, ""), Math.floor(date.getTime() / 1000)] as const,
@@ -248,8 +248,8 @@ const moment = fc
 testParser({
   name: "sinceQuery",
   parse: (text) => sinceQuery(text, 1e12 + 0.9999999),
-  valid: moment.map(([text, seconds]) => [text, String(seconds)]),
-  isRight: (text, query) => {
+  valid: timestamp.map(([text, seconds]) => [text, String(seconds)]),
+  isCorrect: (text, query) => {
     const [, year, month, day] = /^(\d{4})-(\d\d)-(\d\d)/.exec(text) ?? [];
     const isDay =
       year === undefined ||

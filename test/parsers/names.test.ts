@@ -63,19 +63,19 @@ test("container routes: the forwarded URL refers to the same container", (t) => 
     fc.property(fc.oneof(line, nearly(line)), (text) => {
       // A request line contains only Latin-1 characters.
       const url = Buffer.from(text, "latin1").toString("latin1");
-      const ask = parseContainerRoute("GET", url);
-      if (ask === undefined) return;
-      t.deepEqual(parseContainerRoute("GET", urlFor(ask, ask.reference)), ask);
+      const route = parseContainerRoute("GET", url);
+      if (route === undefined) return;
+      t.deepEqual(parseContainerRoute("GET", urlFor(route, route.reference)), route);
     }),
     500,
   );
 });
 
 test("container network label: survives a round trip", (t) => {
-  const asked = fc.array(fc.record({ network: word, aliases: fc.array(word) }));
+  const requests = fc.array(fc.record({ network: word, aliases: fc.array(word) }));
   holds(
     t,
-    fc.property(asked, (networks) => {
+    fc.property(requests, (networks) => {
       t.deepEqual(parseRequestedNetworks(formatRequestedNetworks(networks)), networks);
     }),
   );

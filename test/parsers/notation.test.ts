@@ -22,13 +22,13 @@ import { parseDurationMs } from "../../src/model/duration-text.ts";
 import { splitAddress } from "../../src/raft/address.ts";
 import { formatUnlockKey, parseUnlockKey } from "../../src/system/unlock-key.ts";
 import { parseJoinToken } from "../../src/system/join-token.ts";
-import { orThrown, orUndefined, readsBack, testParser } from "./text-parser.ts";
+import { orThrown, orUndefined, roundTrips, testParser } from "./text-parser.ts";
 
 testParser({
   name: "parseDuration",
   parse: parseDuration,
   valid: fc.maxSafeInteger().map((value) => [formatDuration(value), value === 0 ? 0 : value]),
-  isRight: (text) => /^[-+]?(0|((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$/.test(text),
+  isCorrect: (text) => /^[-+]?(0|((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$/.test(text),
   samples: ["1h30m10.5s", "-2ms"],
 });
 
@@ -36,7 +36,7 @@ testParser({
   name: "parseSpanMs",
   parse: orUndefined(parseDurationMs),
   valid: fc.tuple(fc.nat(1000), fc.nat(59)).map(([h, m]) => [`${h}h${m}m`, (h * 60 + m) * 60_000]),
-  isRight: (text) => /^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text),
+  isCorrect: (text) => /^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text),
   samples: ["1h30m10.5s"],
 });
 
@@ -49,7 +49,7 @@ testParser({
       const power = ["", "k", "m", "g", "t"].indexOf(unit.toLowerCase().replace(/i?b$/, ""));
       return [`${size}${unit}`, size * 1024 ** power];
     }),
-  isRight: (text, bytes) => /^[\d.]+ ?[kmgtp]?i?b?$/i.test(text) && bytes >= 0,
+  isCorrect: (text, bytes) => /^[\d.]+ ?[kmgtp]?i?b?$/i.test(text) && bytes >= 0,
   samples: ["1.5GiB", "64 m"],
 });
 
@@ -57,7 +57,7 @@ testParser({
   name: "parseCpus",
   parse: parseCpus,
   valid: fc.nat().map((value) => [formatCpus(value * 1000), value * 1000]),
-  isRight: (text, billionths) => Math.abs(Number(text) * 1e9 - billionths) <= billionths * 1e-15,
+  isCorrect: (text, billionths) => Math.abs(Number(text) * 1e9 - billionths) <= billionths * 1e-15,
   samples: ["0.5", "2", "+10.25"],
 });
 
@@ -65,7 +65,7 @@ testParser({
   name: "parseCount",
   parse: parseCount,
   valid: fc.maxSafeNat().map((value) => [String(value), value]),
-  isRight: (text, value) => /^\+?\d+$/.test(text) && BigInt(text) === BigInt(value),
+  isCorrect: (text, value) => /^\+?\d+$/.test(text) && BigInt(text) === BigInt(value),
   samples: ["30"],
 });
 
@@ -73,7 +73,7 @@ testParser({
   name: "parseInteger",
   parse: parseInteger,
   valid: fc.maxSafeInteger().map((value) => [String(value), value === 0 ? 0 : value]),
-  isRight: (text, value) => /^[-+]?\d+$/.test(text) && Number(text) === value,
+  isCorrect: (text, value) => /^[-+]?\d+$/.test(text) && Number(text) === value,
   samples: ["-30"],
 });
 
@@ -81,7 +81,7 @@ testParser({
   name: "parseRatio",
   parse: parseRatio,
   valid: fc.nat(1000).map((value) => [String(value / 1000), value / 1000]),
-  isRight: (text, value) => /^[-+]?[\d.]+(e[-+]?\d+)?$/i.test(text) && value >= 0 && value <= 1,
+  isCorrect: (text, value) => /^[-+]?[\d.]+(e[-+]?\d+)?$/i.test(text) && value >= 0 && value <= 1,
   samples: ["0.25"],
 });
 
@@ -92,7 +92,7 @@ testParser({
   name: "parseShellWords",
   parse: parseShellWords,
   valid: fc.array(fc.string()).map((words) => [writeWords(words), words]),
-  isRight: readsBack(parseShellWords, writeWords),
+  isCorrect: roundTrips(parseShellWords, writeWords),
   samples: [`run --name "a b" 'c d' e\\ f # why`],
 });
 
@@ -105,7 +105,7 @@ testParser({
       `${before}\${NONE:-${word}}$A`,
       { text: `${before}${word}one`, unset: [] },
     ]),
-  isRight: (text, { text: value }) => text.includes("$") || value === text,
+  isCorrect: (text, { text: value }) => text.includes("$") || value === text,
   samples: ["${NONE:-${A:+x}}$$ $A", "${A}", "${A:-}", "${NONE:-"],
 });
 
@@ -119,7 +119,7 @@ testParser({
       fc.stringMatching(/^[A-Za-z0-9:*()?+[\]\\^$|/]+$/),
     )
     .map(([key, operator, value]) => [`${key} ${operator} ${value}`, { key, operator, value }]),
-  isRight: (text, { key, operator, value }) =>
+  isCorrect: (text, { key, operator, value }) =>
     text.replace(/\s/g, "") === `${key}${operator}${value}`.replace(/\s/g, ""),
   samples: ["node.labels.zone == a b", "node.id!=x"],
 });
@@ -128,8 +128,8 @@ testParser({
   name: "parseIpAddress",
   parse: orUndefined(parseIpAddress),
   valid: fc.oneof(fc.ipV4(), fc.ipV6()).map((text) => [text, parseIpAddress(text) ?? []]),
-  isRight: (text, address) =>
-    isIP(text) !== 0 && readsBack(orUndefined(parseIpAddress), formatIp)(text, address),
+  isCorrect: (text, address) =>
+    isIP(text) !== 0 && roundTrips(orUndefined(parseIpAddress), formatIp)(text, address),
   samples: ["10.0.0.1", "fd00::1:2", "::ffff:10.0.0.1"],
 });
 
@@ -142,7 +142,7 @@ testParser({
       `${address}/${bits}`,
       { address: parseIpAddress(address) ?? [], prefixBits: bits + 96 },
     ]),
-  isRight: (text, subnet) => {
+  isCorrect: (text, subnet) => {
     const [address = "", bits] = text.split("/");
     const written = formatSubnet(subnet);
     const again = parseIpSubnet(written);
@@ -162,7 +162,8 @@ testParser({
   valid: fc
     .tuple(fc.domain(), fc.integer({ min: 1, max: 65_535 }))
     .map(([host, port]) => [`${host}:${port}`, { host, port }]),
-  isRight: (text, { host, port }) => text.includes(host) && Number(text.split(":").at(-1)) === port,
+  isCorrect: (text, { host, port }) =>
+    text.includes(host) && Number(text.split(":").at(-1)) === port,
   samples: ["[fd00::1]:2377", "host:2377"],
 });
 
@@ -179,7 +180,7 @@ testParser({
   valid: fc
     .record({ digest: base36(50), secret: base36(25) })
     .map((token) => [`SWMTKN-1-${token.digest}-${token.secret}`, token]),
-  isRight: (text, { digest, secret }) => text.trim().endsWith(`-${digest}-${secret}`),
+  isCorrect: (text, { digest, secret }) => text.trim().endsWith(`-${digest}-${secret}`),
   samples: [`SWMTKN-1-${"a".repeat(50)}-${"b".repeat(25)}`],
 });
 
@@ -189,6 +190,6 @@ testParser({
   valid: fc
     .uint8Array({ minLength: 32, maxLength: 32 })
     .map((key) => [formatUnlockKey(key), Buffer.from(key)]),
-  isRight: (text, key) => text.trim() === formatUnlockKey(key),
+  isCorrect: (text, key) => text.trim() === formatUnlockKey(key),
   samples: [formatUnlockKey(new Uint8Array(32))],
 });

@@ -13,13 +13,13 @@ export interface TextParser<T> {
   /** Valid texts, each with its value. */
   readonly valid: fc.Arbitrary<readonly [text: string, value: T]>;
   /** Checks the value of an accepted text, in addition to `hasInvalidValue`. */
-  readonly isRight?: (text: string, value: T) => boolean;
+  readonly isCorrect?: (text: string, value: T) => boolean;
   /** Texts from which very long inputs are built. */
   readonly samples: readonly string[];
 }
 
 /** Registers the tests that every text parser must pass. */
-export function testParser<T>({ name, parse, valid, isRight, samples }: TextParser<T>): void {
+export function testParser<T>({ name, parse, valid, isCorrect, samples }: TextParser<T>): void {
   test(`${name}: a valid text has its value`, (t) => {
     holds(
       t,
@@ -39,7 +39,7 @@ export function testParser<T>({ name, parse, valid, isRight, samples }: TextPars
       fc.property(texts, (text) => {
         const parsed = parse(text);
         if (!parsed.ok) return parsed.error.length > 10;
-        return !hasHole(parsed.value) && isRight?.(text, parsed.value) !== false;
+        return !hasInvalidValue(parsed.value) && isCorrect?.(text, parsed.value) !== false;
       }),
       1_000,
     );
@@ -59,17 +59,17 @@ export function hasField(record: string, text: string): boolean {
 }
 
 /** Detects a nested undefined, non-finite number or function (leaked from `Object.prototype`). */
-export function hasHole(value: unknown): boolean {
+export function hasInvalidValue(value: unknown): boolean {
   if (value === undefined || typeof value === "function") return true;
   if (typeof value === "number") return !Number.isFinite(value);
   if (typeof value !== "object" || value === null) return false;
   return value instanceof Map
-    ? [...value].flat().some(hasHole)
-    : Object.values(value).some(hasHole);
+    ? [...value].flat().some(hasInvalidValue)
+    : Object.values(value).some(hasInvalidValue);
 }
 
 /** Returns a check that a value survives formatting and parsing. */
-export function readsBack<T>(
+export function roundTrips<T>(
   parse: (text: string) => Result<T, string>,
   write: (value: T) => string,
 ): (text: string, value: T) => boolean {

@@ -41,24 +41,24 @@ const query = fc
     fc.constantFrom(...Object.values(RecordType)),
     fc.option(fc.nat(0xffff), { nil: undefined }),
   )
-  .map(([asked, type, udpSize]) => ({
-    asked,
+  .map(([queryName, type, udpSize]) => ({
+    queryName,
     type,
-    bytes: queryFor(asked, type, { id: 7, ...(udpSize !== undefined && { udpSize }) }),
+    bytes: queryFor(queryName, type, { id: 7, ...(udpSize !== undefined && { udpSize }) }),
   }));
 
 test("DNS queries: survive a round trip", (t) => {
   holds(
     t,
-    fc.property(query, ({ asked, type, bytes }) => {
-      t.like(parseQuery(bytes), { id: 7, name: asked, type, recordClass: 1, operation: 0 });
+    fc.property(query, ({ queryName, type, bytes }) => {
+      t.like(parseQuery(bytes), { id: 7, name: queryName, type, recordClass: 1, operation: 0 });
     }),
     300,
   );
 });
 
-const record = (asked: string): fc.Arbitrary<DnsRecord> => {
-  const owner = fc.oneof(fc.constant(asked), name);
+const record = (queryName: string): fc.Arbitrary<DnsRecord> => {
+  const owner = fc.oneof(fc.constant(queryName), name);
   return fc.oneof(
     fc.record({ type: fc.constant("address" as const), name: owner, address: fc.ipV4() }),
     fc.record({ type: fc.constant("pointer" as const), name: owner, target: name }),
@@ -71,17 +71,17 @@ const record = (asked: string): fc.Arbitrary<DnsRecord> => {
 
 test("DNS answers: an independent parser reads all records, or a prefix marked as truncated", (t) => {
   const answers = query.chain((each) =>
-    fc.tuple(fc.constant(each), fc.array(record(each.asked), { maxLength: 40 })),
+    fc.tuple(fc.constant(each), fc.array(record(each.queryName), { maxLength: 40 })),
   );
   holds(
     t,
-    fc.property(answers, ([{ asked, bytes }, records]) => {
+    fc.property(answers, ([{ queryName, bytes }, records]) => {
       const parsed = parseQuery(bytes)!;
       const limit = answerLimit(parsed);
       const written = writeAnswer(parsed, ResponseCode.OK, records, limit);
       const answer = readAnswer(written);
       t.true(written.length <= limit);
-      t.is(answer.question, asked);
+      t.is(answer.question, queryName);
       t.deepEqual(answer.records, records.slice(0, answer.records.length));
       t.is(answer.truncated, answer.records.length < records.length);
     }),

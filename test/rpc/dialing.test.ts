@@ -253,8 +253,8 @@ rpcConformance("gRPC", test, async (t, routes) => {
   const w1 = await credentials("w1", NodeRole.WORKER);
   return {
     worker: dial(t, w1, address),
-    stranger,
-    nowhere: dial(t, w1, "127.0.0.1:1"),
+    anonymous: stranger,
+    unreachable: dial(t, w1, "127.0.0.1:1"),
     clock: realClock,
     run: (work) => work(),
   };

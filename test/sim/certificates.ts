@@ -16,13 +16,13 @@ import type { Entropy } from "../../src/system/entropy.ts";
 const SUBJECT = "CN=swarm-ca";
 
 /** Plain-text contents of a simulated PEM block. */
-interface Text {
+interface PemBody {
   readonly kind: "root" | "crossed" | "request" | "certificate";
   /** The subject's public key. */
   readonly key: string;
 }
 
-interface SignedText extends Text {
+interface CertificateBody extends PemBody {
   readonly kind: "certificate";
   readonly nodeId: string;
   readonly role: NodeRole;
@@ -34,7 +34,7 @@ interface SignedText extends Text {
 }
 
 /** A root cross-signed by another root. */
-interface CrossedText extends Text {
+interface CrossSignedBody extends PemBody {
   readonly kind: "crossed";
   readonly issuer: string;
 }
@@ -54,13 +54,13 @@ export class SimCertificates implements Certificates {
 
   async createRoot(): Promise<SigningRoot> {
     const key = this.#newKey();
-    const root: Text = { kind: "root", key };
-    return { certificate: toPem("CERTIFICATE", root), key: privateOf(key) };
+    const root: PemBody = { kind: "root", key };
+    return { certificate: toPem("CERTIFICATE", root), key: privateKeyOf(key) };
   }
 
   async crossSign(previous: SigningRoot, nextCertificate: string): Promise<string> {
     const { key } = this.#root(nextCertificate);
-    const crossed: CrossedText = {
+    const crossed: CrossSignedBody = {
       kind: "crossed",
       key,
       issuer: this.#root(previous.certificate).key,
@@ -70,7 +70,7 @@ export class SimCertificates implements Certificates {
 
   async inspectRoot(certificate: string, key?: string): Promise<RootInfo> {
     const root = this.#root(certificate);
-    if (key !== undefined && privateOf(root.key) !== key) {
+    if (key !== undefined && privateKeyOf(root.key) !== key) {
       throw new OperationalError("invalidArgument", "The root's key is not its certificate's");
     }
     return {
@@ -81,7 +81,7 @@ export class SimCertificates implements Certificates {
     };
   }
 
-  #root(certificate: string): Text {
+  #root(certificate: string): PemBody {
     const [root] = fromPem(certificate);
     if (root?.kind === "root") return root;
     throw new OperationalError("invalidArgument", "Not a root certificate");
@@ -89,9 +89,9 @@ export class SimCertificates implements Certificates {
 
   async createRequest(): Promise<{ readonly csr: Uint8Array; readonly key: string }> {
     const key = this.#newKey();
-    const request: Text = { kind: "request", key };
+    const request: PemBody = { kind: "request", key };
     const csr = new TextEncoder().encode(toPem("CERTIFICATE REQUEST", request));
-    return { csr, key: privateOf(key) };
+    return { csr, key: privateKeyOf(key) };
   }
 
   async sign(
@@ -105,11 +105,11 @@ export class SimCertificates implements Certificates {
       throw new OperationalError("invalidArgument", "Not a certificate request");
     }
     const [issuer] = fromPem(root.certificate);
-    if (issuer === undefined || privateOf(issuer.key) !== root.key) {
+    if (issuer === undefined || privateKeyOf(issuer.key) !== root.key) {
       throw new OperationalError("invalidArgument", "The root's key is not its certificate's");
     }
     const { nodeId, role, organization } = subject;
-    const signed: SignedText = {
+    const signed: CertificateBody = {
       kind: "certificate",
       key: request.key,
       nodeId,
@@ -144,18 +144,18 @@ export function inspectText(
   certificate: string,
   rootCertificate: string,
 ): CertificateInfo {
-  const [text, ...between] = fromPem(certificate);
-  if (text?.kind !== "certificate") throw refuse("there is none");
-  const { issuer, key: _key, kind: _kind, ...facts } = text as SignedText; // `kind` was checked above.
+  const [text, ...intermediates] = fromPem(certificate);
+  if (text?.kind !== "certificate") throw certificateError("there is none");
+  const { issuer, key: _key, kind: _kind, ...facts } = text as CertificateBody; // `kind` was checked above.
   const roots = fromPem(rootCertificate);
-  const vouched = between.flatMap((each) =>
-    each.kind === "crossed" && each.key === issuer ? (each as CrossedText).issuer : [],
+  const crossSigners = intermediates.flatMap((each) =>
+    each.kind === "crossed" && each.key === issuer ? (each as CrossSignedBody).issuer : [],
   );
-  if (!roots.some(({ kind, key }) => kind === "root" && [issuer, ...vouched].includes(key))) {
-    throw refuse("it was issued by another root than this cluster's");
+  if (!roots.some(({ kind, key }) => kind === "root" && [issuer, ...crossSigners].includes(key))) {
+    throw certificateError("it was issued by another root than this cluster's");
   }
-  if (nowMs < facts.notBeforeMs) throw refuse("it is not valid yet");
-  if (nowMs > facts.notAfterMs) throw refuse("it expired");
+  if (nowMs < facts.notBeforeMs) throw certificateError("it is not valid yet");
+  if (nowMs > facts.notAfterMs) throw certificateError("it expired");
   return {
     ...facts,
     issuerPublicKey: new TextEncoder().encode(issuer),
@@ -168,7 +168,7 @@ export function credentialsFor(subject: CertificateSubject): NodeCredentials {
   const rootKey = `root of ${subject.organization}`;
   const key = `key of ${subject.nodeId}`;
   const { nodeId, role, organization } = subject;
-  const certificate: SignedText = {
+  const certificate: CertificateBody = {
     kind: "certificate",
     key,
     nodeId,
@@ -181,19 +181,19 @@ export function credentialsFor(subject: CertificateSubject): NodeCredentials {
   return {
     root: toPem("CERTIFICATE", { kind: "root", key: rootKey }),
     certificate: toPem("CERTIFICATE", certificate),
-    key: privateOf(key),
+    key: privateKeyOf(key),
   };
 }
 
-function refuse(reason: string): OperationalError {
+function certificateError(reason: string): OperationalError {
   return new OperationalError("unauthenticated", `Certificate refused: ${reason}`);
 }
 
-function privateOf(key: string): string {
+function privateKeyOf(key: string): string {
   return `private ${key}\n`;
 }
 
-function toPem(label: string, text: Text): string {
+function toPem(label: string, text: PemBody): string {
   const body = Buffer.from(JSON.stringify(text)).toString("base64");
   return `-----BEGIN ${label}-----\n${body}\n-----END ${label}-----\n`;
 }
@@ -201,11 +201,11 @@ function toPem(label: string, text: Text): string {
 const BLOCK = /-----BEGIN (?:CERTIFICATE|CERTIFICATE REQUEST)-----\n([^-]+)\n-----END/g;
 
 /** Parses the simulated blocks of a PEM bundle and skips the others. */
-function fromPem(pem: string): readonly Text[] {
+function fromPem(pem: string): readonly PemBody[] {
   return [...pem.matchAll(BLOCK)].flatMap(([, body = ""]) => {
     try {
       // A foreign block either fails to parse or fails the caller's check of `kind`.
-      return [JSON.parse(Buffer.from(body, "base64").toString()) as Text];
+      return [JSON.parse(Buffer.from(body, "base64").toString()) as PemBody];
     } catch {
       return [];
     }

@@ -40,10 +40,10 @@ export class SimChannel implements Channel {
     request: Request,
     options: CallOptions,
   ): Promise<Response> {
-    return this.#during(method, options, async (call) => {
+    return this.#withCall(method, options, async (call) => {
       await call.outgoing.send(method.request.encode(request));
       call.endpoint.send({ kind: "end", call: call.id });
-      return readOnly(call, method);
+      return readResponse(call, method);
     });
   }
 
@@ -81,7 +81,7 @@ export class SimChannel implements Channel {
         const { call, release } = await opening;
         try {
           call.endpoint.send({ kind: "end", call: call.id });
-          return await readOnly(call, method);
+          return await readResponse(call, method);
         } finally {
           release();
         }
@@ -99,7 +99,7 @@ export class SimChannel implements Channel {
     );
   }
 
-  async #during<T>(
+  async #withCall<T>(
     method: { readonly path: string },
     options: CallOptions,
     work: (call: CallEnd) => Promise<T>,
@@ -117,7 +117,7 @@ export class SimChannel implements Channel {
     method: { readonly path: string },
     { signal, metadata = {} }: CallOptions,
   ): Promise<{ readonly call: CallEnd; readonly release: () => void }> {
-    const endpoint = await this.#connected(signal);
+    const endpoint = await this.#ensureConnected(signal);
     const call = new CallEnd(endpoint, ++this.#lastCall);
     this.#calls.set(call.id, call);
     endpoint.send({ kind: "open", call: call.id, path: method.path, metadata });
@@ -136,23 +136,23 @@ export class SimChannel implements Channel {
   }
 
   /** Returns the open connection, reconnecting if necessary. */
-  async #connected(signal: AbortSignal): Promise<Endpoint> {
+  async #ensureConnected(signal: AbortSignal): Promise<Endpoint> {
     if (this.#closed) throw new OperationalError("cancelled", "The channel was closed");
     if (signal.aborted) throw cancelledBy(signal);
-    this.#connecting ??= this.#attempt();
+    this.#connecting ??= this.#tryConnect();
     const connecting = this.#connecting;
-    const forget = (): void => {
+    const dropConnection = (): void => {
       if (this.#connecting === connecting) this.#connecting = undefined;
     };
-    connecting.catch(forget);
+    connecting.catch(dropConnection);
     const endpoint = await untilAborted(connecting, signal);
     if (endpoint.isOpen) return endpoint;
-    forget();
-    return this.#connected(signal);
+    dropConnection();
+    return this.#ensureConnected(signal);
   }
 
   /** Connects. Like gRPC, fails fast during the backoff after a failed attempt. */
-  async #attempt(): Promise<Endpoint> {
+  async #tryConnect(): Promise<Endpoint> {
     try {
       if (this.#clock.monotonicMs() < this.#retryAtMs) throw this.#lastError as Error;
       const endpoint = await this.#connect();
@@ -187,7 +187,7 @@ export class SimChannel implements Channel {
 }
 
 /** Reads the response of a unary or client-streaming call. */
-async function readOnly<Response>(
+async function readResponse<Response>(
   call: CallEnd,
   { path, response }: Pick<Method<never, Response>, "path" | "response">,
 ): Promise<Response> {

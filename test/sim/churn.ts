@@ -5,17 +5,17 @@ import type { SimCluster } from "./cluster.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
 
-const MOST_MACHINES = 9;
-const MOST_MANAGERS = 5;
+const MAX_MACHINES = 9;
+const MAX_MANAGERS = 5;
 /** A smaller group cannot tolerate the loss of a manager. */
-const FEWEST_VOTERS = 3;
+const MIN_VOTERS = 3;
 /** Time for the remaining managers to detect a lost manager. */
 const LOSS_MS = 3_000;
 /** Time for a role change to replicate. UNKNOWN_MS applies if the request's outcome is unknown. */
 const CHANGE_MS = 500;
 const UNKNOWN_MS = 15_000;
 const ROUND_MS = 2_000;
-const MOST_ROUNDS = 45;
+const MAX_ROUNDS = 45;
 
 type Step = () => Promise<void> | void;
 
@@ -30,7 +30,7 @@ export class Churn {
   readonly #leaving = new Set<SimMachine>();
   #steps = 0;
   /** No machine leaves or is wiped before this time. */
-  #carefulUntilMs = 0;
+  #cooldownUntilMs = 0;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -55,8 +55,8 @@ export class Churn {
         () => this.#remove(),
         () => this.#changeSomeRole(),
         () => this.#changeSomeRole(),
-        () => this.#tidy(),
-        () => this.#tidy(),
+        () => this.#cleanUp(),
+        () => this.#cleanUp(),
       ]);
       await step();
     }
@@ -68,40 +68,40 @@ export class Churn {
   async settle(): Promise<void> {
     const { sim, machines } = this.#cluster;
     const absent = machines.filter((machine) => this.#cluster.isBlank(machine));
-    for (const machine of absent) if (this.#prng.chance(0.5)) this.#invite(machine);
-    for (let round = 0; round < MOST_ROUNDS; round++) {
-      await sim.finish(this.#tidy(), 60_000);
+    for (const machine of absent) if (this.#prng.chance(0.5)) this.#startJoin(machine);
+    for (let round = 0; round < MAX_ROUNDS; round++) {
+      await sim.finish(this.#cleanUp(), 60_000);
       await sim.advance(ROUND_MS);
-      if (this.#isTidy()) return;
+      if (this.#isClean()) return;
     }
   }
 
   #join(): void {
     const { machines } = this.#cluster;
     const absent = machines.filter((each) => this.#cluster.isBlank(each));
-    if (absent.length > 0) this.#invite(this.#prng.pick(absent));
-    else if (machines.length < MOST_MACHINES) {
-      this.#invite(this.#cluster.addMachine(`x${machines.length + 1}`));
+    if (absent.length > 0) this.#startJoin(this.#prng.pick(absent));
+    else if (machines.length < MAX_MACHINES) {
+      this.#startJoin(this.#cluster.addMachine(`x${machines.length + 1}`));
     }
   }
 
-  #invite(machine: SimMachine): void {
-    const isManager = this.#managers().length < MOST_MANAGERS && this.#prng.chance(0.4);
-    this.#say(`${machine.name} joins as a ${isManager ? "manager" : "worker"}`);
+  #startJoin(machine: SimMachine): void {
+    const isManager = this.#managers().length < MAX_MANAGERS && this.#prng.chance(0.4);
+    this.#recordStep(`${machine.name} joins as a ${isManager ? "manager" : "worker"}`);
     this.#cluster.join(machine, isManager ? "manager" : "worker", this.#prng);
   }
 
   #leave(): void {
     const machine = this.#prng.pick(this.#cluster.members);
     if (this.#cluster.memberOf(machine) === undefined || !this.#mayLose(machine)) return;
-    this.#beginToLeave(machine);
+    this.#startLeave(machine);
   }
 
-  #beginToLeave(machine: SimMachine): void {
+  #startLeave(machine: SimMachine): void {
     if (this.#leaving.has(machine)) return;
-    this.#say(`${machine.name} leaves`);
+    this.#recordStep(`${machine.name} leaves`);
     this.#leaving.add(machine);
-    if (this.#isInGroup(machine)) this.#becomeCareful(LOSS_MS);
+    if (this.#isInGroup(machine)) this.#startCooldown(LOSS_MS);
     const done = (): boolean => this.#leaving.delete(machine);
     // A disk failure makes the leave fail. The daemon then exits.
     this.#cluster.leave(machine).then(done, done);
@@ -113,8 +113,8 @@ export class Churn {
   #wipe(): void {
     const machine = this.#prng.pick(this.#cluster.members);
     if (!this.#mayLose(machine)) return;
-    this.#say(`${machine.name} is wiped`);
-    if (this.#isInGroup(machine)) this.#becomeCareful(LOSS_MS);
+    this.#recordStep(`${machine.name} is wiped`);
+    if (this.#isInGroup(machine)) this.#startCooldown(LOSS_MS);
     this.#cluster.wipe(machine, this.#prng.pick(["state", "everything"] as const));
   }
 
@@ -126,17 +126,17 @@ export class Churn {
 
   async #changeSomeRole(): Promise<void> {
     const nodes = this.#nodes();
-    if (nodes.length === 0 || this.#lost().length > 0) return;
+    if (nodes.length === 0 || this.#lostMembers().length > 0) return;
     const node = this.#prng.pick(nodes);
     const isManager = node.spec?.desiredRole === NodeRole.MANAGER;
-    if (!isManager && this.#managers().length >= MOST_MANAGERS) return;
+    if (!isManager && this.#managers().length >= MAX_MANAGERS) return;
     if (this.#machineOf(node.id) !== undefined) await this.#changeRole(node.id);
   }
 
   async #changeRole(nodeId: string): Promise<void> {
     const { operator } = this.#cluster;
     const done = await operator.attempt(() => operator.changeRole(nodeId));
-    this.#becomeCareful(done ? CHANGE_MS : UNKNOWN_MS);
+    this.#startCooldown(done ? CHANGE_MS : UNKNOWN_MS);
   }
 
   async #removeNode({ id }: Node): Promise<void> {
@@ -145,9 +145,9 @@ export class Churn {
   }
 
   /** Removes nodes without a machine, and makes machines leave whose node was removed. */
-  async #tidy(): Promise<void> {
-    for (const machine of this.#outcasts()) {
-      if (this.#cluster.memberOf(machine) !== undefined) this.#beginToLeave(machine);
+  async #cleanUp(): Promise<void> {
+    for (const machine of this.#removedMachines()) {
+      if (this.#cluster.memberOf(machine) !== undefined) this.#startLeave(machine);
     }
     for (const node of this.#nodes()) {
       if (this.#machineOf(node.id) !== undefined) continue;
@@ -156,15 +156,16 @@ export class Churn {
     }
   }
 
-  #isTidy(): boolean {
+  #isClean(): boolean {
     const { leader, machines } = this.#cluster;
-    if (leader === undefined || this.#leaving.size > 0 || this.#outcasts().length > 0) return false;
+    if (leader === undefined || this.#leaving.size > 0 || this.#removedMachines().length > 0)
+      return false;
     if (machines.some((machine) => this.#cluster.isJoining(machine))) return false;
     return this.#nodes().every(({ id }) => this.#machineOf(id) !== undefined);
   }
 
   /** Lists the machines whose node is missing from the leader's store. */
-  #outcasts(): readonly SimMachine[] {
+  #removedMachines(): readonly SimMachine[] {
     const { leader, members } = this.#cluster;
     if (leader === undefined) return [];
     const ids = new Set(this.#nodes().map(({ id }) => id));
@@ -183,16 +184,16 @@ export class Churn {
     const members = this.#groupMembers();
     const { WORKER } = NodeRole;
     const isWorker = node.role === WORKER && node.spec?.desiredRole === WORKER;
-    const isCalm = this.#process.clock.monotonicMs() >= this.#carefulUntilMs;
-    if (!isCalm) return false;
+    const isCooldownOver = this.#process.clock.monotonicMs() >= this.#cooldownUntilMs;
+    if (!isCooldownOver) return false;
     if (isWorker) return !this.#isInGroup(machine);
     if (nodes.some(({ spec, role }) => spec?.desiredRole !== role)) return false;
-    if (this.#lost().length > 0 || members.some(({ reachable }) => !reachable)) return false;
-    return members.filter(({ learner }) => !learner).length >= FEWEST_VOTERS;
+    if (this.#lostMembers().length > 0 || members.some(({ reachable }) => !reachable)) return false;
+    return members.filter(({ learner }) => !learner).length >= MIN_VOTERS;
   }
 
   /** Lists the raft members whose machine was wiped, has left or is leaving. */
-  #lost(): readonly MemberStatus[] {
+  #lostMembers(): readonly MemberStatus[] {
     return this.#groupMembers().filter(({ nodeId }) => {
       const machine = this.#machineOf(nodeId);
       return machine === undefined || this.#leaving.has(machine);
@@ -223,12 +224,12 @@ export class Churn {
     return this.#cluster.members.find((machine) => this.#cluster.nodeIdOf(machine) === nodeId);
   }
 
-  #becomeCareful(forMs: number): void {
+  #startCooldown(forMs: number): void {
     const untilMs = this.#process.clock.monotonicMs() + forMs;
-    this.#carefulUntilMs = Math.max(this.#carefulUntilMs, untilMs);
+    this.#cooldownUntilMs = Math.max(this.#cooldownUntilMs, untilMs);
   }
 
-  #say(reason: string): void {
+  #recordStep(reason: string): void {
     this.#steps++;
     this.#process.log.info("churn", { reason });
   }

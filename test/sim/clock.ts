@@ -2,25 +2,25 @@ import { assert } from "../../src/base/assert.ts";
 import type { Clock } from "../../src/system/clock.ts";
 import type { SimProcess } from "./process.ts";
 
-const FINEST_MS = 0.001;
+const RESOLUTION_MS = 0.001;
 
 /** A process's virtual clock, with adjustable skew and wall-clock offset. */
 export class SimClock implements Clock {
   readonly #process: SimProcess;
   #rate = 1;
   /** True time and clock reading at the last rate change. */
-  #set = { trueMs: 0, shownMs: 0 };
+  #anchor = { trueMs: 0, shownMs: 0 };
   #wallOffsetMs = 0;
 
   constructor(process: SimProcess) {
     this.#process = process;
-    this.#set = { trueMs: process.sim.nowMs, shownMs: process.sim.nowMs };
+    this.#anchor = { trueMs: process.sim.nowMs, shownMs: process.sim.nowMs };
   }
 
   /** Makes the clock run `rate` times as fast as true time from now on. */
   skew(rate: number): void {
     assert(rate > 0, `SimClock.skew: rate out of range: ${rate}`);
-    this.#set = { trueMs: this.#process.sim.nowMs, shownMs: this.monotonicMs() };
+    this.#anchor = { trueMs: this.#process.sim.nowMs, shownMs: this.monotonicMs() };
     this.#rate = rate;
   }
 
@@ -30,7 +30,7 @@ export class SimClock implements Clock {
   }
 
   monotonicMs(): number {
-    return this.#set.shownMs + (this.#process.sim.nowMs - this.#set.trueMs) * this.#rate;
+    return this.#anchor.shownMs + (this.#process.sim.nowMs - this.#anchor.trueMs) * this.#rate;
   }
 
   wallMs(): number {
@@ -63,7 +63,7 @@ export class SimClock implements Clock {
       wake();
     };
     // A skewed clock could round a shorter delay to zero, and a waiting loop would never end.
-    const waitMs = ms > 0 ? Math.max(ms, FINEST_MS) : 0;
+    const waitMs = ms > 0 ? Math.max(ms, RESOLUTION_MS) : 0;
     const cancel = this.#process.sim.schedule(waitMs / this.#rate, () => this.#process.post(once));
     return () => {
       done = true;

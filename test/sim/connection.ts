@@ -50,7 +50,7 @@ export class Endpoint {
   #open = true;
   #lastArrivalMs = 0;
   /** Frames not yet delivered, oldest first. Each has one packet, which is in flight or lost. */
-  readonly #underWay: Frame[] = [];
+  readonly #inFlight: Frame[] = [];
   #lostPackets = 0;
   readonly #links: Links;
 
@@ -110,16 +110,20 @@ export class Endpoint {
   get isHealthy(): boolean {
     const peer = this.#peer;
     if (peer === undefined) return true;
-    const [here, there] = [this.process.host, peer.process.host];
-    return peer.isOpen && this.#links.passes(here, there) && this.#links.passes(there, here);
+    const [localHost, peerHost] = [this.process.host, peer.process.host];
+    return (
+      peer.isOpen &&
+      this.#links.passes(localHost, peerHost) &&
+      this.#links.passes(peerHost, localHost)
+    );
   }
 
   /** Resends lost packets if the link has recovered. */
   retransmit(): void {
     const peer = this.#peer;
     if (peer === undefined || this.#lostPackets === 0) return;
-    const [here, there] = [this.process.host, peer.process.host];
-    if (!this.#links.passes(here, there)) return;
+    const [localHost, peerHost] = [this.process.host, peer.process.host];
+    if (!this.#links.passes(localHost, peerHost)) return;
     const lostPackets = this.#lostPackets;
     this.#lostPackets = 0;
     for (let packet = 0; packet < lostPackets; packet++) this.#sendPacket(peer);
@@ -132,7 +136,7 @@ export class Endpoint {
   #transmit(frame: Frame): void {
     if (this.#peer === undefined) return;
     this.#record(frame, this.#peer);
-    this.#underWay.push(frame);
+    this.#inFlight.push(frame);
     this.#sendPacket(this.#peer);
   }
 
@@ -146,7 +150,7 @@ export class Endpoint {
         this.#lostPackets++;
         return;
       }
-      const frame = this.#underWay.shift();
+      const frame = this.#inFlight.shift();
       if (frame !== undefined) peer.#arrive(frame);
     });
   }

@@ -31,70 +31,71 @@ export function complaints(tx: ReadTx, hosts: readonly Host[]): readonly string[
   return [
     ...hosts.flatMap((host) =>
       host.present
-        ? [...complainOfHost(tx, host), ...complainOfData(tx, host)]
-        : complainOfLost(tx, host),
+        ? [...hostProblems(tx, host), ...complainOfData(tx, host)]
+        : lostHostProblems(tx, host),
     ),
     ...complainOfRoot(tx, present),
-    ...tx.services.all().flatMap((service) => complainOfService(tx, service, present)),
+    ...tx.services.all().flatMap((service) => serviceProblems(tx, service, present)),
     ...tx.services.all().flatMap((service) => complainOfJob(tx, service, present)),
-    ...tx.tasks.all().flatMap((task) => complainOfTask(tx, task, present)),
+    ...tx.tasks.all().flatMap((task) => taskProblems(tx, task, present)),
   ];
 }
 
 /** Limit of terminated tasks per slot: the retained history plus one that was just replaced. */
 const MAX_HISTORY = 6;
 
-function complainOfService(
+function serviceProblems(
   tx: ReadTx,
   service: Service,
   present: ReadonlySet<string>,
 ): readonly string[] {
-  if (service.spec?.global !== undefined) return complainOfGlobal(tx, service, present);
+  if (service.spec?.global !== undefined) return globalServiceProblems(tx, service, present);
   const replicas = service.spec?.replicated?.replicas;
   if (replicas === undefined) return [];
   const name = service.spec?.annotations?.name ?? service.id;
-  const wanted = tx.tasks.ofService(service.id).filter(isWanted);
-  const slots = new Set(wanted.map(({ slot }) => slot));
-  const found: string[] = [];
-  if (wanted.length !== replicas) found.push(`${name}: ${wanted.length} of ${replicas} wanted`);
-  if (slots.size !== wanted.length) found.push(`${name}: two tasks in one slot`);
+  const active = tx.tasks.ofService(service.id).filter(isWanted);
+  const slots = new Set(active.map(({ slot }) => slot));
+  const problems: string[] = [];
+  if (active.length !== replicas) problems.push(`${name}: ${active.length} of ${replicas} wanted`);
+  if (slots.size !== active.length) problems.push(`${name}: two tasks in one slot`);
   for (const slot of new Set(tx.tasks.ofService(service.id).map((task) => task.slot))) {
     const ended = tx.tasks.inSlot(service.id, slot).filter((task) => isTerminal(stateOf(task)));
-    if (ended.length > MAX_HISTORY) found.push(`${name}.${slot}: ${ended.length} ended tasks`);
+    if (ended.length > MAX_HISTORY) problems.push(`${name}.${slot}: ${ended.length} ended tasks`);
   }
-  const late = wanted.filter((task) => stateOf(task) !== TaskState.RUNNING);
-  if (late.length > 0) found.push(`${name}: ${late.map(describe).join(", ")}`);
-  return found;
+  const late = active.filter((task) => stateOf(task) !== TaskState.RUNNING);
+  if (late.length > 0) problems.push(`${name}: ${late.map(describe).join(", ")}`);
+  return problems;
 }
 
 /** Checks that each surviving node runs exactly one task, and no other node has one. */
-function complainOfGlobal(
+function globalServiceProblems(
   tx: ReadTx,
   service: Service,
   present: ReadonlySet<string>,
 ): readonly string[] {
   const name = service.spec?.annotations?.name ?? service.id;
-  const wanted = tx.tasks.ofService(service.id).filter(isWanted);
-  const found = wanted
+  const active = tx.tasks.ofService(service.id).filter(isWanted);
+  const problems = active
     .filter((task) => stateOf(task) !== TaskState.RUNNING)
     .map((task) => `${name}: ${describe(task)}`);
   for (const nodeId of present) {
-    const count = wanted.filter((task) => task.nodeId === nodeId).length;
-    if (count !== 1) found.push(`${name}: ${count} tasks wanted on ${nodeId}`);
+    const count = active.filter((task) => task.nodeId === nodeId).length;
+    if (count !== 1) problems.push(`${name}: ${count} tasks wanted on ${nodeId}`);
   }
-  if (wanted.length > present.size) found.push(`${name}: ${wanted.length} tasks are wanted`);
+  if (active.length > present.size) problems.push(`${name}: ${active.length} tasks are wanted`);
   for (const { id, nodeId } of tx.tasks.ofService(service.id)) {
     if (!tx.nodes.get(nodeId))
-      found.push(`${name}: ${id} is kept, of ${nodeId}, which was removed`);
+      problems.push(`${name}: ${id} is kept, of ${nodeId}, which was removed`);
   }
-  return found;
+  return problems;
 }
 
-function complainOfHost(tx: ReadTx, { nodeId, containers }: Host): readonly string[] {
+function hostProblems(tx: ReadTx, { nodeId, containers }: Host): readonly string[] {
   const state = tx.nodes.get(nodeId)?.status?.state;
-  const found: string[] = [];
-  if (state !== NodeStatus_State.READY) found.push(`node ${nodeId} is in state ${state ?? "none"}`);
-  const wanted = new Set(
+  const problems: string[] = [];
+  if (state !== NodeStatus_State.READY)
+    problems.push(`node ${nodeId} is in state ${state ?? "none"}`);
+  const active = new Set(
     tx.tasks
       .onNode(nodeId)
       .filter(isWanted)
@@ -102,33 +103,33 @@ function complainOfHost(tx: ReadTx, { nodeId, containers }: Host): readonly stri
   );
   const running = containers.filter(({ phase }) => phase === "running");
   const runs = new Set(running.map(({ task }) => task.id));
-  for (const id of wanted) if (!runs.has(id)) found.push(`${nodeId} does not run ${id}`);
-  for (const id of runs) if (!wanted.has(id)) found.push(`${nodeId} still runs ${id}`);
+  for (const id of active) if (!runs.has(id)) problems.push(`${nodeId} does not run ${id}`);
+  for (const id of runs) if (!active.has(id)) problems.push(`${nodeId} still runs ${id}`);
   for (const { task } of containers) {
     if (tx.tasks.get(task.id) === undefined)
-      found.push(`${nodeId} keeps what is left of ${task.id}`);
+      problems.push(`${nodeId} keeps what is left of ${task.id}`);
   }
-  return found;
+  return problems;
 }
 
-function complainOfLost(tx: ReadTx, { nodeId }: Host): readonly string[] {
+function lostHostProblems(tx: ReadTx, { nodeId }: Host): readonly string[] {
   const state = tx.nodes.get(nodeId)?.status?.state;
   return state === NodeStatus_State.DOWN ? [] : [`lost node ${nodeId} is in state ${state ?? 0}`];
 }
 
-function complainOfTask(tx: ReadTx, task: Task, present: ReadonlySet<string>): readonly string[] {
-  const found: string[] = [];
+function taskProblems(tx: ReadTx, task: Task, present: ReadonlySet<string>): readonly string[] {
+  const problems: string[] = [];
   const placed = task.nodeId !== "";
   if (isWanted(task) && placed && !present.has(task.nodeId)) {
-    found.push(`${task.id} is wanted on lost node ${task.nodeId}`);
+    problems.push(`${task.id} is wanted on lost node ${task.nodeId}`);
   }
   if (placed && !isTerminal(stateOf(task)) && tx.nodes.get(task.nodeId) === undefined) {
-    found.push(`${task.id} is not over on node ${task.nodeId}, which was removed`);
+    problems.push(`${task.id} is not over on node ${task.nodeId}, which was removed`);
   }
   // Tasks on a lost node may remain, since the node could return.
   const orphaned = tx.services.get(task.serviceId) === undefined;
-  if (orphaned && (!placed || present.has(task.nodeId))) found.push(`${task.id} has no service`);
-  return found;
+  if (orphaned && (!placed || present.has(task.nodeId))) problems.push(`${task.id} has no service`);
+  return problems;
 }
 
 function describe(task: Task): string {

@@ -6,7 +6,7 @@ import { find } from "./checkers/data.ts";
 /** Records the clients' writes of secrets and configs, keyed by `secret/ID` or `config/ID`. */
 export class DataBook {
   readonly #created = new Map<string, Uint8Array>();
-  readonly #asked = new Set<string>();
+  readonly #removalRequested = new Set<string>();
   readonly #removed = new Set<string>();
   #count = 0;
 
@@ -21,7 +21,7 @@ export class DataBook {
 
   /** Records a removal request. Until it is acknowledged, the object may or may not exist. */
   removing(name: string): void {
-    this.#asked.add(name);
+    this.#removalRequested.add(name);
   }
 
   removed(name: string): void {
@@ -34,7 +34,8 @@ export class DataBook {
       const stored = find(tx, name);
       if (this.#removed.has(name))
         assert(stored === undefined, `${name} was removed, and is there`);
-      else if (!this.#asked.has(name)) assert(deepEqual(stored, data), `${name} is not as created`);
+      else if (!this.#removalRequested.has(name))
+        assert(deepEqual(stored, data), `${name} is not as created`);
     }
   }
 }

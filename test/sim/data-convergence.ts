@@ -10,32 +10,35 @@ import type { Host } from "./convergence.ts";
  * task has the declared files, and that no other task has files.
  */
 export function complainOfData(tx: ReadTx, { nodeId, containers, files, held }: Host): string[] {
-  const found: string[] = [];
+  const problems: string[] = [];
   const needed = new Set<string>();
   for (const task of tx.tasks.onNode(nodeId)) {
     const state = stateOf(task);
     if (state < TaskState.ASSIGNED || state > TaskState.RUNNING) continue;
-    for (const need of needsOf(task.spec)) needed.add(need);
+    for (const dependency of needsOf(task.spec)) needed.add(dependency);
   }
-  const holds = new Set(held === undefined ? [] : heldBy(held));
-  for (const need of needed) if (!holds.has(need)) found.push(`${nodeId} lacks ${need}`);
-  for (const need of holds) if (!needed.has(need)) found.push(`${nodeId} keeps ${need}`);
+  const stored = new Set(held === undefined ? [] : heldBy(held));
+  for (const dependency of needed)
+    if (!stored.has(dependency)) problems.push(`${nodeId} lacks ${dependency}`);
+  for (const dependency of stored)
+    if (!needed.has(dependency)) problems.push(`${nodeId} keeps ${dependency}`);
 
-  const left = new Set(files.keys());
+  const leftovers = new Set(files.keys());
   for (const { task, phase } of containers) {
     if (phase !== "running") continue;
-    left.delete(task.id);
-    const its = files.get(task.id) ?? [];
+    leftovers.delete(task.id);
+    const taskFiles = files.get(task.id) ?? [];
     const declared = needsOf(tx.services.get(task.serviceId)?.spec?.task);
-    const has = its.map(({ kind, objectId }) => `${kind}/${objectId}`);
-    if (!deepEqual([...has].sort(), [...declared].sort())) {
-      found.push(`${task.id} runs with ${has.join()}, not with ${declared.join()}`);
+    const actual = taskFiles.map(({ kind, objectId }) => `${kind}/${objectId}`);
+    if (!deepEqual([...actual].sort(), [...declared].sort())) {
+      problems.push(`${task.id} runs with ${actual.join()}, not with ${declared.join()}`);
     }
-    for (const { kind, objectId, data } of its) {
+    for (const { kind, objectId, data } of taskFiles) {
       const name = `${kind}/${objectId}`;
-      if (!deepEqual(find(tx, name), data)) found.push(`${task.id} has something else as ${name}`);
+      if (!deepEqual(find(tx, name), data))
+        problems.push(`${task.id} has something else as ${name}`);
     }
   }
-  for (const taskId of left) found.push(`${nodeId} keeps files of ${taskId}`);
-  return found;
+  for (const taskId of leftovers) problems.push(`${nodeId} keeps files of ${taskId}`);
+  return problems;
 }

@@ -61,7 +61,7 @@ export class SimDisk {
   #failure: StorageFailure | undefined;
   /** LevelDB accepts no more writes after a compaction that failed. */
   #compactionFailure: StorageFailure | undefined;
-  #openings = 0;
+  #openCount = 0;
   #full = false;
   #hasFailed = false;
   #owner: SimProcess | undefined;
@@ -81,7 +81,7 @@ export class SimDisk {
    * because opening writes.
    */
   open(process: SimProcess): Storage {
-    const failure = this.#failure ?? this.#fullness();
+    const failure = this.#failure ?? this.#diskFullError();
     this.#hasFailed ||= failure !== undefined;
     if (failure) throw failure;
     return this.#openAs("database", process);
@@ -100,14 +100,14 @@ export class SimDisk {
       throw new OperationalError("failedPrecondition", `Database "${this.name}" is in use`);
     }
     this.#files.open(this.options.syncsOnOpen);
-    this.#openings++;
+    this.#openCount++;
     this.#compactionFailure = undefined;
     this.#owner = process;
-    const forgetDeath = process.onState((state) => {
+    const unsubscribe = process.onState((state) => {
       if (state === "dead") this.#processDied(process);
     });
     return new SimStorage(this, kind, process, () => {
-      forgetDeath();
+      unsubscribe();
       this.#owner = undefined;
     });
   }
@@ -181,21 +181,21 @@ export class SimDisk {
   }
 
   /** Internal: called by SimStorage. */
-  read<T>(process: SimProcess, look: (contents: Contents) => T): Promise<T> {
+  read<T>(process: SimProcess, query: (contents: Contents) => T): Promise<T> {
     return this.#perform(process, this.#sim.nowMs + this.#durationMs(this.options.accessMs), () => {
       if (this.#failure !== undefined) {
         this.#hasFailed = true;
         throw this.#failure;
       }
-      return look(this.#files.visible);
+      return query(this.#files.visible);
     });
   }
 
   /** Internal: called by SimStorage. */
   write(write: Write): Promise<void> {
     const { changes, sync, process } = write;
-    const lasts = this.#durationMs(sync ? this.options.syncMs : this.options.accessMs);
-    this.#writesDoneAtMs = Math.max(this.#writesDoneAtMs, this.#sim.nowMs) + lasts;
+    const durationMs = this.#durationMs(sync ? this.options.syncMs : this.options.accessMs);
+    this.#writesDoneAtMs = Math.max(this.#writesDoneAtMs, this.#sim.nowMs) + durationMs;
     this.#submitted.push(write);
     this.#sim.trace.text(`disk ${this.name} ${changes.length} ${String(sync)}`);
     // The write completes even if the process is paused, but not if it is dead.
@@ -203,9 +203,9 @@ export class SimDisk {
     this.#sim.schedule(this.#writesDoneAtMs - this.#sim.nowMs, () => {
       if (!this.#submitted.includes(write)) return; // Already handled by #processDied.
       this.#submitted.shift();
-      const failure = this.#compactionFailure ?? this.#failure ?? this.#fullness();
+      const failure = this.#compactionFailure ?? this.#failure ?? this.#diskFullError();
       this.#hasFailed ||= failure !== undefined;
-      if (failure === undefined) this.#land(write);
+      if (failure === undefined) this.#applyWrite(write);
       else if (failure !== this.#compactionFailure) this.#fail(write);
       process.post(() => (failure === undefined ? resolve() : reject(failure)));
     });
@@ -223,7 +223,7 @@ export class SimDisk {
     else if (isWhole) this.#files.append(changes, false);
   }
 
-  #land({ changes, sync, process }: Write): void {
+  #applyWrite({ changes, sync, process }: Write): void {
     if (changes.length === 0) return; // The Node.js binding skips empty batches.
     const { logSwitchProbability = LOG_SWITCH_PROBABILITY } = this.options;
     const switches = this.#prng.chance(logSwitchProbability);
@@ -235,10 +235,10 @@ export class SimDisk {
   /** LevelDB writes the older log to a table in the background, while it accepts more writes. */
   #switchLog(process: SimProcess): void {
     this.#files.switchLog();
-    const opening = this.#openings;
+    const opening = this.#openCount;
     this.#sim.schedule(this.#prng.unit() * MAX_COMPACTION_MS, () => {
-      if (opening !== this.#openings || !process.isAlive || !this.#files.hasOlderLog) return;
-      this.#compactionFailure = this.#failure ?? this.#fullness();
+      if (opening !== this.#openCount || !process.isAlive || !this.#files.hasOlderLog) return;
+      this.#compactionFailure = this.#failure ?? this.#diskFullError();
       if (!this.#compactionFailure) this.#files.compactOldest();
     });
   }
@@ -249,7 +249,7 @@ export class SimDisk {
     this.#submitted = this.#submitted.filter((write) => write.process !== process);
     const done = this.#prng.below(own.length + 1);
     if (this.#failure !== undefined || this.#full) return;
-    for (const write of own.slice(0, done)) this.#land({ ...write, sync: false });
+    for (const write of own.slice(0, done)) this.#applyWrite({ ...write, sync: false });
   }
 
   #perform<T>(process: SimProcess, atMs: number, work: () => T): Promise<T> {
@@ -258,12 +258,12 @@ export class SimDisk {
     });
   }
 
-  #durationMs(mostMs: number): number {
+  #durationMs(maxMs: number): number {
     const stalls = this.#prng.chance(this.options.stallProbability);
-    return mostMs * this.#prng.unit() * (stalls ? 100 : 1);
+    return maxMs * this.#prng.unit() * (stalls ? 100 : 1);
   }
 
-  #fullness(): StorageFailure | undefined {
+  #diskFullError(): StorageFailure | undefined {
     if (!this.#full) return undefined;
     return new StorageFailure("unavailable", `Disk ${this.name}: no space left`);
   }

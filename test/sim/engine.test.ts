@@ -17,19 +17,19 @@ function task(id: string, ...command: string[]): Task {
   return makeTask({ id, spec: makeTaskSpec({ container: makeContainerSpec({ command }) }) });
 }
 
-async function run(engine: Engine, ran: Task): Promise<void> {
-  await engine.prepare(ran, NEVER);
-  await engine.start(ran, NEVER);
+async function run(engine: Engine, target: Task): Promise<void> {
+  await engine.prepare(target, NEVER);
+  await engine.start(target, NEVER);
 }
 
 /** Commands that `fateByCommand` interprets. */
 const PROGRAMS: Programs = {
   endless: { command: ["serve"] },
-  stubborn: { command: ["stubborn"] },
-  lasting: (ms, exitCode) => ({ command: ["sleep", String(ms), String(exitCode)] }),
-  obedient: { command: ["exit"] },
-  talking: { command: ["talk"] },
-  impossible: { command: ["unstartable"] },
+  ignoringStop: { command: ["stubborn"] },
+  exitingAfter: (ms, exitCode) => ({ command: ["sleep", String(ms), String(exitCode)] }),
+  exitingFromEnv: { command: ["exit"] },
+  printing: { command: ["talk"] },
+  unstartable: { command: ["unstartable"] },
 };
 
 let underTest: Simulation;
@@ -125,14 +125,14 @@ test.serial("engine: concurrent changes to one task fail an assertion", async (t
 test.serial("engine: start waits for the health check, and an unhealthy task fails", async (t) => {
   const sim = new Simulation(1);
   const engine = new SimEngineHost(sim, "w1").connect(sim.process("w1"));
-  const well = task("a", "healthy", "3000");
-  await sim.finish(engine.prepare(well, NEVER));
+  const healthy = task("a", "healthy", "3000");
+  await sim.finish(engine.prepare(healthy, NEVER));
   const beforeMs = sim.nowMs;
-  await sim.finish(engine.start(well, NEVER));
+  await sim.finish(engine.start(healthy, NEVER));
   t.true(sim.nowMs - beforeMs >= 3_000);
 
-  const ill = task("b", "unhealthy", "2000", "5000");
-  await t.throwsAsync(() => sim.finish(run(engine, ill)), {
+  const unhealthy = task("b", "unhealthy", "2000", "5000");
+  await t.throwsAsync(() => sim.finish(run(engine, unhealthy)), {
     message: "task: non-zero exit (137): unhealthy container",
   });
   const later = task("c", "unhealthy", "2000", "1000");

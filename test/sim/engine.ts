@@ -56,7 +56,7 @@ const DEFAULTS: EngineOptions = {
 const DEFAULT_GRACE_MS = 10_000;
 
 /** Poll interval when following the logs of a container that does not exist yet. */
-const ABSENT_MS = 100;
+const POLL_MS = 100;
 
 /** 128 + SIGKILL. */
 const KILLED_EXIT_CODE = 137;
@@ -70,7 +70,7 @@ export interface SimContainer {
   readonly cause?: string;
 }
 
-interface Held {
+interface ContainerState {
   readonly id: string;
   readonly task: Task;
   phase: SimContainer["phase"];
@@ -94,14 +94,14 @@ export class SimEngineHost {
   fateOf: (task: Task) => Fate = fateByCommand;
   readonly #sim: Simulation;
   readonly #prng: Prng;
-  readonly #held = new Map<string, Held>();
+  readonly #containers = new Map<string, ContainerState>();
   /** Secret and config files by task id. They are kept in memory, so a power loss clears them. */
   readonly files = new Map<string, readonly TaskFile[]>();
   /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;
   /** Requests queued while the engine hangs; undefined otherwise. */
-  #hung: (() => void)[] | undefined;
+  #blockedRequests: (() => void)[] | undefined;
   #containerCount = 0;
   /** Completion time of the last mutating request, by task id. */
   readonly #busyUntilMs = new Map<string, number>();
@@ -115,7 +115,7 @@ export class SimEngineHost {
   }
 
   get containers(): readonly SimContainer[] {
-    return [...this.#held.values()];
+    return [...this.#containers.values()];
   }
 
   get running(): readonly SimContainer[] {
@@ -133,84 +133,84 @@ export class SimEngineHost {
     this.#down = down;
     if (down) return;
     // Wake the waiters, as a reconnected event stream would.
-    for (const { watchers } of this.#held.values()) for (const tell of watchers) tell();
+    for (const { watchers } of this.#containers.values()) for (const notify of watchers) notify();
   }
 
   /** While the engine hangs, it accepts requests but does not respond. */
   setHung(hung: boolean): void {
-    if (hung === (this.#hung !== undefined)) return;
+    if (hung === (this.#blockedRequests !== undefined)) return;
     this.#sim.note(`engine ${this.name} ${hung ? "hangs" : "goes on"}`);
-    const waiting = this.#hung ?? [];
-    this.#hung = hung ? [] : undefined;
-    for (const go of waiting) go();
+    const waiting = this.#blockedRequests ?? [];
+    this.#blockedRequests = hung ? [] : undefined;
+    for (const respond of waiting) respond();
   }
 
   /** Kills all running containers and drops pending requests. */
   losePower(): void {
     this.#boots++;
     this.#busyUntilMs.clear();
-    if (this.#hung !== undefined) this.#hung = [];
-    for (const held of this.#held.values()) {
-      if (held.phase === "running") this.#end(held, KILLED_EXIT_CODE);
+    if (this.#blockedRequests !== undefined) this.#blockedRequests = [];
+    for (const container of this.#containers.values()) {
+      if (container.phase === "running") this.#end(container, KILLED_EXIT_CODE);
     }
     this.files.clear();
   }
 
   /** Removes all containers and files, as after a reinstall. */
   wipe(): void {
-    for (const held of this.#held.values()) held.cancelEnd();
-    this.#held.clear();
+    for (const container of this.#containers.values()) container.cancelEnd();
+    this.#containers.clear();
     this.files.clear();
   }
 
   /** Makes a running container exit now. */
   endContainer(taskId: string, exitCode: number): void {
-    const held = this.#held.get(taskId);
-    if (held?.phase === "running") this.#endByItself(held, exitCode);
+    const container = this.#containers.get(taskId);
+    if (container?.phase === "running") this.#exit(container, exitCode);
   }
 
   /**
    * Runs `work` as an engine request after a random delay. Requests with the same `taskId` run in
    * order, even across agent restarts, because Docker locks each container.
    */
-  perform<T>(process: SimProcess, mostMs: number, work: () => T, taskId?: string): Promise<T> {
-    const tookMs = this.options.answerMs * this.#prng.unit() + mostMs * this.#prng.unit();
+  perform<T>(process: SimProcess, maxMs: number, work: () => T, taskId?: string): Promise<T> {
+    const tookMs = this.options.answerMs * this.#prng.unit() + maxMs * this.#prng.unit();
     const startMs = Math.max(this.#sim.nowMs, this.#busyUntilMs.get(taskId ?? "") ?? 0);
     const durationMs = startMs + tookMs - this.#sim.nowMs;
     if (taskId !== undefined) this.#busyUntilMs.set(taskId, startMs + tookMs);
     const boot = this.#boots;
     return new Promise((resolve, reject) => {
-      const go = (): void => {
+      const respond = (): void => {
         if (boot !== this.#boots) return; // The caller lost power too.
-        if (this.#hung !== undefined) {
-          this.#hung.push(go);
+        if (this.#blockedRequests !== undefined) {
+          this.#blockedRequests.push(respond);
           return;
         }
         const outcome = this.#attempt(work);
         process.post(() => (outcome.ok ? resolve(outcome.value) : reject(outcome.error)));
       };
-      this.#sim.schedule(durationMs, go);
+      this.#sim.schedule(durationMs, respond);
     });
   }
 
-  find(taskId: string): Held | undefined {
-    return this.#held.get(taskId);
+  find(taskId: string): ContainerState | undefined {
+    return this.#containers.get(taskId);
   }
 
-  get(taskId: string): Held {
-    const held = this.#held.get(taskId);
-    if (held !== undefined) return held;
+  get(taskId: string): ContainerState {
+    const container = this.#containers.get(taskId);
+    if (container !== undefined) return container;
     throw new OperationalError("notFound", `No such container: ${taskId}`);
   }
 
   create(task: Task): void {
-    if (this.#held.has(task.id)) return;
+    if (this.#containers.has(task.id)) return;
     const { prepareError } = this.fateOf(task);
     if (prepareError !== undefined) throw new OperationalError("notFound", prepareError);
     const id = `${this.name}-container-${++this.#containerCount}`;
     const cancelEnd = (): void => undefined;
     const watchers = new Set<() => void>();
-    this.#held.set(task.id, {
+    this.#containers.set(task.id, {
       id,
       task,
       phase: "created",
@@ -224,45 +224,45 @@ export class SimEngineHost {
   }
 
   begin(task: Task): void {
-    const held = this.get(task.id);
-    if (held.phase !== "created") return;
+    const container = this.get(task.id);
+    if (container.phase !== "created") return;
     const { startError, runsMs, exitCode = 0, prints = [] } = this.fateOf(task);
     // Mounted files must exist before the container starts.
-    const places = fileMounts(held.task.spec?.container ?? makeContainerSpec());
+    const mounts = fileMounts(container.task.spec?.container ?? makeContainerSpec());
     assert(
-      places.length === (this.files.get(task.id)?.length ?? 0),
+      mounts.length === (this.files.get(task.id)?.length ?? 0),
       `Task ${task.id} is started without its files`,
     );
     if (startError !== undefined) throw new OperationalError("failedPrecondition", startError);
-    held.phase = "running";
-    held.beganMs = this.#sim.nowMs;
+    container.phase = "running";
+    container.beganMs = this.#sim.nowMs;
     this.#note("start", task);
     for (const [stream, text] of prints) this.print(task.id, text, stream);
-    for (const tell of held.watchers) tell();
+    for (const notify of container.watchers) notify();
     const { unhealthyAfterMs } = this.fateOf(task);
     if (unhealthyAfterMs !== undefined) {
-      held.cancelEnd = this.#sim.schedule(unhealthyAfterMs, () => {
-        held.cause = "unhealthy container";
-        this.#end(held, KILLED_EXIT_CODE);
+      container.cancelEnd = this.#sim.schedule(unhealthyAfterMs, () => {
+        container.cause = "unhealthy container";
+        this.#end(container, KILLED_EXIT_CODE);
       });
     }
     if (runsMs === undefined) return;
-    held.cancelEnd = this.#sim.schedule(runsMs, () => this.#endByItself(held, exitCode));
+    container.cancelEnd = this.#sim.schedule(runsMs, () => this.#exit(container, exitCode));
   }
 
   /** Appends a line to a running container's log. */
   print(taskId: string, text: string, stream: "stdout" | "stderr" = "stdout"): void {
-    const held = this.#held.get(taskId);
-    if (held?.phase !== "running") return;
+    const container = this.#containers.get(taskId);
+    if (container?.phase !== "running") return;
     const { seconds, nanos } = timestampOf(this.#sim.wallMs);
-    held.lines.push({
+    container.lines.push({
       // Keep timestamps distinct, as a real engine's clock would.
-      timestamp: { seconds, nanos: nanos + held.lines.length },
+      timestamp: { seconds, nanos: nanos + container.lines.length },
       stream: stream === "stdout" ? LogStream.LOG_STREAM_STDOUT : LogStream.LOG_STREAM_STDERR,
       data: new TextEncoder().encode(text),
       attrs: [],
     });
-    for (const tell of held.watchers) tell();
+    for (const notify of container.watchers) notify();
   }
 
   /** Returns the time left until the task's health check passes. */
@@ -272,42 +272,42 @@ export class SimEngineHost {
   }
 
   stop(taskId: string): void {
-    const held = this.#held.get(taskId);
-    if (held?.phase !== "running") return;
-    const { stubborn, stopCode = 0 } = this.fateOf(held.task);
-    this.#end(held, stubborn === true ? KILLED_EXIT_CODE : stopCode);
+    const container = this.#containers.get(taskId);
+    if (container?.phase !== "running") return;
+    const { stubborn, stopCode = 0 } = this.fateOf(container.task);
+    this.#end(container, stubborn === true ? KILLED_EXIT_CODE : stopCode);
   }
 
   /** Returns the maximum time needed to stop the task. */
   stopMs(taskId: string): number {
-    const held = this.#held.get(taskId);
-    if (held?.phase !== "running") return 0;
-    if (this.fateOf(held.task).stubborn !== true) return this.options.stopMs;
-    return durationMs(held.task.spec?.container?.stopGracePeriod, DEFAULT_GRACE_MS);
+    const container = this.#containers.get(taskId);
+    if (container?.phase !== "running") return 0;
+    if (this.fateOf(container.task).stubborn !== true) return this.options.stopMs;
+    return durationMs(container.task.spec?.container?.stopGracePeriod, DEFAULT_GRACE_MS);
   }
 
   discard(taskId: string): void {
-    const held = this.#held.get(taskId);
+    const container = this.#containers.get(taskId);
     this.files.delete(taskId);
-    if (held === undefined) return;
+    if (container === undefined) return;
     this.stop(taskId);
-    this.#held.delete(taskId);
+    this.#containers.delete(taskId);
     this.#busyUntilMs.delete(taskId);
-    this.#note("remove", held.task);
-    for (const tell of held.watchers) tell();
+    this.#note("remove", container.task);
+    for (const notify of container.watchers) notify();
   }
 
-  #endByItself(held: Held, exitCode: number): void {
-    if (exitCode === 0) this.completed.add(held.task.id);
-    this.#end(held, exitCode);
+  #exit(container: ContainerState, exitCode: number): void {
+    if (exitCode === 0) this.completed.add(container.task.id);
+    this.#end(container, exitCode);
   }
 
-  #end(held: Held, exitCode: number): void {
-    held.cancelEnd();
-    held.phase = "ended";
-    held.exitCode = exitCode;
-    this.#note("end", held.task);
-    for (const tell of held.watchers) tell();
+  #end(container: ContainerState, exitCode: number): void {
+    container.cancelEnd();
+    container.phase = "ended";
+    container.exitCode = exitCode;
+    this.#note("end", container.task);
+    for (const notify of container.watchers) notify();
   }
 
   #attempt<T>(work: () => T): { ok: true; value: T } | { ok: false; error: OperationalError } {
@@ -343,7 +343,7 @@ class SimEngine implements Engine {
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {
     const { name, options } = this.#host;
-    return this.#do(0, signal, () =>
+    return this.#request(0, signal, () =>
       makeNodeDescription({
         hostname: name,
         platform: makePlatform({ architecture: "x86_64", os: "linux" }),
@@ -354,7 +354,7 @@ class SimEngine implements Engine {
   }
 
   async provide(task: Task, files: readonly TaskFile[], signal: AbortSignal): Promise<void> {
-    await this.#do(0, signal, () => this.#host.files.set(task.id, files));
+    await this.#request(0, signal, () => this.#host.files.set(task.id, files));
   }
 
   async withdraw(taskId: string): Promise<void> {
@@ -367,7 +367,9 @@ class SimEngine implements Engine {
 
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const { prepareMs } = this.#host.options;
-    await this.#alone(task.id, () => this.#do(prepareMs, signal, () => this.#host.create(task)));
+    await this.#exclusively(task.id, () =>
+      this.#request(prepareMs, signal, () => this.#host.create(task)),
+    );
   }
 
   async start(task: Task, signal: AbortSignal): Promise<void> {
@@ -380,52 +382,52 @@ class SimEngine implements Engine {
       }
     };
     const { startMs } = this.#host.options;
-    await this.#alone(task.id, async () => {
-      await this.#do(startMs, signal, begin, task.id);
+    await this.#exclusively(task.id, async () => {
+      await this.#request(startMs, signal, begin, task.id);
       const healthInMs = this.#host.untilHealthyMs(task);
       if (healthInMs === 0) return;
       await this.#process.clock.sleep(healthInMs, signal);
-      await this.#do(0, signal, begin); // Throws if the container has failed since.
+      await this.#request(0, signal, begin); // Throws if the container has failed since.
     });
   }
 
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {
     const wake = new Wake();
-    const tell = (): void => this.#process.post(() => wake.set());
+    const notify = (): void => this.#process.post(() => wake.set());
     const watchers = this.#host.find(task.id)?.watchers;
-    watchers?.add(tell);
+    watchers?.add(notify);
     try {
       for (;;) {
-        const held = await this.#look(task, signal);
-        if (held?.phase === "ended") return exitOf(held.exitCode, held.cause);
-        if (held?.phase === "created") {
+        const container = await this.#tryInspect(task, signal);
+        if (container?.phase === "ended") return exitOf(container.exitCode, container.cause);
+        if (container?.phase === "created") {
           throw new OperationalError("failedPrecondition", "Cannot wait: never started");
         }
         await wake.wait(signal);
         signal.throwIfAborted();
       }
     } finally {
-      watchers?.delete(tell);
+      watchers?.delete(notify);
     }
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
     const stopMs = this.#host.stopMs(task.id);
     const stop = (): void => this.#host.stop(task.id);
-    await this.#alone(task.id, () => this.#do(stopMs, signal, stop, task.id));
+    await this.#exclusively(task.id, () => this.#request(stopMs, signal, stop, task.id));
   }
 
   async remove(taskId: string, signal: AbortSignal): Promise<void> {
-    const mostMs = this.#host.stopMs(taskId);
+    const maxMs = this.#host.stopMs(taskId);
     const discard = (): void => this.#host.discard(taskId);
-    await this.#alone(taskId, () => this.#do(mostMs, signal, discard, taskId));
+    await this.#exclusively(taskId, () => this.#request(maxMs, signal, discard, taskId));
   }
 
   async inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
-    return this.#do(0, signal, () => {
-      const held = this.#host.find(task.id);
-      if (held === undefined) return undefined;
-      const { id, phase, exitCode } = held;
+    return this.#request(0, signal, () => {
+      const container = this.#host.find(task.id);
+      if (container === undefined) return undefined;
+      const { id, phase, exitCode } = container;
       const pid = phase === "running" ? 1 : 0;
       return {
         container: makeContainerStatus({ containerId: id, pid, exitCode }),
@@ -435,7 +437,7 @@ class SimEngine implements Engine {
   }
 
   async list(signal: AbortSignal): Promise<readonly HeldTask[]> {
-    return this.#do(0, signal, () =>
+    return this.#request(0, signal, () =>
       this.#host.containers.map(({ task, phase }) => ({
         taskId: task.id,
         running: phase === "running",
@@ -453,23 +455,23 @@ class SimEngine implements Engine {
       (streams.length === 0 || streams.includes(stream)) &&
       (since === undefined || compareTimes(timestamp, since) >= 0);
     const wake = new Wake();
-    const tell = (): void => this.#process.post(() => wake.set());
+    const notify = (): void => this.#process.post(() => wake.set());
     let read = tail === 0 ? 0 : undefined;
     for (;;) {
-      const held = await this.#do(0, signal, () => this.#host.find(task.id));
-      held?.watchers.add(tell);
+      const container = await this.#request(0, signal, () => this.#host.find(task.id));
+      container?.watchers.add(notify);
       try {
-        const lines = held?.lines ?? [];
+        const lines = container?.lines ?? [];
         read ??= Math.max(0, lines.length - linesOfTail(tail));
-        const isLast = held?.phase === "ended" || !follow;
+        const isLast = container?.phase === "ended" || !follow;
         yield* lines.slice(read).filter(isWanted);
         read = lines.length;
         if (isLast) return;
-        if (held === undefined) await this.#process.clock.sleep(ABSENT_MS, signal);
+        if (container === undefined) await this.#process.clock.sleep(POLL_MS, signal);
         else await wake.wait(signal);
         signal.throwIfAborted();
       } finally {
-        held?.watchers.delete(tell);
+        container?.watchers.delete(notify);
       }
     }
   }
@@ -479,9 +481,9 @@ class SimEngine implements Engine {
   }
 
   /** Returns a copy of the container, or undefined if the engine is unreachable. */
-  async #look(task: Task, signal: AbortSignal): Promise<SimContainer | undefined> {
+  async #tryInspect(task: Task, signal: AbortSignal): Promise<SimContainer | undefined> {
     try {
-      return await this.#do(0, signal, () => ({ ...this.#host.get(task.id) }));
+      return await this.#request(0, signal, () => ({ ...this.#host.get(task.id) }));
     } catch (error) {
       if (signal.aborted || !(error instanceof OperationalError)) throw error;
       if (error.code !== "unavailable") throw error;
@@ -490,7 +492,7 @@ class SimEngine implements Engine {
   }
 
   /** Asserts the `Engine` contract that mutating calls for one task never overlap. */
-  async #alone<T>(taskId: string, work: () => Promise<T>): Promise<T> {
+  async #exclusively<T>(taskId: string, work: () => Promise<T>): Promise<T> {
     assert(!this.#busy.has(taskId), `Two calls at once for task ${taskId}`);
     this.#busy.add(taskId);
     try {
@@ -501,9 +503,14 @@ class SimEngine implements Engine {
   }
 
   /** Sends one request. An abort takes effect only after the request has completed. */
-  async #do<T>(mostMs: number, signal: AbortSignal, work: () => T, taskId?: string): Promise<T> {
+  async #request<T>(
+    maxMs: number,
+    signal: AbortSignal,
+    work: () => T,
+    taskId?: string,
+  ): Promise<T> {
     signal.throwIfAborted();
-    const result = await this.#host.perform(this.#process, mostMs, work, taskId);
+    const result = await this.#host.perform(this.#process, maxMs, work, taskId);
     signal.throwIfAborted();
     return result;
   }

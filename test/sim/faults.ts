@@ -35,7 +35,7 @@ const WRITE_WAIT_MS = 200;
 const MAX_STEP_MS = 120_000;
 
 /** Kinds and frequency of the faults in one run, drawn from the seed. */
-export interface Climate {
+export interface FaultMix {
   readonly kinds: readonly FaultKind[];
   /** Mean time between two faults. */
   readonly meanGapMs: number;
@@ -43,7 +43,7 @@ export interface Climate {
   readonly meanRepairMs: number;
 }
 
-export function drawClimate(prng: Prng, all: readonly FaultKind[]): Climate {
+export function drawClimate(prng: Prng, all: readonly FaultKind[]): FaultMix {
   const count = prng.between(1, all.length);
   return {
     kinds: prng.shuffle(all).slice(0, count),
@@ -64,7 +64,7 @@ export interface FaultTarget {
  */
 export async function runFaults(
   target: FaultTarget,
-  climate: Climate,
+  mix: FaultMix,
   durationMs: number,
   run: SimRun,
 ): Promise<void> {
@@ -76,14 +76,14 @@ export async function runFaults(
     const step = run.nextStep();
     if (step === undefined) break;
     const prng = sim.fork(`fault ${step}`);
-    await sim.advance(Math.min(exponential(prng, climate.meanGapMs), endMs - sim.nowMs));
-    const kind = prng.pick(climate.kinds);
+    await sim.advance(Math.min(exponential(prng, mix.meanGapMs), endMs - sim.nowMs));
+    const kind = prng.pick(mix.kinds);
     if (!run.allows(step, kind)) continue;
     const machine = prng.pick(target.machines);
     run.happened(step, sim.nowMs, `${kind} ${machine.name}`);
     run.count(kind);
-    const repair = breakSomething({ ...target, machine, pending }, kind, prng);
-    pending.push(sim.schedule(exponential(prng, climate.meanRepairMs), repair));
+    const repair = injectFault({ ...target, machine, pending }, kind, prng);
+    pending.push(sim.schedule(exponential(prng, mix.meanRepairMs), repair));
   }
   for (const cancel of pending) cancel();
 }
@@ -133,7 +133,7 @@ function lose({ network, machines }: FaultTarget, machine: SimMachine, prng: Prn
   }
 }
 
-interface Scene extends FaultTarget {
+interface FaultContext extends FaultTarget {
   readonly machine: SimMachine;
   /** Cancel functions for the fault's scheduled actions. */
   readonly pending: (() => void)[];
@@ -143,26 +143,26 @@ interface Scene extends FaultTarget {
  * Injects a fault and returns its repair function, which is safe to call after other faults and
  * repairs.
  */
-function breakSomething(scene: Scene, kind: FaultKind, prng: Prng): () => void {
-  const { sim, network, machines, machine, pending } = scene;
+function injectFault(context: FaultContext, kind: FaultKind, prng: Prng): () => void {
+  const { sim, network, machines, machine, pending } = context;
   const { links } = network;
-  const revive = (): void => {
+  const restart = (): void => {
     if (machine.process === undefined) machine.start();
   };
   switch (kind) {
     case "kill":
       machine.kill();
-      return revive;
+      return restart;
     case "power":
       machine.losePower();
-      return revive;
+      return restart;
     case "powerWhileWriting":
       pending.push(whenWriting(sim, machine, () => machine.losePower()));
-      return revive;
+      return restart;
     case "wipeTasks":
       machine.kill();
       machine.disk("tasks").erase("task/");
-      return revive;
+      return restart;
     case "diskFails":
     case "diskFills": {
       const disk = prng.pick(machine.disks);
@@ -170,7 +170,7 @@ function breakSomething(scene: Scene, kind: FaultKind, prng: Prng): () => void {
       else disk.fill();
       return () => {
         disk.repair();
-        revive();
+        restart();
       };
     }
     case "pause":
@@ -192,7 +192,7 @@ function breakSomething(scene: Scene, kind: FaultKind, prng: Prng): () => void {
       for (const { name } of machines) if (name !== machine.name) links.block(machine.name, name);
       return () => links.heal();
     case "flap":
-      return flap(scene, 20 + prng.below(500));
+      return flap(context, 20 + prng.below(500));
     case "reset":
       network.reset(machine.name);
       return () => undefined;
@@ -231,17 +231,20 @@ function breakSomething(scene: Scene, kind: FaultKind, prng: Prng): () => void {
 }
 
 /** Alternately isolates and reconnects the machine. */
-function flap({ sim, network, machines, machine, pending }: Scene, everyMs: number): () => void {
+function flap(
+  { sim, network, machines, machine, pending }: FaultContext,
+  everyMs: number,
+): () => void {
   const others = machines.flatMap(({ name }) => (name === machine.name ? [] : [name]));
   let cut = false;
   let cancel = (): void => undefined;
-  const turn = (): void => {
+  const toggle = (): void => {
     cut = !cut;
     if (cut) network.links.partition([machine.name], others);
     else network.links.heal();
-    cancel = sim.schedule(everyMs, turn);
+    cancel = sim.schedule(everyMs, toggle);
   };
-  turn();
+  toggle();
   const stop = (): void => {
     cancel();
     network.links.heal();
@@ -251,13 +254,13 @@ function flap({ sim, network, machines, machine, pending }: Scene, everyMs: numb
 }
 
 /** Calls `inject` during the machine's next disk write, or after WRITE_WAIT_MS without one. */
-function whenWriting(sim: Simulation, machine: SimMachine, strike: () => void): () => void {
+function whenWriting(sim: Simulation, machine: SimMachine, inject: () => void): () => void {
   const deadlineMs = sim.nowMs + WRITE_WAIT_MS;
   const stop = sim.onTurn(() => {
     const writes = machine.disks.some((disk) => disk.isWriting);
     if (!writes && sim.nowMs < deadlineMs) return;
     stop();
-    strike();
+    inject();
   });
   return stop;
 }

@@ -36,7 +36,7 @@ export class SimGossipNetwork {
         return {
           send: (to, packet) => this.#send({ host, port: at.port }, to, packet),
           exchange: (to, message) => this.#exchange(to, message),
-          tell: (to, message) => this.#tell(to, message),
+          tell: (to, message) => this.#sendReliably(to, message),
           close: async () => {
             await Promise.resolve();
             this.#ports.delete(key);
@@ -49,12 +49,12 @@ export class SimGossipNetwork {
   #send(from: GossipAddress, to: GossipAddress, packet: Uint8Array): void {
     if (this.#sim.prng.chance(this.loss)) return;
     this.#sim.schedule(PACKET_MS, () => {
-      const there = this.#ports.get(keyOf(to));
-      there?.process.post(() => there.listener.packet(packet, from));
+      const destination = this.#ports.get(keyOf(to));
+      destination?.process.post(() => destination.listener.packet(packet, from));
     });
   }
 
-  async #tell(to: GossipAddress, message: Uint8Array): Promise<void> {
+  async #sendReliably(to: GossipAddress, message: Uint8Array): Promise<void> {
     await this.#deliver(to, message);
   }
 
@@ -67,9 +67,9 @@ export class SimGossipNetwork {
   #deliver(to: GossipAddress, message: Uint8Array): Promise<Uint8Array | undefined> {
     return new Promise((resolve, reject) => {
       this.#sim.schedule(PACKET_MS, () => {
-        const there = this.#ports.get(keyOf(to));
-        if (there?.process.isAlive === true) {
-          there.process.post(() => resolve(there.listener.message(message)));
+        const destination = this.#ports.get(keyOf(to));
+        if (destination?.process.isAlive === true) {
+          destination.process.post(() => resolve(destination.listener.message(message)));
         } else reject(new OperationalError("unavailable", `Nobody at ${keyOf(to)}`));
       });
     });
@@ -81,18 +81,18 @@ export const simGossipCipher: GossipCipher = {
   seal(key, plain, head) {
     const sealed = new Uint8Array(plain.length + SEAL_BYTES);
     sealed.set(plain, SEAL_BYTES);
-    new DataView(sealed.buffer).setUint32(0, sumOf(key, plain, head));
+    new DataView(sealed.buffer).setUint32(0, checksumOf(key, plain, head));
     return sealed;
   },
   unseal(key, sealed, head) {
     if (sealed.length < SEAL_BYTES) return undefined;
     const plain = sealed.slice(SEAL_BYTES);
     const sum = new DataView(sealed.buffer, sealed.byteOffset).getUint32(0);
-    return sum === sumOf(key, plain, head) ? plain : undefined;
+    return sum === checksumOf(key, plain, head) ? plain : undefined;
   },
 };
 
-function sumOf(...parts: readonly Uint8Array[]): number {
+function checksumOf(...parts: readonly Uint8Array[]): number {
   return crc32c(new Uint8Array(Buffer.concat(parts)));
 }
 

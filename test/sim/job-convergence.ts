@@ -21,32 +21,32 @@ export function complainOfJob(
   if (jobStatus === undefined) return [];
   const name = spec?.annotations?.name ?? service.id;
   const iteration = iterationOf(jobStatus);
-  const found: string[] = [];
+  const problems: string[] = [];
   const current = new Map<string, Task[]>();
   for (const task of tx.tasks.ofService(service.id)) {
-    const place = placeOf(service, task);
-    if (iterationOf(task) === iteration) current.set(place, [...(current.get(place) ?? []), task]);
+    const slot = placeOf(service, task);
+    if (iterationOf(task) === iteration) current.set(slot, [...(current.get(slot) ?? []), task]);
     // Tasks on a lost node may remain, since the node could return.
     else if (task.nodeId === "" || present.has(task.nodeId)) {
-      found.push(
+      problems.push(
         `${name}: ${task.id} is left of run ${iterationOf(task)}, ${stateOf(task)} of ${task.desiredState} on ${task.nodeId}`,
       );
     }
   }
-  const places = placesOf(tx, service, present);
-  for (const place of places) {
-    const problem = problemOf(current.get(place) ?? []);
-    if (problem !== undefined) found.push(`${name}.${place}: ${problem}`);
+  const slots = slotsOf(tx, service, present);
+  for (const slot of slots) {
+    const problem = problemOf(current.get(slot) ?? []);
+    if (problem !== undefined) problems.push(`${name}.${slot}: ${problem}`);
   }
-  if (spec?.replicatedJob === undefined) return found;
-  for (const place of current.keys()) {
-    if (!places.includes(place)) found.push(`${name}.${place}: a place of no completion`);
+  if (spec?.replicatedJob === undefined) return problems;
+  for (const slot of current.keys()) {
+    if (!slots.includes(slot)) problems.push(`${name}.${slot}: a place of no completion`);
   }
-  return found;
+  return problems;
 }
 
 /** Lists the slots that must complete: slot numbers, or node ids for a global job. */
-function placesOf(tx: ReadTx, { spec }: Service, present: ReadonlySet<string>): readonly string[] {
+function slotsOf(tx: ReadTx, { spec }: Service, present: ReadonlySet<string>): readonly string[] {
   if (spec?.replicatedJob !== undefined) {
     return Array.from({ length: Number(spec.replicatedJob.totalCompletions) }, (_, slot) =>
       String(slot),
@@ -61,12 +61,12 @@ function placesOf(tx: ReadTx, { spec }: Service, present: ReadonlySet<string>): 
 /** Checks the tasks of one slot in the latest iteration. */
 function problemOf(tasks: readonly Task[]): string | undefined {
   if (tasks.some(isPending)) return "still at work";
-  const proofs = tasks.filter(isProof);
-  if (proofs.length > 1) return `${proofs.length} completions`;
+  const completions = tasks.filter(isProof);
+  if (completions.length > 1) return `${completions.length} completions`;
   // Also accepts a task that was shut down before the managers learned of its completion.
   if (tasks.some((task) => stateOf(task) === TaskState.COMPLETE)) return undefined;
   const attempts = tasks[0]?.spec?.restart?.maxAttempts ?? 0;
-  const isSpent = attempts > 0 && tasks.filter(hasFailed).length > attempts;
+  const isExhausted = attempts > 0 && tasks.filter(hasFailed).length > attempts;
   const ended = tasks.map((task) => `${stateOf(task)} of ${task.desiredState}`).join(", ");
-  return isSpent ? undefined : `not completed: ${ended}`;
+  return isExhausted ? undefined : `not completed: ${ended}`;
 }

@@ -63,22 +63,22 @@ export class SimHostNetworks {
   /** Removes an interface and the tunnels bound to it. */
   removeLink(name: string): void {
     const bound = [...this.links.values()].filter(({ over }) => over === name);
-    for (const gone of [name, ...bound.map((link) => link.name)]) {
-      this.links.delete(gone);
-      this.entries.delete(gone);
-      this.wireGuards.delete(gone);
+    for (const linkName of [name, ...bound.map((link) => link.name)]) {
+      this.links.delete(linkName);
+      this.entries.delete(linkName);
+      this.wireGuards.delete(linkName);
     }
   }
 
   /** Starts a container with an empty rule set. Reusing an id simulates a restart. */
   startContainer(container: AttachedContainer): void {
     this.containers.set(container.containerId, { container, rules: new NftModel() });
-    for (const tell of this.#listeners) tell(container.containerId);
+    for (const notify of this.#listeners) notify(container.containerId);
   }
 
   stopContainer(containerId: string): void {
     this.containers.delete(containerId);
-    for (const tell of this.#listeners) tell(containerId);
+    for (const notify of this.#listeners) notify(containerId);
   }
 
   onContainer(listener: (containerId: string) => void): () => void {
@@ -106,19 +106,19 @@ export class SimKernel implements Kernel {
   }
 
   lack(): Promise<string | undefined> {
-    return this.#do(() => undefined);
+    return this.#call(() => undefined);
   }
 
   links(): Promise<readonly Link[]> {
-    return this.#do(() => [...this.#host.links.values()]);
+    return this.#call(() => [...this.#host.links.values()]);
   }
 
   routes(): Promise<readonly Route[]> {
-    return this.#do(() => this.#host.routes);
+    return this.#call(() => this.#host.routes);
   }
 
   nameservers(): Promise<readonly string[]> {
-    return this.#do(() => this.#host.nameservers);
+    return this.#call(() => this.#host.nameservers);
   }
 
   removeAddresses(name: string): Promise<void> {
@@ -130,11 +130,11 @@ export class SimKernel implements Kernel {
   }
 
   forgetsSoon(): Promise<boolean> {
-    return this.#do(() => this.#host.forgetsSoon);
+    return this.#call(() => this.#host.forgetsSoon);
   }
 
   underlayMtu(): Promise<number> {
-    return this.#do(() => 1500);
+    return this.#call(() => 1500);
   }
 
   putTunnel({ name, vxlanId, port, bridge, mtu, local, over, alias }: TunnelWish): Promise<void> {
@@ -142,10 +142,10 @@ export class SimKernel implements Kernel {
       for (const needed of [bridge, over])
         if (needed !== undefined && !this.#host.links.has(needed))
           throw new OperationalError("unavailable", `no ${needed}`);
-      const taken = [...this.#host.links.values()].some(
+      const isInUse = [...this.#host.links.values()].some(
         (each) => each.vxlanId === vxlanId && each.name !== name,
       );
-      if (taken) throw new OperationalError("unavailable", "VXLAN id in use");
+      if (isInUse) throw new OperationalError("unavailable", "VXLAN id in use");
       this.#host.links.set(name, {
         name,
         kind: "vxlan",
@@ -179,7 +179,7 @@ export class SimKernel implements Kernel {
   }
 
   entries(device: string): Promise<readonly TunnelEntry[]> {
-    return this.#do(() => [...(this.#host.entries.get(device)?.values() ?? [])]);
+    return this.#call(() => [...(this.#host.entries.get(device)?.values() ?? [])]);
   }
 
   changeEntries({ put, removed }: EntryChange): Promise<void> {
@@ -193,10 +193,10 @@ export class SimKernel implements Kernel {
     });
   }
 
-  runRules(place: Place, lines: readonly string[]): Promise<void> {
+  runRules(namespace: Place, lines: readonly string[]): Promise<void> {
     return this.#change(() => {
       try {
-        this.#rules(place).run(lines);
+        this.#rules(namespace).run(lines);
       } catch (error) {
         if (error instanceof OperationalError) throw error;
         throw new OperationalError("unavailable", String(error), { cause: error });
@@ -204,36 +204,36 @@ export class SimKernel implements Kernel {
     });
   }
 
-  fingerprint(place: Place, table: string): Promise<string | undefined> {
-    return this.#do(() => {
-      const listing = this.#rules(place).listing(table);
+  fingerprint(namespace: Place, table: string): Promise<string | undefined> {
+    return this.#call(() => {
+      const listing = this.#rules(namespace).listing(table);
       return listing === undefined ? undefined : JSON.stringify(listing);
     });
   }
 
-  forgetFlows(place: Place, addresses: readonly string[]): Promise<void> {
-    const where = place === "host" ? place : `container ${place.pid}`;
-    return this.#do(() => void this.#host.forgotten.push(`${where}: ${addresses.join(" ")}`));
+  forgetFlows(namespace: Place, addresses: readonly string[]): Promise<void> {
+    const where = namespace === "host" ? namespace : `container ${namespace.pid}`;
+    return this.#call(() => void this.#host.forgotten.push(`${where}: ${addresses.join(" ")}`));
   }
 
   admitMesh(bridge: string): Promise<void> {
-    return this.#do(() => void this.#host.meshBridges.add(bridge));
+    return this.#call(() => void this.#host.meshBridges.add(bridge));
   }
 
   withdrawMesh(bridge: string): Promise<void> {
-    return this.#do(() => void this.#host.meshBridges.delete(bridge));
+    return this.#call(() => void this.#host.meshBridges.delete(bridge));
   }
 
-  #rules(place: Place): NftModel {
-    if (place === "host") return this.#host.host;
+  #rules(namespace: Place): NftModel {
+    if (namespace === "host") return this.#host.host;
     const found = [...this.#host.containers.values()].find(
-      ({ container }) => container.pid === place.pid,
+      ({ container }) => container.pid === namespace.pid,
     );
     if (found) return found.rules;
     throw new OperationalError("notFound", "No such process");
   }
 
-  #do<T>(work: () => T): Promise<T> {
+  #call<T>(work: () => T): Promise<T> {
     return this.#host.perform(this.#process, work);
   }
 
@@ -273,13 +273,13 @@ class SimWireGuard implements WireGuard {
     });
   }
 
-  configure({ device, mtu, alias, ...wish }: WireGuardWish): Promise<void> {
+  configure({ device, mtu, alias, ...spec }: WireGuardWish): Promise<void> {
     return this.#host.perform(this.#process, () => {
       this.#host.changeCount++;
       const link = this.#host.links.get(device);
       if (!link) throw new OperationalError("unavailable", `no ${device}`);
       this.#host.links.set(device, { ...link, mtu, alias, up: true });
-      const { privateKey, port, address, peers } = wish;
+      const { privateKey, port, address, peers } = spec;
       const allowed = peers.map(({ publicKey, inside }) => [publicKey, `${inside}/128`] as const);
       const state = { privateKey, port, addresses: [address], peers: new Map(allowed) };
       this.#host.wireGuards.set(device, state);
@@ -313,7 +313,7 @@ export class SimEngineNetworks implements EngineNetworks {
     return this.#host.perform(this.#process, () => {
       const network = this.#host.networks.get(networkId);
       const busy = [...this.#host.containers.values()].some(({ container }) =>
-        container.places.some((place) => place.networkId === networkId),
+        container.places.some((each) => each.networkId === networkId),
       );
       if (busy) throw new OperationalError("permissionDenied", "network has active endpoints");
       this.#host.networks.delete(networkId);

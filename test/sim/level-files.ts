@@ -92,9 +92,9 @@ export class LevelFiles {
     let [survivors, unsynced] = [0, 0];
     for (const log of this.#logs) {
       const count = log.batches.length - log.synced;
-      const kept = prng.below(count + 1);
-      log.batches.length = log.synced + kept;
-      survivors += kept;
+      const survivorCount = prng.below(count + 1);
+      log.batches.length = log.synced + survivorCount;
+      survivors += survivorCount;
       unsynced += count;
     }
     this.#visible = this.#replay(({ batches }) => batches.length);

@@ -14,7 +14,7 @@ export interface LogLine {
 }
 
 /** Minimum number of recent lines kept for debugging a failure. */
-const KEPT_LINES = 4000;
+const RETAINED_LINES = 4000;
 const TAIL_LINES = 200;
 
 /** Everything logged in a simulation, in order of virtual time. */
@@ -46,7 +46,7 @@ export class SimLogBook {
     const line: LogLine = { atMs: this.#nowMs(), source, level, message, fields };
     this.#trace.text(formatLine(line));
     this.#lines.push(line);
-    if (this.#lines.length >= 2 * KEPT_LINES) this.#lines = this.#lines.slice(-KEPT_LINES);
+    if (this.#lines.length >= 2 * RETAINED_LINES) this.#lines = this.#lines.slice(-RETAINED_LINES);
     for (const listener of this.#listeners) listener(line);
   }
 

@@ -62,10 +62,10 @@ export class SimNetwork {
   readonly #servers = new Map<string, Server>();
   readonly #endpoints = new Set<Endpoint>();
   /** Endpoints without connectivity, each with the function that cancels its keepalive timer. */
-  readonly #sick = new Map<Endpoint, () => void>();
+  readonly #keepaliveTimers = new Map<Endpoint, () => void>();
   readonly #watched = new WeakSet<SimProcess>();
   /** Verified client certificates, kept for rechecking after a root change. */
-  readonly #shown = new WeakMap<ServedConnection, string>();
+  readonly #clientCertificates = new WeakMap<ServedConnection, string>();
   #nextPort = EPHEMERAL_PORT;
 
   constructor(
@@ -91,7 +91,7 @@ export class SimNetwork {
     address: string,
     options: ServerOptions | IdentifiedServerOptions,
   ): () => void {
-    const { routes, ...rest } = completed(options);
+    const { routes, ...rest } = withDefaults(options);
     const byPath = new Map(routes.map((route) => [route.method.path, route]));
     return this.#serve(process, address, { ...rest, routeOf: (path) => byPath.get(path) });
   }
@@ -116,7 +116,7 @@ export class SimNetwork {
         const setCredentials = (renewed: NodeCredentials): void => {
           const { root } = credentials;
           credentials = renewed;
-          if (renewed.root !== root) this.#cutUnlessVouchedFor(process, address, renewed.root);
+          if (renewed.root !== root) this.#closeUntrusted(process, address, renewed.root);
         };
         const recheckCalls = (): void => {
           for (const connection of [...(this.#servers.get(address)?.connections ?? [])]) {
@@ -132,10 +132,10 @@ export class SimNetwork {
   /**
    * Closes connections whose client certificate the new root does not verify, like the real server.
    */
-  #cutUnlessVouchedFor(process: SimProcess, address: string, root: string): void {
+  #closeUntrusted(process: SimProcess, address: string, root: string): void {
     for (const connection of [...(this.#servers.get(address)?.connections ?? [])]) {
-      const shown = this.#shown.get(connection);
-      if (shown === undefined || vouchedFor(process, shown, root)) continue;
+      const presented = this.#clientCertificates.get(connection);
+      if (presented === undefined || verifyCertificate(process, presented, root)) continue;
       connection.stop();
     }
   }
@@ -198,61 +198,63 @@ export class SimNetwork {
       };
       const refuse = (problem: string): void => settle(() => reject(unavailable(address, problem)));
       const cancelTimeout = this.sim.schedule(this.#connectTimeoutMs, () => refuse("no answer"));
-      this.#travel(process.host, host, () => {
+      this.#sendPacket(process.host, host, () => {
         const server = this.#servers.get(address);
         if (server?.process.isAlive !== true) {
-          this.#travel(host, process.host, () => refuse("connection refused"));
+          this.#sendPacket(host, process.host, () => refuse("connection refused"));
           return;
         }
         server.process.post(() =>
-          this.#travel(host, process.host, () =>
-            settle(() => resolve(this.#join(process, address, handshake))),
+          this.#sendPacket(host, process.host, () =>
+            settle(() => resolve(this.#establish(process, address, handshake))),
           ),
         );
       });
     });
   }
 
-  async #join(
+  async #establish(
     process: SimProcess,
     address: string,
     { root, certificate }: Handshake,
   ): Promise<Endpoint> {
     const server = this.#servers.get(address);
     if (server?.process.isAlive !== true) throw unavailable(address, "connection reset");
-    const shown = server.credentials();
+    const presented = server.credentials();
     // Without a root, the server's certificate is not verified.
     if (root !== undefined) {
-      const manager = vouchedFor(process, shown.certificate, root);
+      const manager = verifyCertificate(process, presented.certificate, root);
       if (manager?.role !== NodeRole.MANAGER) {
         throw unavailable(address, "the server's certificate is not that of a manager");
       }
     }
     // A client with an invalid certificate is treated as anonymous.
     const client =
-      certificate === undefined ? undefined : vouchedFor(server.process, certificate, shown.root);
+      certificate === undefined
+        ? undefined
+        : verifyCertificate(server.process, certificate, presented.root);
     const clientAddress = `${process.host}:${this.#nextPort++}`;
-    const near = new Endpoint(process, this.links, {
+    const clientEnd = new Endpoint(process, this.links, {
       address,
       peerIdentity: undefined,
       keepaliveMs: this.#clientKeepaliveMs,
     });
-    const far = new Endpoint(server.process, this.links, {
+    const serverEnd = new Endpoint(server.process, this.links, {
       address: clientAddress,
       peerIdentity: client,
       keepaliveMs: this.#serverKeepaliveMs,
     });
-    Endpoint.connect(near, far);
-    const served = new ServedConnection(far, server);
+    Endpoint.connect(clientEnd, serverEnd);
+    const served = new ServedConnection(serverEnd, server);
     server.connections.add(served);
-    if (client && certificate !== undefined) this.#shown.set(served, certificate);
-    far.onEnd = () => server.connections.delete(served);
+    if (client && certificate !== undefined) this.#clientCertificates.set(served, certificate);
+    serverEnd.onEnd = () => server.connections.delete(served);
     this.#prune();
-    this.#endpoints.add(near).add(far);
-    return near;
+    this.#endpoints.add(clientEnd).add(serverEnd);
+    return clientEnd;
   }
 
-  #travel(from: string, to: string, arrive: () => void): void {
+  #sendPacket(from: string, to: string, arrive: () => void): void {
     this.sim.schedule(this.links.latencyMs(from, to), () => {
       if (this.links.passes(from, to)) arrive();
     });
@@ -263,7 +265,7 @@ export class SimNetwork {
     for (const endpoint of this.#endpoints) {
       if (endpoint.isOpen || endpoint.lostPackets > 0) continue;
       this.#endpoints.delete(endpoint);
-      this.#sick.delete(endpoint);
+      this.#keepaliveTimers.delete(endpoint);
     }
   }
 
@@ -292,18 +294,18 @@ export class SimNetwork {
   #watchHealth(): void {
     for (const endpoint of this.#endpoints) {
       if (!endpoint.isOpen) continue;
-      const cancel = this.#sick.get(endpoint);
+      const cancel = this.#keepaliveTimers.get(endpoint);
       if (endpoint.isHealthy) {
         cancel?.();
-        this.#sick.delete(endpoint);
+        this.#keepaliveTimers.delete(endpoint);
       } else if (cancel === undefined) {
-        const giveUp = (): void => {
-          this.#sick.delete(endpoint);
+        const onTimeout = (): void => {
+          this.#keepaliveTimers.delete(endpoint);
           endpoint.process.post(() =>
             endpoint.close(new OperationalError("unavailable", "Keepalive timed out")),
           );
         };
-        this.#sick.set(endpoint, this.sim.schedule(endpoint.keepaliveMs, giveUp));
+        this.#keepaliveTimers.set(endpoint, this.sim.schedule(endpoint.keepaliveMs, onTimeout));
       }
     }
   }
@@ -317,12 +319,12 @@ interface Handshake {
 
 const NO_CREDENTIALS: NodeCredentials = { root: "", certificate: "", key: "" };
 
-function credentialsOf(shown: NodeCredentials | Identity | undefined): NodeCredentials {
-  if (shown === undefined) return NO_CREDENTIALS;
-  return "certificate" in shown ? shown : credentialsFor(shown);
+function credentialsOf(presented: NodeCredentials | Identity | undefined): NodeCredentials {
+  if (presented === undefined) return NO_CREDENTIALS;
+  return "certificate" in presented ? presented : credentialsFor(presented);
 }
 
-function completed(options: ServerOptions | IdentifiedServerOptions): ServerOptions {
+function withDefaults(options: ServerOptions | IdentifiedServerOptions): ServerOptions {
   if ("credentials" in options) return options;
   return {
     routes: options.routes,
@@ -337,7 +339,7 @@ function completed(options: ServerOptions | IdentifiedServerOptions): ServerOpti
  * Verifies a certificate against `root` and the process's clock. Returns undefined if it is
  * invalid.
  */
-function vouchedFor(
+function verifyCertificate(
   process: SimProcess,
   certificate: string,
   root: string,

@@ -51,7 +51,7 @@ export class NftModel {
         table.sets.set(object, new Map());
         return;
       case "delete set":
-        if (referenced(table, `@${object}`)) fail(line, "busy");
+        if (isReferenced(table, `@${object}`)) fail(line, "busy");
         if (!table.sets.delete(object)) fail(line, "no such set");
         return;
       case "add chain":
@@ -63,7 +63,7 @@ export class NftModel {
         table.chains.set(object, []);
         return;
       case "delete chain":
-        if (referenced(table, `goto ${object}`)) fail(line, "busy");
+        if (isReferenced(table, `goto ${object}`)) fail(line, "busy");
         if (!table.chains.delete(object)) fail(line, "no such chain");
         return;
       case "add ct-timeout":
@@ -118,7 +118,7 @@ function addElement(table: Table, set: string, words: readonly string[], line: s
   elements.set(key, value);
 }
 
-function referenced({ sets, chains }: Table, text: string): boolean {
+function isReferenced({ sets, chains }: Table, text: string): boolean {
   const whole = new RegExp(`${text}\\b`);
   const values = [...sets.values()].flatMap((elements) => [...elements.values()]);
   return [...values, ...[...chains.values()].flat()].some((each) => whole.test(each));
@@ -131,6 +131,6 @@ function byKey(
   return String(left[0]) < String(right[0]) ? -1 : 1;
 }
 
-function fail(line: string, why: string): never {
-  throw new Error(`${line}: ${why}`);
+function fail(line: string, reason: string): never {
+  throw new Error(`${line}: ${reason}`);
 }

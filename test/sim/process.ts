@@ -18,7 +18,7 @@ export class SimProcess {
   readonly entropy: SimEntropy;
   readonly log: SimLog;
   #state: "running" | "paused" | "dead" = "running";
-  #held: (() => void)[] = [];
+  #deferred: (() => void)[] = [];
   #releasing = false;
   readonly #listeners = new Set<(state: "paused" | "running" | "dead") => void>();
 
@@ -44,7 +44,7 @@ export class SimProcess {
   post(work: () => void): void {
     if (this.#state === "dead") return;
     // Events deferred by a pause run first.
-    if (this.#state === "paused" || this.#held.length > 0) this.#held.push(work);
+    if (this.#state === "paused" || this.#deferred.length > 0) this.#deferred.push(work);
     else this.#perform(work);
   }
 
@@ -52,14 +52,14 @@ export class SimProcess {
   pause(): void {
     assert(this.#state === "running", `Cannot pause ${this.name}: it is ${this.#state}`);
     this.sim.note(`pause ${this.name}`);
-    this.#become("paused");
+    this.#setState("paused");
   }
 
   /** SIGCONT: deferred events run in order. */
   resume(): void {
     assert(this.#state === "paused", `Cannot resume ${this.name}: it is ${this.#state}`);
     this.sim.note(`resume ${this.name}`);
-    this.#become("running");
+    this.#setState("running");
     this.#release();
   }
 
@@ -67,8 +67,8 @@ export class SimProcess {
   kill(): void {
     if (this.#state === "dead") return;
     this.sim.note(`kill ${this.name}`);
-    this.#held = [];
-    this.#become("dead");
+    this.#deferred = [];
+    this.#setState("dead");
     this.#listeners.clear();
   }
 
@@ -78,7 +78,7 @@ export class SimProcess {
     return () => this.#listeners.delete(listener);
   }
 
-  #become(state: "paused" | "running" | "dead"): void {
+  #setState(state: "paused" | "running" | "dead"): void {
     this.#state = state;
     for (const listener of [...this.#listeners]) listener(state);
   }
@@ -90,7 +90,7 @@ export class SimProcess {
     this.sim.schedule(0, () => {
       this.#releasing = false;
       if (this.#state !== "running") return;
-      const next = this.#held.shift();
+      const next = this.#deferred.shift();
       if (next === undefined) return;
       this.#perform(next);
       this.#release();

@@ -1,5 +1,5 @@
 /** An event at a point in virtual time. */
-export interface Scheduled {
+export interface ScheduledEvent {
   readonly atMs: number;
   readonly sequence: number;
   readonly run: () => void;
@@ -8,7 +8,7 @@ export interface Scheduled {
 
 /** Priority queue of events, ordered by time and then by insertion. */
 export class Schedule {
-  readonly #heap: Scheduled[] = [];
+  readonly #heap: ScheduledEvent[] = [];
   #sequence = 0;
   #cancelledCount = 0;
 
@@ -16,14 +16,14 @@ export class Schedule {
     return this.#heap.length - this.#cancelledCount;
   }
 
-  add(atMs: number, run: () => void): Scheduled {
-    const item: Scheduled = { atMs, sequence: this.#sequence++, run, cancelled: false };
+  add(atMs: number, run: () => void): ScheduledEvent {
+    const item: ScheduledEvent = { atMs, sequence: this.#sequence++, run, cancelled: false };
     this.#heap.push(item);
-    this.#rise(this.#heap.length - 1);
+    this.#siftUp(this.#heap.length - 1);
     return item;
   }
 
-  cancel(item: Scheduled): void {
+  cancel(item: ScheduledEvent): void {
     if (item.cancelled) return;
     item.cancelled = true;
     this.#cancelledCount++;
@@ -37,7 +37,7 @@ export class Schedule {
   }
 
   /** Removes and returns the next event. Cancelling it afterwards has no effect. */
-  take(): Scheduled | undefined {
+  take(): ScheduledEvent | undefined {
     this.#dropCancelled();
     const first = this.#removeFirst();
     if (first !== undefined) first.cancelled = true;
@@ -52,25 +52,25 @@ export class Schedule {
   }
 
   #sweep(): void {
-    const kept = this.#heap
+    const live = this.#heap
       .filter((item) => !item.cancelled)
       .sort((a, b) => (before(a, b) ? -1 : 1));
-    this.#heap.splice(0, this.#heap.length, ...kept);
+    this.#heap.splice(0, this.#heap.length, ...live);
     this.#cancelledCount = 0;
   }
 
-  #removeFirst(): Scheduled | undefined {
+  #removeFirst(): ScheduledEvent | undefined {
     const heap = this.#heap;
     const first = heap[0];
     const last = heap.pop();
     if (first !== undefined && last !== undefined && last !== first) {
       heap[0] = last;
-      this.#sink();
+      this.#siftDown();
     }
     return first;
   }
 
-  #rise(from: number): void {
+  #siftUp(from: number): void {
     const heap = this.#heap;
     let index = from;
     while (index > 0) {
@@ -81,7 +81,7 @@ export class Schedule {
     }
   }
 
-  #sink(): void {
+  #siftDown(): void {
     const heap = this.#heap;
     let index = 0;
     for (;;) {
@@ -96,6 +96,6 @@ export class Schedule {
   }
 }
 
-function before(a: Scheduled, b: Scheduled): boolean {
+function before(a: ScheduledEvent, b: ScheduledEvent): boolean {
   return a.atMs < b.atMs || (a.atMs === b.atMs && a.sequence < b.sequence);
 }

@@ -21,18 +21,18 @@ export interface ServingOptions extends AuthorizationRule {
   readonly routeOf: (path: string) => Route | undefined;
 }
 
-interface Served {
+interface ActiveCall {
   readonly call: CallEnd;
   readonly controller: AbortController;
   /** Returns an error if the caller has lost access. Set only for authorized streams. */
-  whyRevoked?: () => OperationalError | undefined;
+  checkRevoked?: () => OperationalError | undefined;
 }
 
 /** The server side of a connection: authorizes calls, runs handlers and sends responses. */
 export class ServedConnection {
   readonly #endpoint: Endpoint;
   readonly #options: ServingOptions;
-  readonly #served = new Map<number, Served>();
+  readonly #calls = new Map<number, ActiveCall>();
 
   constructor(endpoint: Endpoint, options: ServingOptions) {
     this.#endpoint = endpoint;
@@ -52,7 +52,7 @@ export class ServedConnection {
 
   /** Ends the streams whose caller is no longer authorized, like the real server. */
   recheck(): void {
-    for (const { call, controller, whyRevoked: check } of [...this.#served.values()]) {
+    for (const { call, controller, checkRevoked: check } of [...this.#calls.values()]) {
       const reason = check?.();
       if (reason === undefined) continue;
       this.#finish(call, reason);
@@ -68,11 +68,11 @@ export class ServedConnection {
   }
 
   #abortAll(error: OperationalError): void {
-    for (const { call, controller } of this.#served.values()) {
+    for (const { call, controller } of this.#calls.values()) {
       call.fail(error);
       controller.abort(error);
     }
-    this.#served.clear();
+    this.#calls.clear();
   }
 
   #onFrame(frame: Frame): void {
@@ -80,51 +80,52 @@ export class ServedConnection {
       this.#start(frame);
       return;
     }
-    const served = this.#served.get(frame.call);
-    if (served === undefined) return;
+    const active = this.#calls.get(frame.call);
+    if (active === undefined) return;
     if (frame.kind === "cancel") {
       const error = new OperationalError("cancelled", "The caller cancelled the call");
-      this.#served.delete(frame.call);
-      served.call.fail(error);
-      served.controller.abort(error);
+      this.#calls.delete(frame.call);
+      active.call.fail(error);
+      active.controller.abort(error);
     } else {
-      served.call.take(frame);
+      active.call.take(frame);
     }
   }
 
   #start(frame: Extract<Frame, { kind: "open" }>): void {
     const call = new CallEnd(this.#endpoint, frame.call);
     const controller = new AbortController();
-    this.#served.set(call.id, { call, controller });
-    this.#answer(frame, call, controller.signal).then(
+    this.#calls.set(call.id, { call, controller });
+    this.#handle(frame, call, controller.signal).then(
       () => this.#finish(call),
       (error: unknown) => this.#finish(call, error),
     );
   }
 
-  async #answer(
+  async #handle(
     { path, metadata }: Extract<Frame, { kind: "open" }>,
     call: CallEnd,
     signal: AbortSignal,
   ): Promise<void> {
     const route = this.#options.routeOf(path);
     if (route === undefined) throw new OperationalError("unimplemented", `No method ${path}`);
-    const spoken = admit(route.method, this.#peer, metadata, this.#options);
-    const { caller, remoteAddress, forwardedBy } = spoken;
-    const served = this.#served.get(call.id);
-    if (served && route.method.kind !== "unary") {
-      served.whyRevoked = () => revocationError(route.method, this.#peer, metadata, this.#options);
+    const origin = admit(route.method, this.#peer, metadata, this.#options);
+    const { caller, remoteAddress, forwardedBy } = origin;
+    const active = this.#calls.get(call.id);
+    if (active && route.method.kind !== "unary") {
+      active.checkRevoked = () =>
+        revocationError(route.method, this.#peer, metadata, this.#options);
     }
     await run(route, call, { caller, remoteAddress, forwardedBy, metadata, signal });
   }
 
   #finish(call: CallEnd, error?: unknown): void {
-    const wanted = this.#served.delete(call.id);
+    const wasActive = this.#calls.delete(call.id);
     if (error !== undefined && !(error instanceof OperationalError)) {
       // Handlers may only throw OperationalError. Anything else is a bug.
       this.#endpoint.process.sim.fail(error);
     }
-    if (!wanted) return;
+    if (!wasActive) return;
     const failed = error !== undefined;
     this.#endpoint.send({
       kind: "status",

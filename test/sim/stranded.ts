@@ -5,7 +5,7 @@ import { addressOf } from "./node.ts";
 
 /** Time for a node to reconnect without help. */
 const SEARCH_MS = 10_000;
-const MOST_ROUNDS = 10;
+const MAX_ROUNDS = 10;
 const REMOVE_RETRY_MS = 1_000;
 
 /**
@@ -14,20 +14,20 @@ const REMOVE_RETRY_MS = 1_000;
  * leave and rejoin.
  */
 export async function guideStranded(cluster: SimCluster): Promise<void> {
-  for (let round = 0; round < MOST_ROUNDS; round++) {
+  for (let round = 0; round < MAX_ROUNDS; round++) {
     await cluster.sim.advance(SEARCH_MS);
     const stranded = cluster.members.filter((machine) => isStranded(cluster, machine));
     if (stranded.length === 0) return;
     for (const machine of stranded) {
-      const helper = knownTo(cluster, machine).find((known) => isReady(cluster, known));
-      if (helper === undefined) await startOver(cluster, machine);
+      const helper = knownManagers(cluster, machine).find((known) => isReady(cluster, known));
+      if (helper === undefined) await rejoin(cluster, machine);
       else if (!isManager(cluster, helper)) await cluster.changeRole(helper);
     }
   }
 }
 
 /** Makes the machine leave and rejoin as a new worker. */
-async function startOver(cluster: SimCluster, machine: SimMachine): Promise<void> {
+async function rejoin(cluster: SimCluster, machine: SimMachine): Promise<void> {
   const { sim, operator } = cluster;
   const nodeId = cluster.nodeIdOf(machine);
   if (isManager(cluster, machine)) await cluster.changeRole(machine);
@@ -40,14 +40,14 @@ async function startOver(cluster: SimCluster, machine: SimMachine): Promise<void
 /** True if the node is not ready and has no address of a current manager. */
 function isStranded(cluster: SimCluster, machine: SimMachine): boolean {
   if (cluster.leader === undefined || isReady(cluster, machine)) return false;
-  return knownTo(cluster, machine).every((known) => !isManager(cluster, known));
+  return knownManagers(cluster, machine).every((known) => !isManager(cluster, known));
 }
 
 /** Lists the machines that this machine's agent would dial. */
-function knownTo(cluster: SimCluster, machine: SimMachine): readonly SimMachine[] {
-  const heard = new TextDecoder().decode(machine.disk("tasks").contents.get("managers"));
-  const joined = cluster.memberOf(machine)?.state.managers ?? [];
-  const addresses = heard === "" ? joined : heard.split("\n");
+function knownManagers(cluster: SimCluster, machine: SimMachine): readonly SimMachine[] {
+  const savedAddresses = new TextDecoder().decode(machine.disk("tasks").contents.get("managers"));
+  const joinAddresses = cluster.memberOf(machine)?.state.managers ?? [];
+  const addresses = savedAddresses === "" ? joinAddresses : savedAddresses.split("\n");
   return cluster.members.filter((each) => each !== machine && addresses.includes(addressOf(each)));
 }
 

@@ -6,7 +6,7 @@ export const WINDOW = 16;
 /** The sending half of a stream. Blocks while the window is full. */
 export class Sender {
   readonly #transmit: (bytes: Uint8Array) => void;
-  #room = WINDOW;
+  #credits = WINDOW;
   #waiting: { readonly wake: () => void; readonly fail: (error: Error) => void }[] = [];
   #error: OperationalError | undefined;
   #discards = false;
@@ -16,19 +16,19 @@ export class Sender {
   }
 
   async send(bytes: Uint8Array): Promise<void> {
-    while (this.#room === 0 && this.#error === undefined && !this.#discards) {
+    while (this.#credits === 0 && this.#error === undefined && !this.#discards) {
       await new Promise<void>((wake, fail) => {
         this.#waiting.push({ wake, fail });
       });
     }
     if (this.#error !== undefined) throw this.#error;
     if (this.#discards) return;
-    this.#room--;
+    this.#credits--;
     this.#transmit(bytes);
   }
 
   addRoom(): void {
-    this.#room++;
+    this.#credits++;
     this.#waiting.shift()?.wake();
   }
 

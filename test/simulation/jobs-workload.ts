@@ -13,24 +13,24 @@ import {
 } from "../../src/model/generated/types.ts";
 import { durationOf } from "../../src/model/time.ts";
 import {
-  look,
+  inspect,
   remove,
-  renew,
+  forceUpdate,
   setAvailability,
-  some,
+  onRandomService,
   type Action,
   type Workload,
 } from "./workloads.ts";
 
 const REPLICATED = ["job-1", "job-2", "job-3"];
 const GLOBAL = ["sweep-1", "sweep-2"];
-const MOST_ATTEMPTS = 2;
+const MAX_ATTEMPTS = 2;
 
 /**
  * Draws a task that succeeds, is flaky, or always fails. Failing tasks get an attempt limit, so
  * that the job ends.
  */
-function work(prng: Prng): TaskSpec {
+function randomTaskSpec(prng: Prng): TaskSpec {
   const kind = prng.pick(["good", "good", "flaky", "bad"] as const);
   const ms = String(prng.between(0, 500));
   const command = { good: ["sleep", ms], flaky: ["flaky", ms], bad: ["sleep", ms, "1"] }[kind];
@@ -40,12 +40,12 @@ function work(prng: Prng): TaskSpec {
     restart: makeRestartPolicy({
       condition: prng.pick([ANY, ON_FAILURE]),
       delay: durationOf(prng.pick([0, 100, 500])),
-      maxAttempts: kind === "bad" ? prng.between(1, MOST_ATTEMPTS) : 0,
+      maxAttempts: kind === "bad" ? prng.between(1, MAX_ATTEMPTS) : 0,
     }),
   });
 }
 
-function extent(prng: Prng): ReplicatedJob {
+function randomJobSize(prng: Prng): ReplicatedJob {
   return makeReplicatedJob({
     totalCompletions: prng.between(0, 6),
     maxConcurrent: prng.between(1, 4),
@@ -54,19 +54,21 @@ function extent(prng: Prng): ReplicatedJob {
 
 const createJob: Action["act"] = async (operator, prng) => {
   const annotations = makeAnnotations({ name: prng.pick(REPLICATED) });
-  const replicatedJob = extent(prng);
-  await operator.declare(makeServiceSpec({ annotations, task: work(prng), replicatedJob }));
+  const replicatedJob = randomJobSize(prng);
+  await operator.declare(
+    makeServiceSpec({ annotations, task: randomTaskSpec(prng), replicatedJob }),
+  );
 };
 
-const createSweep: Action["act"] = async (operator, prng) => {
+const createGlobalJob: Action["act"] = async (operator, prng) => {
   const annotations = makeAnnotations({ name: prng.pick(GLOBAL) });
   const globalJob = makeGlobalJob();
-  await operator.declare(makeServiceSpec({ annotations, task: work(prng), globalJob }));
+  await operator.declare(makeServiceSpec({ annotations, task: randomTaskSpec(prng), globalJob }));
 };
 
 /** Reruns a job with a new spec. */
-const change = some(async (operator, name, prng) => {
-  const [task, replicatedJob] = [work(prng), extent(prng)];
+const change = onRandomService(async (operator, name, prng) => {
+  const [task, replicatedJob] = [randomTaskSpec(prng), randomJobSize(prng)];
   await operator.alter(name, (spec) => ({
     ...spec,
     task,
@@ -77,10 +79,10 @@ const change = some(async (operator, name, prng) => {
 /** Creates, reruns and removes jobs while nodes are drained. */
 export const JOBS: Workload = [
   { name: "create a job", weight: 4, act: createJob },
-  { name: "create a global job", weight: 2, act: createSweep },
-  { name: "run again", weight: 3, act: renew },
+  { name: "create a global job", weight: 2, act: createGlobalJob },
+  { name: "run again", weight: 3, act: forceUpdate },
   { name: "change", weight: 2, act: change },
-  { name: "look", weight: 1, act: look },
+  { name: "look", weight: 1, act: inspect },
   { name: "remove", weight: 1, act: remove },
   { name: "availability", weight: 1, act: setAvailability },
 ];

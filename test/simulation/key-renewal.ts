@@ -28,7 +28,7 @@ const OPENING_FAULT = "powerWhileOpening";
 const OPENING_MS = 20;
 const TERM = 1;
 /** Maximum delay between a disk failure and the daemon's exit. */
-const MAX_END_MS = 50;
+const MAX_EXIT_DELAY_MS = 50;
 /** Sorts after the log's keys, so these records are re-encrypted last. */
 const NOTE = "x/";
 /** Number of unencrypted tasks left by an older release. */
@@ -36,7 +36,7 @@ const OLD_TASKS = 60;
 const TASK_TEXT = "environment of ";
 
 /** The current manager process, with its open log and journal. */
-interface Life {
+interface ManagerProcess {
   readonly process: SimProcess;
   readonly vault: KeyVault;
   readonly keys: DataKeys;
@@ -61,10 +61,10 @@ export class KeyRenewalSim {
   readonly #files: SimDisk;
   readonly #tasks: SimDisk;
   /** Tasks of the older release that were not removed. */
-  readonly #kept = new Set<string>();
+  readonly #remainingOldTasks = new Set<string>();
   /** True while the journal's disk contains plaintext from the older release. */
-  #isInClear = true;
-  #life: Life | undefined;
+  #hasPlaintext = true;
+  #manager: ManagerProcess | undefined;
   #acknowledged = 0;
   /** The last confirmed unlock key, plus those whose write had an unknown outcome. */
   #unlockKeys: (Uint8Array | undefined)[] = [undefined];
@@ -83,37 +83,37 @@ export class KeyRenewalSim {
     await this.#writeOldJournal();
     for (let step = run.nextStep(); step !== undefined && step <= STEPS; step = run.nextStep()) {
       const prng = this.#sim.fork(`step ${step}`);
-      while (!this.#life && prng.chance(0.4) && run.allows(step, OPENING_FAULT)) {
+      while (!this.#manager && prng.chance(0.4) && run.allows(step, OPENING_FAULT)) {
         run.happened(step, this.#sim.nowMs, OPENING_FAULT);
         run.count(OPENING_FAULT);
         await this.#crashWhileOpening(prng);
       }
-      if (!this.#life) await this.#start(run);
-      if (this.#life) this.#work(this.#life, prng, run);
+      if (!this.#manager) await this.#start(run);
+      if (this.#manager) this.#work(this.#manager, prng, run);
       await this.#sim.advance(prng.unit() * MAX_STEP_MS);
       const kind = prng.pick(FAULTS);
       if (prng.chance(0.15) && run.allows(step, kind)) {
         run.happened(step, this.#sim.nowMs, kind);
         run.count(kind);
-        await this.#break(kind);
+        await this.#injectFault(kind);
       } else if (prng.chance(0.3)) this.#repair();
     }
     this.#repair();
     this.#stop();
     await this.#start(run);
-    const life = must(this.#life, "the log opens on a disk that works");
-    for (const { storage, keys } of [life, life.journal]) {
+    const manager = must(this.#manager, "the log opens on a disk that works");
+    for (const { storage, keys } of [manager, manager.journal]) {
       await this.#sim.finish(storage.rotate());
       assert(!keys.hasOlder, "an old key was not deleted");
     }
     this.#losePower();
     await this.#start(run);
-    assert(this.#life, "the log opens after the last loss of power");
+    assert(this.#manager, "the log opens after the last loss of power");
     run.count("entries", this.#acknowledged);
     run.fingerprint = this.#sim.trace.fingerprint;
   }
 
-  #work(life: Life, prng: Prng, run: SimRun): void {
+  #work(manager: ManagerProcess, prng: Prng, run: SimRun): void {
     const action = prng.pick([
       "append",
       "append",
@@ -129,65 +129,65 @@ export class KeyRenewalSim {
     run.count(action);
     switch (action) {
       case "append":
-        this.#follow(life, this.#append(life, prng.between(1, 4)));
+        this.#supervise(manager, this.#append(manager, prng.between(1, 4)));
         break;
       case "commit":
-        this.#follow(
-          life,
-          life.writes.run(() => this.#write(life, [])),
+        this.#supervise(
+          manager,
+          manager.writes.run(() => this.#write(manager, [])),
         );
         break;
       case "note": {
         const key = `${NOTE}${prng.below(20)}`;
         const value = new TextEncoder().encode(key);
-        const batch = life.storage.batch([{ type: "put", key, value }], { sync: false });
-        this.#follow(life, batch);
+        const batch = manager.storage.batch([{ type: "put", key, value }], { sync: false });
+        this.#supervise(manager, batch);
         break;
       }
       case "task":
-        this.#follow(life, this.#changeTask(life, prng));
+        this.#supervise(manager, this.#changeTask(manager, prng));
         break;
       case "discard":
-        this.#follow(
-          life,
-          life.writes.run(() => stageAndDiscard(life.store, prng)),
+        this.#supervise(
+          manager,
+          manager.writes.run(() => stageAndDiscard(manager.store, prng)),
         );
         break;
       case "snapshot":
-        this.#follow(
-          life,
-          life.writes.run(() => this.#snapshot(life)),
+        this.#supervise(
+          manager,
+          manager.writes.run(() => this.#snapshot(manager)),
         );
         break;
       case "renew":
-        this.#follow(life, life.storage.rotate());
-        this.#follow(life, life.journal.storage.rotate());
+        this.#supervise(manager, manager.storage.rotate());
+        this.#supervise(manager, manager.journal.storage.rotate());
         break;
       case "lock":
-        this.#follow(
-          life,
-          life.locks.run(() => this.#lock(life, prng)),
+        this.#supervise(
+          manager,
+          manager.locks.run(() => this.#lock(manager, prng)),
         );
     }
   }
 
   /** Writes or deletes a task record, as an agent does. */
-  #changeTask({ journal }: Life, prng: Prng): Promise<void> {
+  #changeTask({ journal }: ManagerProcess, prng: Prng): Promise<void> {
     const key = `task/${prng.below(2 * OLD_TASKS)}`;
     const isRemoved = prng.chance(0.5);
-    if (isRemoved) this.#kept.delete(key);
+    if (isRemoved) this.#remainingOldTasks.delete(key);
     return journal.storage.batch([isRemoved ? { type: "del", key } : taskAt(key)], { sync: false });
   }
 
-  async #append(life: Life, count: number): Promise<void> {
-    const first = life.nextIndex;
-    life.nextIndex += count;
+  async #append(manager: ManagerProcess, count: number): Promise<void> {
+    const first = manager.nextIndex;
+    manager.nextIndex += count;
     const entries = Array.from({ length: count }, (_, at) => entryAt(first + at));
-    await life.writes.run(() => this.#write(life, entries));
+    await manager.writes.run(() => this.#write(manager, entries));
     this.#acknowledged = Math.max(this.#acknowledged, first + count - 1);
   }
 
-  async #write({ store }: Life, entries: readonly Entry[]): Promise<void> {
+  async #write({ store }: ManagerProcess, entries: readonly Entry[]): Promise<void> {
     const hardState = { term: TERM, vote: 7n, commitIndex: this.#acknowledged };
     const last = entries.at(-1) ?? entryAt(Math.max(1, this.#acknowledged));
     const write: Write = {
@@ -197,7 +197,7 @@ export class KeyRenewalSim {
     await store.write([write]);
   }
 
-  async #snapshot({ store }: Life): Promise<void> {
+  async #snapshot({ store }: ManagerProcess): Promise<void> {
     const index = this.#acknowledged;
     if (index === 0) return;
     const data = new TextEncoder().encode(`state at ${index}`);
@@ -206,8 +206,8 @@ export class KeyRenewalSim {
   }
 
   /** Mirrors `StateDirectory.setUnlockKey`. */
-  async #lock({ vault, keys, journal }: Life, prng: Prng): Promise<void> {
-    const unlockKey = prng.chance(0.3) ? undefined : this.#draw(32);
+  async #lock({ vault, keys, journal }: ManagerProcess, prng: Prng): Promise<void> {
+    const unlockKey = prng.chance(0.3) ? undefined : this.#randomBytes(32);
     if (vault.isLockedBy(undefined)) {
       await vault.make();
       await keys.rewrite();
@@ -219,18 +219,18 @@ export class KeyRenewalSim {
   }
 
   /** Stops the process if `work` hits a disk failure. Any other error fails the run. */
-  #follow(life: Life, work: Promise<unknown>): void {
+  #supervise(manager: ManagerProcess, work: Promise<unknown>): void {
     work.catch((error: unknown) => {
       if (!(error instanceof StorageFailure)) this.#sim.fail(error);
       else {
-        this.#sim.schedule(this.#sim.prng.unit() * MAX_END_MS, () => {
-          if (this.#life === life) this.#stop();
+        this.#sim.schedule(this.#sim.prng.unit() * MAX_EXIT_DELAY_MS, () => {
+          if (this.#manager === manager) this.#stop();
         });
       }
     });
   }
 
-  async #break(kind: (typeof FAULTS)[number]): Promise<void> {
+  async #injectFault(kind: (typeof FAULTS)[number]): Promise<void> {
     if (kind === "diskFills") for (const disk of this.#disks) disk.fill();
     else if (kind === "diskFails") for (const disk of this.#disks) disk.fail();
     else if (kind === "kill") this.#stop();
@@ -253,8 +253,8 @@ export class KeyRenewalSim {
   }
 
   #stop(): void {
-    this.#life?.process.kill();
-    this.#life = undefined;
+    this.#manager?.process.kill();
+    this.#manager = undefined;
   }
 
   #losePower(): void {
@@ -266,7 +266,7 @@ export class KeyRenewalSim {
     const process = this.#sim.process("older release");
     const storage = this.#tasks.open(process);
     const changes = Array.from({ length: OLD_TASKS }, (_, at) => taskAt(`task/${at}`));
-    for (const { key } of changes) this.#kept.add(key);
+    for (const { key } of changes) this.#remainingOldTasks.add(key);
     await this.#sim.finish(storage.batch(changes, { sync: true }));
     process.kill();
   }
@@ -278,7 +278,7 @@ export class KeyRenewalSim {
   async #start(run: SimRun): Promise<void> {
     const process = this.#sim.process(`manager ${++this.#starts}`);
     try {
-      this.#life = await this.#sim.finish(this.#open(process));
+      this.#manager = await this.#sim.finish(this.#open(process));
       run.count("starts");
     } catch (error) {
       process.kill();
@@ -296,9 +296,9 @@ export class KeyRenewalSim {
     this.#losePower();
   }
 
-  async #open(process: SimProcess): Promise<Life> {
+  async #open(process: SimProcess): Promise<ManagerProcess> {
     const files = keyFiles(this.#files.openFiles(process));
-    const draw = (count: number): Uint8Array => this.#draw(count);
+    const draw = (count: number): Uint8Array => this.#randomBytes(count);
     const vault = await KeyVault.open("vault", draw, files);
     if (vault.isLocked) {
       const opens = this.#unlockKeys.some((key) => key !== undefined && vault.unlock(key));
@@ -348,7 +348,7 @@ export class KeyRenewalSim {
     const purge = async (): Promise<void> => {
       await storage.purge();
       const values = [...this.#tasks.contents.values()].map((value) => Buffer.from(value));
-      this.#isInClear = values.some((value) => value.includes(TASK_TEXT));
+      this.#hasPlaintext = values.some((value) => value.includes(TASK_TEXT));
     };
     return {
       ...{ purge, get: (key) => storage.get(key), range: (range) => storage.range(range) },
@@ -358,17 +358,17 @@ export class KeyRenewalSim {
   }
 
   async #checkJournal(journal: Storage): Promise<void> {
-    assert(!this.#isInClear, "tasks are on the disk in clear");
+    assert(!this.#hasPlaintext, "tasks are on the disk in clear");
     const found = new Set<string>();
     for await (const [key, value] of journal.range({ gte: "task/" })) {
       const text = new TextDecoder().decode(value);
       assert(text === TASK_TEXT + key, `${key} holds another one's value`);
       found.add(key);
     }
-    for (const key of this.#kept) assert(found.has(key), `${key} is missing`);
+    for (const key of this.#remainingOldTasks) assert(found.has(key), `${key} is missing`);
   }
 
-  #draw(count: number): Uint8Array {
+  #randomBytes(count: number): Uint8Array {
     return Uint8Array.from({ length: count }, () => this.#sim.prng.below(256));
   }
 }
@@ -395,7 +395,7 @@ async function lastIndexOf(store: LogStore): Promise<number> {
   const found = store.openSnapshot();
   if (found) {
     let text = "";
-    for await (const piece of found.reader) text += new TextDecoder().decode(piece);
+    for await (const chunk of found.reader) text += new TextDecoder().decode(chunk);
     assert(text === `state at ${snapshot?.index ?? 0}`, `the snapshot holds ${text}`);
     await found.reader.close();
   }

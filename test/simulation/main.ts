@@ -3,24 +3,24 @@ import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { attempt } from "./attempt.ts";
 import { PROFILES, profileOf, type Profile } from "./profiles.ts";
-import { tellFailure, tellRun } from "./report.ts";
+import { formatFailure, formatRun } from "./report.ts";
 import { shrink } from "./shrink.ts";
-import { runWide } from "./wide.ts";
+import { runSweep } from "./wide.ts";
 
 /** Maximum number of runs spent shrinking a failure. */
 const SHRINK_BUDGET = 60;
 /** Stop after this many failures, since they probably share one cause. */
-const MOST_FAILURES = 20;
+const MAX_FAILURES = 20;
 
 const options = new Command("sim")
   .description("Simulates a cluster under faults, from one seed; looks for what must never happen.")
   .option("--profile <name>", "what is simulated; `list` tells of them all", "default")
-  .option("--seed <n>", "run this one", whole)
-  .option("--steps <n>", "only so many steps of its faulty phase", whole)
-  .option("--omit <list>", "kinds of faults and numbers of steps to leave out", commas)
-  .option("--seeds <count>", "run so many seeds", whole)
-  .option("--from <n>", "the first of them", whole, 1)
-  .option("--jobs <n>", "in so many processes", whole, availableParallelism())
+  .option("--seed <n>", "run this one", parseWholeNumber)
+  .option("--steps <n>", "only so many steps of its faulty phase", parseWholeNumber)
+  .option("--omit <list>", "kinds of faults and numbers of steps to leave out", parseList)
+  .option("--seeds <count>", "run so many seeds", parseWholeNumber)
+  .option("--from <n>", "the first of them", parseWholeNumber, 1)
+  .option("--jobs <n>", "in so many processes", parseWholeNumber, availableParallelism())
   .option("--until-first", "stop at the first seed that fails")
   .option("--no-shrink", "report a failure as it is")
   .option("--log", "print the last of a failure's log")
@@ -55,19 +55,19 @@ async function runOne(profile: Profile): Promise<boolean> {
     ...(omit === undefined ? {} : { omit }),
   });
   if (outcome.error === undefined) {
-    console.log(tellRun(profile, outcome.run));
+    console.log(formatRun(profile, outcome.run));
     return true;
   }
   const shortest = options.shrink ? await shrink(profile, outcome, SHRINK_BUDGET) : outcome;
-  console.log(tellFailure(profile, shortest, options.log === true));
+  console.log(formatFailure(profile, shortest, options.log === true));
   return false;
 }
 
 async function runMany(profile: Profile, count: number): Promise<boolean> {
   const { from, jobs } = options;
-  const failures = options.untilFirst === true ? 1 : MOST_FAILURES;
-  const wide = { profile: profile.name, from, count, failures };
-  const failed = await runWide(wide, Math.min(jobs, count), (line) => console.log(line));
+  const failures = options.untilFirst === true ? 1 : MAX_FAILURES;
+  const sweep = { profile: profile.name, from, count, failures };
+  const failed = await runSweep(sweep, Math.min(jobs, count), (line) => console.log(line));
   const [first] = failed;
   if (first === undefined) {
     console.log(`profile ${profile.name}, seeds ${from} to ${from + count - 1}: no violation`);
@@ -75,16 +75,16 @@ async function runMany(profile: Profile, count: number): Promise<boolean> {
   }
   const outcome = await attempt(profile, { seed: first.seed });
   const shortest = options.shrink ? await shrink(profile, outcome, SHRINK_BUDGET) : outcome;
-  console.log(tellFailure(profile, shortest, options.log === true));
+  console.log(formatFailure(profile, shortest, options.log === true));
   console.log(`failed: ${failed.map(({ seed }) => seed).join(", ")}`);
   return false;
 }
 
-function whole(text: string): number {
+function parseWholeNumber(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   throw new InvalidArgumentError("It must be a whole number.");
 }
 
-function commas(text: string): readonly string[] {
+function parseList(text: string): readonly string[] {
   return text.split(",").filter((part) => part !== "");
 }

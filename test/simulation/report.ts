@@ -3,7 +3,7 @@ import { replayOf, violationOf, type Outcome } from "./attempt.ts";
 import type { Profile } from "./profiles.ts";
 import type { SimRun } from "./run.ts";
 
-export function tellRun(profile: Profile, run: SimRun): string {
+export function formatRun(profile: Profile, run: SimRun): string {
   const counts = Object.entries(run.counts).map(([what, count]) => `${count} ${what}`);
   return [
     `profile      ${profile.name}`,
@@ -16,7 +16,7 @@ export function tellRun(profile: Profile, run: SimRun): string {
 }
 
 /** Formats the violation, the faults that led to it and the replay command. */
-export function tellFailure(profile: Profile, { run, error }: Outcome, tail: boolean): string {
+export function formatFailure(profile: Profile, { run, error }: Outcome, tail: boolean): string {
   return [
     `VIOLATION of seed ${run.seed}, profile ${profile.name}:`,
     `  ${violationOf(error)}`,

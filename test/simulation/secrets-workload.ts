@@ -31,12 +31,12 @@ import type { SimCluster } from "../sim/cluster.ts";
 import { formatLine } from "../sim/log.ts";
 import type { Operator } from "../sim/operator.ts";
 import {
-  look,
+  inspect,
   remove,
-  renew,
+  forceUpdate,
   scale,
   setAvailability,
-  some,
+  onRandomService,
   type Action,
   type Workload,
 } from "./workloads.ts";
@@ -44,12 +44,12 @@ import {
 /** Appears only in secret data, so that leaks can be found. */
 const MARK = "open-sesame";
 const SERVICES = ["web", "api", "jobs"];
-const NAMES_OF_A_KIND = 5;
-const MOST_OF_A_KIND = 2;
+const NAMES_PER_KIND = 5;
+const MAX_REFERENCES_PER_KIND = 2;
 
 const createSecret: Action["act"] = async (operator, prng) => {
   const data = new TextEncoder().encode(`${MARK} ${operator.data.next()}`);
-  const annotations = makeAnnotations({ name: `secret-${prng.between(1, NAMES_OF_A_KIND)}` });
+  const annotations = makeAnnotations({ name: `secret-${prng.between(1, NAMES_PER_KIND)}` });
   const spec = makeSecretSpec({ annotations, data });
   const { secret } = await operator.call(
     ControlService.CreateSecret,
@@ -61,7 +61,7 @@ const createSecret: Action["act"] = async (operator, prng) => {
 
 const createConfig: Action["act"] = async (operator, prng) => {
   const data = new TextEncoder().encode(`config ${operator.data.next()}`);
-  const annotations = makeAnnotations({ name: `config-${prng.between(1, NAMES_OF_A_KIND)}` });
+  const annotations = makeAnnotations({ name: `config-${prng.between(1, NAMES_PER_KIND)}` });
   const spec = makeConfigSpec({ annotations, data });
   const { config } = await operator.call(
     ControlService.CreateConfig,
@@ -80,10 +80,10 @@ async function list(operator: Operator): Promise<[readonly Secret[], readonly Co
 }
 
 /** Builds a task spec that uses a random subset of the existing secrets and configs. */
-async function withData(operator: Operator, prng: Prng): Promise<TaskSpec> {
+async function randomTaskSpec(operator: Operator, prng: Prng): Promise<TaskSpec> {
   const [secrets, configs] = await list(operator);
   const someOf = <T>(all: readonly T[]): readonly T[] =>
-    prng.shuffle(all).slice(0, prng.between(0, MOST_OF_A_KIND));
+    prng.shuffle(all).slice(0, prng.between(0, MAX_REFERENCES_PER_KIND));
   return makeTaskSpec({
     container: makeContainerSpec({
       image: "busybox",
@@ -108,7 +108,7 @@ async function withData(operator: Operator, prng: Prng): Promise<TaskSpec> {
 }
 
 const createService: Action["act"] = async (operator, prng) => {
-  const task = await withData(operator, prng);
+  const task = await randomTaskSpec(operator, prng);
   await operator.declare(
     makeServiceSpec({
       annotations: makeAnnotations({ name: prng.pick(SERVICES) }),
@@ -120,8 +120,8 @@ const createService: Action["act"] = async (operator, prng) => {
   );
 };
 
-const replace = some(async (operator, name, prng) => {
-  const task = await withData(operator, prng);
+const replace = onRandomService(async (operator, name, prng) => {
+  const task = await randomTaskSpec(operator, prng);
   await operator.alter(name, (spec) => ({ ...spec, task }));
 });
 
@@ -150,9 +150,9 @@ export const SECRETS: Workload = [
   { name: "create", weight: 3, act: createService },
   { name: "replace", weight: 4, act: replace },
   { name: "remove data", weight: 3, act: removeData },
-  { name: "renew", weight: 1, act: renew },
+  { name: "renew", weight: 1, act: forceUpdate },
   { name: "scale", weight: 1, act: scale },
-  { name: "look", weight: 1, act: look },
+  { name: "look", weight: 1, act: inspect },
   { name: "remove", weight: 1, act: remove },
   { name: "availability", weight: 1, act: setAvailability },
 ];

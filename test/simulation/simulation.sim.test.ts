@@ -5,15 +5,15 @@ import { REGRESSIONS } from "./regressions.ts";
 import type { RunPlan, SimRun } from "./run.ts";
 import { shrink } from "./shrink.ts";
 
-const FRESH = 2;
+const DEFAULT_SEED_COUNT = 2;
 /** Seed counts for unusually slow or fast profiles. */
-const FRESH_OF: Readonly<Record<string, number>> = {
+const SEED_COUNTS: Readonly<Record<string, number>> = {
   churn: 1,
   "key-renewal": 50,
   forced: 10,
 };
 
-async function passes(
+async function assertPasses(
   t: { readonly log: (line: string) => void },
   name: string,
   plan: RunPlan,
@@ -30,16 +30,16 @@ for (const name of [
 ]) {
   test.serial(`simulation: nothing wrong with seeds that nobody has tried, ${name}`, async (t) => {
     const from = Date.now() % 1_000_000_000;
-    const count = FRESH_OF[name] ?? FRESH;
+    const count = SEED_COUNTS[name] ?? DEFAULT_SEED_COUNT;
     t.log(`seeds ${from} to ${from + count - 1}`);
-    for (let seed = from; seed < from + count; seed++) await passes(t, name, { seed });
+    for (let seed = from; seed < from + count; seed++) await assertPasses(t, name, { seed });
     t.pass();
   });
 }
 
-for (const { profile, found, ...plan } of REGRESSIONS) {
-  test.serial(`simulation: never again, ${profile} ${plan.seed}: ${found}`, async (t) => {
-    await passes(t, profile, plan);
+for (const { profile, bug, ...plan } of REGRESSIONS) {
+  test.serial(`simulation: never again, ${profile} ${plan.seed}: ${bug}`, async (t) => {
+    await assertPasses(t, profile, plan);
     t.pass();
   });
 }

@@ -3,7 +3,7 @@ import { attempt, violationOf } from "./attempt.ts";
 import { profileOf } from "./profiles.ts";
 
 /** Seeds from..from+count-1 of one profile. */
-export interface WideRun {
+export interface SeedSweep {
   readonly profile: string;
   readonly from: number;
   readonly count: number;
@@ -12,7 +12,7 @@ export interface WideRun {
 }
 
 /** Message that a worker process sends after each seed. */
-interface Verdict {
+interface SeedResult {
   readonly seed: number;
   readonly violation?: string;
 }
@@ -23,32 +23,32 @@ const PROGRESS_MS = 10_000;
  * Runs the seeds in `jobs` processes and prints progress. Returns the failed seeds with their
  * violations.
  */
-export async function runWide(
-  wide: WideRun,
+export async function runSweep(
+  sweep: SeedSweep,
   jobs: number,
-  say: (line: string) => void,
-): Promise<readonly Verdict[]> {
-  const failed: Verdict[] = [];
+  report: (line: string) => void,
+): Promise<readonly SeedResult[]> {
+  const failed: SeedResult[] = [];
   const started = performance.now();
   let done = 0;
   const progress = (): void => {
     const seconds = (performance.now() - started) / 1000;
-    const left = ((wide.count - done) * seconds) / Math.max(1, done);
-    say(
-      `${done} of ${wide.count} seeds in ${seconds.toFixed(0)} s, ` +
+    const left = ((sweep.count - done) * seconds) / Math.max(1, done);
+    report(
+      `${done} of ${sweep.count} seeds in ${seconds.toFixed(0)} s, ` +
         `${failed.length} failed, about ${left.toFixed(0)} s to go`,
     );
   };
   const timer = setInterval(progress, PROGRESS_MS);
-  const workers = Array.from({ length: jobs }, (_, job) => startWorker(wide, job, jobs));
+  const workers = Array.from({ length: jobs }, (_, job) => startWorker(sweep, job, jobs));
   const ended = workers.map((worker) => {
     worker.on("message", (message) => {
-      const verdict = message as Verdict; // Sent by `runSeedRange`.
+      const result = message as SeedResult; // Sent by `runSeedRange`.
       done++;
-      if (verdict.violation === undefined) return;
-      failed.push(verdict);
-      say(`seed ${verdict.seed}: ${verdict.violation}`);
-      if (failed.length === wide.failures) for (const one of workers) one.kill();
+      if (result.violation === undefined) return;
+      failed.push(result);
+      report(`seed ${result.seed}: ${result.violation}`);
+      if (failed.length === sweep.failures) for (const one of workers) one.kill();
     });
     return new Promise<void>((resolve, reject) => {
       worker.on("exit", (code, signal) => {
@@ -63,7 +63,7 @@ export async function runWide(
 }
 
 function startWorker(
-  { profile, from, count }: WideRun,
+  { profile, from, count }: SeedSweep,
   job: number,
   jobs: number,
 ): ReturnType<typeof fork> {
@@ -80,7 +80,7 @@ function startWorker(
 }
 
 /** Runs one worker process's share of the seeds. */
-export async function serveWide(
+export async function runSeedRange(
   name: string,
   {
     first,
@@ -91,8 +91,8 @@ export async function serveWide(
   const profile = profileOf(name);
   for (let seed = first; seed <= last; seed += stride) {
     const { error } = await attempt(profile, { seed });
-    const verdict: Verdict =
+    const result: SeedResult =
       error === undefined ? { seed } : { seed, violation: violationOf(error) };
-    process.send?.(verdict);
+    process.send?.(result);
   }
 }

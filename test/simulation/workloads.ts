@@ -23,7 +23,7 @@ const MAX_SERVICES = 3;
 const { ACTIVE, PAUSE, DRAIN } = NodeSpec_Availability;
 
 /** Builds an action on a random service from the history. The service may no longer exist. */
-export function some(
+export function onRandomService(
   work: (operator: Operator, name: string, prng: Prng) => Promise<void>,
 ): Action["act"] {
   return async (operator, prng) => {
@@ -36,10 +36,12 @@ const create: Action["act"] = async (operator, prng) => {
   const names = Array.from({ length: MAX_SERVICES }, (_, index) => `service-${index + 1}`);
   await operator.create(prng.pick(names), prng.between(1, 6));
 };
-export const scale = some((operator, name, prng) => operator.scale(name, prng.between(0, 8)));
-export const remove = some((operator, name) => operator.remove(name));
-export const renew = some((operator, name) => operator.renew(name));
-export const look = some(async (operator, name) => {
+export const scale = onRandomService((operator, name, prng) =>
+  operator.scale(name, prng.between(0, 8)),
+);
+export const remove = onRandomService((operator, name) => operator.remove(name));
+export const forceUpdate = onRandomService((operator, name) => operator.renew(name));
+export const inspect = onRandomService(async (operator, name) => {
   await operator.find(name);
 });
 export const setAvailability: Action["act"] = async (operator, prng) => {
@@ -50,9 +52,9 @@ export const setAvailability: Action["act"] = async (operator, prng) => {
 export const MIXED: Workload = [
   { name: "create", weight: 3, act: create },
   { name: "scale", weight: 4, act: scale },
-  { name: "look", weight: 2, act: look },
+  { name: "look", weight: 2, act: inspect },
   { name: "remove", weight: 1, act: remove },
-  { name: "renew", weight: 1, act: renew },
+  { name: "renew", weight: 1, act: forceUpdate },
   { name: "remove a task", weight: 1, act: (operator, prng) => operator.removeSomeTask(prng) },
   { name: "availability", weight: 1, act: setAvailability },
 ];
@@ -60,7 +62,7 @@ export const MIXED: Workload = [
 /** Overlapping rolling updates. */
 export const UPDATES: Workload = [
   { name: "create", weight: 3, act: create },
-  { name: "renew", weight: 5, act: renew },
+  { name: "renew", weight: 5, act: forceUpdate },
   { name: "scale", weight: 2, act: scale },
 ];
 
@@ -87,7 +89,7 @@ export const ROLES: Workload = [
 export const CHURN: Workload = [
   { name: "create", weight: 3, act: create },
   { name: "scale", weight: 3, act: scale },
-  { name: "renew", weight: 1, act: renew },
+  { name: "renew", weight: 1, act: forceUpdate },
   { name: "availability", weight: 2, act: setAvailability },
 ];
 

@@ -68,12 +68,12 @@ const LONG = 500_000;
 /** Returns variants of `text` in which one substring or character is repeated to fill `length`. */
 export function stretched(text: string, length = LONG): readonly string[] {
   const middle = Math.floor(text.length / 2);
-  const places = [0, middle, text.length];
+  const offsets = [0, middle, text.length];
   // One letter and one digit stand for all others.
   const kinds = text.replace(/[a-z]+/gi, "a").replace(/\d+/g, "1");
   const parts = new Set([text, text.slice(middle), ...Array.from(`${kinds} "\\`)]);
   return [...parts].map((part, index) => {
-    const at = places[index % places.length] ?? 0;
+    const at = offsets[index % offsets.length] ?? 0;
     return text.slice(0, at) + part.repeat(Math.ceil(length / part.length)) + text.slice(at);
   });
 }

@@ -35,10 +35,10 @@ export function replayCommand(seed: number, title: string): string {
 function seedsOf(title: string, count: number): readonly number[] {
   const only = process.env["SEED"];
   if (only !== undefined) return [Number(only)];
-  const wanted = Number(process.env["SEEDS"] ?? count);
+  const seedCount = Number(process.env["SEEDS"] ?? count);
   const from = process.env["SEEDS_FROM"];
   const base = from === undefined ? 0 : hash(`${from} ${title}`);
-  return Array.from({ length: wanted }, (_, index) => base + index + 1);
+  return Array.from({ length: seedCount }, (_, index) => base + index + 1);
 }
 
 function hash(text: string): number {

@@ -40,8 +40,8 @@ rpcConformance("simulated", test.serial, async (_t, routes) => {
   const dialer = network.dialer(client, () => w1);
   return {
     worker: dialer.certified("m1:2377"),
-    stranger: dialer.anonymous("m1:2377", m1.root),
-    nowhere: dialer.certified("m1:1"),
+    anonymous: dialer.anonymous("m1:2377", m1.root),
+    unreachable: dialer.certified("m1:1"),
     clock: client.clock,
     run: (work) => sim.finish(work()),
   };

@@ -1,22 +1,22 @@
 import { must } from "../../../src/base/assert.ts";
 import { parseShellWords } from "../../../src/cli/notation/shell-words.ts";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { BothSides, Side, Via } from "./sides.ts";
-import type { Heard } from "./neutral.ts";
+import type { BothSides, Side, ManagerNumber } from "./sides.ts";
+import type { CommandOutput } from "./neutral.ts";
 
 /** A docker CLI command that runs against both Skein and Docker. */
 export interface Command {
   /** Arguments after `docker`. `{name}` expands to the saved output of an earlier command. */
   readonly line: string;
-  readonly via?: Via;
+  readonly via?: ManagerNumber;
   readonly input?: string;
   /** Saves the output under this name. */
-  readonly note?: string;
+  readonly saveAs?: string;
   /**
    * The part to compare: everything (default), the last line (progress displays), stderr
    * (timing-dependent output), or only the exit code (output that names the product).
    */
-  readonly alike?: "all" | "lastLine" | "errors" | "code";
+  readonly compare?: "all" | "lastLine" | "errors" | "code";
   /**
    * Retries until both sides agree. Required for every command that shows states: an earlier match
    * may only mean that both sides were still starting.
@@ -27,7 +27,7 @@ export interface Command {
 }
 
 /** On a busy machine, Docker nodes can take over 30 s to become ready again. */
-const PATIENCE_MS = 150_000;
+const SETTLE_TIMEOUT_MS = 150_000;
 const RETRY_MS = 250;
 
 export function wordsOf(line: string): readonly string[] {
@@ -37,49 +37,49 @@ export function wordsOf(line: string): readonly string[] {
 }
 
 /** Runs a command on both sides and describes the difference, if any. */
-export async function differenceOver(
+export async function compareCommand(
   sides: BothSides,
   command: Command,
 ): Promise<string | undefined> {
-  let difference = await once(sides, command);
-  const untilMs = performance.now() + PATIENCE_MS;
+  let difference = await compareOnce(sides, command);
+  const untilMs = performance.now() + SETTLE_TIMEOUT_MS;
   while (difference !== undefined && command.settles === true && performance.now() < untilMs) {
     await sleep(RETRY_MS);
-    difference = await once(sides, command);
+    difference = await compareOnce(sides, command);
   }
   return difference;
 }
 
-async function once(sides: BothSides, command: Command): Promise<string | undefined> {
-  const { line, via = 2, input, note, alike = "all", code = 0 } = command;
+async function compareOnce(sides: BothSides, command: Command): Promise<string | undefined> {
+  const { line, via = 2, input, saveAs, compare = "all", code = 0 } = command;
   const words = wordsOf(line);
-  const hear = async (side: Side): Promise<Heard> => {
-    let heard = await sides.run(side, via, words, input);
+  const runOn = async (side: Side): Promise<CommandOutput> => {
+    let output = await sides.run(side, via, words, input);
     // Managers also update nodes, for example after a role change, so a read-modify-write can
     // conflict.
-    for (let at = 0; at < 10 && heard.err.includes("update out of sequence"); at++) {
+    for (let at = 0; at < 10 && output.err.includes("update out of sequence"); at++) {
       await sleep(RETRY_MS);
-      heard = await sides.run(side, via, words, input);
+      output = await sides.run(side, via, words, input);
     }
-    if (note !== undefined) sides.note(side, note, heard);
-    return sides.neutral(side, heard);
+    if (saveAs !== undefined) sides.saveOutput(side, saveAs, output);
+    return sides.normalize(side, output);
   };
-  const [ours, theirs] = await Promise.all([hear(sides.ours), hear(sides.theirs)]);
-  const whole = `docker ${line}\n  ours   ${show(ours)}\n  theirs ${show(theirs)}`;
-  if (ours.code !== code) return `exit ${code} expected: ${whole}`;
-  return compared(ours, alike) === compared(theirs, alike) ? undefined : whole;
+  const [ours, theirs] = await Promise.all([runOn(sides.ours), runOn(sides.theirs)]);
+  const report = `docker ${line}\n  ours   ${show(ours)}\n  theirs ${show(theirs)}`;
+  if (ours.code !== code) return `exit ${code} expected: ${report}`;
+  return comparablePart(ours, compare) === comparablePart(theirs, compare) ? undefined : report;
 }
 
-function compared(
-  { code, out, err }: Heard,
-  alike: "all" | "lastLine" | "errors" | "code",
+function comparablePart(
+  { code, out, err }: CommandOutput,
+  compare: "all" | "lastLine" | "errors" | "code",
 ): string {
-  if (alike === "code") return String(code);
-  if (alike === "errors") return JSON.stringify({ code, err });
-  if (alike === "all") return JSON.stringify({ code, out, err });
+  if (compare === "code") return String(code);
+  if (compare === "errors") return JSON.stringify({ code, err });
+  if (compare === "all") return JSON.stringify({ code, out, err });
   return JSON.stringify({ code, out: must(out.split("\n").at(-1), "split gives a line"), err });
 }
 
-function show({ code, out, err }: Heard): string {
+function show({ code, out, err }: CommandOutput): string {
   return `exit ${code}\n    ${out.replaceAll("\n", "\n    ")}\n    ! ${err.replaceAll("\n", "\n    ! ")}`;
 }

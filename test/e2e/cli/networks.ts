@@ -4,7 +4,7 @@ const FORMAT = "--format '{{.Name}} {{.Driver}} {{.Scope}}'";
 
 /** `docker network`, which covers both swarm networks and the local engine's networks. */
 export const NETWORKS: readonly Command[] = [
-  { line: "network create -d overlay --label a=b --subnet 10.99.0.0/24 net-over", alike: "code" },
+  { line: "network create -d overlay --label a=b --subnet 10.99.0.0/24 net-over", compare: "code" },
   { line: "network create --label a=b --subnet 172.30.0.0/24 net-local" },
   { line: "network create net-local", code: 1 },
   { line: "network create -d overlay net-over", code: 1 },
@@ -20,7 +20,7 @@ export const NETWORKS: readonly Command[] = [
   { line: `network ls -f label=a ${FORMAT}` },
   { line: `network ls -f label=a=c ${FORMAT}` },
   { line: "network ls -f colour=red", code: 1 },
-  { line: "network inspect net-local", alike: "all" },
+  { line: "network inspect net-local", compare: "all" },
   { line: "network inspect net-over" },
   { line: "network inspect net-over net-local bridge host ingress --format {{.Name}}" },
   { line: "network inspect net-local nobody --format {{.Name}}", code: 1 },

@@ -1,11 +1,11 @@
-export interface Heard {
+export interface CommandOutput {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
 // Patterns for values that differ even between identically configured swarms.
-const DIFFERENCES: readonly (readonly [pattern: RegExp, instead: string])[] = [
+const MASKS: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/SWMTKN-1-\w+-\w+/g, "<token>"],
   [/SWMKEY-1-[\w+/]+/g, "<key>"],
   [/-----BEGIN CERTIFICATE-----[^"]*?-----END CERTIFICATE-----(\\n)?/g, "<certificate>"],
@@ -28,17 +28,18 @@ const DIFFERENCES: readonly (readonly [pattern: RegExp, instead: string])[] = [
 ];
 
 /** Masks ids, times and host names, so that the output of two swarms can be compared. */
-export function neutral(
-  { code, out, err }: Heard,
+export function normalizeOutput(
+  { code, out, err }: CommandOutput,
   names: readonly (readonly [name: string, instead: string])[],
-): Heard {
-  const plain = (text: string): string => {
+): CommandOutput {
+  const mask = (text: string): string => {
     let result = text;
-    for (const [name, instead] of names) result = result.replaceAll(wholeWord(name), instead);
-    for (const [pattern, instead] of DIFFERENCES) result = result.replace(pattern, instead);
+    for (const [name, replacement] of names)
+      result = result.replaceAll(wholeWord(name), replacement);
+    for (const [pattern, replacement] of MASKS) result = result.replace(pattern, replacement);
     return result.trim();
   };
-  return { code, out: plain(out), err: plain(err) };
+  return { code, out: mask(out), err: mask(err) };
 }
 
 function wholeWord(name: string): RegExp {

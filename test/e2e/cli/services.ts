@@ -6,7 +6,7 @@ const SPEC = "'{{json .Spec}}'";
 
 /** Covers every `service create` flag that needs no network, and inspects the resulting specs. */
 const CREATE: readonly Command[] = [
-  { line: `service create -q -d ${QUICK} --name plain ${IMAGE} sleep 1000`, alike: "all" },
+  { line: `service create -q -d ${QUICK} --name plain ${IMAGE} sleep 1000`, compare: "all" },
   {
     line:
       `service create -q -d --no-resolve-image --name full --replicas 0 --replicas-max-per-node 2 ` +
@@ -62,7 +62,7 @@ const LISTS: readonly Command[] = [
   ...["replicated", "global", "replicated-job", "global-job"].map((mode): Command => ({
     line: `service ls -f mode=${mode} --format {{.Name}}`,
   })),
-  { line: "service inspect plain --format {{.ID}}", note: "plain" },
+  { line: "service inspect plain --format {{.ID}}", saveAs: "plain" },
   { line: "service ls -f id={plain} --format {{.Name}}" },
   { line: "service ls -f colour=red", code: 1 },
   {
@@ -128,18 +128,18 @@ const UPDATE: readonly Command[] = [
 const PROGRESS: readonly Command[] = [
   {
     line: `service create ${QUICK} --name web --replicas 2 --update-monitor 1s --update-failure-action pause ${IMAGE} sleep 1000`,
-    alike: "lastLine",
+    compare: "lastLine",
   },
-  { line: "service scale web=4 plain=2", alike: "lastLine" },
+  { line: "service scale web=4 plain=2", compare: "lastLine" },
   { line: "service ls -f name=web", settles: true },
   { line: "service scale web=x", code: 1 },
   { line: "service scale -d web=3 nobody=1 plain=1", code: 1 },
   { line: "service scale everywhere=2", code: 1 },
   {
     line: "service update --no-resolve-image --env-add A=1 --update-parallelism 2 web",
-    alike: "lastLine",
+    compare: "lastLine",
   },
-  { line: "service rollback web", alike: "lastLine" },
+  { line: "service rollback web", compare: "lastLine" },
   { line: "service update -q --force --update-order start-first web", via: 1 },
   {
     line: `service create -q ${QUICK} --name once --mode replicated-job --replicas 3 ${IMAGE} true`,
@@ -147,19 +147,19 @@ const PROGRESS: readonly Command[] = [
   },
   {
     line: `service create ${QUICK} --name each --mode global-job ${IMAGE} true`,
-    alike: "lastLine",
+    compare: "lastLine",
   },
   // The tasks fail immediately, so the update pauses and the CLI exits with 1.
   {
     line: "service update --no-resolve-image --args false --restart-delay 100ms web",
     code: 1,
-    alike: "errors",
+    compare: "errors",
   },
   { line: "service inspect web --format {{.UpdateStatus.State}}", settles: true },
-  { line: "service update --no-resolve-image --args 'sleep 1000' web", alike: "lastLine" },
+  { line: "service update --no-resolve-image --args 'sleep 1000' web", compare: "lastLine" },
   {
     line: "service update --update-failure-action rollback --args false web",
-    alike: "code",
+    compare: "code",
     code: 0,
   },
   {
@@ -175,7 +175,7 @@ const LOGS: readonly Command[] = [
   { line: "service logs --raw talk", settles: true },
   { line: "service logs --raw -n 1 talk", settles: true },
   { line: "service logs --no-task-ids talk", settles: true },
-  { line: "service ps talk -q --no-trunc", note: "task" },
+  { line: "service ps talk -q --no-trunc", saveAs: "task" },
   { line: "service logs --raw {task}", via: 3, settles: true },
   { line: "service logs --raw --since 10m talk", settles: true },
   { line: "service logs --raw -t -n 1 talk", settles: true },

@@ -3,10 +3,10 @@ import { type Host } from "../rig/host.ts";
 import { Rig } from "../rig/rig.ts";
 import { attempt, until } from "../rig/shell.ts";
 import { Daemon } from "../skein/daemon.ts";
-import { neutral, type Heard } from "./neutral.ts";
+import { normalizeOutput, type CommandOutput } from "./neutral.ts";
 
 /** Number of the manager that receives a command. Manager 1 is the initial leader. */
-export type Via = 1 | 2 | 3;
+export type ManagerNumber = 1 | 2 | 3;
 
 const MANAGERS = 3;
 /** The older daemon's API version, so that the CLI sends identical requests to both. */
@@ -25,7 +25,7 @@ export class BothSides implements AsyncDisposable {
   readonly theirs: Side;
   readonly daemons: readonly Daemon[];
   readonly #rig: Rig;
-  readonly #noted = new Map<Side, Map<string, string>>();
+  readonly #savedOutputs = new Map<Side, Map<string, string>>();
 
   private constructor(rig: Rig, daemons: readonly Daemon[]) {
     this.#rig = rig;
@@ -55,7 +55,7 @@ export class BothSides implements AsyncDisposable {
   }
 
   /** Calls `up`, then `form`. */
-  static async managing(): Promise<BothSides> {
+  static async withSwarms(): Promise<BothSides> {
     const sides = await BothSides.up();
     try {
       await sides.form();
@@ -87,11 +87,19 @@ export class BothSides implements AsyncDisposable {
   }
 
   /** Runs the docker CLI against one side and returns its raw output. */
-  async run(side: Side, via: Via, args: readonly string[], input?: string): Promise<Heard> {
+  async run(
+    side: Side,
+    via: ManagerNumber,
+    args: readonly string[],
+    input?: string,
+  ): Promise<CommandOutput> {
     const socket = side.sockets[via - 1] ?? "";
     const host = side.hosts[0];
     const fill = (word: string): string =>
-      word.replace(/\{(\w+)\}/g, (all, name: string) => this.#noted.get(side)?.get(name) ?? all);
+      word.replace(
+        /\{(\w+)\}/g,
+        (all, name: string) => this.#savedOutputs.get(side)?.get(name) ?? all,
+      );
     const env = {
       DOCKER_API_VERSION: API_VERSION,
       DOCKER_CONFIG: join(host?.directory ?? "", "docker-config"),
@@ -103,14 +111,14 @@ export class BothSides implements AsyncDisposable {
     return { code, out: stdout, err: stderr };
   }
 
-  async must(side: Side, via: Via, ...args: readonly string[]): Promise<string> {
+  async must(side: Side, via: ManagerNumber, ...args: readonly string[]): Promise<string> {
     const { code, out, err } = await this.run(side, via, args);
     if (code !== 0) throw new Error(`docker ${args.join(" ")}: exit ${code}: ${err}`);
     return out.trimEnd();
   }
 
   /** Restarts one manager's daemon on both sides. */
-  async restart(via: Via): Promise<void> {
+  async restart(via: ManagerNumber): Promise<void> {
     const daemon = this.daemons[via - 1];
     const theirs = this.theirs.hosts[via - 1];
     const ours = async (): Promise<void> => {
@@ -125,19 +133,19 @@ export class BothSides implements AsyncDisposable {
   }
 
   /** Saves a command's output for `{name}` in later commands. */
-  note(side: Side, name: string, { out }: Heard): void {
-    const noted = this.#noted.get(side) ?? new Map<string, string>();
-    noted.set(name, out.trim());
-    this.#noted.set(side, noted);
+  saveOutput(side: Side, name: string, { out }: CommandOutput): void {
+    const outputs = this.#savedOutputs.get(side) ?? new Map<string, string>();
+    outputs.set(name, out.trim());
+    this.#savedOutputs.set(side, outputs);
   }
 
   /** Masks the values that are specific to this side. */
-  neutral(side: Side, heard: Heard): Heard {
+  normalize(side: Side, output: CommandOutput): CommandOutput {
     const names = side.hosts.map(({ name }, index) => [name, `node${index + 1}`] as const);
     const addresses = side.hosts.map(
       ({ address }, index) => [address, `<ip${index + 1}>`] as const,
     );
-    return neutral(heard, [...names, ...addresses]);
+    return normalizeOutput(output, [...names, ...addresses]);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

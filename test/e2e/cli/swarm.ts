@@ -1,9 +1,9 @@
 import type { Command } from "./command.ts";
 
 /** `docker secret` and `docker config`, and services that use both. */
-export const STORED: readonly Command[] = [
+export const SECRETS_AND_CONFIGS: readonly Command[] = [
   ...(["secret", "config"] as const).flatMap((kind): readonly Command[] => [
-    { line: `${kind} create --label a=b ${kind}-one -`, input: "word", note: kind },
+    { line: `${kind} create --label a=b ${kind}-one -`, input: "word", saveAs: kind },
     { line: `${kind} create ${kind}-one -`, input: "other", code: 1 },
     { line: `${kind} create 'bad name' -`, input: "x", code: 1 },
     { line: `${kind} create empty -`, input: "", code: 1 },
@@ -46,8 +46,8 @@ export const NODES: readonly Command[] = [
     via: 1,
   },
   { line: "node ls -q --filter role=worker" },
-  { line: "node inspect self --format {{.ID}}", note: "self" },
-  { line: "node inspect self --format {{.Description.Hostname}}", note: "name" },
+  { line: "node inspect self --format {{.ID}}", saveAs: "self" },
+  { line: "node inspect self --format {{.Description.Hostname}}", saveAs: "name" },
   { line: "node ls -f id={self} --format {{.Hostname}}", via: 3 },
   { line: "node ls -f name={name} --format {{.Hostname}}" },
   { line: "node ls -f role=manager --format {{.Hostname}}" },
@@ -117,7 +117,7 @@ export const SWARM: readonly Command[] = [
   { line: "swarm ca" },
   { line: "node ls --format '{{.Hostname}} {{.Status}} {{.TLSStatus}}'", via: 3, settles: true },
   // The progress output depends on timing.
-  { line: "swarm ca --rotate", alike: "code" },
+  { line: "swarm ca --rotate", compare: "code" },
   { line: "swarm join-token worker -q", via: 3 },
   { line: "swarm init", code: 1 },
   { line: "swarm join --token x 127.0.0.1:2377", code: 1 },
@@ -130,7 +130,7 @@ export const SWARM: readonly Command[] = [
 /** Enables autolock and saves the unlock key. */
 export const LOCKING: readonly Command[] = [
   { line: "swarm update --autolock" },
-  { line: "swarm unlock-key -q", note: "key" },
+  { line: "swarm unlock-key -q", saveAs: "key" },
 ];
 
 /** Commands for the third manager, which has restarted and is still locked. */
@@ -162,11 +162,11 @@ export const OUTSIDE: readonly Command[] = [
   ),
   { line: "swarm leave", code: 1 },
   { line: "swarm unlock", code: 1, input: "x" },
-  { line: "swarm join 127.0.0.1:1", code: 1, alike: "code" },
+  { line: "swarm join 127.0.0.1:1", code: 1, compare: "code" },
   {
     line: "swarm init --advertise-addr 203.0.113.9 --listen-addr 203.0.113.9",
     code: 1,
-    alike: "code",
+    compare: "code",
   },
   { line: "info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}'" },
 ];

@@ -23,11 +23,11 @@ export async function importImage(
   }
 }
 
-let building: Promise<Buffer> | undefined;
+let cachedArchive: Promise<Buffer> | undefined;
 
 function imageArchive(): Promise<Buffer> {
-  building ??= buildArchive();
-  return building;
+  cachedArchive ??= buildArchive();
+  return cachedArchive;
 }
 
 async function buildArchive(): Promise<Buffer> {
@@ -61,7 +61,7 @@ async function buildArchive(): Promise<Buffer> {
 function post(socketPath: string, path: string, body: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
     const headers = { "content-type": "application/x-tar", "content-length": body.length };
-    const sent = request({ socketPath, path, method: "POST", headers }, (response) => {
+    const call = request({ socketPath, path, method: "POST", headers }, (response) => {
       let text = "";
       response.setEncoding("utf8").on("data", (part: string) => (text += part));
       response.once("end", () => {
@@ -70,19 +70,19 @@ function post(socketPath: string, path: string, body: Buffer): Promise<void> {
         else resolve();
       });
     });
-    sent.once("error", reject);
-    sent.end(body);
+    call.once("error", reject);
+    call.end(body);
   });
 }
 
 export function answersPing(socketPath: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const sent = request({ socketPath, path: "/_ping", timeout: 1000 }, (response) => {
+    const call = request({ socketPath, path: "/_ping", timeout: 1000 }, (response) => {
       response.resume();
       resolve(response.statusCode === 200);
     });
-    sent.once("timeout", () => sent.destroy());
-    sent.once("error", () => resolve(false));
-    sent.end();
+    call.once("timeout", () => call.destroy());
+    call.once("error", () => resolve(false));
+    call.end();
   });
 }

@@ -29,7 +29,7 @@ export interface HostRecord {
  * - /run is private, so sockets and pid files have their usual paths.
  * - DNS lookups fail immediately instead of timing out after ten seconds.
  */
-const BECOME_HOST = `set -e
+const SETUP_SCRIPT = `set -e
 directory=$1 name=$2 group=$3 tree=$4 root=
 echo $$ > "$group/cgroup.procs"
 hostname "$name"
@@ -61,7 +61,7 @@ echo ready
 exec sleep infinity >&-`;
 
 /** Enters a cgroup and a directory, then execs the remaining arguments. */
-const JOIN = 'echo $$ > "$1/cgroup.procs"; cd "$2"; shift 2; exec "$@"';
+const ENTER_SCRIPT = 'echo $$ > "$1/cgroup.procs"; cd "$2"; shift 2; exec "$@"';
 
 /** A rig host: a set of namespaces with an address on the rig's network and a Docker Engine. */
 export class Host {
@@ -82,29 +82,29 @@ export class Host {
     this.socketPath = join(record.directory, "docker.sock");
   }
 
-  static async create(wanted: Omit<HostRecord, "anchorPid">): Promise<Host> {
-    const { slot, name, directory, tree = "" } = wanted;
+  static async create(spec: Omit<HostRecord, "anchorPid">): Promise<Host> {
+    const { slot, name, directory, tree = "" } = spec;
     for (const part of ["cgroup", "root", "layer", "data", "docker-config"]) {
       await mkdir(join(directory, part), { recursive: true });
     }
     const group = await joinableDirectory(groupOf(slot, name, "daemon"));
-    const unshare = ["--mount", "--uts", "--net", "sh", "-c", BECOME_HOST];
+    const unshare = ["--mount", "--uts", "--net", "sh", "-c", SETUP_SCRIPT];
     const child = spawn("unshare", [...unshare, "host", directory, name, group, tree], {
       detached: true,
       stdio: ["ignore", "pipe", "pipe"],
       env: environment(),
     });
-    let complaint = "";
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (complaint += text));
+    let stderr = "";
+    child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
     const ready = await Promise.race([
       once(child.stdout, "data").then(() => true),
       once(child, "exit").then(() => false),
     ]);
-    if (!ready) throw new Error(`Cannot make host ${name}: ${complaint}`);
+    if (!ready) throw new Error(`Cannot make host ${name}: ${stderr}`);
     child.stdout.destroy();
     child.stderr.destroy();
     child.unref();
-    return new Host({ ...wanted, anchorPid: child.pid ?? 0 });
+    return new Host({ ...spec, anchorPid: child.pid ?? 0 });
   }
 
   /** The command line that runs `command` inside this host, from this machine. */
@@ -118,7 +118,7 @@ export class Host {
     // namespace.
     const namespaces = ["--net", "--uts", ...(tree === undefined ? ["--mount"] : [])];
     const enter = ["nsenter", "--target", String(anchorPid), ...namespaces];
-    return [...enter, "sh", "-c", JOIN, "inside", group, cwd ?? process.cwd(), ...command];
+    return [...enter, "sh", "-c", ENTER_SCRIPT, "inside", group, cwd ?? process.cwd(), ...command];
   }
 
   /** Runs a program inside this host and returns its output. Throws if it fails. */
@@ -170,7 +170,7 @@ export class Host {
   async startEngine(extraTags: readonly string[] = []): Promise<void> {
     const { slot, name, anchorPid } = this.record;
     const group = await joinableDirectory(groupOf(slot, name, "daemon"));
-    await this.#forgetDead();
+    await this.#removeStalePidFiles();
     const logFile = openSync(join(this.directory, "engine.log"), "a");
     const engine = [
       "dockerd",
@@ -183,17 +183,21 @@ export class Host {
     ];
     // Unlike `inside`, always enter the mount namespace: the engine needs its root file system.
     const enter = ["--target", String(anchorPid), "--net", "--uts", "--mount"];
-    const child = spawn("nsenter", [...enter, "sh", "-c", JOIN, "engine", group, "/", ...engine], {
-      stdio: ["ignore", logFile, logFile],
-      env: environment(),
-      detached: true,
-    });
+    const child = spawn(
+      "nsenter",
+      [...enter, "sh", "-c", ENTER_SCRIPT, "engine", group, "/", ...engine],
+      {
+        stdio: ["ignore", logFile, logFile],
+        env: environment(),
+        detached: true,
+      },
+    );
     closeSync(logFile);
     let exited = false;
     child.once("exit", () => (exited = true));
     child.unref();
     await until(`the engine of ${name} answers (see ${this.directory}/engine.log)`, async () => {
-      if (exited) throw new Error(`The engine of ${name} ended: ${await this.#lastWords()}`);
+      if (exited) throw new Error(`The engine of ${name} ended: ${await this.#engineLogTail()}`);
       return this.isEngineUp();
     });
     if ((await this.docker("image", "ls", "--quiet")) === "")
@@ -235,9 +239,18 @@ export class Host {
   async crash(): Promise<void> {
     const { slot, name, anchorPid } = this.record;
     await killAll({ slot, host: name }, { except: [anchorPid] });
-    const forget =
+    const resetScript =
       "umount -R -l /run && mount -t tmpfs tmpfs /run; ip -o link show type bridge | cut -d: -f2 | xargs -r -n1 ip link del";
-    await run(["nsenter", "--target", String(anchorPid), "--net", "--mount", "sh", "-c", forget]);
+    await run([
+      "nsenter",
+      "--target",
+      String(anchorPid),
+      "--net",
+      "--mount",
+      "sh",
+      "-c",
+      resetScript,
+    ]);
     await rm(this.socketPath, { force: true });
   }
 
@@ -252,7 +265,7 @@ export class Host {
    * Removes the pid files of a killed engine. The next engine would treat them as valid while any
    * process, even a zombie, has that pid.
    */
-  async #forgetDead(): Promise<void> {
+  async #removeStalePidFiles(): Promise<void> {
     const containerd = `/proc/${this.record.anchorPid}/root/run/docker/containerd/containerd.pid`;
     for (const file of [this.#pidFile, containerd]) {
       await until(
@@ -269,7 +282,7 @@ export class Host {
     process.kill(pid, signal);
   }
 
-  async #lastWords(): Promise<string> {
+  async #engineLogTail(): Promise<string> {
     const log = await readFile(join(this.directory, "engine.log"), "utf8");
     return log.trimEnd().split("\n").slice(-3).join("\n");
   }

@@ -4,7 +4,7 @@ import { joinableDirectory, groupOf } from "./processes.ts";
 import { environment, run } from "./shell.ts";
 
 /** A host's port on the switch. */
-export interface Plug {
+export interface SwitchPort {
   readonly name: string;
   readonly address: string;
   /** A process in the host's network namespace. */
@@ -63,12 +63,12 @@ export class Switch {
     child.stdout.destroy();
     child.unref();
     const pid = child.pid ?? 0;
-    const cable = cableOf(slot);
+    const uplink = uplinkName(slot);
     await run(["ip", "-batch", "-"], {
       input: [
-        `link add ${cable} type veth peer name uplink netns ${pid}`,
-        `addr add ${addressOf(slot, 254)}/24 dev ${cable}`,
-        `link set ${cable} up`,
+        `link add ${uplink} type veth peer name uplink netns ${pid}`,
+        `addr add ${addressOf(slot, 254)}/24 dev ${uplink}`,
+        `link set ${uplink} up`,
       ].join("\n"),
     });
     await run([...inNamespace(pid), "ip", "-batch", "-"], {
@@ -88,14 +88,14 @@ export class Switch {
     return this.#pid;
   }
 
-  async plugIn(plugs: readonly Plug[]): Promise<void> {
-    const cables = plugs.flatMap(({ name, anchorPid }) => [
+  async plugIn(ports: readonly SwitchPort[]): Promise<void> {
+    const vethCommands = ports.flatMap(({ name, anchorPid }) => [
       `link add ${name} type veth peer name eth0 netns ${anchorPid}`,
       `link set ${name} master rig`,
       `link set ${name} up`,
     ]);
-    await run([...inNamespace(this.#pid), "ip", "-batch", "-"], { input: cables.join("\n") });
-    const ends = plugs.map(({ address, anchorPid }) =>
+    await run([...inNamespace(this.#pid), "ip", "-batch", "-"], { input: vethCommands.join("\n") });
+    const ends = ports.map(({ address, anchorPid }) =>
       run([...inNamespace(anchorPid), "ip", "-batch", "-"], {
         input: [
           "link set lo up",
@@ -151,10 +151,10 @@ export class Switch {
 
 /** Removes this machine's link to the switch, if present. */
 export async function removeUplink(slot: number): Promise<void> {
-  await run(["ip", "link", "del", cableOf(slot)]).catch(() => undefined);
+  await run(["ip", "link", "del", uplinkName(slot)]).catch(() => undefined);
 }
 
-function cableOf(slot: number): string {
+function uplinkName(slot: number): string {
   return `skrig${slot}`;
 }
 

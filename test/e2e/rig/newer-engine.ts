@@ -17,7 +17,7 @@ export async function newerEngineTree(): Promise<string> {
   if (!(await onPath("debootstrap"))) await installPackages(["debootstrap"]);
   const lock = `${tree}.lock`;
   await mkdir(join(HOME, "cache"), { recursive: true });
-  await until(`another process has built ${tree}`, () => take(lock), {
+  await until(`another process has built ${tree}`, () => tryLock(lock), {
     withinMs: 600_000,
     everyMs: 500,
   });
@@ -49,14 +49,14 @@ async function debianMirror(): Promise<string> {
 }
 
 /** Uses an atomic mkdir as the lock. A stale lock is removed after ten minutes. */
-async function take(lock: string): Promise<boolean> {
+async function tryLock(lock: string): Promise<boolean> {
   try {
     await mkdir(lock);
     return true;
   } catch {
-    const made = await stat(lock).catch(() => undefined);
-    const old = made !== undefined && Date.now() - made.mtimeMs > 600_000;
-    if (old) await rm(lock, { recursive: true, force: true });
+    const stats = await stat(lock).catch(() => undefined);
+    const isStale = stats !== undefined && Date.now() - stats.mtimeMs > 600_000;
+    if (isStale) await rm(lock, { recursive: true, force: true });
     return false;
   }
 }

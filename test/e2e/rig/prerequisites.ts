@@ -40,7 +40,7 @@ export async function onPath(program: string): Promise<boolean> {
 }
 
 async function missingPackages(): Promise<string[]> {
-  const wanted: [program: string, package_: string][] = [
+  const requirements: [program: string, package_: string][] = [
     ["dockerd", "docker.io"],
     ["docker", "docker.io"],
     ["iptables", "iptables"],
@@ -52,7 +52,8 @@ async function missingPackages(): Promise<string[]> {
     ["conntrack", "conntrack"],
   ];
   const missing = new Set<string>();
-  for (const [program, package_] of wanted) if (!(await onPath(program))) missing.add(package_);
+  for (const [program, package_] of requirements)
+    if (!(await onPath(program))) missing.add(package_);
   if ((await staticBusybox()) === undefined) missing.add("busybox-static");
   return [...missing];
 }

@@ -8,13 +8,13 @@ import { killAll, removeGroups } from "./processes.ts";
 import { claimSlot, HOME, releaseSlot, sweepStale, takenSlots } from "./slots.ts";
 
 /** `engine: "newer"` selects Docker Engine 26.1, and `"none"` starts no engine. */
-export interface HostWish {
+export interface HostSpec {
   readonly engine?: "local" | "newer" | "none";
 }
 
-export interface RigWish {
+export interface RigSpec {
   /** One entry per host (h1, h2, …), or a number of default hosts. */
-  readonly hosts: number | readonly HostWish[];
+  readonly hosts: number | readonly HostSpec[];
   /** Additional tags for the test image, such as "web:2". */
   readonly tags?: readonly string[];
   /** Keeps the rig after this process exits, for manual use. */
@@ -38,17 +38,17 @@ export class Rig {
   }
 
   /** Sets up hosts and starts their engines; installs missing Debian packages. Needs root. */
-  static async up({ hosts, tags = [], kept = false }: RigWish): Promise<Rig> {
+  static async up({ hosts, tags = [], kept = false }: RigSpec): Promise<Rig> {
     await installMissing();
     await sweepStale(clear);
-    const wishes: readonly HostWish[] =
+    const specs: readonly HostSpec[] =
       typeof hosts === "number" ? Array.from({ length: hosts }, () => ({})) : hosts;
     const slot = await claimSlot({ kept });
     try {
-      const rig = await build(slot, wishes);
+      const rig = await build(slot, specs);
       await Promise.all(
         rig.hosts.map((host, index) =>
-          wishes[index]?.engine === "none" ? Promise.resolve() : host.startEngine(tags),
+          specs[index]?.engine === "none" ? Promise.resolve() : host.startEngine(tags),
         ),
       );
       return rig;
@@ -57,32 +57,35 @@ export class Rig {
       throw error;
     }
 
-    async function build(slot: number, wishes: readonly HostWish[]): Promise<Rig> {
+    async function build(slot: number, specs: readonly HostSpec[]): Promise<Rig> {
       const network = await Switch.start(slot);
-      const tree = wishes.some(({ engine }) => engine === "newer")
+      const tree = specs.some(({ engine }) => engine === "newer")
         ? await newerEngineTree()
         : undefined;
-      const made = await Promise.all(
-        wishes.map(({ engine }, index) =>
+      const newHosts = await Promise.all(
+        specs.map(({ engine }, index) =>
           Host.create({
             slot,
             name: `h${index + 1}`,
             address: addressOf(slot, index + 1),
-            directory: join(filesOf(slot), `h${index + 1}`),
+            directory: join(directoryOf(slot), `h${index + 1}`),
             tree: engine === "newer" ? tree : undefined,
           }),
         ),
       );
-      await network.plugIn(made.map(({ record }) => record));
-      const saved: SavedRig = { switchPid: network.pid, hosts: made.map(({ record }) => record) };
-      await writeFile(join(filesOf(slot), "rig.json"), JSON.stringify(saved));
-      return new Rig(slot, network, made);
+      await network.plugIn(newHosts.map(({ record }) => record));
+      const saved: SavedRig = {
+        switchPid: network.pid,
+        hosts: newHosts.map(({ record }) => record),
+      };
+      await writeFile(join(directoryOf(slot), "rig.json"), JSON.stringify(saved));
+      return new Rig(slot, network, newHosts);
     }
   }
 
   /** Finds a rig that another process has set up. */
   static async attach(slot: number): Promise<Rig> {
-    const text = await readFile(join(filesOf(slot), "rig.json"), "utf8");
+    const text = await readFile(join(directoryOf(slot), "rig.json"), "utf8");
     const { switchPid, hosts } = JSON.parse(text) as SavedRig;
     return new Rig(
       slot,
@@ -123,7 +126,7 @@ async function clear(slot: number): Promise<void> {
   await killAll({ slot });
   await removeUplink(slot);
   await removeGroups(slot);
-  await rm(filesOf(slot), { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
+  await rm(directoryOf(slot), { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
 }
 
 async function takeDown(slot: number): Promise<void> {
@@ -131,6 +134,6 @@ async function takeDown(slot: number): Promise<void> {
   await releaseSlot(slot);
 }
 
-function filesOf(slot: number): string {
+function directoryOf(slot: number): string {
   return join(HOME, "rigs", String(slot));
 }

@@ -21,9 +21,9 @@ const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
  * one.
  */
 export function programDirectories(): readonly string[] {
-  const given = (process.env["PATH"] ?? "").split(":");
-  const own = given.filter((directory) => !directory.includes("node_modules"));
-  return [...new Set([...SYSTEM_PATH.split(":"), ...own])];
+  const inheritedPath = (process.env["PATH"] ?? "").split(":");
+  const withoutNpm = inheritedPath.filter((directory) => !directory.includes("node_modules"));
+  return [...new Set([...SYSTEM_PATH.split(":"), ...withoutNpm])];
 }
 
 export function environment(extra: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv {

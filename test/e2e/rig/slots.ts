@@ -22,7 +22,7 @@ interface Owner {
 export async function claimSlot({ kept }: { kept: boolean }): Promise<number> {
   await mkdir(SLOTS, { recursive: true });
   const draft = join(SLOTS, `draft-${process.pid}-${drafts++}`);
-  await writeFile(draft, JSON.stringify(ourselves({ kept })));
+  await writeFile(draft, JSON.stringify(currentOwner({ kept })));
   for (let slot = 0; slot < SLOT_COUNT; slot++) {
     try {
       await link(draft, slotFile(slot)); // Atomic; fails if the slot is taken.
@@ -59,15 +59,15 @@ export async function sweepStale(clear: (slot: number) => Promise<void>): Promis
     if (!/^\d+\..*json$/.test(name)) continue;
     const path = join(SLOTS, name);
     if (await isAlive(path)) continue;
-    const mine = join(SLOTS, `${Number.parseInt(name, 10)}.sweep-${process.pid}.json`);
+    const claim = join(SLOTS, `${Number.parseInt(name, 10)}.sweep-${process.pid}.json`);
     try {
-      await rename(path, mine);
+      await rename(path, claim);
     } catch {
       continue; // Another sweeper was quicker.
     }
-    await writeFile(mine, JSON.stringify(ourselves({ kept: false })));
+    await writeFile(claim, JSON.stringify(currentOwner({ kept: false })));
     await clear(Number.parseInt(name, 10));
-    await rm(mine, { force: true });
+    await rm(claim, { force: true });
   }
 }
 
@@ -78,7 +78,7 @@ async function isAlive(path: string): Promise<boolean> {
   return owner.kept || startTimeOf(owner.pid) === owner.startTime;
 }
 
-function ourselves({ kept }: { kept: boolean }): Owner {
+function currentOwner({ kept }: { kept: boolean }): Owner {
   return { pid: process.pid, startTime: startTimeOf(process.pid) ?? "", kept };
 }
 

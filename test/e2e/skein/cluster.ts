@@ -1,8 +1,8 @@
-import { Rig, type RigWish } from "../rig/rig.ts";
+import { Rig, type RigSpec } from "../rig/rig.ts";
 import { until } from "../rig/shell.ts";
 import { Daemon, UNIT_NICENESS } from "./daemon.ts";
 
-export interface TaskFacts {
+export interface TaskJson {
   readonly ID: string;
   readonly ServiceID: string;
   readonly Slot: number;
@@ -16,7 +16,7 @@ export interface TaskFacts {
   };
 }
 
-export interface NodeFacts {
+export interface NodeJson {
   readonly ID: string;
   readonly Spec: { readonly Role: string; readonly Availability: string };
   readonly Description: { readonly Hostname: string };
@@ -40,7 +40,7 @@ export class Cluster {
 
   /** Starts a rig and creates a cluster on its first `nodes` hosts. */
   static async up(
-    wish: RigWish,
+    spec: RigSpec,
     {
       managers,
       nodes,
@@ -55,7 +55,7 @@ export class Cluster {
       init?: readonly string[];
     },
   ): Promise<Cluster> {
-    const rig = await Rig.up(wish);
+    const rig = await Rig.up(spec);
     try {
       const daemons = rig.hosts
         .slice(0, nodes)
@@ -109,27 +109,29 @@ export class Cluster {
     return daemon;
   }
 
-  async nodes(asked: Daemon): Promise<readonly NodeFacts[]> {
-    return (await asked.get<readonly NodeFacts[]>("/nodes")) ?? [];
+  async nodes(manager: Daemon): Promise<readonly NodeJson[]> {
+    return (await manager.get<readonly NodeJson[]>("/nodes")) ?? [];
   }
 
-  async untilReady(count: number, asked = this.daemon(1)): Promise<void> {
+  async untilReady(count: number, manager = this.daemon(1)): Promise<void> {
     await until(`${count} nodes are ready`, async () => {
-      const nodes = await this.nodes(asked);
+      const nodes = await this.nodes(manager);
       return nodes.filter(({ Status }) => Status.State === "ready").length === count;
     });
   }
 
-  async untilDown(name: string, asked: Daemon): Promise<void> {
+  async untilDown(name: string, manager: Daemon): Promise<void> {
     await until(`${name} is down`, async () => {
-      const node = (await this.nodes(asked)).find((each) => each.Description.Hostname === name);
+      const node = (await this.nodes(manager)).find((each) => each.Description.Hostname === name);
       return node?.Status.State === "down";
     });
   }
 
-  async leader(among = this.daemons): Promise<Daemon> {
-    for (const asked of among) {
-      const leader = (await this.nodes(asked)).find((node) => node.ManagerStatus?.Leader === true);
+  async leader(candidates = this.daemons): Promise<Daemon> {
+    for (const manager of candidates) {
+      const leader = (await this.nodes(manager)).find(
+        (node) => node.ManagerStatus?.Leader === true,
+      );
       const daemon = this.daemons.find(({ name }) => name === leader?.Description.Hostname);
       if (daemon) return daemon;
     }
@@ -137,16 +139,16 @@ export class Cluster {
   }
 
   /** Lists the tasks of `service` whose desired state is running. */
-  async wanted(asked: Daemon, service: string): Promise<readonly TaskFacts[] | undefined> {
+  async wanted(manager: Daemon, service: string): Promise<readonly TaskJson[] | undefined> {
     const filters = { service: { [service]: true }, "desired-state": { running: true } };
-    return asked.get<readonly TaskFacts[]>(
+    return manager.get<readonly TaskJson[]>(
       `/tasks?filters=${encodeURIComponent(JSON.stringify(filters))}`,
     );
   }
 
   /** Running tasks of `service` by host name, on nodes that are ready. */
-  async spread(asked: Daemon, service: string): Promise<Readonly<Record<string, number>>> {
-    const [nodes, tasks] = [await this.nodes(asked), await this.wanted(asked, service)];
+  async spread(manager: Daemon, service: string): Promise<Readonly<Record<string, number>>> {
+    const [nodes, tasks] = [await this.nodes(manager), await this.wanted(manager, service)];
     const names = new Map(
       nodes
         .filter(({ Status }) => Status.State === "ready")
@@ -165,7 +167,7 @@ export class Cluster {
    * milliseconds.
    */
   async untilRunning(
-    asked: Daemon,
+    manager: Daemon,
     service: string,
     count: number,
     withinMs = 60_000,
@@ -175,17 +177,17 @@ export class Cluster {
     await until(
       `${count} tasks of ${service} run; last seen: ${last}`,
       async () => {
-        const tasks = await this.wanted(asked, service);
-        const counts = await this.spread(asked, service);
+        const tasks = await this.wanted(manager, service);
+        const counts = await this.spread(manager, service);
         last = JSON.stringify(counts);
         const running = Object.values(counts).reduce((sum, each) => sum + each, 0);
         return tasks?.length === count && running === count;
       },
       { withinMs },
     ).catch(async (error: unknown) => {
-      const tasks = await this.wanted(asked, service);
+      const tasks = await this.wanted(manager, service);
       const states = (tasks ?? []).map(({ Status }) => `${Status.State} ${Status.Err ?? ""}`);
-      throw new Error(`${String(error)}\nlast: ${last}\n${states.join("\n")}\n${asked.log()}`);
+      throw new Error(`${String(error)}\nlast: ${last}\n${states.join("\n")}\n${manager.log()}`);
     });
     return performance.now() - from;
   }

@@ -69,9 +69,9 @@ export class Daemon {
   async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const child = this.#process;
     if (child?.exitCode !== null || child.signalCode !== null) return;
-    const gone = new Promise<void>((done) => child.once("exit", () => done()));
+    const exited = new Promise<void>((done) => child.once("exit", () => done()));
     child.kill(signal);
-    await gone;
+    await exited;
   }
 
   /** Freezes the daemon, as if its machine were suspended. */

@@ -4,7 +4,7 @@ import type { Host } from "../rig/host.ts";
  * Masks addresses, generated names and counters. Their values may change, but their number must
  * not.
  */
-const ANONYMOUS: readonly (readonly [RegExp, string])[] = [
+const MASKS: readonly (readonly [RegExp, string])[] = [
   [/(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/g, "MAC"],
   [/\b\d+\.\d+\.\d+\.\d+\b/g, "ADDRESS"],
   [/\b[0-9a-f]{1,4}(?::[0-9a-f]{0,4}){2,7}\b|\bfe80::\S+/g, "ADDRESS6"],
@@ -14,7 +14,7 @@ const ANONYMOUS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Commands that list a host's network state, one object per line. */
-const LISTED: readonly (readonly string[])[] = [
+const LIST_COMMANDS: readonly (readonly string[])[] = [
   ["sh", "-c", "ip -br link | cut -d' ' -f1"],
   ["ip", "-br", "-4", "address"],
   ["ip", "route", "show", "table", "all", "type", "unicast"],
@@ -28,13 +28,16 @@ const LISTED: readonly (readonly string[])[] = [
 export async function footprintOf(hosts: readonly Host[]): Promise<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const host of hosts) {
-    for (const [program = "", ...args] of LISTED) {
-      const said =
+    for (const [program = "", ...args] of LIST_COMMANDS) {
+      const output =
         program === "docker"
           ? await host.docker(...args)
           : (await host.attempt([program, ...args])).stdout;
-      for (const line of said.split("\n")) {
-        const text = ANONYMOUS.reduce((left, [what, by]) => left.replace(what, by), line).trim();
+      for (const line of output.split("\n")) {
+        const text = MASKS.reduce(
+          (masked, [pattern, replacement]) => masked.replace(pattern, replacement),
+          line,
+        ).trim();
         const key = `${program}: ${text}`;
         if (text !== "") counts[key] = (counts[key] ?? 0) + 1;
       }

@@ -11,7 +11,7 @@ import type { Daemon } from "./daemon.ts";
 const terminal = (command: string): string => `script -qefc "${command}" /dev/null`;
 
 /** Shell commands in which `IT` is replaced with a container's id or name. */
-const TYPED: readonly string[] = [
+const COMMANDS: readonly string[] = [
   "docker exec IT hostname",
   "docker exec IT sh -c 'echo out; echo err >&2; exit 7'",
   "echo in | docker exec -i IT sh -c 'cat; exit 3'",
@@ -35,7 +35,7 @@ const TYPED: readonly string[] = [
   "docker export IT | tar -t | grep -c ^etc/",
 ];
 
-async function typed(line: string, socket: string, temporary: string): Promise<string> {
+async function runShell(line: string, socket: string, temporary: string): Promise<string> {
   await mkdir(temporary, { recursive: true });
   const { code, stdout, stderr } = await attempt(["sh", "-c", line], {
     env: { DOCKER_HOST: `unix://${socket}`, DOCKER_CONFIG: temporary, TMP: temporary },
@@ -60,41 +60,45 @@ export async function reachFromAfar(
   const name = await worker.host.docker("inspect", id, "--format", "{{slice .Name 1}}");
   const differences: string[] = [];
   const references = [name, id, id.slice(0, 12)];
-  for (const [at, line] of TYPED.entries()) {
-    const it = references[at % references.length] ?? name;
+  for (const [at, line] of COMMANDS.entries()) {
+    const reference = references[at % references.length] ?? name;
     // Alternate between the managers, so that each handles every kind of reference.
     const daemon = through[at % through.length];
-    const [straight, afar] = await Promise.all([
-      typed(line.replaceAll("IT", name), worker.host.socketPath, join(temporary, "straight")),
-      typed(line.replaceAll("IT", it), daemon?.socket ?? "", join(temporary, "afar")),
+    const [direct, remote] = await Promise.all([
+      runShell(line.replaceAll("IT", name), worker.host.socketPath, join(temporary, "straight")),
+      runShell(line.replaceAll("IT", reference), daemon?.socket ?? "", join(temporary, "afar")),
     ]);
     // A manager always forwards the full id, even if the client used the name.
-    if (afar.replaceAll(id, name) !== straight) {
-      differences.push(`${line}\n  from ${daemon?.name ?? ""} ${afar}\n  straight ${straight}`);
+    if (remote.replaceAll(id, name) !== direct) {
+      differences.push(`${line}\n  from ${daemon?.name ?? ""} ${remote}\n  straight ${direct}`);
     }
   }
   t.is(differences.join("\n\n"), "");
   checkAudit(t, through, worker);
-  await checkForeign(t, through, worker, temporary);
-  await checkSwitch(t, through, name, temporary);
+  await checkStandaloneContainer(t, through, worker, temporary);
+  await checkDisabling(t, through, name, temporary);
 }
 
 function checkAudit(t: ExecutionContext, through: readonly Daemon[], worker: Daemon): void {
-  const linesOf = (daemon: Daemon, wanted: string): readonly string[] =>
+  const linesOf = (daemon: Daemon, fragment: string): readonly string[] =>
     readFileSync(daemon.logFile, "utf8")
       .split("\n")
-      .filter((line) => line.includes(wanted));
-  const asked = through.map((daemon) => linesOf(daemon, "asked another node about a container"));
-  t.true(asked.every((lines) => lines.some((line) => line.includes('"client":"local socket"'))));
-  const told = linesOf(worker, "a manager asked about a container");
-  t.true(told.some((line) => line.includes("hostname")));
-  t.true(told.some((line) => line.includes("/archive?path=/etc/passwd")));
+      .filter((line) => line.includes(fragment));
+  const managerLines = through.map((daemon) =>
+    linesOf(daemon, "asked another node about a container"),
+  );
+  t.true(
+    managerLines.every((lines) => lines.some((line) => line.includes('"client":"local socket"'))),
+  );
+  const workerLines = linesOf(worker, "a manager asked about a container");
+  t.true(workerLines.some((line) => line.includes("hostname")));
+  t.true(workerLines.some((line) => line.includes("/archive?path=/etc/passwd")));
   const leaks = [...through, worker].flatMap((daemon) => linesOf(daemon, "verysecret"));
   t.deepEqual(leaks, []);
 }
 
 /** Checks that a container without a task is not reachable from other nodes. */
-async function checkForeign(
+async function checkStandaloneContainer(
   t: ExecutionContext,
   through: readonly Daemon[],
   worker: Daemon,
@@ -102,15 +106,15 @@ async function checkForeign(
 ): Promise<void> {
   const foreign = await worker.host.docker("run", "-d", "--name", "foreign", IMAGE, "sleep", "99");
   for (const daemon of through) {
-    for (const it of ["foreign", foreign]) {
-      const said = await typed(`docker exec ${it} id`, daemon.socket, temporary);
-      t.regex(said, /No such container/, said);
+    for (const reference of ["foreign", foreign]) {
+      const output = await runShell(`docker exec ${reference} id`, daemon.socket, temporary);
+      t.regex(output, /No such container/, output);
     }
   }
   await worker.host.docker("rm", "-f", "foreign");
 }
 
-async function checkSwitch(
+async function checkDisabling(
   t: ExecutionContext,
   through: readonly Daemon[],
   name: string,
@@ -121,11 +125,15 @@ async function checkSwitch(
     first?.must("swarm", "update", "--remote-containers", to);
   await set("off");
   for (const { socket } of through) {
-    t.regex(await typed(`docker exec ${name} id`, socket, temporary), /this swarm forbids it/);
+    t.regex(await runShell(`docker exec ${name} id`, socket, temporary), /this swarm forbids it/);
   }
   await set("on");
   await until("it is allowed again", async () => {
-    const said = await typed(`docker exec ${name} echo allowed`, first?.socket ?? "", temporary);
-    return said.includes("allowed\\n");
+    const output = await runShell(
+      `docker exec ${name} echo allowed`,
+      first?.socket ?? "",
+      temporary,
+    );
+    return output.includes("allowed\\n");
   });
 }

@@ -2,7 +2,7 @@ import { request } from "node:http";
 import type { Cluster } from "./cluster.ts";
 import type { Daemon } from "./daemon.ts";
 
-const EVERY_MS = 100;
+const SAMPLE_INTERVAL_MS = 100;
 
 /** Counts a service's healthy containers on one engine. */
 function countOn(daemon: Daemon, service: string): Promise<number> {
@@ -41,7 +41,7 @@ export async function healthyDuring(
   while (!done) {
     const counts = [await countHealthy(cluster, service), await countHealthy(cluster, service)];
     samples.push(Math.max(...counts));
-    await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
+    await new Promise((resolve) => setTimeout(resolve, SAMPLE_INTERVAL_MS));
   }
   await working;
   return samples;

@@ -28,11 +28,11 @@ export interface LoadReport {
 }
 
 /** Long enough for an overloaded machine, so that only lost requests time out. */
-const PATIENCE_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 const [rate = "1", nameserver = "-", ...targets] = process.argv.slice(2);
 const FIRST_PORT = 20_000;
 const PORTS = Math.ceil(Number(rate) / targets.length) * 10;
-const turns = new Map<string, number>();
+const connectionCounts = new Map<string, number>();
 /**
  * After fast responses, the resolver shortens its first timeout to 250 ms and doubles it with each
  * try. Five tries wait for nearly 8 s, so that a lookup survives a busy machine.
@@ -42,8 +42,8 @@ if (nameserver !== "-") resolver.setServers([nameserver]);
 
 const failures: Failure[] = [];
 const times: number[] = [];
-const heard: Record<string, number> = {};
-const open = new Set<Promise<void>>();
+const lastReachedMs: Record<string, number> = {};
+const inFlight = new Set<Promise<void>>();
 let count = 0;
 
 async function request(target: string): Promise<void> {
@@ -52,11 +52,11 @@ async function request(target: string): Promise<void> {
   try {
     const [host = "", port = ""] = target.split(":");
     const [address = host] = isIP(host) > 0 ? [host] : await resolver.resolve4(host);
-    const beganMs = Date.now();
-    const [who = "", stopping = ""] = (await fetchOnce(address, Number(port))).split(" ");
-    heard[who] = Math.max(heard[who] ?? 0, atMs);
-    if (stopping !== "" && beganMs > Number(stopping)) {
-      throw new Error(`led to a task ${beganMs - Number(stopping)} ms after it was told to stop`);
+    const connectMs = Date.now();
+    const [server = "", stopping = ""] = (await fetchOnce(address, Number(port))).split(" ");
+    lastReachedMs[server] = Math.max(lastReachedMs[server] ?? 0, atMs);
+    if (stopping !== "" && connectMs > Number(stopping)) {
+      throw new Error(`led to a task ${connectMs - Number(stopping)} ms after it was told to stop`);
     }
   } catch (error) {
     const tookMs = Math.round(performance.now() - from);
@@ -68,12 +68,12 @@ async function request(target: string): Promise<void> {
 /** Returns the response body, which starts with the server's name. */
 function fetchOnce(host: string, port: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    const turn = turns.get(host) ?? 0;
-    turns.set(host, turn + 1);
-    const socket = connect({ host, port, localPort: FIRST_PORT + (turn % PORTS) });
+    const sequence = connectionCounts.get(host) ?? 0;
+    connectionCounts.set(host, sequence + 1);
+    const socket = connect({ host, port, localPort: FIRST_PORT + (sequence % PORTS) });
     let text = "";
     let connected = "before it connected";
-    socket.setTimeout(PATIENCE_MS, () => {
+    socket.setTimeout(TIMEOUT_MS, () => {
       const from = `from port ${socket.localPort ?? 0}`;
       socket.destroy(new Error(`silent ${connected}, ${from}, after ${text.length} characters`));
     });
@@ -91,22 +91,22 @@ function fetchOnce(host: string, port: number): Promise<string> {
   });
 }
 
-const began = performance.now();
+const startMs = performance.now();
 const everyMs = 1_000 / Number(rate);
 // Timers fire late, so each tick starts all requests that are due.
 const timer = setInterval(() => {
-  while (count * everyMs <= performance.now() - began) {
+  while (count * everyMs <= performance.now() - startMs) {
     const work = request(targets[count % targets.length] ?? "");
     count++;
-    open.add(work);
-    void work.finally(() => open.delete(work));
+    inFlight.add(work);
+    void work.finally(() => inFlight.delete(work));
   }
 }, 2);
 
 process.stdin.resume().once("end", () => {
   clearInterval(timer);
-  const seconds = (performance.now() - began) / 1_000;
-  void Promise.all(open).then(() => {
+  const seconds = (performance.now() - startMs) / 1_000;
+  void Promise.all(inFlight).then(() => {
     times.sort((left, right) => left - right);
     const report: LoadReport = {
       count,
@@ -114,7 +114,7 @@ process.stdin.resume().once("end", () => {
       failures,
       medianMs: times[times.length >> 1] ?? 0,
       slowestMs: times.at(-1) ?? 0,
-      heard,
+      heard: lastReachedMs,
     };
     process.stdout.write(JSON.stringify(report));
   });

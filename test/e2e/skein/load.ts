@@ -4,7 +4,7 @@ import type { LoadReport } from "./load-client.ts";
 
 const CLIENT = resolve("build/test/e2e/skein/load-client.js");
 
-export interface LoadWish {
+export interface LoadOptions {
   readonly rate: number;
   /** `HOST:PORT` addresses, used round-robin. */
   readonly targets: readonly string[];
@@ -34,7 +34,7 @@ export class Load {
     this.#report.catch(() => undefined);
   }
 
-  static begin({ rate, targets, nameserver = "-", pid }: LoadWish): Load {
+  static begin({ rate, targets, nameserver = "-", pid }: LoadOptions): Load {
     const client = [process.execPath, CLIENT, String(rate), nameserver, ...targets];
     const stdio: StdioOptions = ["pipe", "pipe", "inherit"];
     const program = pid === undefined ? "env" : "nsenter";

@@ -7,7 +7,7 @@ import { hostname } from "node:os";
 // in-flight requests complete even on a busy machine.
 
 const PORT = 8080;
-const LINGERS = 10;
+const LINGER_TICKS = 10;
 const LINGER_MS = 100;
 let stopping = "";
 const server = createServer((_request, response) => {
@@ -16,7 +16,7 @@ const server = createServer((_request, response) => {
 server.listen(PORT, "0.0.0.0", 1_024);
 process.once("SIGTERM", () => {
   stopping = String(Date.now());
-  linger(LINGERS);
+  linger(LINGER_TICKS);
 });
 
 /**

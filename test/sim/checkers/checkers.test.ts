@@ -77,17 +77,17 @@ const completed = (id: string, fields: Parameters<typeof task>[1] = {}): Task =>
 
 function failed(id: string): Task {
   const { FAILED: state, SHUTDOWN: desiredState } = TaskState;
-  return { ...jobTask(id, { state, desiredState }), spec: twice };
+  return { ...jobTask(id, { state, desiredState }), spec: oneRetrySpec };
 }
 
-const twice = makeTaskSpec({ restart: makeRestartPolicy({ maxAttempts: 1 }) });
+const oneRetrySpec = makeTaskSpec({ restart: makeRestartPolicy({ maxAttempts: 1 }) });
 
 function secret(text: string): Secret {
   const spec = makeSecretSpec({ data: new TextEncoder().encode(text) });
   return makeSecret({ id: "pass", spec });
 }
 
-const withPass = makeTaskSpec({
+const specWithSecret = makeTaskSpec({
   container: makeContainerSpec({ secrets: [makeSecretReference({ secretId: "pass" })] }),
 });
 
@@ -95,12 +95,12 @@ const withPass = makeTaskSpec({
 function withSecret(data = new DataChecker()): MemoryStore {
   const store = checkedStore(data);
   store.write((tx) => tx.create("secret", secret("sesame")));
-  const spec = makeServiceSpec({ task: withPass });
+  const spec = makeServiceSpec({ task: specWithSecret });
   store.write((tx) => tx.create("service", makeService({ id: "s", spec })));
   return store;
 }
 
-const FORBIDDEN: Readonly<
+const VIOLATIONS: Readonly<
   Record<string, readonly [() => MemoryStore, (store: MemoryStore) => void, RegExp]>
 > = {
   "an observed state that goes back": [
@@ -205,12 +205,12 @@ const FORBIDDEN: Readonly<
   ],
   "more attempts than a job's policy allows": [
     () => withJob(failed("a"), failed("b")),
-    (store) => store.write((tx) => tx.create("task", { ...jobTask("c"), spec: twice })),
+    (store) => store.write((tx) => tx.create("task", { ...jobTask("c"), spec: oneRetrySpec })),
     /it follows 2 that failed/,
   ],
 };
 
-for (const [what, [before, act, message]] of Object.entries(FORBIDDEN)) {
+for (const [what, [before, act, message]] of Object.entries(VIOLATIONS)) {
   test(`checkers: ${what} is found`, (t) => {
     const store = before();
     t.throws(() => act(store), { message });
@@ -260,17 +260,19 @@ test("checkers: detect two leaders in one term", (t) => {
 test("checkers: detect a secret on the wrong node or with the wrong content", (t) => {
   const data = new DataChecker();
   const store = withSecret(data);
-  store.write((tx) => tx.create("task", task("t", { nodeId: "n", spec: withPass })));
-  const held = new HeldObjects();
-  held.putSecret(secret("sesame"));
+  store.write((tx) => tx.create("task", task("t", { nodeId: "n", spec: specWithSecret })));
+  const dependencies = new HeldObjects();
+  dependencies.putSecret(secret("sesame"));
   const files = (text: string): ReadonlyMap<string, readonly TaskFile[]> => {
-    const place = { kind: "secret", objectId: "pass", objectName: "pass", name: "pass" } as const;
-    const file = { ...place, target: "/run/secrets/pass", uid: 0, gid: 0, mode: 0o400 };
+    const mount = { kind: "secret", objectId: "pass", objectName: "pass", name: "pass" } as const;
+    const file = { ...mount, target: "/run/secrets/pass", uid: 0, gid: 0, mode: 0o400 };
     return new Map([["t", [{ ...file, data: new TextEncoder().encode(text) }]]]);
   };
 
-  t.notThrows(() => data.check(["n"], files("sesame"), held));
-  t.throws(() => data.check(["m"], new Map(), held), { message: /no task there ever needed/ });
+  t.notThrows(() => data.check(["n"], files("sesame"), dependencies));
+  t.throws(() => data.check(["m"], new Map(), dependencies), {
+    message: /no task there ever needed/,
+  });
   t.throws(() => data.check(["m"], files("sesame"), undefined), { message: /elsewhere/ });
   t.throws(() => data.check(["n"], files("simsim"), undefined), { message: /something else/ });
 });

@@ -15,10 +15,10 @@ export function needsOf(spec: TaskSpec | undefined): readonly string[] {
 }
 
 /** Lists a node's stored dependencies in the format of `needsOf`. */
-export function heldBy(held: HeldObjects): readonly string[] {
+export function heldBy(store: HeldObjects): readonly string[] {
   return [
-    ...[...held.secretIds].map((id) => `secret/${id}`),
-    ...[...held.configIds].map((id) => `config/${id}`),
+    ...[...store.secretIds].map((id) => `secret/${id}`),
+    ...[...store.configIds].map((id) => `config/${id}`),
   ];
 }
 
@@ -34,7 +34,7 @@ export class DataChecker {
   /** Data of every object ever created, keyed by `secret/ID` or `config/ID`. */
   readonly #data = new Map<string, Uint8Array>();
   /** Dependencies of all past and present tasks, by node id. */
-  readonly #neededOn = new Map<string, Set<string>>();
+  readonly #dependenciesByNode = new Map<string, Set<string>>();
   readonly #tasks = new Map<string, Task>();
 
   /** Pass this to `HistoryChecker.witness`. */
@@ -44,15 +44,18 @@ export class DataChecker {
       const { kind, object, action } = change;
       if (kind === "secret" || kind === "config") {
         mayDangle ||= action === "remove";
-        this.#keep(`${kind}/${object.id}`, object.spec?.data ?? new Uint8Array());
+        this.#recordData(`${kind}/${object.id}`, object.spec?.data ?? new Uint8Array());
       }
       if (kind === "service") mayDangle ||= needsOf(object.spec?.task).length > 0;
-      if (kind === "task" && action !== "remove") this.#place(object);
+      if (kind === "task" && action !== "remove") this.#recordTask(object);
     }
     if (!mayDangle) return;
     for (const { id, spec } of tx.services.all()) {
-      for (const need of needsOf(spec?.task)) {
-        assert(find(tx, need) !== undefined, `Service ${id} at ${version} refers to ${need}: gone`);
+      for (const dependency of needsOf(spec?.task)) {
+        assert(
+          find(tx, dependency) !== undefined,
+          `Service ${id} at ${version} refers to ${dependency}: gone`,
+        );
       }
     }
   };
@@ -61,19 +64,21 @@ export class DataChecker {
   check(
     nodeIds: readonly string[],
     files: ReadonlyMap<string, readonly TaskFile[]>,
-    held: HeldObjects | undefined,
+    store: HeldObjects | undefined,
   ): void {
-    for (const need of held === undefined ? [] : heldBy(held)) {
-      const isNeeded = nodeIds.some((id) => this.#neededOn.get(id)?.has(need) === true);
-      assert(isNeeded, `${nodeIds.join()} holds ${need}, which no task there ever needed`);
+    for (const dependency of store === undefined ? [] : heldBy(store)) {
+      const isNeeded = nodeIds.some(
+        (id) => this.#dependenciesByNode.get(id)?.has(dependency) === true,
+      );
+      assert(isNeeded, `${nodeIds.join()} holds ${dependency}, which no task there ever needed`);
     }
-    for (const [taskId, its] of files) {
+    for (const [taskId, taskFiles] of files) {
       const task = this.#tasks.get(taskId);
       assert(
         task !== undefined && nodeIds.includes(task.nodeId),
         `${nodeIds.join()} has files of ${taskId}, which is elsewhere`,
       );
-      for (const { kind, objectId, data } of its) {
+      for (const { kind, objectId, data } of taskFiles) {
         const name = `${kind}/${objectId}`;
         assert(needsOf(task.spec).includes(name), `${taskId} has ${name}, and does not need it`);
         assert(deepEqual(data, this.#data.get(name)), `${taskId} has something else as ${name}`);
@@ -81,25 +86,25 @@ export class DataChecker {
     }
   }
 
-  #keep(name: string, data: Uint8Array): void {
+  #recordData(name: string, data: Uint8Array): void {
     const known = this.#data.get(name);
     assert(known === undefined || deepEqual(known, data), `${name} changed`);
     this.#data.set(name, data);
   }
 
-  #place(task: Task): void {
+  #recordTask(task: Task): void {
     const needs = needsOf(task.spec);
     if (needs.length === 0 || task.nodeId === "") return;
     this.#tasks.set(task.id, task);
-    const there = this.#neededOn.get(task.nodeId) ?? new Set();
-    this.#neededOn.set(task.nodeId, there);
-    for (const need of needs) there.add(need);
+    const nodeNeeds = this.#dependenciesByNode.get(task.nodeId) ?? new Set();
+    this.#dependenciesByNode.set(task.nodeId, nodeNeeds);
+    for (const dependency of needs) nodeNeeds.add(dependency);
   }
 }
 
 /** Returns the stored data of `secret/ID` or `config/ID`. */
-export function find(tx: ReadTx, need: string): Uint8Array | undefined {
-  const [kind, id = ""] = need.split("/");
+export function find(tx: ReadTx, dependency: string): Uint8Array | undefined {
+  const [kind, id = ""] = dependency.split("/");
   const object = kind === "secret" ? tx.secrets.get(id) : tx.configs.get(id);
   return object && (object.spec?.data ?? new Uint8Array());
 }

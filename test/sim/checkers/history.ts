@@ -2,15 +2,15 @@ import { assert } from "../../../src/base/assert.ts";
 import type { Commit, ReadTx, Store } from "../../../src/manager/store/store.ts";
 import { StateHash } from "./state-hash.ts";
 
-interface Moment {
+interface Checkpoint {
   readonly version: number;
   readonly hash: string;
 }
 
-const BEGINNING: Moment = { version: 0, hash: "" };
+const INITIAL: Checkpoint = { version: 0, hash: "" };
 
 /** Called once per commit, when the first manager applies it. */
-export type CommitWitness = (commit: Commit, tx: ReadTx) => void;
+export type CommitListener = (commit: Commit, tx: ReadTx) => void;
 
 /**
  * Checks state machine safety across all managers and restarts: each version has the same state
@@ -18,8 +18,8 @@ export type CommitWitness = (commit: Commit, tx: ReadTx) => void;
  */
 export class HistoryChecker {
   /** Ascending by version. */
-  readonly #moments: Moment[] = [];
-  readonly #witnesses: CommitWitness[] = [];
+  readonly #checkpoints: Checkpoint[] = [];
+  readonly #listeners: CommitListener[] = [];
   readonly #isForced: boolean;
 
   /** The history of a forced cluster starts at its first manager's state, not at version 0. */
@@ -32,15 +32,15 @@ export class HistoryChecker {
     return this.#last.version;
   }
 
-  witness(witness: CommitWitness): void {
-    this.#witnesses.push(witness);
+  witness(witness: CommitListener): void {
+    this.#listeners.push(witness);
   }
 
   /** Checks the store of one manager process, starting at `version`. */
   follow(manager: string, store: Store, version = 0): () => void {
     const hash = store.view((tx) => StateHash.of(tx));
     let at = version;
-    this.#begin(manager, { version, hash: hash.value });
+    this.#checkInitialState(manager, { version, hash: hash.value });
     return store.onCommit((commit) => {
       hash.apply(commit.changes);
       this.#onCommit(manager, commit, { hash: hash.value, previous: at }, store);
@@ -49,19 +49,19 @@ export class HistoryChecker {
   }
 
   /** Checks a manager's starting state against the history, or appends it if it is ahead. */
-  #begin(manager: string, moment: Moment): void {
-    if (moment.version === 0) return;
-    const known = this.#before(moment.version);
-    if (this.#isOlder(known)) return;
-    if (moment.version <= this.#last.version || known.hash === moment.hash) {
-      agree(manager, moment, known);
+  #checkInitialState(manager: string, checkpoint: Checkpoint): void {
+    if (checkpoint.version === 0) return;
+    const expected = this.#checkpointAt(checkpoint.version);
+    if (this.#predatesHistory(expected)) return;
+    if (checkpoint.version <= this.#last.version || expected.hash === checkpoint.hash) {
+      assertSameState(manager, checkpoint, expected);
     } else {
-      this.#moments.push(moment);
+      this.#checkpoints.push(checkpoint);
     }
   }
 
-  get #last(): Moment {
-    return this.#moments.at(-1) ?? BEGINNING;
+  get #last(): Checkpoint {
+    return this.#checkpoints.at(-1) ?? INITIAL;
   }
 
   #onCommit(
@@ -70,51 +70,51 @@ export class HistoryChecker {
     { hash, previous }: { readonly hash: string; readonly previous: number },
     store: Store,
   ): void {
-    const moment: Moment = { version: commit.version, hash };
+    const checkpoint: Checkpoint = { version: commit.version, hash };
     assert(
-      moment.version > previous,
-      `${manager} applied ${moment.version} after ${previous}: history goes one way`,
+      checkpoint.version > previous,
+      `${manager} applied ${checkpoint.version} after ${previous}: history goes one way`,
     );
-    const known = this.#before(moment.version);
-    if (this.#isOlder(known)) return;
-    if (known.version === moment.version || moment.version <= this.#last.version) {
-      agree(manager, moment, known);
+    const expected = this.#checkpointAt(checkpoint.version);
+    if (this.#predatesHistory(expected)) return;
+    if (expected.version === checkpoint.version || checkpoint.version <= this.#last.version) {
+      assertSameState(manager, checkpoint, expected);
       return;
     }
     // A snapshot may be taken at an index that changed nothing.
-    if (known.hash === hash) return;
+    if (expected.hash === hash) return;
     assert(
-      this.#before(previous) === this.#last,
-      `${manager} went from ${previous} to ${moment.version}, and the history is at ${this.#last.version}`,
+      this.#checkpointAt(previous) === this.#last,
+      `${manager} went from ${previous} to ${checkpoint.version}, and the history is at ${this.#last.version}`,
     );
-    this.#moments.push(moment);
+    this.#checkpoints.push(checkpoint);
     store.view((tx) => {
-      for (const witness of this.#witnesses) witness(commit, tx);
+      for (const witness of this.#listeners) witness(commit, tx);
     });
   }
 
   /**
    * New managers also replay versions from before the cluster was forced. These cannot be checked.
    */
-  #isOlder(known: Moment): boolean {
-    return this.#isForced && known === BEGINNING && this.#moments.length > 0;
+  #predatesHistory(expected: Checkpoint): boolean {
+    return this.#isForced && expected === INITIAL && this.#checkpoints.length > 0;
   }
 
   /** Returns the last checkpoint at or before `version`. */
-  #before(version: number): Moment {
-    let [low, high] = [0, this.#moments.length];
+  #checkpointAt(version: number): Checkpoint {
+    let [low, high] = [0, this.#checkpoints.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.#moments[middle]!.version <= version) low = middle + 1;
+      if (this.#checkpoints[middle]!.version <= version) low = middle + 1;
       else high = middle;
     }
-    return this.#moments[low - 1] ?? BEGINNING;
+    return this.#checkpoints[low - 1] ?? INITIAL;
   }
 }
 
-function agree(manager: string, moment: Moment, known: Moment): void {
+function assertSameState(manager: string, checkpoint: Checkpoint, expected: Checkpoint): void {
   assert(
-    moment.hash === known.hash,
-    `${manager} holds another state at ${moment.version}: ${moment.hash}, not ${known.hash}`,
+    checkpoint.hash === expected.hash,
+    `${manager} holds another state at ${checkpoint.version}: ${checkpoint.hash}, not ${expected.hash}`,
   );
 }

@@ -41,7 +41,7 @@ export function placeOf(service: Service, task: Task): string {
 export class JobChecker {
   readonly #hasCompleted: (taskId: string) => boolean;
   /** Keyed by service, iteration and slot. */
-  readonly #accomplished = new Set<string>();
+  readonly #completedSlots = new Set<string>();
 
   /** `hasCompleted` supplies the ground truth from the simulated engines. */
   constructor(hasCompleted: (taskId: string) => boolean) {
@@ -55,14 +55,15 @@ export class JobChecker {
       if (change.kind !== "task" || change.object.jobIteration === undefined) continue;
       const { object: task } = change;
       serviceIds.add(task.serviceId);
-      const say = (problem: string): string => `Task ${task.id} of a job at ${version}: ${problem}`;
+      const describe = (problem: string): string =>
+        `Task ${task.id} of a job at ${version}: ${problem}`;
       const service = versionsOf(task.serviceId, changes, tx).find(
         ({ jobStatus }) => jobStatus !== undefined && iterationOf(jobStatus) === iterationOf(task),
       );
       const now = tx.services.get(task.serviceId)?.jobStatus;
-      const isKept = now !== undefined && iterationOf(now) === iterationOf(task);
-      this.#checkTask(change, service, isKept, say);
-      if (change.action === "create") checkAttempts(task, changes, tx, say);
+      const isCurrent = now !== undefined && iterationOf(now) === iterationOf(task);
+      this.#checkTask(change, service, isCurrent, describe);
+      if (change.action === "create") checkAttempts(task, changes, tx, describe);
     }
     for (const serviceId of serviceIds) checkConcurrency(version, changes, serviceId, tx);
   };
@@ -70,24 +71,24 @@ export class JobChecker {
   #checkTask(
     change: TaskChange,
     service: Service | undefined,
-    isKept: boolean,
-    say: (problem: string) => string,
+    isCurrent: boolean,
+    describe: (problem: string) => string,
   ): void {
     const { object: task, action } = change;
-    const place = service && `${service.id} ${iterationOf(task)} ${placeOf(service, task)}`;
+    const slot = service && `${service.id} ${iterationOf(task)} ${placeOf(service, task)}`;
     if (action === "create") {
-      assert(place !== undefined, say(`made for run ${iterationOf(task)}, which is not on`));
+      assert(slot !== undefined, describe(`made for run ${iterationOf(task)}, which is not on`));
       const total = service?.spec?.replicatedJob?.totalCompletions;
-      assert(total === undefined || task.slot < total, say(`slot ${task.slot} of ${total}`));
-      assert(!this.#accomplished.has(place), say("its place was completed before"));
+      assert(total === undefined || task.slot < total, describe(`slot ${task.slot} of ${total}`));
+      assert(!this.#completedSlots.has(slot), describe("its place was completed before"));
     }
     if (action === "remove") {
-      assert(!isKept || !isProof(task), say("a completion is lost"));
+      assert(!isCurrent || !isProof(task), describe("a completion is lost"));
       return;
     }
     if (stateOf(task) !== TaskState.COMPLETE) return;
-    assert(this.#hasCompleted(task.id), say("called complete, but it did not complete"));
-    if (place !== undefined) this.#accomplished.add(place);
+    assert(this.#hasCompleted(task.id), describe("called complete, but it did not complete"));
+    if (slot !== undefined) this.#completedSlots.add(slot);
   }
 }
 
@@ -107,7 +108,7 @@ function checkAttempts(
   task: Task,
   changes: readonly Change[],
   tx: ReadTx,
-  say: (problem: string) => string,
+  describe: (problem: string) => string,
 ): void {
   const service = tx.services.get(task.serviceId);
   const attempts = task.spec?.restart?.maxAttempts ?? 0;
@@ -117,15 +118,15 @@ function checkAttempts(
   const last = others.reduce<Task | undefined>(newer, undefined);
   // Rescheduling does not count as an attempt, and is allowed even if none are left.
   if (last === undefined || !hasFailed(last)) return;
-  assert(failed.length <= attempts, say(`it follows ${failed.length} that failed`));
+  assert(failed.length <= attempts, describe(`it follows ${failed.length} that failed`));
 }
 
 export function tasksInPlace(service: Service, task: Task, tx: ReadTx): readonly Task[] {
-  const place = placeOf(service, task);
+  const slot = placeOf(service, task);
   return tx.tasks
     .ofService(service.id)
     .filter(
-      (other) => iterationOf(other) === iterationOf(task) && placeOf(service, other) === place,
+      (other) => iterationOf(other) === iterationOf(task) && placeOf(service, other) === slot,
     );
 }
 
@@ -154,13 +155,13 @@ function checkConcurrency(
   const service = tx.services.get(serviceId);
   if (service?.jobStatus === undefined) return;
   const iteration = iterationOf(service.jobStatus);
-  const isMeant = (task: Task): boolean => isPending(task) && iterationOf(task) === iteration;
-  if (growth(changes, serviceId, isMeant) <= 0) return;
-  const pending = tx.tasks.ofService(serviceId).filter(isMeant);
-  const places = new Set(pending.map((task) => placeOf(service, task)));
-  const most = service.spec?.replicatedJob?.maxConcurrent ?? Infinity;
+  const isActive = (task: Task): boolean => isPending(task) && iterationOf(task) === iteration;
+  if (growth(changes, serviceId, isActive) <= 0) return;
+  const pending = tx.tasks.ofService(serviceId).filter(isActive);
+  const slots = new Set(pending.map((task) => placeOf(service, task)));
+  const limit = service.spec?.replicatedJob?.maxConcurrent ?? Infinity;
   assert(
-    pending.length <= most && places.size === pending.length,
-    `Job ${serviceId} at ${version}: ${pending.length} tasks in ${places.size} places, of ${most} side by side`,
+    pending.length <= limit && slots.size === pending.length,
+    `Job ${serviceId} at ${version}: ${pending.length} tasks in ${slots.size} places, of ${limit} side by side`,
   );
 }

@@ -16,7 +16,7 @@ export interface Operation<S> {
 }
 
 /** The search throws after this many states, far more than any run needs. */
-const MAX_LOOKS = 200_000;
+const MAX_STATES = 200_000;
 
 /**
  * Searches for an order that explains all responses, with each operation taking effect between its
@@ -30,27 +30,32 @@ export function isLinearizable<S>(initial: S, operations: readonly Operation<S>[
     (a, b) => (a.answeredAt ?? Infinity) - (b.answeredAt ?? Infinity) || a.calledAt - b.calledAt,
   );
   const answered = ordered.filter(({ answeredAt }) => answeredAt !== undefined).length;
-  const known = (1n << BigInt(answered)) - 1n;
-  const twins = twinsBefore(ordered);
-  const seen = new Seen();
+  const answeredMask = (1n << BigInt(answered)) - 1n;
+  const duplicates = previousDuplicates(ordered);
+  const visited = new VisitedStates();
   const stack: Step<S>[] = [{ done: 0n, state: initial }];
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     const { state } = top;
     const done = withReads(ordered, top);
-    const without = done === top.done ? top.without : undefined;
-    if ((done & known) === known) return true;
-    if (!seen.add(`${(done & known).toString(36)} ${String(state)}`, done >> BigInt(answered))) {
+    const previous = done === top.done ? top.previous : undefined;
+    if ((done & answeredMask) === answeredMask) return true;
+    if (
+      !visited.add(
+        `${(done & answeredMask).toString(36)} ${String(state)}`,
+        done >> BigInt(answered),
+      )
+    ) {
       continue;
     }
-    if (seen.size > MAX_LOOKS) throw new Error(`No verdict on ${operations.length} operations`);
+    if (visited.size > MAX_STATES) throw new Error(`No verdict on ${operations.length} operations`);
     const deadline = firstAnswer(ordered, done);
     // Pushed in reverse, so that the first to be answered is tried first.
     for (let at = ordered.length - 1; at >= 0; at--) {
       const operation = ordered[at]!;
       const bit = 1n << BigInt(at);
       if ((done & bit) !== 0n || operation.calledAt > deadline) continue;
-      const twin = twins[at];
-      if (twin !== undefined && (done & twin) === 0n) continue;
+      const duplicate = duplicates[at];
+      if (duplicate !== undefined && (done & duplicate) === 0n) continue;
       const next = operation.apply(state);
       if (next === undefined) continue;
       if (operation.answeredAt !== undefined) {
@@ -59,9 +64,9 @@ export function isLinearizable<S>(initial: S, operations: readonly Operation<S>[
       }
       // Prune unanswered operations that have no effect or are overwritten before any read.
       const isIdle = next.state === state;
-      const replaces = without && operation.apply(without.state)?.state === next.state;
+      const replaces = previous && operation.apply(previous.state)?.state === next.state;
       if (isIdle || replaces === true) continue;
-      stack.push({ done: done | bit, state: next.state, without: { state } });
+      stack.push({ done: done | bit, state: next.state, previous: { state } });
     }
   }
   return false;
@@ -85,20 +90,20 @@ interface Step<S> {
   readonly done: bigint;
   readonly state: S;
   /** The state before the last operation, if that operation is unanswered. */
-  readonly without?: { readonly state: S };
+  readonly previous?: { readonly state: S };
 }
 
 /**
  * Maps each unanswered operation to the bit of the previous identical one. Identical operations are
  * interchangeable, so the search applies them only in call order.
  */
-function twinsBefore<S>(ordered: readonly Operation<S>[]): readonly (bigint | undefined)[] {
+function previousDuplicates<S>(ordered: readonly Operation<S>[]): readonly (bigint | undefined)[] {
   const last = new Map<string, bigint>();
   return ordered.map(({ name, answeredAt }, at) => {
     if (answeredAt !== undefined) return undefined;
-    const twin = last.get(name);
+    const duplicate = last.get(name);
     last.set(name, 1n << BigInt(at));
-    return twin;
+    return duplicate;
   });
 }
 
@@ -106,7 +111,7 @@ function twinsBefore<S>(ordered: readonly Operation<S>[]): readonly (bigint | un
  * Visited search states. Among states with the same value and answered operations, one that used a
  * subset of the unanswered operations dominates the others.
  */
-class Seen {
+class VisitedStates {
   size = 0;
   readonly #used = new Map<string, readonly bigint[]>();
 

@@ -44,7 +44,7 @@ export class ServiceHistory {
   }
 
   ask(name: string, request: Request): Call {
-    const operations = this.#of(name);
+    const operations = this.#operationsOf(name);
     const calledAt = this.#now++;
     const base = { name: describe(request), calledAt, apply: effectOf(request) };
     const unknown: ServiceOperation = { ...base, answeredAt: undefined };
@@ -64,7 +64,7 @@ export class ServiceHistory {
    * It must still show a state that once existed.
    */
   saw(name: string, size: Size): void {
-    this.#look(name, size, 0);
+    this.#recordRead(name, size, 0);
   }
 
   /** Checks the history against the store of a stable leader. */
@@ -74,19 +74,19 @@ export class ServiceHistory {
       const last = read(size, this.#now, this.#now);
       assert(
         isLinearizable<Size>(undefined, [...operations, last]),
-        `Service ${name}: no order explains ${[...operations, last].map(tell).join("; ")}`,
+        `Service ${name}: no order explains ${[...operations, last].map(formatOperation).join("; ")}`,
       );
     }
   }
 
-  #look(name: string, size: Size, calledAt: number): void {
-    const operations = this.#of(name);
+  #recordRead(name: string, size: Size, calledAt: number): void {
+    const operations = this.#operationsOf(name);
     const answeredAt = this.#now++;
     this.#count++;
     operations.add(read(size, calledAt, answeredAt));
   }
 
-  #of(name: string): Set<ServiceOperation> {
+  #operationsOf(name: string): Set<ServiceOperation> {
     let operations = this.#operations.get(name);
     if (operations === undefined) {
       operations = new Set();
@@ -116,6 +116,6 @@ function describe(request: Request): string {
   return request.kind === "remove" ? "remove" : `${request.kind} ${request.size}`;
 }
 
-function tell({ name, calledAt, answeredAt }: ServiceOperation): string {
+function formatOperation({ name, calledAt, answeredAt }: ServiceOperation): string {
   return `${name} [${calledAt}, ${answeredAt ?? "unknown"}]`;
 }

@@ -47,38 +47,46 @@ export class TaskChecker {
 
   #checkTask(version: number, change: Extract<Change, { kind: "task" }>): void {
     const { object: task } = change;
-    const say = (problem: string): string => `Task ${task.id} at ${version}: ${problem}`;
+    const describe = (problem: string): string => `Task ${task.id} at ${version}: ${problem}`;
     if (change.action === "create") {
-      assert(!this.#removed.has(task.id), say("it was removed before"));
-      assert(task.serviceId !== "", say("it belongs to no service"));
+      assert(!this.#removed.has(task.id), describe("it was removed before"));
+      assert(task.serviceId !== "", describe("it belongs to no service"));
     }
     if (change.action === "remove") this.#removed.add(task.id);
-    if (change.action === "update") checkUpdate(change.previous, task, say);
+    if (change.action === "update") checkUpdate(change.previous, task, describe);
     if (task.nodeId !== "") this.#nodes.set(task.id, task.nodeId);
-    checkAlone(task, say);
+    checkState(task, describe);
   }
 }
 
-function checkAlone(task: Task, say: (problem: string) => string): void {
+function checkState(task: Task, describe: (problem: string) => string): void {
   const state = stateOf(task);
-  assert(state !== TaskState.REMOVE, say("remove is for wishes, and was observed"));
+  assert(state !== TaskState.REMOVE, describe("remove is for wishes, and was observed"));
   const placed = state >= TaskState.ASSIGNED && state <= TaskState.COMPLETE;
-  assert(!placed || task.nodeId !== "", say(`it is ${taskStateName(state)} on no node`));
+  assert(!placed || task.nodeId !== "", describe(`it is ${taskStateName(state)} on no node`));
 }
 
-function checkUpdate(before: Task, after: Task, say: (problem: string) => string): void {
-  const [was, is] = [stateOf(before), stateOf(after)];
-  assert(is >= was, say(`observed ${taskStateName(is)} after ${taskStateName(was)}`));
+function checkUpdate(before: Task, after: Task, describe: (problem: string) => string): void {
+  const [oldState, newState] = [stateOf(before), stateOf(after)];
+  assert(
+    newState >= oldState,
+    describe(`observed ${taskStateName(newState)} after ${taskStateName(oldState)}`),
+  );
   assert(
     after.desiredState >= before.desiredState,
-    say(`desired ${taskStateName(after.desiredState)} after ${taskStateName(before.desiredState)}`),
+    describe(
+      `desired ${taskStateName(after.desiredState)} after ${taskStateName(before.desiredState)}`,
+    ),
   );
-  assert(after.serviceId === before.serviceId && after.slot === before.slot, say("it moved"));
+  assert(after.serviceId === before.serviceId && after.slot === before.slot, describe("it moved"));
   assert(
     before.nodeId === "" || after.nodeId === before.nodeId,
-    say(`moved from ${before.nodeId} to ${after.nodeId}`),
+    describe(`moved from ${before.nodeId} to ${after.nodeId}`),
   );
-  assert(before.spec === after.spec || deepEqual(before.spec, after.spec), say("its spec changed"));
+  assert(
+    before.spec === after.spec || deepEqual(before.spec, after.spec),
+    describe("its spec changed"),
+  );
 }
 
 /** Checks that a commit that adds active tasks does not exceed the replica count. */
@@ -90,17 +98,17 @@ function checkService(
 ): void {
   const service = tx.services.get(serviceId);
   if (service?.spec?.replicated === undefined || startsFirst(service)) return;
-  const replicas = mostReplicas(service, changes);
-  const wanted = tx.tasks.ofService(serviceId).filter(isWanted);
-  const wantedBefore = wanted.length - growth(changes, serviceId, isWanted);
+  const replicas = maxReplicas(service, changes);
+  const active = tx.tasks.ofService(serviceId).filter(isWanted);
+  const activeBefore = active.length - growth(changes, serviceId, isWanted);
   // Replacements and delayed starts are exempt. After a scale-down they may exceed the new count
   // until the next reconciliation.
-  const noMore = replacementsIn(changes, serviceId) + startsIn(changes, serviceId);
-  if (wanted.length <= wantedBefore + noMore) return;
-  const slots = new Set(wanted.map(({ slot }) => slot));
+  const exemptCount = replacementsIn(changes, serviceId) + startsIn(changes, serviceId);
+  if (active.length <= activeBefore + exemptCount) return;
+  const slots = new Set(active.map(({ slot }) => slot));
   assert(
-    wanted.length <= replicas && slots.size === wanted.length,
-    `Service ${serviceId} at ${version}: ${wanted.length} tasks in ${slots.size} slots are wanted of ${replicas} replicas`,
+    active.length <= replicas && slots.size === active.length,
+    `Service ${serviceId} at ${version}: ${active.length} tasks in ${slots.size} slots are wanted of ${replicas} replicas`,
   );
 }
 
@@ -109,9 +117,13 @@ function replacementsIn(changes: readonly Change[], serviceId: string): number {
   const ofService = changes.flatMap((change) =>
     change.kind === "task" && change.object.serviceId === serviceId ? [change] : [],
   );
-  const made = ofService.filter(({ action, object }) => action === "create" && isWanted(object));
-  const over = new Set(ofService.flatMap((change) => (isOver(change) ? [change.object.slot] : [])));
-  return made.filter(({ object }) => over.has(object.slot)).length;
+  const newTasks = ofService.filter(
+    ({ action, object }) => action === "create" && isWanted(object),
+  );
+  const vacatedSlots = new Set(
+    ofService.flatMap((change) => (vacatesSlot(change) ? [change.object.slot] : [])),
+  );
+  return newTasks.filter(({ object }) => vacatedSlots.has(object.slot)).length;
 }
 
 /** Counts the delayed tasks whose desired state becomes running. */
@@ -127,17 +139,17 @@ function startsIn(changes: readonly Change[], serviceId: string): number {
 }
 
 /** True if the change shuts down a task that had terminated or was waiting to start. */
-function isOver(change: Extract<Change, { kind: "task" }>): boolean {
+function vacatesSlot(change: Extract<Change, { kind: "task" }>): boolean {
   if (change.action !== "update" || isWanted(change.previous)) return false;
-  return isMeant(change.previous) && !isMeant(change.object);
+  return occupiesSlot(change.previous) && !occupiesSlot(change.object);
 }
 
-function isMeant({ desiredState }: Task): boolean {
+function occupiesSlot({ desiredState }: Task): boolean {
   return desiredState <= TaskState.RUNNING;
 }
 
 /** Returns the highest replica count in the commit, which may create tasks and then scale down. */
-function mostReplicas(service: Service, changes: readonly Change[]): number {
+function maxReplicas(service: Service, changes: readonly Change[]): number {
   const specs = [service.spec];
   for (const change of changes) {
     if (change.kind !== "service" || change.object.id !== service.id) continue;
