@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { normalizeOutput, type CommandOutput } from "./cli/neutral.ts";
+import { normalizeOutput, type CommandOutput } from "./cli/normalize-output.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
 import { attempt } from "./rig/shell.ts";

@@ -5,7 +5,7 @@ import { attempt } from "./attempt.ts";
 import { PROFILES, profileOf, type Profile } from "./profiles.ts";
 import { formatFailure, formatRun } from "./report.ts";
 import { shrink } from "./shrink.ts";
-import { runSweep } from "./wide.ts";
+import { runSweep } from "./sweep.ts";
 
 /** Maximum number of runs spent shrinking a failure. */
 const SHRINK_BUDGET = 60;

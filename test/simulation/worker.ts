@@ -1,5 +1,5 @@
 /** Worker process of a seed sweep: `worker.js PROFILE FIRST LAST STRIDE`. */
-import { runSeedRange } from "./wide.ts";
+import { runSeedRange } from "./sweep.ts";
 
 const [profile = "", first, last, stride] = process.argv.slice(2);
 await runSeedRange(profile, { first: Number(first), last: Number(last), stride: Number(stride) });

@@ -2,7 +2,7 @@ import { must } from "../../../src/base/assert.ts";
 import { parseShellWords } from "../../../src/cli/notation/shell-words.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BothSides, Side, ManagerNumber } from "./sides.ts";
-import type { CommandOutput } from "./neutral.ts";
+import type { CommandOutput } from "./normalize-output.ts";
 
 /** A docker CLI command that runs against both Skein and Docker. */
 export interface Command {

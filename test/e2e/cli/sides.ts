@@ -3,7 +3,7 @@ import { type Host } from "../rig/host.ts";
 import { Rig } from "../rig/rig.ts";
 import { attempt, until } from "../rig/shell.ts";
 import { Daemon } from "../skein/daemon.ts";
-import { normalizeOutput, type CommandOutput } from "./neutral.ts";
+import { normalizeOutput, type CommandOutput } from "./normalize-output.ts";
 
 /** Number of the manager that receives a command. Manager 1 is the initial leader. */
 export type ManagerNumber = 1 | 2 | 3;
