@@ -15,7 +15,7 @@ process.once("SIGINT", () => interrupt.abort());
 process.once("SIGTERM", () => interrupt.abort());
 
 function textOutput(stream: NodeJS.WriteStream): TextOutput {
-  // A reader that went away, as in `skein service ls | head -1`, has seen all it wants.
+  // EPIPE is not a failure: the reader closed the pipe, as in `skein service ls | head -1`.
   stream.on("error", (error: NodeJS.ErrnoException) =>
     process.exit(error.code === "EPIPE" ? 0 : 1),
   );

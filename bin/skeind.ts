@@ -8,11 +8,11 @@ import { describeFailure } from "../src/node/failure.ts";
 import { SKEIN_VERSION } from "../src/base/version.ts";
 import { printFatalError } from "../src/system/real/log.ts";
 
-// One signal ends many loops and streams: that is no leak.
+// Many loops and streams share one abort signal, which would trigger Node's leak warning.
 setMaxListeners(0);
 stopFreezing();
 
-/** Exit status for options that no restart can make right. The systemd unit does not start the daemon again. */
+/** Exit status for invalid options. The systemd unit does not restart the daemon after it. */
 const USAGE_ERROR = 64;
 
 const stop = new AbortController();
@@ -20,7 +20,7 @@ process.once("SIGINT", () => stop.abort());
 process.once("SIGTERM", () => stop.abort());
 
 try {
-  // Tasks of the process engine get what a login would give them, and nothing of the daemon's own.
+  // Tasks of the process engine get a minimal login environment, not the daemon's.
   const { PATH = "/usr/local/bin:/usr/bin:/bin", HOME = "/", LANG = "C.UTF-8" } = process.env;
   await daemonCommand(SKEIN_VERSION, (options) =>
     runDaemon(options, { PATH, HOME, LANG }, stop.signal),

@@ -3,7 +3,10 @@ import type { Clock } from "../system/clock.ts";
 const FIRST_MS = 1000;
 const LONGEST_MS = 30_000;
 
-/** Repeats `work` at growing intervals while it is asked for; begins with short ones after a quiet minute. */
+/**
+ * Schedules retries of `work` with exponential backoff. The delay resets after a minute without
+ * retries.
+ */
 export class Backoff {
   readonly #clock: Clock;
   readonly #work: () => void;

@@ -2,29 +2,31 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import type { EngineOption } from "./engine/engine-kind.ts";
 import { FAST_TIMING } from "../raft/options.ts";
 
-/** What the operator sets of one daemon. Everything about the cluster is in the cluster itself. */
+/** Settings of one daemon. Cluster-wide settings are in the cluster spec. */
 export interface DaemonOptions {
   readonly stateDirectory: string;
-  /** Where the API listens: `unix:///path` or `tcp://host:port`. */
+  /** API listen addresses: `unix:///path` or `tcp://host:port`. */
   readonly hosts: readonly string[];
   /** Names for this machine that clients may use over TCP without TLS, besides the loopback ones. */
   readonly allowedHosts?: readonly string[];
   /** Group that may use the API's Unix socket, by name or number; absent: `docker`, if it exists. */
   readonly socketGroup?: string | undefined;
-  /** Clients over TCP prove who they are by these files; absent: none are asked to. */
+  /** Files for mutual TLS. If absent, TCP clients are not authenticated. */
   readonly tls?: { readonly ca: string; readonly certificate: string; readonly key: string };
-  /** Absent: the kind that this node had before, or Docker. */
+  /** Defaults to the engine that this node used before, or Docker. */
   readonly engine?: EngineOption | undefined;
   readonly dockerSocket: string;
-  /** Where secrets and configs of tasks are: in memory, and at the same path for the engine. */
+  /**
+   * Directory for task secrets and configs. Must be a tmpfs that the engine sees at the same path.
+   */
   readonly memoryDirectory: string;
-  /** The name the cluster knows this machine by; absent: the machine's own. */
+  /** Overrides the machine's hostname in the cluster. */
   readonly hostname: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly logLevel: string;
-  /** How long a manager may be out of reach before the leader demotes it; absent: for ever. */
+  /** The leader demotes managers that are unreachable for this long. Default: never. */
   readonly deadManagerMinutes?: number | undefined;
-  /** Whether managers may reach tasks' containers on this host; absent: they may. */
+  /** Allows managers to access task containers on this host. Default: true. */
   readonly remoteContainers?: boolean | undefined;
   readonly raft: {
     readonly tickMs: number;
@@ -37,32 +39,37 @@ const LOG_LEVELS = ["debug", "info", "warn", "error"];
 
 const ENGINE = new Option(
   "--engine <kind>",
-  "what runs tasks: containers of Docker, or plain processes of this host without images and isolation. " +
-    "The node keeps it for its next starts (default: docker)",
+  "run tasks as Docker containers, or as host processes without images or isolation. " +
+    "The choice is saved for later starts (default: docker)",
 ).choices(["auto", "docker", "process"]);
 
-/** The daemon's command line. `act` is called with the options when they are sound. */
+/** Defines the daemon's command line. Calls `run` with the validated options. */
 export function daemonCommand(
   version: string,
   act: (options: DaemonOptions) => Promise<void>,
 ): Command {
   const command = new Command("skeind")
-    .description("Skein's node daemon: one a host. It waits for `skein init` or `skein join`.")
+    .description(
+      "Skein's node daemon. Run one per host. It waits for `skein init` or `skein join`.",
+    )
     .version(version)
     .option(
       "--state-dir <path>",
-      "where this node keeps its certificates, its log and its tasks",
+      "directory for this node's certificates, raft log and tasks",
       "/var/lib/skein",
     )
-    .option("-H, --host <url>", "where the API listens; may be repeated", collect, [])
+    .option("-H, --host <url>", "API listen address; may be repeated", collect, [])
     .addOption(ENGINE)
     .option("--docker-socket <path>", "the Docker Engine's socket", "/var/run/docker.sock")
     .option(
       "--memory-dir <path>",
-      "where tasks' secrets and configs are while they run: on a tmpfs, at the same path for the Docker Engine",
+      "directory for the secrets and configs of running tasks; must be a tmpfs that the Docker Engine sees at the same path",
       "/dev/shm/skein",
     )
-    .option("--hostname <name>", "the name the cluster knows this machine by (default: its own)")
+    .option(
+      "--hostname <name>",
+      "this node's name in the cluster (default: the machine's hostname)",
+    )
     .option(
       "--label <key=value>",
       "an engine label, for placement constraints; may be repeated",
@@ -70,11 +77,11 @@ export function daemonCommand(
       [],
     )
     .addOption(
-      new Option("--log-level <level>", "how much to log").choices(LOG_LEVELS).default("info"),
+      new Option("--log-level <level>", "minimum log level").choices(LOG_LEVELS).default("info"),
     )
     .option(
       "--raft-tick <ms>",
-      "one unit of raft's time, in milliseconds",
+      "length of a raft tick, in milliseconds",
       wholeNumber(5, 10_000),
       FAST_TIMING.tickMs,
     )
@@ -86,38 +93,38 @@ export function daemonCommand(
     )
     .option(
       "--raft-election-ticks <n>",
-      "ticks without a leader before an election; drawn up to twice that",
+      "ticks without a leader before an election; randomized up to twice this value",
       wholeNumber(2, 1000),
       FAST_TIMING.electionTicks,
     )
     .option(
       "--dead-manager-minutes <n>",
-      "while this node leads: make a worker of a manager that was out of reach for so long (default: never)",
+      "while this node leads: demote managers that have been unreachable for this many minutes (default: never)",
       wholeNumber(1, 100_000),
     )
     .addHelpText("after", HELP);
   return withAccess(command).action(async () => act(read(command)));
 }
 
-/** Who is let in, and to what. Those of TLS are named as `dockerd` names them. */
+/** Adds the access control options. The TLS options have the same names as in `dockerd`. */
 function withAccess(command: Command): Command {
   return command
     .option(
       "--no-remote-containers",
-      "let no manager reach tasks' containers on this host (exec, logs, cp and the like by their name or id)",
+      "deny access to this host's task containers through managers (exec, logs, cp and similar commands)",
     )
     .option(
       "--group <name>",
-      "the group that may use the API's Unix socket, and is root on this host by that (default: docker, if it exists)",
+      "group that may use the API's Unix socket, which grants root access to this host (default: docker, if it exists)",
     )
     .option(
       "--allow-host <name>",
-      "over TCP without TLS, also answer clients that call this machine so; may be repeated",
+      "additional Host name to accept over TCP without TLS; may be repeated",
       collect,
       [],
     )
-    .option("--tlsverify", "over TCP, let in only clients whose certificate --tlscacert has signed")
-    .option("--tlscacert <file>", "the CA of clients' certificates, in PEM")
+    .option("--tlsverify", "require TCP clients to present a certificate signed by --tlscacert")
+    .option("--tlscacert <file>", "CA for client certificates, in PEM")
     .option("--tlscert <file>", "the daemon's certificate for clients over TCP, in PEM")
     .option("--tlskey <file>", "the key of --tlscert, in PEM");
 }
@@ -130,7 +137,7 @@ Examples:
   skeind -H tcp://0.0.0.0:2376 --tlsverify --tlscacert ca.pem --tlscert cert.pem --tlskey key.pem
 
 Then, in another terminal:
-  skein init                                      make a cluster of this node
+  skein init                                      create a cluster on this node
   skein join --token TOKEN HOST:2377              or join one`;
 
 interface Raw {
@@ -160,7 +167,7 @@ function read(command: Command): DaemonOptions {
   if (raw.raftElectionTicks <= raw.raftHeartbeatTicks) {
     command.error(
       `error: --raft-election-ticks ${raw.raftElectionTicks} must be more than ` +
-        `--raft-heartbeat-ticks ${raw.raftHeartbeatTicks}: a leader is given up only after missed heartbeats`,
+        `--raft-heartbeat-ticks ${raw.raftHeartbeatTicks}: an election must start only after missed heartbeats`,
     );
   }
   const tls = tlsOf(raw, command);
@@ -194,8 +201,8 @@ function tlsOf(raw: Raw, command: Command): DaemonOptions["tls"] {
     return { ca, certificate, key };
   }
   return command.error(
-    "error: --tlsverify, --tlscacert, --tlscert and --tlskey go together: " +
-      "the daemon and its clients prove to each other who they are",
+    "error: --tlsverify, --tlscacert, --tlscert and --tlskey must be used together: " +
+      "the daemon supports only mutual TLS",
   );
 }
 

@@ -1,6 +1,6 @@
 import { OperationalError } from "../base/errors.ts";
 
-/** Why the daemon ends, for whoever started it: the message alone, or, for a bug, where it is. */
+/** Formats a fatal error: the message for an operational error, the stack trace for a bug. */
 export function describeFailure(error: unknown): string {
   if (error instanceof OperationalError) return error.message;
   return error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -2,20 +2,19 @@ import type { Clock } from "../system/clock.ts";
 import { childController } from "../system/async/deadline.ts";
 import type { Log } from "../system/log.ts";
 
-/** What tells whether this member leads; raft's own observer fits. */
 export interface LeadershipSource {
   /** True while this member leads and has applied everything before its term. */
   leading(): boolean;
-  /** Calls `listener` when that may have changed. Gives the function that ends it. */
+  /** Calls `listener` when leadership may have changed. Returns a function that unsubscribes. */
   observe(listener: () => void): () => void;
 }
 
-/** How long a leader whose life ended by a fault waits before it starts another. */
+/** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
 
 /**
- * Runs `lead` once for every time this member leads, with a signal that aborts when it no longer
- * does. One life ends wholly before the next begins, so that no two ever write side by side.
+ * Runs `lead` whenever this member is the leader, and aborts it when leadership is lost. Each run
+ * finishes before the next starts, so two runs never write concurrently.
  */
 export async function followLeadership(
   source: LeadershipSource,
@@ -44,7 +43,7 @@ export async function followLeadership(
       try {
         await lead(controller.signal);
       } catch (error) {
-        if (!controller.signal.aborted) log.error("a leader's loop failed", { error });
+        if (!controller.signal.aborted) log.error("leader failed", { error });
       }
       reign = undefined;
       release();

@@ -4,8 +4,8 @@ import { logProcessWarnings } from "../system/real/uncaught.ts";
 import type { Log } from "../system/log.ts";
 
 /**
- * Sends what Node.js and grpc-js report to the log. By default they write to the console, which blocks the whole
- * process while nobody reads a terminal, with texts that a caller may have chosen.
+ * Redirects warnings from Node.js and grpc-js to the log. By default they go to the console, which
+ * blocks the process if the terminal is not read, and they may contain text from remote callers.
  */
 export function captureLibraryLogs(log: Log): void {
   const report = (...parts: readonly unknown[]): void =>

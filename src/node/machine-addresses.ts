@@ -10,7 +10,7 @@ import {
   type MachineAddress,
 } from "./membership/addresses.ts";
 
-/** Where to listen and what to tell others; refused rather than guessed. */
+/** Resolves the listen and advertise addresses against this machine's interfaces. */
 export function addresses(
   listenText: string,
   advertiseText: string,
@@ -20,8 +20,8 @@ export function addresses(
 }
 
 /**
- * The same for a node that joins the cluster of `managers`. Known before the node asks for a certificate, as
- * the cluster remembers every node that it gave one.
+ * Like `initAddresses`, for a joining node. Call it before requesting a certificate: the cluster
+ * records every node that it certifies, even if the join then fails.
  */
 export async function joiningAddresses(
   listenText: string,
@@ -35,8 +35,8 @@ export async function joiningAddresses(
 }
 
 /**
- * The address that this machine reaches the first of `managers` from that it has a route to. Connecting a
- * UDP socket asks the routing table and sends nothing.
+ * Returns the source address of the route to the first routable manager. Connecting a UDP socket
+ * only consults the routing table and sends nothing.
  */
 export async function addressToward(managers: readonly string[]): Promise<string | undefined> {
   for (const manager of managers) {
@@ -48,7 +48,7 @@ export async function addressToward(managers: readonly string[]): Promise<string
       await connected;
       return socket.address().address;
     } catch {
-      // Joining by way of this manager will fail, too, and say why.
+      // Joining through this manager will also fail, and that reports the error.
     } finally {
       socket.close();
     }

@@ -21,8 +21,8 @@ import { captureLibraryLogs } from "./library-logs.ts";
 import { StateDirectory } from "./state/state-directory.ts";
 
 /**
- * Runs a node until `signal` aborts: its state, its API, and its membership if it has one. When its disk
- * fails it stays up in state `error`, and starts the membership again from what is durable.
+ * Runs a node and its API until `signal` aborts. After a disk failure the daemon stays up in state
+ * `error` and restarts the membership from disk.
  */
 export async function runDaemon(
   options: DaemonOptions,
@@ -39,7 +39,7 @@ export async function runDaemon(
     if (engineKind === "docker") void reportMissingDocker(options, log, signal);
     const networkLack = await findNetworkLack(engineKind, realClock, signal);
     if (engineKind === "docker" && networkLack !== undefined) {
-      log.warn("this node carries no overlay networks", { reason: networkLack });
+      log.warn("this node does not support overlay networks", { reason: networkLack });
     }
     const daemon = new Daemon({
       options,
@@ -58,7 +58,8 @@ export async function runDaemon(
     const tls = options.tls && (await mutualTls(options.tls));
     let markStarted = (): void => undefined;
     const started = new Promise<void>((resolve) => (markStarted = resolve));
-    // First, because its port may be taken: a daemon that restarts again and again must not disturb its cluster.
+    // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
+    // cluster.
     const api = await ApiServer.open(
       {
         ...{ node: daemon, clock: realClock, entropy: realEntropy, log, started },
@@ -83,14 +84,17 @@ export async function runDaemon(
   }
 }
 
-/** Makes the directories of the API's sockets and of the tasks' files: a wrong path ends the daemon here. */
+/**
+ * Creates the parent directories of API sockets and task files, so that a bad path fails at
+ * startup.
+ */
 async function makeParents({ hosts, memoryDirectory }: DaemonOptions): Promise<void> {
   const sockets = hosts.flatMap((host) => /^unix:\/\/(\/.*)$/.exec(host)?.[1] ?? []);
   for (const path of [...sockets, memoryDirectory]) {
     try {
       await makeDirectories(dirname(path), 0o755);
     } catch (error) {
-      const text = `The directory of ${path} cannot be made: ${messageOf(error)}`;
+      const text = `The directory of ${path} cannot be created: ${messageOf(error)}`;
       throw new OperationalError("unavailable", text, { cause: error });
     }
   }
@@ -113,7 +117,7 @@ async function forgetChange(stateDirectory: string, kind: EngineKind, log: Log):
   try {
     await writeEngine(stateDirectory, { kind, isChanged: false });
   } catch (error) {
-    log.warn("the next start rejects tasks again, as if the engine had just been changed", {
+    log.warn("failed to record the engine change: the next start will reject tasks again", {
       error,
     });
   }

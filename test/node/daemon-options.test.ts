@@ -12,12 +12,12 @@ async function optionsOf(...args: readonly string[]): Promise<DaemonOptions | un
   return options;
 }
 
-test("daemon options: raft's time is the fast profile's where nothing else is said", async (t) => {
+test("daemon options: raft timing defaults to the fast profile", async (t) => {
   const { tickMs, heartbeatTicks, electionTicks } = FAST_TIMING;
   t.deepEqual((await optionsOf())?.raft, { tickMs, heartbeatTicks, electionTicks });
 });
 
-test("daemon options: raft's time is the operator's where it is said", async (t) => {
+test("daemon options: flags override the raft timing", async (t) => {
   const options = await optionsOf("--raft-tick", "1000", "--raft-election-ticks", "10");
   t.deepEqual(options?.raft, {
     tickMs: 1000,
@@ -26,7 +26,7 @@ test("daemon options: raft's time is the operator's where it is said", async (t)
   });
 });
 
-test("daemon options: the files of mutual TLS go together", async (t) => {
+test("daemon options: the TLS flags configure mutual TLS", async (t) => {
   const files = ["--tlscacert", "ca.pem", "--tlscert", "cert.pem", "--tlskey", "key.pem"];
 
   t.is((await optionsOf())?.tls, undefined);
@@ -35,7 +35,7 @@ test("daemon options: the files of mutual TLS go together", async (t) => {
   });
 });
 
-test("daemon options: managers reach containers here unless the host's owner says no", async (t) => {
+test("daemon options: remote container access is on unless --no-remote-containers is set", async (t) => {
   t.true((await optionsOf())?.remoteContainers);
   t.false((await optionsOf("--no-remote-containers"))?.remoteContainers);
 });

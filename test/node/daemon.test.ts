@@ -25,8 +25,8 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 
-// Whole nodes with real disks, TLS and processes, in this one process and on loopback addresses
-// that no other run of these tests uses.
+// Runs in-process daemons with real disks, TLS and task processes, on loopback addresses unique to
+// this test run.
 const never = new AbortController().signal;
 const network = `127.${100 + (process.pid % 100)}.${Math.floor(process.pid / 100) % 250}`;
 const addressOf = (number: number): string => `${network}.${number}:4377`;
@@ -115,7 +115,7 @@ async function until(what: string, done: () => Promise<boolean>): Promise<void> 
   throw new Error(`Not within 20 s: ${what}`);
 }
 
-test("daemon: nodes form a cluster, run a service, come back from their disks and leave", async (t) => {
+test("daemon: nodes form a cluster, run a service, restart from disk and leave", async (t) => {
   t.timeout(120_000);
   let machines = await Promise.all([1, 2, 3, 4].map((number) => newMachine(t, number)));
   const [first, second, third, fourth] = machines as [Machine, Machine, Machine, Machine];

@@ -17,11 +17,10 @@ import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { Log, LogFields } from "../../src/system/log.ts";
 import { openLevelStorage } from "../../src/system/real/storage.ts";
 
-// A manager's log as the daemon keeps it, encrypted in a real LevelDB, damaged in every way.
+// Corrupts an encrypted raft log in a real LevelDB in various ways.
 
 const REMEDY = /skein node rm --force.*skein leave --force.*join anew.*--force-new-cluster/s;
 
-/** A log that remembers its warnings. */
 function listener(): { readonly log: Log; readonly warnings: [string, LogFields | undefined][] } {
   const warnings: [string, LogFields | undefined][] = [];
   const quiet = (): void => undefined;
@@ -44,7 +43,7 @@ const write = (fields: Partial<Write>): Write => ({
   ...fields,
 });
 
-/** A state directory whose log has a snapshot at 3 and entries up to 6; gives its path. */
+/** Creates a state directory with a snapshot at index 3 and entries up to 6. Returns its path. */
 async function stateDirectory(t: ExecutionContext): Promise<string> {
   const path = mkdtempSync(join(tmpdir(), "skein-damaged-"));
   t.teardown(() => rmSync(path, { recursive: true, force: true }));
@@ -96,7 +95,7 @@ async function refusal(t: ExecutionContext, path: string): Promise<string> {
   return error?.message ?? "";
 }
 
-/** The largest first. */
+/** Returns the matching files, largest first. */
 function filesOf(path: string, part: string): readonly string[] {
   const names = readdirSync(join(path, "raft")).filter((name) => name.includes(part));
   return names.map((name) => join(path, "raft", name)).sort(bySize);
@@ -134,8 +133,8 @@ const KINDS = [
 ] as const;
 
 for (const key of KINDS) {
-  test(`damaged log: a flipped byte in ${key}, under LevelDB and above it`, async (t) => {
-    // Above: LevelDB vouches for it, and the record does not hold.
+  test(`damaged log: a flipped byte in ${key} is detected below and above LevelDB`, async (t) => {
+    // Above LevelDB: its checksum is valid, but the record fails authentication.
     const above = await stateDirectory(t);
     const raw = await openLevelStorage(join(above, "raft"), { create: false });
     const value = Uint8Array.from((await raw.get(key)) ?? []);
@@ -144,7 +143,7 @@ for (const key of KINDS) {
     await raw.close();
     t.true((await refusal(t, above)).startsWith(`The encrypted record ${key} cannot be read`));
 
-    // Under: in the table that the last opening made of LevelDB's own log.
+    // Below LevelDB: corrupt the table that reopening created from its write-ahead log.
     const under = await stateDirectory(t);
     await withLog(under, true, async () => undefined);
     await flipInFile(under, ".ldb", key);
@@ -152,7 +151,7 @@ for (const key of KINDS) {
   });
 }
 
-test("damaged log: a flipped byte in LevelDB's log is refused, wherever it is", async (t) => {
+test("damaged log: a flipped byte anywhere in LevelDB's log is detected", async (t) => {
   const path = await stateDirectory(t);
   const log = fileOf(path, ".log");
   const whole = readFileSync(log);
@@ -167,7 +166,7 @@ test("damaged log: a flipped byte in LevelDB's log is refused, wherever it is", 
   await t.notThrowsAsync(withLog(path, true, async () => undefined));
 });
 
-test("damaged log: space kept for what comes next hides no flipped byte of the last record", async (t) => {
+test("damaged log: preallocated space does not hide a flipped byte in the last record", async (t) => {
   const path = await stateDirectory(t);
   await withLog(path, true, async (store) => {
     for (let index = 7; index <= 60; index++) {
@@ -189,10 +188,10 @@ test("damaged log: space kept for what comes next hides no flipped byte of the l
   t.deepEqual(heard.warnings, []);
 });
 
-test("damaged log: a torn tail is cut, told of, and everything before it is there", async (t) => {
+test("damaged log: a torn tail is truncated with a warning, and earlier entries survive", async (t) => {
   const path = await stateDirectory(t);
   await appendEntry(path, 7);
-  // What a crash leaves of a write that nobody was told of.
+  // Simulate a crash during an unacknowledged write.
   const log = fileOf(path, ".log");
   truncateSync(log, readFileSync(log).length - 30);
   const heard = listener();
@@ -212,20 +211,20 @@ test("damaged log: a torn tail is cut, told of, and everything before it is ther
     heard,
   );
   t.is(heard.warnings.length, 1);
-  t.regex(heard.warnings[0]?.[0] ?? "", /cut short at the end of the raft log/);
+  t.regex(heard.warnings[0]?.[0] ?? "", /incomplete record at the end of the raft log/);
   await withLog(path, true, async (store) => {
     t.is(store.peekLog().entries.length, 4);
   });
 });
 
-/** One more entry, whose commit nobody has heard of. */
+/** Appends an uncommitted entry. */
 async function appendEntry(path: string, index: number): Promise<void> {
   await withLog(path, true, async (store) => {
     await store.write([write({ entries: [entry(index)] })]);
   });
 }
 
-test("damaged log: missing files are refused by name", async (t) => {
+test("damaged log: the error names the missing file", async (t) => {
   for (const [part, problem] of [
     ["CURRENT", /the file CURRENT is missing/],
     ["MANIFEST", /MANIFEST-\d+, which CURRENT names, is missing/],

@@ -25,20 +25,20 @@ import { Machine, copyCredentials, never, until } from "./machines.ts";
 
 const { ControlService, LogsService, NodeCAService } = services;
 
-/** Real time, in which only the grace period of demoted managers is short. */
+/** The real clock, with a shorter demotion grace period. */
 const clock: Clock = {
   ...realClock,
   after: (ms, wake) => realClock.after(ms === DEMOTION_GRACE_MS ? 500 : ms, wake),
 };
 
-/** Everything that needs a manager's certificate. No manager serves Docker's Watch. */
+/** All methods that require a manager certificate, except Docker's Watch, which is not served. */
 const managersMethods = Object.values(services)
   .filter((service) => service !== services.WatchService)
   .flatMap((service) => Object.values(service) as readonly Method<unknown, unknown>[])
   .filter(({ authorized }) => authorized !== "anyone" && !authorized.includes(NodeRole.WORKER));
 
 const message = makeRaftpbMessage({ type: RaftpbMessageType.MsgHeartbeat, term: 99 });
-/** Methods that look at the request before they look at the caller. */
+/** Requests for methods that validate the request before authorizing the caller. */
 const requests: Readonly<Record<string, unknown>> = {
   [services.RaftService.ProcessRaftMessage.path]: makeProcessRaftMessageRequest({ message }),
   [services.RaftService.StreamRaftMessage.path]: makeStreamRaftMessageRequest({ message }),
@@ -70,7 +70,7 @@ const list = (channel: Channel): Promise<unknown> =>
   channel.unary(ControlService.ListNodes, makeListNodesRequest(), { signal: never });
 
 test.serial(
-  "demotion: a manager's old certificate is refused everywhere, and only renews",
+  "demotion: the old manager certificate is rejected by all manager methods but can be renewed",
   async (t) => {
     t.timeout(120_000);
     const machines = await Machine.boot(t, 3, clock);
@@ -109,7 +109,7 @@ test.serial(
         t.is(await codeOfCall(channel, method), "permissionDenied", `${name}: ${method.path}`);
       }
     }
-    t.like(await ended, { code: "permissionDenied" }, "also what was open before");
+    t.like(await ended, { code: "permissionDenied" }, "streams opened earlier are rejected too");
 
     const { csr } = await x509Certificates(realClock).createRequest();
     await follower.unary(

@@ -14,13 +14,13 @@ import {
   type Skeind,
 } from "./skeind.ts";
 
-// Whole daemons whose disk is full, or read-only: a file system of a few megabytes where this may
-// mount one, limits of the process and of the directory elsewhere.
+// Runs daemons on a full or read-only disk. Uses a small tmpfs as root, otherwise a file size limit
+// and directory permissions.
 const isRoot = process.getuid?.() === 0;
 
 interface Disk {
   readonly path: string;
-  /** What the daemon's shell does first. */
+  /** Shell commands to run before the daemon starts. */
   readonly limit: string;
   readonly free: (skeind: Skeind) => void;
   readonly setWritable: (writable: boolean) => void;
@@ -50,7 +50,7 @@ function smallDisk(t: ExecutionContext): Disk {
   };
 }
 
-/** What the database cannot compress away. */
+/** Returns incompressible text. */
 const filler = (bytes: number): string => randomBytes((bytes * 3) / 4).toString("base64");
 
 const create = (skeind: Skeind, name: string, bytes: number): Promise<Answer | undefined> =>
@@ -73,7 +73,7 @@ const start = (t: ExecutionContext, disk: Disk): Skeind =>
   startIn(t, join(disk.path, "state"), disk.limit);
 
 test.serial(
-  "daemon: with a full disk it stays up in state error, and continues when there is room",
+  "daemon: stays up in state error on a full disk and recovers when space is freed",
   async (t) => {
     const disk = smallDisk(t);
     const skeind = start(t, disk);
@@ -97,7 +97,7 @@ test.serial(
     await untilSwarm(again, isFull);
     const refused = await call(again, "GET", "/services");
     t.is(refused?.status, 503);
-    // So it does when the disk is opened again.
+    // The error persists across retries.
     await untilLogged(again, 3, "retryInMs");
     await untilSwarm(again, isFull);
 
@@ -115,7 +115,7 @@ test.serial(
   },
 );
 
-test.serial("daemon: a node with a full disk can leave, which frees it", async (t) => {
+test.serial("daemon: a node with a full disk can leave, which frees space", async (t) => {
   const disk = smallDisk(t);
   const skeind = start(t, disk);
   await init(skeind);
@@ -130,7 +130,7 @@ test.serial("daemon: a node with a full disk can leave, which frees it", async (
   t.is((await create(skeind, "again", 10))?.status, 201);
 });
 
-test.serial("daemon: a failed renewal of the log's key harms no later write", async (t) => {
+test.serial("daemon: writes after a failed data key rotation are durable", async (t) => {
   const path = mkdtempSync(join(tmpdir(), "skein-renewal-"));
   t.teardown(() => rmSync(path, { recursive: true, force: true }));
   const skeind = startIn(t, path);
@@ -168,7 +168,7 @@ test.serial("daemon: a failed renewal of the log's key harms no later write", as
   );
 });
 
-test.serial("daemon: a read-only disk is shown as the reason, and harms nothing", async (t) => {
+test.serial("daemon: reports a read-only disk and recovers when it is writable", async (t) => {
   const disk = smallDisk(t);
   mkdirSync(join(disk.path, "state"));
   const skeind = start(t, disk);
@@ -185,14 +185,14 @@ test.serial("daemon: a read-only disk is shown as the reason, and harms nothing"
     await untilAnswer(refused, "/services", ({ status }) => status === 200);
     return;
   }
-  // No other user can help a daemon that may not write there.
+  // A permission error is fatal.
   t.is(await refused.exitCode, 1);
   t.regex(refused.stderr, /^skeind: The directory .* cannot be written: .*EACCES/m);
   disk.setWritable(true);
   await untilAnswer(start(t, disk), "/services", ({ status }) => status === 200);
 });
 
-test.serial("daemon: with a damaged log it says so, and can leave and begin anew", async (t) => {
+test.serial("daemon: reports a damaged log, and can leave and create a new cluster", async (t) => {
   const disk = smallDisk(t);
   const skeind = start(t, disk);
   await init(skeind);

@@ -29,7 +29,7 @@ import { address, call, init, start, untilAnswer, untilSwarm, type Skeind } from
 const DAY_MS = 86_400_000;
 const never = new AbortController().signal;
 
-/** State directory of a manager that was last up 91 days ago, with a service "web"; locked if `locks`. */
+/** Creates the state directory of a manager that last ran 91 days ago, with a service "web". */
 async function oldDirectory(
   t: ExecutionContext,
   locks = false,

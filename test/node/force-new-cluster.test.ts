@@ -41,7 +41,7 @@ const states = async (asked: Machine): Promise<Readonly<Record<string, number | 
   );
 
 test.serial(
-  "force new cluster: a survivor goes on alone with everything that the swarm had",
+  "force new cluster: the surviving manager keeps the swarm's services, secrets and tokens",
   async (t) => {
     t.timeout(180_000);
     const machines = await Machine.boot(t, 4);
@@ -67,7 +67,7 @@ test.serial(
     const nodeId = second.nodeId;
 
     await t.throwsAsync(second.init({ forceNewCluster: true }), {
-      message: /has not lost its quorum: node \w+ leads it, and 3 managers belong to it/,
+      message: /still has a quorum: node \w+ leads it, and 3 managers belong to it/,
     });
     await t.throwsAsync(worker.init({ forceNewCluster: true }), { message: /Worker nodes/ });
 
@@ -98,10 +98,10 @@ test.serial(
       [NodeRole.WORKER, NodeRole.WORKER, NodeRole.WORKER, NodeRole.MANAGER].sort(),
     );
 
-    // Against the advice, a lost manager is started again, with its old disk: it comes as a worker.
+    // An abandoned manager that restarts from its old disk rejoins as a worker.
     await third.start();
     await until("the third is a worker", async () => (await states(second))["m3"] === READY);
-    await until("and knows it", () => !third.daemon.status().controlAvailable);
+    await until("the third has stopped its manager", () => !third.daemon.status().controlAvailable);
     t.deepEqual(await second.managers(), [second.address]);
 
     await second.removeNode(first.lastNodeId, { force: false });
@@ -112,26 +112,23 @@ test.serial(
     );
     await second.stop();
     await second.start();
-    await until("both are there after a restart", async () => {
+    await until("both are ready after a restart", async () => {
       const now = await states(second);
       return now["m2"] === READY && now["m3"] === READY && (await second.managers()).length === 2;
     });
   },
 );
 
-test.serial(
-  "force new cluster: a lone manager may use it to move to another address",
-  async (t) => {
-    const [only] = (await Machine.boot(t, 1)) as [Machine];
-    await only.init();
-    const moved = only.address.replace(/:\d+$/, ":4379");
+test.serial("force new cluster: a single manager can change its address", async (t) => {
+  const [only] = (await Machine.boot(t, 1)) as [Machine];
+  await only.init();
+  const moved = only.address.replace(/:\d+$/, ":4379");
 
-    await only.init({ forceNewCluster: true, listenAddress: moved, advertiseAddress: moved });
+  await only.init({ forceNewCluster: true, listenAddress: moved, advertiseAddress: moved });
 
-    t.deepEqual(await only.managers(), [moved]);
-    await until("it is ready there", async () => (await states(only))["m1"] === READY);
-  },
-);
+  t.deepEqual(await only.managers(), [moved]);
+  await until("it is ready there", async () => (await states(only))["m1"] === READY);
+});
 
 const secretsOf = async (asked: Machine): Promise<readonly (string | undefined)[]> => {
   const { secrets } = await asked.control(ControlService.ListSecrets, makeListSecretsRequest());
@@ -144,7 +141,7 @@ async function createSecret(asked: Machine, name: string): Promise<void> {
   await asked.control(ControlService.CreateSecret, makeCreateSecretRequest({ spec }));
 }
 
-/** Refused until it has noticed that the others are gone. */
+/** Rejects until the node notices that the other managers are down. */
 const goesAlone = (machine: Machine): Promise<boolean> =>
   machine.init({ forceNewCluster: true, advertiseAddress: "" }).then(() => true);
 
@@ -154,7 +151,7 @@ const isWorker = ({ daemon }: Machine): boolean => {
 };
 
 test.serial(
-  "force new cluster: the managers of the old one become its workers, and can go back to their log",
+  "force new cluster: the old managers become workers and can restore their log",
   async (t) => {
     t.timeout(240_000);
     const machines = await Machine.boot(t, 4);
@@ -182,14 +179,14 @@ test.serial(
     });
     t.deepEqual(await third.managers(), [third.address]);
     t.deepEqual(await secretsOf(third), ["before", "new"]);
-    await until("the node that the newer cluster does not know says so", () =>
+    await until("the node that joined after the split reports its removal", () =>
       late.daemon.status().error.includes('run "skein leave --force"'),
     );
     await until("the old log is kept", () =>
       /kept in .*\/replaced\/\d+/.test(first.daemon.status().warning ?? ""),
     );
 
-    await t.throwsAsync(first.init({ forceNewCluster: true }), { message: /managers work/ });
+    await t.throwsAsync(first.init({ forceNewCluster: true }), { message: /managers are running/ });
     await third.stop();
     await until("the first is back at its own log", () => goesAlone(first));
     t.deepEqual(await secretsOf(first), ["before", "old"]);
@@ -208,7 +205,7 @@ test.serial(
   },
 );
 
-test.serial("force new cluster: a locked log is gone back to once it is unlocked", async (t) => {
+test.serial("force new cluster: a locked archived log is restored after unlocking", async (t) => {
   t.timeout(180_000);
   const [first, second] = (await Machine.boot(t, 2)) as [Machine, Machine];
   await first.init();

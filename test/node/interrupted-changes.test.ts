@@ -5,8 +5,8 @@ import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { address, call, init, start, untilAnswer } from "./skeind.ts";
 
-// Changes of a node's membership that fail halfway, in whole daemons. Root ignores permissions, so its disk is really
-// full, or a directory is a mount point.
+// Makes membership changes fail halfway in real daemons. Root ignores permissions, so as root the
+// tests fill the disk or turn a directory into a mount point.
 const isRoot = process.getuid?.() === 0;
 
 function stateDirectory(t: ExecutionContext): { readonly disk: string; readonly state: string } {
@@ -40,7 +40,7 @@ test.serial("init --force-new-cluster: on a full disk the node keeps its swarm",
   t.is((body as readonly object[]).length, 1);
 });
 
-test.serial("leave: one that failed halfway can be repeated", async (t) => {
+test.serial("leave: can be retried after failing halfway", async (t) => {
   const { state } = stateDirectory(t);
   const skeind = start(t, state);
   await init(skeind);

@@ -34,19 +34,19 @@ import { realLog } from "../../src/system/real/log.ts";
 import type { UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 
-// As the daemon itself does: one signal ends many loops.
+// As in skeind: many loops share one abort signal.
 setMaxListeners(0);
 
 export const never = new AbortController().signal;
 
-/** TEST_LOG=info shows what the machines have to say. */
+/** Set TEST_LOG=info to see the daemons' logs. */
 const LOG_LEVEL = process.env["TEST_LOG"] ?? "silent";
 
-// Loopback addresses that no other run, and no other file of this run, uses.
+// Loopback addresses unique to this test file and run.
 const third = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
 const network = `127.${100 + (process.pid % 100)}.${third}`;
 
-/** Looks again until `done`; 30 s are plenty even where the machine is busy with other things. */
+/** Polls until `done` returns true. The 30 s timeout allows for a busy machine. */
 export async function until(what: string, done: () => Promise<boolean> | boolean): Promise<void> {
   for (let look = 0; look < 1500; look++) {
     if (await Promise.resolve(done()).catch(() => false)) return;
@@ -55,7 +55,7 @@ export async function until(what: string, done: () => Promise<boolean> | boolean
   throw new Error(`Not within 30 s: ${what}`);
 }
 
-/** Reads and writes, again where somebody else has written in between. */
+/** Retries a read-modify-write after a version conflict. */
 async function inSequence(work: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
@@ -67,7 +67,7 @@ async function inSequence(work: () => Promise<void>): Promise<void> {
   }
 }
 
-/** A whole node with a real disk, real TLS and real processes, in this process. */
+/** An in-process daemon with a real disk, TLS and task processes. */
 export class Machine {
   readonly name: string;
   readonly address: string;
@@ -82,7 +82,7 @@ export class Machine {
     this.path = path;
   }
 
-  /** Machines m1 to m<count>, in no cluster yet; they end with the test. */
+  /** Starts machines m1 to m<count> outside any cluster. They stop at teardown. */
   static async boot(
     t: ExecutionContext,
     count: number,
@@ -109,7 +109,7 @@ export class Machine {
     return this.daemon.status().nodeId;
   }
 
-  /** The id that this machine had when it ran last. */
+  /** Node id at the time of the last `stop`. */
   lastNodeId = "";
 
   async start(): Promise<void> {
@@ -174,7 +174,7 @@ export class Machine {
     return (await this.cluster()).rootCa!.joinTokens!;
   }
 
-  /** Changes the cluster's spec, as seen from this manager; again where managers changed it meanwhile. */
+  /** Updates the cluster spec through this manager, retrying on version conflicts. */
   updateCluster(
     change: (spec: ClusterSpec) => Partial<ClusterSpec>,
     rotation: Partial<KeyRotation> = {},
@@ -201,7 +201,7 @@ export class Machine {
     return (await this.nodes()).find((node) => node.id === id);
   }
 
-  /** Changes a node's spec, as seen from this manager; again where the node itself changed meanwhile. */
+  /** Updates a node spec through this manager, retrying on version conflicts. */
   updateNode(nodeId: string, change: Partial<NodeSpec>): Promise<void> {
     return inSequence(async () => {
       const node = (await this.node(nodeId))!;
@@ -223,7 +223,7 @@ export class Machine {
     await this.control(ControlService.RemoveNode, makeRemoveNodeRequest({ nodeId, force }));
   }
 
-  /** The addresses of the managers that take part in consensus, as this manager's leader knows. */
+  /** Returns the addresses of the raft members, according to the leader. */
   async managers(): Promise<readonly string[]> {
     return (await this.nodes()).flatMap(({ managerStatus }) => managerStatus?.addr ?? []).sort();
   }
@@ -232,7 +232,6 @@ export class Machine {
     return (await this.node(this.nodeId))?.managerStatus?.leader === true;
   }
 
-  /** Calls the Control service, wherever it is. */
   control<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Request,
@@ -241,7 +240,7 @@ export class Machine {
   }
 }
 
-/** The certificate and key as they are on the machine's disk. */
+/** Reads the certificate and key from the machine's disk. */
 export function copyCredentials({ path }: Machine): NodeCredentials {
   const read = (name: string): string => readFileSync(join(path, "certificates", name), "utf8");
   const node = read("node.pem");

@@ -4,6 +4,6 @@ import { SimCluster } from "../sim/cluster.ts";
 test.serial("Manager: control() returns the same channel until the leader changes", async (t) => {
   const cluster = await SimCluster.boot(1);
 
-  // Log streams compare the channels: each difference makes them subscribe again.
+  // Log streams resubscribe whenever the channel's identity changes.
   for (const manager of cluster.managers) t.is(manager.control(), manager.control());
 });

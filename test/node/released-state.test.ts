@@ -26,7 +26,7 @@ const UNLOCK_KEY = "SWMKEY-1-O0g6JlJ8K6sUMwJASN36yLtop4EiWlxyzKHLaCNFJf8";
 /** Part of the lost task's spec. */
 const COMMAND = "sleep";
 
-/** Whether a file of the agent's journal holds `text` in clear. */
+/** Returns true if the agent's journal contains `text` unencrypted. */
 function journalHas({ path }: Machine, text: string): boolean {
   const folder = join(path, "tasks");
   return readdirSync(folder).some((name) => readFileSync(join(folder, name)).includes(text));
@@ -52,7 +52,7 @@ async function servicesOf(machine: Machine): Promise<ReadonlyMap<string, Service
 
 const nameOf = ({ spec }: Pick<Secret | Network, "spec">): string => spec?.annotations?.name ?? "";
 
-test.serial("state directory: everything written by the first release is there", async (t) => {
+test.serial("state directory: all objects written by the first release are loaded", async (t) => {
   const machine = await bootFrom(t, "format-1");
   await until("it leads", () => machine.leads());
   t.is(machine.nodeId, "o6jsooejt8d7vxd5avdr68nh8");
@@ -89,7 +89,7 @@ test.serial("state directory: everything written by the first release is there",
   t.is(new TextDecoder().decode(configs[0]?.spec?.data), "port=80\n");
   t.deepEqual(networks.map(nameOf).toSorted(), ["backend", "bridge", "host", "ingress"]);
 
-  // It goes on working: the task that ended with its host is replaced.
+  // The cluster still works: the task that died with its host is replaced.
   const serviceId = services.get("works")!.id;
   const tasks = async (): ReturnType<Machine["tasks"]> =>
     (await machine.tasks()).filter((task) => task.serviceId === serviceId);
@@ -100,10 +100,13 @@ test.serial("state directory: everything written by the first release is there",
   await until("its tasks are gone", async () => (await tasks()).length === 0);
 });
 
-test.serial("state directory: a locked one of the first release opens with its key", async (t) => {
-  const machine = await bootFrom(t, "format-1-locked");
-  t.is(machine.daemon.status().localState, "locked");
-  t.true(await machine.daemon.unlock(UNLOCK_KEY, new AbortController().signal));
-  await until("it leads", () => machine.leads());
-  t.deepEqual([...(await servicesOf(machine)).keys()], ["pending"]);
-});
+test.serial(
+  "state directory: a locked directory from the first release opens with its key",
+  async (t) => {
+    const machine = await bootFrom(t, "format-1-locked");
+    t.is(machine.daemon.status().localState, "locked");
+    t.true(await machine.daemon.unlock(UNLOCK_KEY, new AbortController().signal));
+    await until("it leads", () => machine.leads());
+    t.deepEqual([...(await servicesOf(machine)).keys()], ["pending"]);
+  },
+);

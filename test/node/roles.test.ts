@@ -13,52 +13,47 @@ const ready = async (asked: Machine, count: number): Promise<boolean> => {
   return nodes.filter(({ status }) => status?.state === NodeStatus_State.READY).length === count;
 };
 
-test.serial(
-  "roles: a promoted worker becomes a manager, a demoted one a worker, without a restart",
-  async (t) => {
-    t.timeout(120_000);
-    const [first, second] = (await Machine.boot(t, 2)) as [Machine, Machine];
-    await first.init();
-    await second.join(first, "worker");
-    await until("both are ready", () => ready(first, 2));
-    t.throws(() => second.daemon.control(), { message: /Worker nodes can't be used/ });
+test.serial("roles: promotion and demotion take effect without a restart", async (t) => {
+  t.timeout(120_000);
+  const [first, second] = (await Machine.boot(t, 2)) as [Machine, Machine];
+  await first.init();
+  await second.join(first, "worker");
+  await until("both are ready", () => ready(first, 2));
+  t.throws(() => second.daemon.control(), { message: /Worker nodes can't be used/ });
 
-    await first.promote(second);
-    await until("the second is a manager", async () => (await second.managers()).length === 2);
-    const promoted = await first.node(second.nodeId);
-    t.is(promoted?.role, NodeRole.MANAGER);
-    t.is(promoted?.certificate?.role, NodeRole.MANAGER);
-    t.true(await first.leads());
+  await first.promote(second);
+  await until("the second is a manager", async () => (await second.managers()).length === 2);
+  const promoted = await first.node(second.nodeId);
+  t.is(promoted?.role, NodeRole.MANAGER);
+  t.is(promoted?.certificate?.role, NodeRole.MANAGER);
+  t.true(await first.leads());
 
-    await first.demote(second);
-    await until("the second is a worker", async () => {
-      const node = await first.node(second.nodeId);
-      return (
-        node?.certificate?.role === NodeRole.WORKER && !second.daemon.status().controlAvailable
-      );
-    });
-    t.deepEqual(await first.managers(), [first.address]);
-    await until("the second's API says so", () => {
-      try {
-        second.daemon.control();
-        return false;
-      } catch (error) {
-        return String(error).includes("Worker nodes can't be used");
-      }
-    });
-    await until("both are ready", () => ready(first, 2));
+  await first.demote(second);
+  await until("the second is a worker", async () => {
+    const node = await first.node(second.nodeId);
+    return node?.certificate?.role === NodeRole.WORKER && !second.daemon.status().controlAvailable;
+  });
+  t.deepEqual(await first.managers(), [first.address]);
+  await until("the second's API rejects manager calls", () => {
+    try {
+      second.daemon.control();
+      return false;
+    } catch (error) {
+      return String(error).includes("Worker nodes can't be used");
+    }
+  });
+  await until("both are ready", () => ready(first, 2));
 
-    await second.stop();
-    await second.start();
-    await until("the second is ready after a restart", () => ready(first, 2));
-    await first.promote(second);
-    await until("it is a manager again", async () => (await second.managers()).length === 2);
-    await until("both are ready", () => ready(second, 2));
-  },
-);
+  await second.stop();
+  await second.start();
+  await until("the second is ready after a restart", () => ready(first, 2));
+  await first.promote(second);
+  await until("it is a manager again", async () => (await second.managers()).length === 2);
+  await until("both are ready", () => ready(second, 2));
+});
 
 test.serial(
-  "roles: a leader that is demoted hands over first; the last manager cannot be",
+  "roles: a demoted leader transfers leadership, and the last manager cannot be demoted",
   async (t) => {
     t.timeout(120_000);
     const machines = await Machine.boot(t, 3);
@@ -100,7 +95,7 @@ test.serial(
     await until("all are ready", () => ready(first, 3));
     const { nodeId } = third;
     await third.stop();
-    await until("the third is missed", async () => {
+    await until("the third is unreachable", async () => {
       return (await first.node(nodeId))?.managerStatus?.reachability === UNREACHABLE;
     });
     await t.throwsAsync(first.demote(second), {

@@ -14,7 +14,7 @@ const rotate = (machine: Machine, config: Partial<CAConfig>): Promise<void> =>
 const isOver = async (machine: Machine): Promise<boolean> =>
   (await machine.cluster()).rootCa?.rootRotation === undefined;
 
-/** Every node is there and says that it believes in `root`, and is certified by it. */
+/** Returns true if all nodes are ready, trust `root` and have a certificate issued by it. */
 async function allBelieve(machine: Machine, root: string, count: number): Promise<boolean> {
   const nodes = await machine.nodes();
   const { publicKey } = new X509Certificate(root);
@@ -29,7 +29,7 @@ async function allBelieve(machine: Machine, root: string, count: number): Promis
   );
 }
 
-/** Three managers and a worker, all of them ready; gives the root. */
+/** Forms a cluster of three managers and a worker. Returns the root certificate. */
 async function form(
   first: Machine,
   second: Machine,
@@ -45,41 +45,38 @@ async function form(
   return root;
 }
 
-test.serial(
-  "root rotation: every node gets a certificate of the new root, then it is the root",
-  async (t) => {
-    t.timeout(180_000);
-    const machines = await Machine.boot(t, 5);
-    const [first, second, third, worker, late] = machines as [
-      Machine,
-      Machine,
-      Machine,
-      Machine,
-      Machine,
-    ];
-    const oldRoot = await form(first, second, third, worker);
-    const oldTokens = await first.tokens();
+test.serial("root rotation: all nodes get new certificates and trust the new root", async (t) => {
+  t.timeout(180_000);
+  const machines = await Machine.boot(t, 5);
+  const [first, second, third, worker, late] = machines as [
+    Machine,
+    Machine,
+    Machine,
+    Machine,
+    Machine,
+  ];
+  const oldRoot = await form(first, second, third, worker);
+  const oldTokens = await first.tokens();
 
-    await rotate(second, { forceRotate: 1 });
-    await until("it is over", () => isOver(first));
-    const { rootCa } = await second.cluster();
-    const root = text(rootCa?.caCert);
-    t.not(root, oldRoot);
-    await until("all believe in the new root", () => allBelieve(second, root, 4));
-    t.not(rootCa?.joinTokens?.worker.split("-")[2], oldTokens.worker.split("-")[2]);
-    await t.throwsAsync(late.joinWith(first, oldTokens.worker));
-    await late.join(third, "manager");
-    await until("the late one is ready", () => allBelieve(first, root, 5));
+  await rotate(second, { forceRotate: 1 });
+  await until("the rotation is complete", () => isOver(first));
+  const { rootCa } = await second.cluster();
+  const root = text(rootCa?.caCert);
+  t.not(root, oldRoot);
+  await until("all nodes trust the new root", () => allBelieve(second, root, 4));
+  t.not(rootCa?.joinTokens?.worker.split("-")[2], oldTokens.worker.split("-")[2]);
+  await t.throwsAsync(late.joinWith(first, oldTokens.worker));
+  await late.join(third, "manager");
+  await until("the late one is ready", () => allBelieve(first, root, 5));
 
-    // What is on the disks is good for another life of everybody.
-    for (const machine of machines) await machine.stop();
-    await Promise.all(machines.map((machine) => machine.start()));
-    await until("all are ready after a restart", () => allBelieve(third, root, 5));
-  },
-);
+  // All nodes must be able to restart with the stored certificates.
+  for (const machine of machines) await machine.stop();
+  await Promise.all(machines.map((machine) => machine.start()));
+  await until("all are ready after a restart", () => allBelieve(third, root, 5));
+});
 
 test.serial(
-  "root rotation: waits for a node that is away; an operator's root; leaders come and go",
+  "root rotation: rotating to a custom root waits for a down node and survives a leader change",
   async (t) => {
     t.timeout(180_000);
     const [first, second, third, worker] = (await Machine.boot(t, 4)) as [
@@ -97,7 +94,7 @@ test.serial(
       type: "spki",
       format: "der",
     });
-    await until("all who are there have new certificates", async () => {
+    await until("all running nodes have new certificates", async () => {
       const nodes = await first.nodes();
       const certified = nodes.filter(({ description }) =>
         issuer.equals(description?.tlsInfo?.certIssuerPublicKey ?? new Uint8Array(0)),
@@ -106,12 +103,12 @@ test.serial(
     });
     t.false(await isOver(first));
     await first.stop();
-    await until("somebody else leads", async () => (await second.leads()) || third.leads());
+    await until("another leader is elected", async () => (await second.leads()) || third.leads());
     t.false(await isOver(second));
 
     await worker.start();
     await first.start();
-    await until("it is over", () => isOver(second));
-    await until("all believe in it", () => allBelieve(second, certificate, 4));
+    await until("the rotation is complete", () => isOver(second));
+    await until("all nodes trust the new root", () => allBelieve(second, certificate, 4));
   },
 );

@@ -13,9 +13,9 @@ function temporary(t: ExecutionContext): string {
   return path;
 }
 
-test("service: systemd is told when the API answers", async (t) => {
+test("service: notifies systemd when the API is ready", async (t) => {
   const folder = temporary(t);
-  // Stands in for systemd's own program, which not every machine has.
+  // Fake systemd-notify, since the real one may not be installed.
   const program = join(folder, "systemd-notify");
   writeFileSync(program, '#!/bin/sh\necho "$@" > "$NOTIFY_SOCKET"\n');
   chmodSync(program, 0o755);
@@ -27,13 +27,13 @@ test("service: systemd is told when the API answers", async (t) => {
   t.pass();
 });
 
-test("service: options that are wrong have an exit status of their own", async (t) => {
+test("service: invalid options exit with status 64", async (t) => {
   const folder = temporary(t);
   const { exitCode } = start(t, join(folder, "state"), 'set -- "$@" --group no-such-group; ');
 
   t.is(await exitCode, 64);
 });
 
-test("service: a directory that cannot be made is an error at once", async (t) => {
+test("service: fails immediately if a directory cannot be created", async (t) => {
   await t.throwsAsync(makeDirectories("/proc/skein/state", 0o700), { message: /ENOENT/ });
 });

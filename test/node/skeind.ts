@@ -6,11 +6,11 @@ import { join, resolve } from "node:path";
 import { threadId } from "node:worker_threads";
 import type { ExecutionContext } from "ava";
 
-// Loopback address that no other run, and no other file of this run, uses.
+// Loopback address unique to this test file and run.
 const third = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
 export const address = `127.${100 + (process.pid % 100)}.${third}.99:4377`;
 
-/** A daemon in a process of its own. */
+/** A daemon running as a child process. */
 export interface Skeind {
   readonly process: ChildProcess;
   readonly socket: string;
@@ -18,7 +18,7 @@ export interface Skeind {
   stderr: string;
 }
 
-/** Starts a daemon on the state directory `state`; `limit` is what its shell runs first. */
+/** Starts a daemon on the state directory `state`, after running `shellPrefix` in its shell. */
 export function start(t: ExecutionContext, state: string, limit = ""): Skeind {
   const sockets = mkdtempSync(join(tmpdir(), "skein-socket-"));
   const socket = join(sockets, "api.sock");
@@ -49,7 +49,7 @@ export interface Answer {
   readonly body: unknown;
 }
 
-/** One call; undefined where nobody answers. */
+/** Sends an API request. Returns undefined if the connection fails. */
 export function call(
   { socket }: Skeind,
   method: string,
@@ -97,7 +97,7 @@ export async function init(skeind: Skeind): Promise<void> {
   if (founded?.status !== 200) throw new Error(`init: ${JSON.stringify(founded)}`);
 }
 
-/** This node's part in a swarm, as soon as `is` holds. */
+/** Polls the Swarm section of `/info` until it matches `predicate`. */
 export async function untilSwarm(skeind: Skeind, is: (swarm: Swarm) => boolean): Promise<Swarm> {
   const swarmOf = ({ body }: Answer): Swarm => (body as { readonly Swarm: Swarm }).Swarm;
   return swarmOf(

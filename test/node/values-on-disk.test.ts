@@ -15,7 +15,10 @@ interface Task {
 
 const tasksOf = ({ body }: Answer): readonly Task[] => body as readonly Task[];
 
-/** The files below `path` that hold any of `texts`. Unlike Node.js, grep goes on where a file or folder vanishes. */
+/**
+ * Lists the files under `path` that contain any of `texts`. Uses grep, which tolerates files that
+ * vanish.
+ */
 function filesWith(path: string, texts: readonly string[]): readonly string[] {
   const patterns = texts.flatMap((text) => ["-e", text]);
   const { stdout } = spawnSync("grep", ["-rlF", ...patterns, path], { encoding: "utf8" });
@@ -30,7 +33,7 @@ async function runningTask(skeind: Skeind): Promise<Task> {
   return task;
 }
 
-test.serial("node: passwords of a service are in no file and no log", async (t) => {
+test.serial("node: service passwords never appear in files or logs", async (t) => {
   const state = mkdtempSync(join(tmpdir(), "skein-values-"));
   t.teardown(() => rmSync(state, { recursive: true, force: true }));
   const first = start(t, state);

@@ -120,7 +120,7 @@ async function runEverywhere(manager: Machine, count: number): Promise<readonly 
   return manager.tasks();
 }
 
-test.serial("a worker's certificate speaks for its own node and tasks only", async (t) => {
+test.serial("worker certificate: authorizes calls only for its own node and tasks", async (t) => {
   t.timeout(120_000);
   const machines = await Machine.boot(t, 3);
   const [manager, other, own] = machines as [Machine, Machine, Machine];

@@ -22,21 +22,20 @@ import type { SimNetwork } from "./network.ts";
 import { SimFiles } from "./node-files.ts";
 import type { SimProcess } from "./process.ts";
 
-/** What an operator types on a machine that is to join. */
+/** Arguments of `skein join`. */
 export interface Invitation {
   readonly token: string;
   readonly remote: string;
 }
 
-/** How a machine that is in no cluster gets into one; joining is tried until there is somebody to ask. */
+/** Command for a machine outside a cluster. A join is retried until it succeeds. */
 export type Beginning =
   | { readonly kind: "init" }
   | { readonly kind: "join"; readonly invitation: () => Invitation | undefined };
 
-/** A daemon of the moment that is part of a cluster. */
 export interface NodeLife {
   readonly member: Member;
-  /** Leaves the cluster in good order: nothing of it is left on the machine. */
+  /** Leaves the cluster gracefully and removes all tasks and membership files. */
   readonly leave: () => Promise<void>;
 }
 
@@ -49,8 +48,8 @@ export function addressOf(machine: SimMachine): string {
 }
 
 /**
- * What the daemon makes of a node's life, on simulated seams. `onLife` hears of it first. Without a
- * `beginning` a machine that is in no cluster stays so.
+ * Runs a member on simulated seams and passes it to `onStart`. Without `bootstrap`, a machine
+ * outside a cluster stays idle.
  */
 export async function runNode(
   machine: SimMachine,
@@ -61,7 +60,7 @@ export async function runNode(
   onLife: (life: NodeLife) => void,
 ): Promise<void> {
   const { clock, entropy, log } = process;
-  // A daemon that is killed hears nothing of it.
+  // Aborted only by `leave`: a killed process gets no signal.
   const life = new AbortController();
   const { signal } = life;
   const certificates = new SimCertificates(clock, entropy);
@@ -93,15 +92,15 @@ export async function runNode(
   };
   onLife({ member, leave });
   if (begun.state.phase === "joining") {
-    // A rejection of `running` is told below.
+    // A rejection of `running` is rethrown below.
     while (!isIn(member)) await clock.sleep(LOOK_MS, signal);
     await member.becomeMember();
   }
   await running;
-  await forever(); // The daemon of a machine that has left goes on.
+  await forever(); // The daemon keeps running after it leaves.
 }
 
-/** With the label by which managers tell Skein's nodes from Docker Engines. */
+/** Adds the label that distinguishes Skein nodes from Docker Engines. */
 function describeSkein(description: NodeDescription): NodeDescription {
   const engine = description.engine ?? makeEngineDescription();
   const labels = { ...engine.labels, [SKEIN_LABEL]: "1" };
@@ -112,7 +111,7 @@ function forever(): Promise<never> {
   return new Promise(() => undefined);
 }
 
-/** What `init` or `join` promises is true. */
+/** Returns true once `init` or `join` has taken effect. */
 export function isIn(member: Member): boolean {
   if (member.facts.role !== NodeRole.MANAGER) return true;
   const { manager } = member;
@@ -137,10 +136,10 @@ interface Scene {
   readonly directory: SimFiles;
 }
 
-/** Makes a cluster or joins one; what that gives is on the disk, in the daemon's order. */
+/** Creates or joins a cluster, and writes the files in the same order as the daemon. */
 async function begin(scene: Scene): Promise<Begun> {
   const { beginning, directory } = scene;
-  assert(beginning !== undefined, "a machine that begins knows how");
+  assert(beginning !== undefined, "a new machine needs a bootstrap command");
   if (beginning.kind === "init") {
     const begun = await found(scene);
     await directory.save(begun.state);
@@ -182,7 +181,7 @@ async function found({ machine, process, certificates }: Scene): Promise<Begun> 
   return { state, credentials, seed };
 }
 
-/** As an operator does who types it again. */
+/** Retries the join, as an operator would. */
 async function joinWhenPossible(
   scene: Scene,
   invitation: () => Invitation | undefined,
@@ -208,7 +207,7 @@ async function join(
   const dialer = network.dialer(process, () => undefined);
   const checkRoot = (root: string): void => {
     const digest = digestText(certificates.rootDigest(root));
-    assert(digest === parseJoinToken(token).digest, "the root is not the token's");
+    assert(digest === parseJoinToken(token).digest, "the root does not match the token");
   };
   const { nodeId, rootPem, certificatePem } = await enrol(
     {

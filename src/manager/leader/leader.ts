@@ -17,8 +17,8 @@ const FIRST_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 5000;
 
 /**
- * Everything a leader does of its own accord, until `signal` aborts. A loop that fails is started
- * again after a while: none of them keeps anything that it cannot read from the store.
+ * Runs the control loops until `signal` aborts. A failed loop restarts with backoff, which is safe
+ * because every loop rebuilds its state from the store.
  */
 export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise<void> {
   const reconcilers: readonly ((deps: LoopDeps) => Reconciler)[] = [
@@ -33,7 +33,7 @@ export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise
     allocation,
     networkKeys,
   ];
-  // Before any loop listens, so that whoever looks after a commit finds the book up to date.
+  // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
   const { allocator, stop } = watchAddresses(given.store);
   const deps: LoopDeps = { ...given, allocator };
   const keep = (name: string, run: (own: LoopDeps) => Promise<void>): Promise<void> =>
@@ -41,7 +41,7 @@ export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise
   try {
     const running: Promise<void>[] = [];
     for (const make of reconcilers) {
-      // Each first looks at everything: between two of them heartbeats must get out.
+      // Each loop starts with a full scan. Yield between scans so that heartbeats are sent.
       await deps.clock.sleep(0, signal);
       const { name } = make(deps);
       running.push(keep(name, (own) => runReconciler(make(own), own, signal)));
@@ -68,7 +68,7 @@ async function keepRunning(
       await run({ ...deps, log });
     } catch (error) {
       if (deps.clock.monotonicMs() - startedMs > MAX_BACKOFF_MS) backoffMs = FIRST_BACKOFF_MS;
-      log.error("a leader's loop failed and starts again", { retryInMs: backoffMs, error });
+      log.error("control loop failed, restarting", { retryInMs: backoffMs, error });
       await deps.clock.sleep(backoffMs, signal);
       backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
     }

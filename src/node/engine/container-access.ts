@@ -6,13 +6,13 @@ import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 
-/** What answers managers' requests for this host's containers, and how to end it. */
+/** Serves managers' requests for this host's containers. */
 export interface ContainersFromAfar {
   readonly server: PassageServer;
   close(): void;
 }
 
-/** Undefined where there are no containers, or where the host's owner lets no manager at them. */
+/** Returns undefined for the process engine and with `--no-remote-containers`. */
 export function openContainers(
   engineKind: EngineKind,
   { dockerSocket, remoteContainers = true }: DaemonOptions,

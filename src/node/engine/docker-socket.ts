@@ -1,7 +1,7 @@
 import { request } from "node:http";
 import { OperationalError } from "../../base/errors.ts";
 
-/** Asks the Docker Engine behind a socket for a JSON object; undefined when there is none. */
+/** Fetches a JSON object from the Docker Engine. Returns undefined for any other response. */
 export function askDocker(
   socketPath: string,
   path: string,
@@ -28,11 +28,10 @@ export function askDocker(
 function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = JSON.parse(text);
-    // An object, whose fields are still unknown.
     return typeof value === "object" && value !== null
       ? (value as Record<string, unknown>)
       : undefined;
   } catch {
-    return undefined; // Something else listens there.
+    return undefined; // The socket does not belong to Docker.
   }
 }

@@ -19,7 +19,7 @@ import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../../model/labels/wir
 import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
 
-/** The engine of one membership: what it holds is told apart by the node's id. */
+/** Opens the engine for one membership. The node id identifies its containers and files. */
 export function openEngine(
   kind: EngineKind,
   nodeId: string,
@@ -41,20 +41,19 @@ export function openEngine(
   return new ProcessEngine({ ...deps, directory, memoryDirectory });
 }
 
-/** Says in a node's description why it carries no overlay networks. */
+/** Engine label with the reason why a node does not support overlay networks. */
 export const NO_NETWORKS_LABEL = "io.skein.networks.missing";
 
-/** Which networks this machine carries. */
 export interface NetworkAbility {
-  /** Why no overlay networks. */
+  /** Reason why overlay networks are unsupported. */
   readonly lack: string | undefined;
   readonly encryption: Encryption | undefined;
 }
 
 /**
- * What the engine says of this machine, with what the operator says over it. A node that cannot carry
- * overlay networks does not list their driver, so that no task that needs one is given to it; one that
- * can encrypt them tells the key that others are to encrypt with.
+ * Merges the engine's description of this machine with the daemon's options. A node without overlay
+ * support omits the driver, so the scheduler assigns it no tasks that need one. A node that
+ * supports encryption publishes its public key.
  */
 export async function describeNode(
   engine: Engine,

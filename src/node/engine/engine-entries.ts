@@ -21,13 +21,13 @@ import {
 import { bareAddress, hardwareAddress } from "../../worker/overlay/addresses.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 
-/** The tables of Docker's engines. Source: moby libnetwork, agent.go and drivers/overlay. */
+/** Docker's gossip tables. Source: moby libnetwork, agent.go and drivers/overlay. */
 const NAMES = "endpoint_table";
 const PLACES = "overlay_peer_table";
 
 /**
- * What Docker Engines cannot know of the networks that they carry: the tasks on nodes that run Skein, and
- * those nodes' own addresses. By network; only networks that an engine carries are in it.
+ * Builds the gossip entries for Skein nodes and their tasks, keyed by network id. Includes only
+ * networks that a Docker Engine is attached to.
  */
 export function entriesForEngines(
   tx: ReadTx,
@@ -69,7 +69,7 @@ function ofTask(tx: ReadTx, networkId: string, taskId: string): readonly TableEn
   if (!endpoint || endpoint.nodeAddress === "") return [];
   const places = placesOf(taskId, endpoint.addresses, endpoint.nodeAddress);
   const network = tx.networks.get(networkId);
-  // Published ports lead to tasks by the rules of each node's own mesh, and not by names.
+  // The ingress network needs no names: each node's mesh rules route published ports.
   if (!endpoint.serving || !network || isIngress(network)) return places;
   return [...places, nameOf(tx, networkId, endpoint)];
 }

@@ -15,7 +15,6 @@ import { Wake } from "../../system/async/wake.ts";
 import { entriesForEngines } from "./engine-entries.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 
-/** What a manager needs to take part in the Docker Engines' gossip. */
 export interface GossipSeams {
   readonly network: GossipNetwork;
   readonly cipher: GossipCipher;
@@ -27,25 +26,25 @@ interface EngineGossipDeps {
   readonly entropy: Entropy;
   readonly log: Log;
   readonly seams: GossipSeams;
-  /** `host:port` that the manager listens on, and that others reach it at. */
+  /** The manager's listen and advertise addresses, as `host:port`. */
   readonly listenAddress: string;
   readonly advertiseAddress: string;
   /** `host:port` of all managers. */
   readonly managers: () => readonly string[];
-  /** Whether this manager leads, which alone speaks for the nodes that run Skein. */
+  /** Only the leader publishes the entries of Skein nodes. */
   readonly leading: () => boolean;
 }
 
-/** Where Docker's engines gossip. Source: memberlist's default, which moby never changes. */
+/** Docker's gossip port. Source: memberlist's default, which moby never changes. */
 const PORT = 7946;
 const SUBSYSTEM = "networking:gossip";
-/** The nodes are looked at this often at most. */
+/** Minimum interval between scans of the node list. */
 const LOOK_MS = 1_000;
 const RETRY_MS = 30_000;
 
 /**
- * Takes part in the gossip of Docker's engines while the cluster has any as nodes: each engine begins
- * with the managers' addresses, and learns there where the others are. Never fails.
+ * Joins Docker's gossip while the cluster has Docker Engine nodes, because engines discover each
+ * other through the managers. Never throws.
  */
 export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSignal): Promise<void> {
   const { store, clock } = deps;
@@ -75,7 +74,7 @@ export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSigna
   }
 }
 
-/** One life of the gossip after the other, until `signal` aborts. */
+/** Runs the gossip until `signal` aborts, restarting it after failures. */
 async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<void> {
   const { store, clock, seams, log } = deps;
   const keys = (): readonly Uint8Array[] => keysOf(store);
@@ -96,7 +95,7 @@ async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<vo
         { host: hostOf(deps.listenAddress), port: PORT },
         gossip,
       );
-      log.info("taking part in the gossip of Docker Engines", { address: address.host });
+      log.info("joined the Docker Engine gossip", { address: address.host });
       said = "";
       try {
         await gossip.run(port, signal);
@@ -121,10 +120,10 @@ async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<vo
 const NOTHING: PublishedState = { version: 0, networks: new Map() };
 const CONCERNING: ReadonlySet<string> = new Set(["node", "task", "service", "network"]);
 
-/** What engines are to know of the nodes that run Skein, worked out anew when something was committed. */
+/** Caches the gossip entries of Skein nodes. Relevant commits invalidate the cache. */
 class PublishedEntries {
   readonly #deps: EngineGossipDeps;
-  /** Who is on which network, so that not all tasks are looked at for those that engines carry. */
+  /** Indexes tasks by network, to avoid scanning all tasks. */
   readonly #carriers: NetworkUsage;
   #known: PublishedState | undefined;
 
@@ -137,14 +136,14 @@ class PublishedEntries {
     const { store, leading } = this.#deps;
     if (!leading()) return NOTHING;
     this.#known ??= {
-      // Commits are counted on by every leader.
+      // The applied index keeps increasing across leader changes.
       version: store.appliedIndex,
       networks: store.view((tx) => entriesForEngines(tx, this.#carriers)),
     };
     return this.#known;
   }
 
-  /** Calls `onChange` when it may read otherwise than before; gives the function that ends it. */
+  /** Calls `onChange` when the entries may have changed. Returns a function that unsubscribes. */
   follow(onChange: () => void): () => void {
     const { store } = this.#deps;
     return store.onCommit(({ changes }) => {
@@ -158,7 +157,7 @@ class PublishedEntries {
   }
 }
 
-/** In the order of their Lamport times. */
+/** Returns the gossip keys, sorted by Lamport time. */
 function keysOf(store: ReplicatedStore): readonly Uint8Array[] {
   const [cluster] = store.view((tx) => tx.clusters.all());
   return (cluster?.networkBootstrapKeys ?? [])

@@ -9,7 +9,6 @@ export type EngineKind = "docker" | "process";
 /** `auto` is another name for `docker`. */
 export type EngineOption = "auto" | EngineKind;
 
-/** The engine that this node uses. */
 export interface NodeEngine {
   readonly kind: EngineKind;
   /** The kind was changed: tasks that were assigned before must not start on this one. */
@@ -20,8 +19,9 @@ const FILE = "engine.json";
 const DEFAULT: NodeEngine = { kind: "docker", isChanged: false };
 
 /**
- * Decides the kind from the `--engine` option and the kind that the state directory records. Nodes of the first
- * release have no record and count as `docker`, so that no container command ever runs as a process unasked.
+ * Resolves the engine from `--engine` and the record in the state directory. Nodes of the first
+ * release have no record and default to `docker`, so that a container command never runs on the
+ * host by accident.
  */
 export function resolveEngine(
   option: EngineOption | undefined,
@@ -78,7 +78,7 @@ export async function writeEngine(stateDirectory: string, engine: NodeEngine): P
 function parse(text: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(text);
-    // An object, whose fields are checked by the caller.
+    // The caller validates the fields.
     return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
   } catch {
     return {};

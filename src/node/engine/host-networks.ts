@@ -15,14 +15,14 @@ import { realPrograms } from "../../worker/network/kernel/programs.ts";
 const RESOLV_CONF = "/etc/resolv.conf";
 const PROCESSES = "tasks run as plain processes of this machine, which share its network";
 
-/** The networks of one membership, and the server of their names. */
+/** The overlay networks of one membership, with their DNS server and proxies. */
 export interface HostNetworks {
   readonly networks: NodeNetworks;
-  /** Stops answering names; networks stay as they are. */
+  /** Stops the DNS server and proxies. Leaves the networks in place. */
   close(): Promise<void>;
 }
 
-/** Why this machine carries no overlay networks; undefined where it does. */
+/** Returns the reason why overlay networks are unsupported, or undefined if they work. */
 export async function findNetworkLack(
   kind: "docker" | "process",
   clock: Clock,
@@ -32,7 +32,7 @@ export async function findNetworkLack(
   return new HostKernel(realPrograms(clock)).lack(signal);
 }
 
-/** Undefined for an engine that joins nothing to networks. */
+/** Returns undefined if the engine does not support networks. */
 export function openNetworks(
   engine: Engine,
   deps: {

@@ -12,15 +12,15 @@ export interface AutolockDeps {
   readonly store: Store;
   readonly clusterId: string;
   readonly files: Pick<MemberFiles, "setUnlockKey" | "rotateDataKeys">;
-  /** Resolves once the store shows all that was committed when it was called. */
+  /** Resolves once the store has applied every entry committed before the call. */
   readonly barrier: (signal: AbortSignal) => Promise<void>;
 }
 
 const RETRY_MS = 1000;
 
 /**
- * Locks this manager's disk with the swarm's unlock key, gives it a new one and unlocks it, as the cluster
- * says. Source: swarmkit manager/manager.go, updateKEK.
+ * Locks, rekeys or unlocks this manager's keys to match the cluster's autolock setting. Source:
+ * swarmkit manager/manager.go, updateKEK.
  */
 export async function followAutolock(deps: AutolockDeps, signal: AbortSignal): Promise<void> {
   const { clock, log, store, clusterId, files } = deps;
@@ -49,7 +49,7 @@ export async function followAutolock(deps: AutolockDeps, signal: AbortSignal): P
       } catch (error) {
         // The raft log accepts no more writes until it is opened again.
         if (mustRotate && error instanceof StorageFailure) throw error;
-        const text = "this manager's disk is not locked as the swarm says";
+        const text = "failed to apply the autolock setting, retrying";
         log.warn(text, { error, retryInMs: RETRY_MS });
         await clock.sleep(RETRY_MS, signal);
       }
@@ -59,7 +59,7 @@ export async function followAutolock(deps: AutolockDeps, signal: AbortSignal): P
   }
 }
 
-/** A log that is not all read yet may speak of a swarm that was not locked. Without a leader, later. */
+/** Waits for the read barrier: a partly replayed log may still show autolock as disabled. */
 async function catchUp({ clock, barrier }: AutolockDeps, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {

@@ -2,7 +2,6 @@ import type { ClusterChange } from "../../api/node-control.ts";
 import type { Change, Commit, Store } from "../../manager/store/store.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 
-/** As much of a manager as its news comes from. */
 interface Source {
   readonly store: Pick<Store, "onCommit">;
   status(): Pick<RaftStatus, "leaderId" | "commitIndex">;
@@ -10,17 +9,17 @@ interface Source {
 
 type Listener = (change: ClusterChange) => void;
 
-/** Tells what changes in the cluster, through one life of this node as a manager after the other. */
+/** Publishes cluster changes. Subscriptions survive restarts of this node's manager. */
 export class ChangeFeed {
   readonly #listeners = new Set<Listener>();
 
-  /** Gives the function that ends it. */
+  /** Returns a function that unsubscribes. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Takes its news from this manager, once what it applies is new; gives the function that ends it. */
+  /** Forwards the manager's commits once it has caught up. Returns a function that unsubscribes. */
   follow(manager: Source): () => void {
     let caughtUp = false;
     return manager.store.onCommit((commit) => {
@@ -34,7 +33,7 @@ export class ChangeFeed {
   }
 }
 
-/** A log that was replayed tells of the past: all of it lies below what the leader has committed. */
+/** Excludes replayed entries, which are all below the leader's commit index. */
 function isNew(manager: Source, { version }: Commit): boolean {
   const { leaderId, commitIndex } = manager.status();
   return leaderId !== undefined && version >= commitIndex;

@@ -3,8 +3,8 @@ import type { CompactionLimits } from "../../raft/disk/compaction.ts";
 import type { RaftNode } from "../../raft/node.ts";
 
 /**
- * Has the log compacted as the cluster's spec says, from now on and after each change of it. What is
- * `fixed` for this process stays. Gives the function that ends it.
+ * Keeps raft's compaction limits in sync with the cluster spec, except for those in `fixed`.
+ * Returns a function that unsubscribes.
  */
 export function followCompactionSettings(
   store: Store,

@@ -11,16 +11,15 @@ export interface DeadManagersDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Log;
-  /** How long a manager may be out of reach; undefined: for ever, which is the default. */
+  /** Managers that are unreachable for this long are demoted. Default: never. */
   readonly deadManagerMs?: number | undefined;
 }
 
 const LOOK_MS = 1000;
 
 /**
- * While this member leads, and where the operator has asked for it: demotes managers that have been
- * out of reach for too long, one at a time, so that the next loss does not cost the majority. The
- * node stays, as a worker: if it comes back it works as one. Counted anew by every leader.
+ * Demotes long-unreachable managers one at a time, so that the next failure does not cost the
+ * quorum. A demoted node that returns runs as a worker. The timers restart with each new leader.
  */
 export async function runDeadManagers(deps: DeadManagersDeps, signal: AbortSignal): Promise<void> {
   const { raft, clock, deadManagerMs } = deps;
@@ -53,8 +52,8 @@ async function demote(
       tx.update("node", { ...node, spec: { ...node.spec, desiredRole: NodeRole.WORKER } });
       return true;
     });
-    if (demoted) log.warn("demoting a manager that was out of reach for too long", { nodeId });
+    if (demoted) log.warn("demoting a manager that has been unreachable for too long", { nodeId });
   } catch (error) {
-    if (!signal.aborted) log.warn("dead manager not demoted", { nodeId, error });
+    if (!signal.aborted) log.warn("failed to demote an unreachable manager", { nodeId, error });
   }
 }

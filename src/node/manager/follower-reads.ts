@@ -4,7 +4,7 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import type { CallOptions, Channel, UnaryMethod } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 
-/** What says nothing but what the store holds, the same on every manager. */
+/** Methods that read only the store, so every manager returns the same result. */
 const READS: ReadonlySet<string> = new Set(
   [
     ControlService.GetService,
@@ -21,25 +21,23 @@ const READS: ReadonlySet<string> = new Set(
   ].map(({ path }) => path),
 );
 
-/** A follower that does not hear by then how far the cluster is lets the leader answer. */
+/** If the read barrier takes longer, the read is forwarded to the leader. */
 const BARRIER_MS = 500;
-/** If the leader is lost during a read, the next one is usually elected by then. */
+/** Time to wait for a new leader if the leader is lost during a read. */
 const ELECTION_MS = 3000;
 
 export interface ReadingDeps {
   readonly clock: Clock;
-  /** The way to the leader. */
   readonly leader: Channel;
   /** The control API on this manager's own store. */
   readonly local: Channel;
-  /** Resolves once the store shows all that was committed when it was called. */
+  /** Resolves once the store has applied every entry committed before the call. */
   readonly barrier: (signal: AbortSignal) => Promise<void>;
 }
 
 /**
- * A follower's way to the control API: reads are answered from its own store, as fresh as the leader's,
- * so that a long list is neither encoded by the leader, who has a swarm to lead, nor decoded here.
- * Everything else is the leader's.
+ * Serves reads from the follower's own store after a read barrier, which saves the leader from
+ * encoding long lists and the follower from decoding them. Forwards all other calls to the leader.
  */
 export function readingHere({ clock, leader, local, barrier }: ReadingDeps): Channel {
   const caughtUp = async (withinMs: number, signal: AbortSignal): Promise<boolean> => {
@@ -47,7 +45,7 @@ export function readingHere({ clock, leader, local, barrier }: ReadingDeps): Cha
       await withDeadline(clock, withinMs, signal, barrier);
       return true;
     } catch {
-      return false; // The leader says what is wrong, or that nothing is.
+      return false; // Fall back to the leader's response or error.
     }
   };
   return {
@@ -71,6 +69,6 @@ export function readingHere({ clock, leader, local, barrier }: ReadingDeps): Cha
     },
     serverStream: (method, request, options) => leader.serverStream(method, request, options),
     clientStream: (method, options) => leader.clientStream(method, options),
-    close: () => undefined, // Both belong to somebody else.
+    close: () => undefined, // The caller owns both channels.
   };
 }

@@ -5,8 +5,8 @@ import type { RaftStatus } from "../../raft/status.ts";
 import type { NodeState } from "../state/state-file.ts";
 
 /**
- * A manager goes on alone only when no majority is left: it would otherwise become a second swarm
- * beside the first, with the same name, nodes and keys.
+ * Throws unless the quorum is lost. Forcing a new cluster would otherwise create a second swarm
+ * with the same name, nodes and keys.
  */
 export function refuseToSplit({ raftId, leaderId, members }: RaftStatus): void {
   if (leaderId === undefined || members.length <= 1) return;
@@ -15,26 +15,26 @@ export function refuseToSplit({ raftId, leaderId, members }: RaftStatus): void {
     leaderId === raftId ? "this node leads it" : `node ${leader?.nodeId ?? ""} leads it`;
   throw new OperationalError(
     "failedPrecondition",
-    `This swarm has not lost its quorum: ${where}, and ${members.length} managers belong to it. ` +
-      "--force-new-cluster would split it in two. To take a manager out, demote it " +
-      '("skein node demote NODE") or let it leave ("skein leave --force" there). If the others are ' +
-      "to be given up all the same, stop them first, for ever",
+    `The swarm still has a quorum: ${where}, and ${members.length} managers belong to it. ` +
+      "--force-new-cluster would split it in two. To remove a manager, demote it " +
+      '("skein node demote NODE") or let it leave ("skein leave --force" there). To abandon the ' +
+      "other managers anyway, shut them down permanently first",
   );
 }
 
-/** A worker goes back to the log of a replaced cluster only when the newer cluster is down as well. */
+/** A worker may restore the log of a replaced cluster only if the newer cluster is down too. */
 export function refuseToReplace({ hasManagers }: { readonly hasManagers: boolean }): void {
   if (!hasManagers) return;
   throw new OperationalError(
     "failedPrecondition",
-    "This node is a worker of a swarm whose managers work. --force-new-cluster would replace that swarm with the one " +
-      "whose log is kept here. To go back to it all the same, stop the managers first",
+    "This node is a worker of a swarm whose managers are running. --force-new-cluster would replace that swarm with the one " +
+      "whose log is kept here. To restore that log anyway, stop the managers first",
   );
 }
 
 /**
- * State of a node that forces a new cluster. `known` are addresses of the managers that it gives up; `moved` is where
- * it can be reached from now on, if that has changed.
+ * Returns the state of a node that forces a new cluster. `knownManagers` become former managers.
+ * `newAddresses` is set if the node also changes its addresses.
  */
 export function stateAlone(
   state: NodeState,
@@ -55,10 +55,7 @@ export function stateAlone(
   };
 }
 
-/**
- * Makes workers of the managers that were given up. One that comes back against expectation then
- * joins in again as a worker, and is no danger: promoting it is up to the operator.
- */
+/** Demotes the abandoned managers, so that any that return rejoin safely as workers. */
 export async function demoteOthers(store: Store, ownId: string): Promise<void> {
   await store.update((tx) => {
     for (const node of tx.nodes.all()) {

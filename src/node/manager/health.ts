@@ -6,11 +6,12 @@ import { serve, type Route } from "../../system/rpc.ts";
 import { LEARNER_HEALTH, RAFT_HEALTH } from "../../raft/membership-service.ts";
 import { HealthService } from "../../wire/generated/services.ts";
 
-/** The parts of a manager that others ask about before they admit or believe it. */
+/** Services that other managers check before they admit or trust this one. */
 const PARTS = ["", RAFT_HEALTH, LEARNER_HEALTH];
 
 /**
- * Health.Check: SERVING for the parts that a manager has; the empty name asks for the whole. Source: swarmkit manager/health, gRPC health checking protocol.
+ * Serves Health.Check. The empty service name stands for the whole server. Source: swarmkit
+ * manager/health, gRPC health checking protocol.
  */
 export function healthRoutes(): readonly Route[] {
   return [

@@ -30,7 +30,7 @@ import {
 import { durationOf } from "../../model/time.ts";
 import { hostOf } from "../membership/addresses.ts";
 
-/** What a new cluster begins with: made by `init`, written by the first leader. */
+/** Objects of a new cluster, created by `init` and written by the first leader. */
 export interface ClusterSeed {
   readonly cluster: Cluster;
   readonly node: Node;
@@ -40,9 +40,9 @@ export interface ClusterSeed {
 const HOUR_MS = 3_600_000;
 
 /**
- * The settings of a new cluster. As Swarm's, but for the heartbeat: an agent that is silent for
- * three of these is down, and 1 s instead of 5 s is what makes replacing a dead node fast.
- * Source of the others: swarmkit manager/state/raft DefaultRaftConfig, ca/certificates.go.
+ * Swarm's defaults, except for a heartbeat period of 1 s instead of 5 s. A node is down after three
+ * missed heartbeats, so its tasks are replaced sooner.
+ * Source: swarmkit manager/state/raft DefaultRaftConfig, ca/certificates.go.
  */
 export const DEFAULT_CLUSTER_SPEC: ClusterSpec = makeClusterSpec({
   annotations: makeAnnotations({ name: "default" }),
@@ -59,7 +59,6 @@ export const DEFAULT_CLUSTER_SPEC: ClusterSpec = makeClusterSpec({
   encryptionConfig: makeEncryptionConfig(),
 });
 
-/** Composes the first objects of a cluster. */
 export function clusterSeed(facts: {
   readonly clusterId: string;
   readonly nodeId: string;
@@ -72,7 +71,7 @@ export function clusterSeed(facts: {
   readonly vxlanUdpPort: number;
   readonly networks: readonly Network[];
   readonly unlockKeys?: readonly EncryptionKey[];
-  /** Where the first manager can be reached, `host:port`. */
+  /** Address of the first manager, as `host:port`. */
   readonly advertiseAddress?: string;
 }): ClusterSeed {
   const { clusterId, nodeId, spec, rootCa, certificate, availability } = facts;
@@ -111,7 +110,7 @@ export function clusterSeed(facts: {
   };
 }
 
-/** Writes the first objects where the store has none; a later leader finds them and does nothing. */
+/** Does nothing if the store already has a cluster, so every leader may call it. */
 export async function plantSeed(store: Store, seed: ClusterSeed): Promise<void> {
   if (store.view((tx) => tx.clusters.size > 0)) return;
   await store.update((tx) => {
@@ -120,7 +119,7 @@ export async function plantSeed(store: Store, seed: ClusterSeed): Promise<void> 
     if (!tx.nodes.get(seed.node.id)) tx.create("node", seed.node);
     for (const network of seed.networks) {
       const given = allocateNetwork(network, tx.networks.all(), seed.cluster, [seed.node]);
-      // One without a subnet waits for one, and its users say so.
+      // If allocation fails, store the network without a subnet. The allocator retries later.
       tx.create("network", given.ok ? given.value : network);
     }
   });

@@ -8,7 +8,9 @@ import type {
   UnaryMethod,
 } from "../../system/rpc.ts";
 
-/** A channel to a leader. Calls that are interrupted by the loss of that leader say so. */
+/**
+ * A channel to the leader. Calls interrupted by the loss of the leader fail with an explicit error.
+ */
 export class LeaderChannel implements Channel {
   readonly #address: string;
   readonly #channel: Channel;

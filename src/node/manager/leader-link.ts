@@ -8,8 +8,8 @@ import { LeaderChannel } from "./leader-channel.ts";
 type Raft = Pick<RaftNode, "raftId" | "leading" | "leader" | "observe">;
 
 /**
- * How long calls may still wait for an answer from a manager that no longer leads. It answers at
- * once unless it is frozen or out of reach.
+ * Grace period for in-flight calls to a former leader, which responds promptly unless it is frozen
+ * or unreachable.
  */
 const LAST_ANSWERS_MS = 1000;
 
@@ -25,7 +25,7 @@ export class LeaderLink {
   readonly #dialer: Pick<Dialer, "certified">;
   readonly #clock: Clock;
   readonly #stopObserving: () => void;
-  /** By address. */
+  /** Keyed by address. */
   readonly #open = new Map<string, OpenChannel>();
 
   constructor(raft: Raft, dialer: Pick<Dialer, "certified">, clock: Clock) {
@@ -59,7 +59,7 @@ export class LeaderLink {
     this.#open.clear();
   }
 
-  /** Undefined for this member: elected, but still applying earlier entries, it cannot answer yet. */
+  /** Returns undefined if this member is elected but still applying earlier entries. */
   #leaderAddress(): string | undefined {
     const { leader, raftId } = this.#raft;
     return leader?.raftId === raftId ? undefined : leader?.address;
@@ -74,7 +74,7 @@ export class LeaderLink {
     return channel;
   }
 
-  /** Closes with a delay: a follower often loses sight of its leader for a moment only. */
+  /** Closes after a delay, because a follower often loses contact with its leader only briefly. */
   #closeAllExcept(leader: string | undefined): void {
     for (const [address, open] of this.#open) {
       if (address === leader) {

@@ -15,10 +15,7 @@ import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import { unlessAborted } from "../../system/async/deadline.ts";
 import { UNBUFFERED } from "../../system/async/queue-limits.ts";
 
-/**
- * A channel to this very process: calls its routes as `caller`, with nothing encoded and nothing
- * on the wire. What the control API uses on the manager that leads.
- */
+/** Creates an in-process channel that calls `routes` as `caller`, without encoding messages. */
 export function localChannel(routes: readonly Route[], caller: Identity): Channel {
   const byPath = new Map(routes.map((route) => [route.method.path, route]));
 
@@ -34,7 +31,7 @@ export function localChannel(routes: readonly Route[], caller: Identity): Channe
     signal,
   });
 
-  // The casts below: `serve` checked that each handler has its method's types.
+  // The casts are safe: `serve` checked each handler against its method's types.
   return {
     unary: async <Request, Response>(
       method: Method<Request, Response, "unary">,
@@ -63,14 +60,14 @@ export function localChannel(routes: readonly Route[], caller: Identity): Channe
   };
 }
 
-/** A client stream to a handler of this process. Ends on both sides when its signal aborts. */
+/** Opens a client stream to an in-process handler. An abort ends both sides. */
 function streamTo<Request, Response>(
   handler: ClientStreamHandler<Request, Response>,
   context: CallContext,
 ): ClientStream<Request, Response> {
   const queue = new BoundedQueue<Request>(UNBUFFERED);
   const answer = handler(queue.read(context.signal), context);
-  // What the handler did not take by the time of its answer goes nowhere; finish() tells the answer.
+  // Discard unread messages once the handler returns. `finish` returns its response.
   answer.then(
     () => queue.discard(),
     (error: unknown) => queue.fail((context.signal.reason ?? error) as Error),

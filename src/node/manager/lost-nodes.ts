@@ -2,8 +2,8 @@ import type { ReplicatedStore } from "../../manager/replicated-store/replicated-
 import { NodeStatus_State } from "../../model/generated/types.ts";
 
 /**
- * Nodes that are down, `host:port` each: they may be managers of a cluster that was separated from this one. The port
- * is not stored: it is taken to be the one that this manager advertises.
+ * Returns `host:port` of the nodes that are down, which may be managers of a cluster that split
+ * from this one. Ports are not stored, so this manager's port is assumed.
  */
 export function lostNodes(
   store: Pick<ReplicatedStore, "view">,

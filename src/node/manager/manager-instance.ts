@@ -136,7 +136,7 @@ async function openMember(
     checkOwner(state, raft.raftId);
     return raft;
   } catch (error) {
-    // Never begun: it is about to be. Anything else is the log's own trouble.
+    // `failedPrecondition` means that the log is not initialized yet.
     if (errorCodeOf(error) !== "failedPrecondition" || deps.alone) throw error;
     if (state.raftId !== undefined) {
       throw corruptionError(
@@ -151,14 +151,14 @@ async function openMember(
   return RaftNode.join(options, await askAdmission(deps, state, signal));
 }
 
-/** A log from elsewhere holds another member's promises. */
+/** Rejects a log copied from another member: it contains that member's votes. */
 function checkOwner(state: NodeState, raftId: bigint): void {
   if (state.raftId === undefined || state.raftId === String(raftId)) return;
-  const problem = `it is member ${raftId}'s, and this is member ${state.raftId}`;
+  const problem = `it belongs to member ${raftId}, but this is member ${state.raftId}`;
   throw corruptionError("the member's identity", problem);
 }
 
-/** Asks one manager after the other until one, or the leader through it, admits this one. */
+/** Tries the managers in turn until one admits this node to the raft group. */
 async function askAdmission(
   deps: ManagerLifeDeps,
   { advertiseAddress: address, seenEpoch = 0 }: NodeState,
@@ -171,7 +171,7 @@ async function askAdmission(
       const channel = dialer.certified(remote);
       try {
         const { raftId, members } = await withDeadline(clock, JOIN_MS, signal, async (inTime) => {
-          // A replaced cluster would take this node for the member whose log it has set aside.
+          // A replaced cluster would mistake this node for the member whose log it has archived.
           if (seenEpoch > 0) {
             refuseReplaced((await epochOfManager(channel, inTime)) ?? 0, seenEpoch, remote);
           }
@@ -182,7 +182,7 @@ async function askAdmission(
       } catch (error) {
         last = error;
         log.warn("not admitted as a manager yet", { address: remote, error });
-        // The cluster has looked and said no: asking again would not change it.
+        // These rejections are final.
         const code = errorCodeOf(error);
         if (code === "failedPrecondition" || code === "permissionDenied") throw error;
       } finally {
@@ -190,7 +190,7 @@ async function askAdmission(
       }
     }
     if (signal.aborted) {
-      throw new OperationalError("unavailable", "No manager admitted this one", { cause: last });
+      throw new OperationalError("unavailable", "No manager admitted this node", { cause: last });
     }
     await clock.sleep(JOIN_RETRY_MS, signal);
   }

@@ -89,7 +89,7 @@ const HAND_OVER_MS = 2000;
  * a virtual one. It replicates always; while it leads it also decides, serves agents and signs.
  */
 export class Manager {
-  /** What the cluster port serves. */
+  /** Routes of the cluster port. */
   readonly routes: readonly Route[];
   readonly #deps: ManagerDeps;
   readonly #link: LeaderLink;
@@ -159,14 +159,13 @@ export class Manager {
     this.routes = [
       ...raft.routes(),
       ...healthRoutes(),
-      // A manager that carries its own callers' requests asks the leader itself.
+      // Control calls are not forwarded: other managers call the leader directly.
       ...leadersOnly(control, () => raft.leading),
       ...forwardToLeader(leaders, () => this.#link.address()),
     ];
     this.#agents = localChannel(this.routes, self);
   }
 
-  /** The cluster's objects as this manager knows them. */
   get store(): ReplicatedStore {
     return this.#deps.store;
   }
@@ -192,29 +191,31 @@ export class Manager {
     return this.#agents;
   }
 
-  /** Whether a node was removed from the cluster: its certificate may still be valid. */
+  /**
+   * A removed node's certificate may still be valid, so calls are checked against the blacklist.
+   */
   isRemoved(nodeId: string): boolean {
     return this.#deps.store.view(
       (tx) => tx.clusters.get(this.#deps.clusterId)?.blacklistedCertificates[nodeId] !== undefined,
     );
   }
 
-  /** Whether a manager's certificate has outlived the node's role. */
+  /** Returns true if a manager certificate belongs to a node that has since been demoted. */
   isDemoted(nodeId: string, issuedAtMs: number | undefined): boolean {
     return this.#demotions.isDemoted(nodeId, issuedAtMs);
   }
 
-  /** The cluster's first objects are there. */
+  /** Returns true once the initial objects are committed. */
   isFounded(): boolean {
     return this.#deps.store.view((tx) => tx.clusters.get(this.#deps.clusterId) !== undefined);
   }
 
-  /** Leads, with everything that a new cluster made of one manager needs written down. */
+  /** Returns true once a forced cluster has a leader and has demoted the former managers. */
   isFoundedAnew(): boolean {
     return this.#deps.raft.leading && this.isFounded() && !this.#mourning;
   }
 
-  /** Hands leadership to another manager, if this one leads and there is one that can take it. */
+  /** Transfers leadership if this manager is the leader and has peers. Logs failures. */
   async handOver(): Promise<void> {
     const { raft, clock, log } = this.#deps;
     const { leading, members } = raft.status();
@@ -291,7 +292,7 @@ export class Manager {
     if (this.#mourning) await demoteOthers(store, nodeId);
     this.#mourning = false;
     await runConcurrently(reign, [
-      // It holds stops back before the dispatcher looks at what a commit changed.
+      // Must subscribe first, to defer task stops before the dispatcher sees the commit.
       (signal) => this.#overlays.run(signal),
       (signal) => this.#dispatcher.run(signal),
       (signal) => this.#logs.run(signal),
@@ -327,14 +328,16 @@ export class Manager {
     };
   }
 
-  /** A certificate outlives the role that it was issued for. */
+  /** Checks the role in the store, because a manager certificate stays valid after demotion. */
   #whyNoManager(nodeId: string): string | undefined {
     if (!this.status().leading)
       throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
     return this.#whyNotEntitled(nodeId);
   }
 
-  /** A node that is on its way to be a worker would be counted on, and not be there. */
+  /**
+   * Also rejects a node with a pending demotion: it would count towards the quorum and then leave.
+   */
   #whyNotEntitled(nodeId: string): string | undefined {
     const node = this.#deps.store.view((tx) => tx.nodes.get(nodeId));
     if (!node) return `Node ${nodeId} was removed from the swarm, or never was part of it`;
@@ -343,7 +346,7 @@ export class Manager {
     return `Node ${nodeId} is a worker: "skein node promote ${nodeId}" makes it a manager`;
   }
 
-  /** Those of the newer cluster, once this one is replaced: its agents may know no other way there. */
+  /** A replaced cluster points its agents to the newer one, whose address they may not know. */
   #peers(): readonly WeightedPeer[] {
     const { raft } = this.#deps;
     const newer = raft.newerCluster?.address ?? "";

@@ -11,16 +11,18 @@ export interface MachineAddress {
 }
 
 export interface ClusterAddresses {
-  /** Where the cluster port listens, `host:port`. */
+  /** Listen address of the cluster port, as `host:port`. */
   readonly listen: string;
-  /** Where others reach it, `host:port`; undefined when only the peer at the other end can tell. */
+  /**
+   * Address for other nodes to dial, as `host:port`. Undefined if only the peer can determine it.
+   */
   readonly advertise: string | undefined;
 }
 
 /**
- * Where to listen and what to tell others, from what the operator said and what the machine has.
- * Never guesses between two addresses: `towardManager`, from which the machine reaches the cluster that it
- * joins, decides. The texts are Docker's: its command line adds the remedy.
+ * Resolves the listen and advertise addresses. If the machine has several addresses, uses
+ * `towardManager` (the source address of the route to the cluster) or throws. The error texts are
+ * Docker's; its CLI appends the remedy.
  */
 export function resolveAddresses(
   listenText: string,
@@ -50,10 +52,10 @@ export function resolveAddresses(
   return { ...result, advertise: at(onlyAddress(machine, towardManager), port) };
 }
 
-/** Bridges of the engine's own networks, which no other machine reaches. */
+/** Docker's own bridges, which other machines cannot reach. */
 const ENGINE_BRIDGE = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 
-/** The one address that others could mean; refused when there are several, or none. */
+/** Returns the only external IPv4 address, or else `towardManager`. Throws if neither exists. */
 function onlyAddress(machine: readonly MachineAddress[], towardManager?: string): string {
   const outside = machine.filter(
     ({ internal, family, interface: name }) =>
@@ -124,7 +126,7 @@ function refuse(message: string, reason?: Reason): never {
   throw new OperationalError("invalidArgument", message, { reason });
 }
 
-/** The host of `host:port`, an IPv6 address without brackets; empty if the text is not an address with a port. */
+/** Returns the host of `host:port` without IPv6 brackets, or "" if there is no port. */
 export function hostOf(address: string): string {
   return /^\[?(.+?)\]?:\d+$/.exec(address)?.[1] ?? "";
 }

@@ -4,7 +4,7 @@ import type { Log } from "../../system/log.ts";
 
 const RETRY_MS = 5_000;
 
-/** Runs the agent, and again after an unexpected exception: it continues from its journal. */
+/** Restarts the agent after an unexpected exception. The agent resumes from its journal. */
 export async function keepAgentRunning(
   run: (signal: AbortSignal) => Promise<void>,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
@@ -15,7 +15,7 @@ export async function keepAgentRunning(
       await run(signal);
     } catch (error) {
       if (signal.aborted || error instanceof OperationalError) throw error;
-      log.error("the agent failed and starts again", { error, retryInMs: RETRY_MS });
+      log.error("agent failed, restarting", { error, retryInMs: RETRY_MS });
       await clock.sleep(RETRY_MS, signal);
     }
   }

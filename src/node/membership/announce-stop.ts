@@ -6,10 +6,10 @@ import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { AgentsService } from "../../wire/generated/services.ts";
 
-/** A stop does not wait longer for the managers. */
+/** Limits how long the announcement can delay shutdown. */
 const ANNOUNCE_MS = 1_000;
 
-/** Tells the managers that this node's daemon is being stopped, so that they wait for its return. */
+/** Notifies the managers of a planned stop, so that they wait for this node to return. */
 export async function announceStop(
   dialManager: () => Channel,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
@@ -24,6 +24,6 @@ export async function announceStop(
       channel.close();
     }
   } catch (error) {
-    log.info("the managers were not told of the stop", { reason: messageOf(error) });
+    log.info("failed to notify the managers of the stop", { reason: messageOf(error) });
   }
 }

@@ -22,23 +22,25 @@ export interface KeeperDeps {
   readonly entropy: Entropy;
   readonly log: Log;
   readonly certificates: Certificates;
-  /** A channel to some manager, to be closed after use. */
+  /** Dials any manager. The renewer closes the channel. */
   readonly dial: () => Channel;
   /** Makes new credentials durable. */
   readonly save: (credentials: NodeCredentials) => Promise<void>;
-  /** `credentials` gives new ones from now on. */
+  /** Called after the credentials have been replaced. */
   readonly onRenewed: () => void;
 }
 
-/** A node whose role has changed is of no use as what it was. */
+/**
+ * Retry interval after a role change: the node cannot take on its role without a new certificate.
+ */
 const URGENT_RETRY_MS = 2_000;
 const RENEWAL_MS = 15_000;
-/** Timers of the platform reach no further than 24.8 days. */
+/** Node.js timers overflow after 24.8 days. */
 const LONGEST_SLEEP_MS = 86_400_000;
 
 /**
- * Keeps this node's certificate fresh: renews it in good time, when the cluster asks for it, and when
- * the node's role is no longer the one it is certified for. Source: swarmkit ca/renewer.go.
+ * Renews this node's certificate before it expires, when the cluster requests it, and when the
+ * node's role changes. Source: swarmkit ca/renewer.go.
  */
 export class CredentialsKeeper {
   readonly #deps: KeeperDeps;
@@ -46,9 +48,9 @@ export class CredentialsKeeper {
   #credentials: NodeCredentials;
   #facts: CertificateInfo;
   #asked = false;
-  /** The root as a manager told it last, until it is this node's. */
+  /** Root certificate received from a manager but not yet adopted. */
   #rootHeard: string | undefined;
-  /** As a manager said last. */
+  /** Role in the latest session message. */
   #role: NodeRole | undefined;
 
   constructor(deps: KeeperDeps, credentials: NodeCredentials, facts: CertificateInfo) {
@@ -65,10 +67,7 @@ export class CredentialsKeeper {
     return this.#facts;
   }
 
-  /**
-   * What a manager says of this node: another role, or that its certificate is to be replaced; and
-   * whom the cluster believes, in PEM.
-   */
+  /** Checks for a role change, a rotation request or a new root certificate (PEM). */
   heard(node: Node | undefined, root = ""): void {
     if (root !== "" && root !== this.#credentials.root) {
       this.#rootHeard = root;
@@ -101,7 +100,7 @@ export class CredentialsKeeper {
         await this.#renew(signal);
         failures = 0;
         isUrgent = false;
-        // The role may have changed back while the certificate was on its way.
+        // The role may have changed again during the renewal.
         renewAtMs =
           clock.wallMs() +
           (this.#isMisfit()
@@ -120,7 +119,7 @@ export class CredentialsKeeper {
     }
   }
 
-  /** Believes in the cluster's new root, if that vouches for this node's own certificate. */
+  /** Trusts the new root certificate if it verifies this node's own certificate. */
   async #followRoot(): Promise<void> {
     const root = this.#rootHeard;
     if (root === undefined) return;
@@ -129,9 +128,9 @@ export class CredentialsKeeper {
       const facts = await certificates.inspect(this.#credentials.certificate, root);
       await this.#adopt({ ...this.#credentials, root }, facts);
       this.#rootHeard = undefined;
-      log.info("the cluster's new root is believed", { nodeId: facts.nodeId });
+      log.info("trusting the cluster's new root certificate", { nodeId: facts.nodeId });
     } catch (error) {
-      log.warn("the cluster's new root is not believed yet", { error });
+      log.warn("cannot trust the cluster's new root certificate yet", { error });
     }
   }
 
@@ -180,7 +179,7 @@ export class CredentialsKeeper {
       if (status?.state === IssuanceStatus_State.ISSUED && certificate) {
         return new TextDecoder().decode(certificate.certificate);
       }
-      await this.#deps.clock.sleep(100, signal); // The call waits by itself; this holds off one that does not.
+      await this.#deps.clock.sleep(100, signal); // Avoids a busy loop if the server does not long-poll.
     }
   }
 }

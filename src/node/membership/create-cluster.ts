@@ -12,7 +12,7 @@ import {
 import { newId, type Entropy } from "../../system/entropy.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
 
-/** A cluster of one: its root of trust, its first objects, and its first manager's credentials. */
+/** Initial objects of a new cluster and the credentials of its first manager. */
 export interface Founded {
   readonly nodeId: string;
   readonly clusterId: string;
@@ -23,7 +23,7 @@ export interface Founded {
 
 const DEFAULT_EXPIRY_MS = 2160 * 3_600_000;
 
-/** Makes the root and everything that hangs on it. Nothing is durable yet. */
+/** Generates the root CA, the first certificate and the initial objects. Writes nothing to disk. */
 export async function foundCluster(
   request: InitRequest,
   { certificates, entropy }: { readonly certificates: Certificates; readonly entropy: Entropy },

@@ -13,11 +13,11 @@ const RETRY_MS = 200;
 interface ClusterDeps {
   readonly clock: Clock;
   readonly dialer: Pick<Dialer, "certified">;
-  /** Managers that the last session has named, `host:port` each. */
+  /** Managers from the latest session message, as `host:port`. */
   readonly managers: () => readonly string[];
 }
 
-/** Epoch of the cluster that this node is a worker of; waits until one of its managers answers. */
+/** Returns the epoch of this worker's cluster. Retries until a manager responds. */
 export async function epochOfCluster(
   { clock, dialer, managers }: ClusterDeps,
   signal: AbortSignal,
@@ -30,7 +30,7 @@ export async function epochOfCluster(
           epochOfManager(channel, inTime);
         return (await withDeadline(clock, CALL_MS, signal, call)) ?? 0;
       } catch {
-        // The next one may answer.
+        // Try the next manager.
       } finally {
         channel.close();
       }
@@ -40,7 +40,10 @@ export async function epochOfCluster(
   return 0;
 }
 
-/** Epoch of a former manager's log; infinite if the log cannot be read: it is of no use for going back. */
+/**
+ * Returns the epoch of a former manager's log, or Infinity if it is unreadable and so not worth
+ * keeping.
+ */
 export async function epochOfLog({
   directory,
   log,

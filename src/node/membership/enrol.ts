@@ -14,7 +14,7 @@ import { digestText } from "../../system/join-token.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
 
-/** What a node needs to ask for a certificate, and the way to its cluster. */
+/** Parameters of a node's first certificate request. */
 export interface Enrolment {
   readonly clock: Clock;
   readonly dialer: Pick<Dialer, "anonymous">;
@@ -23,25 +23,25 @@ export interface Enrolment {
   readonly token: string;
   readonly csr: Uint8Array;
   readonly availability: NodeSpec_Availability;
-  /** Refuses a root bundle that is not the one the token speaks of. */
+  /** Throws if the root bundle does not match the token's digest. */
   readonly checkRoot: (rootPem: string) => void;
 }
 
-/** What the cluster gave the node. */
 export interface Enrolled {
   readonly nodeId: string;
   readonly rootPem: string;
   readonly certificatePem: string;
 }
 
-/** One answer may wait for the leader to sign; joining as a whole fails after this. */
+/** Timeouts for fetching the root certificate and for the whole enrolment. */
 const CALL_MS = 5_000;
 const JOIN_MS = 20_000;
 const ASK_AGAIN_MS = 100;
 
 /**
- * Gets this node's first certificate with a join token: the root from whoever answers, believed
- * only if the token's digest matches; then everything over a connection that the root vouches for.
+ * Obtains this node's first certificate with a join token. Fetches the root certificate over an
+ * unverified connection, checks it against the token's digest, then uses it to verify all further
+ * calls.
  * Source: swarmkit ca/certificates.go.
  */
 export async function enrol(enrolment: Enrolment, signal: AbortSignal): Promise<Enrolled> {
@@ -57,7 +57,7 @@ export async function enrol(enrolment: Enrolment, signal: AbortSignal): Promise<
   });
 }
 
-/** The same with the first of the managers that a node was told of which lets it in. */
+/** Tries `enrol` with each remote address until one succeeds. */
 export async function enrolWithAny(
   { remoteAddresses, joinToken, availability }: JoinRequest,
   digest: string,
@@ -74,7 +74,7 @@ export async function enrolWithAny(
       if (digestText(certificates.rootDigest(pem)) === digest) return;
       throw new OperationalError(
         "failedPrecondition",
-        `remote CA does not match fingerprint. Expected: ${digest}. The token is another cluster's, or ${remote} is not who it should be`,
+        `remote CA does not match fingerprint. Expected: ${digest}. The token belongs to another cluster, or ${remote} is not the expected manager`,
       );
     };
     try {
@@ -90,8 +90,8 @@ export async function enrolWithAny(
 }
 
 /**
- * Calls again while the manager is there and can only not answer yet: it has no leader for a moment,
- * as when one of the managers has just joined or died. Nobody at the address is said at once.
+ * Retries while a reachable manager is unavailable, as during an election. Connection errors fail
+ * immediately.
  */
 async function patiently<T>(clock: Clock, signal: AbortSignal, call: () => Promise<T>): Promise<T> {
   for (;;) {
@@ -105,7 +105,6 @@ async function patiently<T>(clock: Clock, signal: AbortSignal, call: () => Promi
   }
 }
 
-/** The connection itself failed, and not whoever is at its other end. */
 function isUnreached(error: unknown): boolean {
   return reasonOf(error) === "unreachable";
 }
@@ -163,7 +162,7 @@ async function certify(
     if (state === IssuanceStatus_State.ISSUED && certificate) {
       return { nodeId, certificatePem: new TextDecoder().decode(certificate.certificate) };
     }
-    // The call itself waits for a change; this only holds off a server that does not.
+    // Avoids a busy loop if the server does not long-poll.
     await clock.sleep(ASK_AGAIN_MS, signal);
   }
 }

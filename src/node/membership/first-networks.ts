@@ -7,12 +7,12 @@ import {
 } from "../../model/generated/types.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 
-/** Networks that each engine has of its own, which services may be on by name. */
+/** Node-local networks that exist on every engine. Services can attach to them by name. */
 const PREDEFINED = ["bridge", "host"];
 
 /**
- * The networks that a new cluster begins with: the one that carries the routing mesh, and names for
- * those that every engine has. Without subnets yet. Source: swarmkit manager/manager.go.
+ * Returns the ingress and predefined networks of a new cluster, without subnets. Source: swarmkit
+ * manager/manager.go.
  */
 export function firstNetworks(entropy: Entropy): readonly Network[] {
   const ingress = makeNetwork({

@@ -18,7 +18,7 @@ const LEAVE_MS = 5_000;
 const LEAVE_RETRY_MS = 100;
 const CLEAR_MS = 60_000;
 
-/** A manager does not leave by mistake. The texts are Docker's. Source: moby daemon/cluster/swarm.go. */
+/** The texts are Docker's. Source: moby daemon/cluster/swarm.go. */
 export function refuseHastyLeave({ members }: RaftStatus): never {
   const intro =
     "You are attempting to leave the swarm on a node that is participating as a manager. ";
@@ -43,8 +43,8 @@ export function refuseHastyLeave({ members }: RaftStatus): never {
 }
 
 /**
- * Takes this manager out of consensus before it goes, so that the others need no majority of one
- * that will never come back. Left to the operator where the others cannot agree to it.
+ * Removes this manager from the raft group, so that it no longer counts towards the quorum. If that
+ * fails, logs a warning and the operator must remove it.
  */
 export async function leaveRaft(
   member: Member,
@@ -64,19 +64,18 @@ export async function leaveRaft(
           await manager.forAgent().unary(RaftMembershipService.Leave, request, { signal: inTime });
           return;
         } catch (error) {
-          if (manager.status().removed) return; // Only the answer was lost.
+          if (manager.status().removed) return; // The removal succeeded, but its response was lost.
           if (inTime.aborted) throw error;
-          // A new leader is still to be found, or to hear from the others.
           await clock.sleep(LEAVE_RETRY_MS, inTime);
         }
       }
     });
   } catch (error) {
-    log.warn("left without the other managers' agreement: remove this node there", { error });
+    log.warn("failed to leave the raft group: remove this node on another manager", { error });
   }
 }
 
-/** Leaves where nothing runs that could tell the cluster. `engine` is absent where this node's id is unknown. */
+/** Leaves without notifying the cluster. `engine` is undefined if the node id is unknown. */
 export async function leaveFromDisk(
   engine: Engine | undefined,
   deps: Deps & { readonly directory: StateDirectory },
@@ -88,7 +87,7 @@ export async function leaveFromDisk(
   deps.log.info("left the cluster");
 }
 
-/** Stops and removes every task of this node: it is no longer this cluster's. */
+/** Stops and removes all of this node's tasks. Logs failures. */
 export async function clearTasks(
   engine: Engine,
   { clock, log }: Deps,

@@ -44,7 +44,7 @@ export class MemberState {
   }
 
   /**
-   * Keeps the log of a cluster that the one with `epoch` has replaced, and returns its folder. `managers` are those of
+   * Archives the log of a replaced cluster and returns its folder. `epoch` and `managers` describe
    * the newer cluster.
    */
   async setRaftAside(epoch: number, managers: readonly string[]): Promise<string> {

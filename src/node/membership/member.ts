@@ -68,34 +68,36 @@ const MANAGER_RETRY_MS = 1000;
 /** How long a manager that was removed waits for its certificate as a worker. */
 const ROLE_CHANGE_MS = 3000;
 
-/** A cluster whose managers have been silent this long has lost them. */
+/** The managers count as down after this long without a session. */
 const CONTACT_MS = 10_000;
 
 const REMOVED =
-  "This node was removed from its swarm and can do nothing there any more. To use it again, run " +
+  "This node was removed from the swarm. To use it again, run " +
   '"skein leave --force" here, then "skein join" with a token of the swarm ("skein join-token" on a ' +
-  "manager prints it). Its containers run on until it has left";
+  "manager prints it). Its containers keep running until it leaves";
 
 /**
- * A node that is part of a cluster: always an agent, and a manager while its certificate says so.
- * Source of the shape: swarmkit node/node.go.
+ * This node's view of its cluster: state, certificate, known managers and address. It starts
+ * nothing; `runMember` runs the loops that update it.
  */
 export class Member {
-  /** The secrets and configs that this node was given, in memory only. */
+  /** Secrets and configs assigned to this node, in memory only. */
   readonly held = new HeldObjects();
   readonly #deps: MemberDeps;
   readonly #keeper: CredentialsKeeper;
   readonly #dialer: Dialer;
   readonly #agentDialer: Pick<Dialer, "certified">;
   readonly #roleChanged = new Wake();
-  /** What this node says of its certificate is another thing now. */
+  /** Set when the agent must send a new node description. */
   readonly #described = new Wake();
-  /** What this node founded its cluster with, as long as it may have to be written. */
+  /** Set on the node that ran `init`, until its raft log is removed or archived. */
   #seed: ClusterSeed | undefined;
   readonly #prng: Prng;
   #alone: boolean;
   readonly #state: MemberState;
-  /** The cluster that has replaced the one that this node was a manager of, until one of its managers answers. */
+  /**
+   * The cluster that replaced this node's former cluster. Cleared by the first session as a worker.
+   */
   #newest: NewerCluster | undefined;
   #managers: readonly { readonly nodeId: string; readonly address: string }[] = [];
   #life: ManagerLife | undefined;
@@ -103,10 +105,10 @@ export class Member {
   #address: string | undefined;
   #removed = false;
   #isEngineMissing = false;
-  /** Set when the raft log or the journal accepts no more writes, though nothing else has noticed yet. */
+  /** Set if a key rotation finds that the raft log or journal no longer accepts writes. */
   #diskFailure: StorageFailure | undefined;
   readonly #diskFailed = new Wake();
-  /** When a manager of the newest cluster was in touch last; infinite while a session is open. */
+  /** Time of the last contact with a manager of the newest cluster; Infinity during a session. */
   #contactMs = -Infinity;
 
   constructor(
@@ -148,7 +150,7 @@ export class Member {
     return this.#state.current;
   }
 
-  /** What this node is certified as, right now. */
+  /** Identity and role in the current certificate. */
   get facts(): CertificateInfo {
     return this.#keeper.facts;
   }
@@ -161,49 +163,49 @@ export class Member {
     return this.#keeper.credentials.root;
   }
 
-  /** This node's manager, while it is one and runs. */
+  /** Undefined unless this node is running as a manager. */
   get manager(): Manager | undefined {
     return this.#life?.manager;
   }
 
-  /** What keeps this node from being what it should be; empty where nothing does. */
+  /** Reason why this node cannot perform its role, or "". */
   get fault(): string {
     return this.#removed ? REMOVED : this.#fault;
   }
 
-  /** Where this node is, as its managers see it; absent until one has said so. */
+  /** This node's IP address as seen by the managers. Undefined before the first session. */
   get address(): string | undefined {
     return this.#address;
   }
 
-  /** Whether the engine did not answer when the node was described last. */
+  /** True if the engine did not respond to the latest `describe` call. */
   get isEngineMissing(): boolean {
     return this.#isEngineMissing;
   }
 
-  /** The managers that this node knows of. */
+  /** Managers from the latest session message. */
   get managers(): readonly { readonly nodeId: string; readonly address: string }[] {
     return this.#managers;
   }
 
-  /** Addresses of all managers that this node has heard of. */
+  /** Manager addresses from both the raft group and the latest session. */
   get knownManagers(): readonly string[] {
     const members = this.manager?.status().members ?? [];
     return [...members, ...this.#managers].map(({ address }) => address);
   }
 
-  /** Whether the cluster's managers work, as far as this worker can tell. */
+  /** True if a session is open or ended recently. */
   get hasManagers(): boolean {
     const contactMs = this.#contactMs;
     return this.#deps.clock.monotonicMs() - contactMs < CONTACT_MS;
   }
 
-  /** What `init` or `join` promised holds from now on, whatever happens. */
+  /** Commits `init`: from now on a restart resumes the membership instead of discarding it. */
   async becomeMember(): Promise<void> {
     await this.#state.change({ phase: "member" });
   }
 
-  /** Dials some manager with this node's certificate; the caller closes the channel. */
+  /** Dials with this node's certificate. The caller closes the channel. */
   dial(address: string): Channel {
     return this.#dialer.certified(address);
   }
@@ -327,7 +329,10 @@ export class Member {
     await this.#state.forgetRaft();
   }
 
-  /** A worker's certificate may come before its manager has noticed that the cluster was replaced. */
+  /**
+   * Discards or archives the log after a demotion. Compares epochs first, because the worker
+   * certificate may arrive before the manager notices that its cluster was replaced.
+   */
   async #endMembership(signal: AbortSignal): Promise<void> {
     const managers = (): readonly string[] => this.#managers.map(({ address }) => address);
     const deps = { ...this.#deps, dialer: this.#dialer, managers };
@@ -359,7 +364,7 @@ export class Member {
     );
   }
 
-  /** The first session of a manager that has become a worker: its agent may know only managers of the old cluster. */
+  /** Dials the newer cluster for a former manager, whose agent may know only the old managers. */
   #dialNewest(): Channel | undefined {
     const address = this.#newest?.address ?? "";
     return address === "" ? undefined : this.#agentDialer.certified(address);
@@ -405,10 +410,10 @@ export class Member {
     if (this.#contactMs === Infinity) this.#contactMs = this.#deps.clock.monotonicMs();
     if (this.#removed || !this.#isRemoval(error)) return;
     this.#removed = true;
-    this.#deps.log.error("this node was removed from its swarm", { reason: REMOVED });
+    this.#deps.log.error("this node was removed from the swarm", { reason: REMOVED });
   }
 
-  /** A node that joined a cluster after the newer one was forced from its past is unknown there. */
+  /** A node that joined the old cluster after the split is unknown to the newer cluster. */
   #isRemoval(error: unknown): boolean {
     const [code, reason] = [errorCodeOf(error), reasonOf(error)];
     if (code === "permissionDenied") return reason === "nodeRemoved";
@@ -441,10 +446,10 @@ export class Member {
     const { advertiseAddress } = this.#state.current;
     const others = this.#addresses().filter((address) => address !== advertiseAddress);
     if (others.length === 0) {
-      throw new OperationalError("unavailable", "This node knows no manager to turn to");
+      throw new OperationalError("unavailable", "This node has no manager address to contact");
     }
-    // Another one each time: the one asked may be the one that is down.
-    // Managers of a cluster that was replaced would certify this node for theirs.
+    // Pick at random, since any one manager may be down. Skip replaced clusters, whose managers
+    // would issue a certificate for the wrong cluster.
     return this.#agentDialer.certified(this.#prng.pick(others));
   }
 
@@ -459,7 +464,10 @@ export class Member {
     this.#described.set();
   }
 
-  /** As often as the certificate. When it fails, the next opening of the log and the journal completes it. */
+  /**
+   * Runs with every certificate renewal. A failed rotation completes when the stores are next
+   * opened.
+   */
   async #renewDataKeys(): Promise<void> {
     try {
       await this.#deps.directory.rotateDataKeys();
@@ -471,14 +479,16 @@ export class Member {
     }
   }
 
-  /** The keeper would only retry: log and journal have to be opened again. */
+  /**
+   * Rejects after a disk failure. The renewer would only retry, but the stores must be reopened.
+   */
   async #failWithDisk(signal: AbortSignal): Promise<void> {
     await this.#diskFailed.wait(signal);
     if (this.#diskFailure) throw this.#diskFailure;
   }
 }
 
-/** What no retry mends: the disk has lost something, or will not take more. */
+/** Retrying cannot fix data loss or a disk that rejects writes. */
 function isFatal(error: unknown): boolean {
   return error instanceof StorageFailure || errorCodeOf(error) === "dataLoss";
 }

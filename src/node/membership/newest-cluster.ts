@@ -12,8 +12,8 @@ export interface NewestClusterDeps {
 }
 
 /**
- * Dials managers for the agent. The first call to each fails if the manager is not of the newest cluster that this
- * node has seen: after a new cluster was forced the managers of the old one may still be up.
+ * Wraps a dialer so that calls fail if the manager's epoch is older than the newest one seen. After
+ * a new cluster is forced, the old managers may still be running.
  */
 export function newestClusterOnly(deps: NewestClusterDeps): Pick<Dialer, "certified"> {
   return {
@@ -45,7 +45,7 @@ export function newestClusterOnly(deps: NewestClusterDeps): Pick<Dialer, "certif
   };
 }
 
-/** Undefined for Docker's managers and older versions, which do not know. */
+/** Returns undefined for Docker's managers and older versions, which have no epochs. */
 export async function epochOfManager(
   channel: Channel,
   signal: AbortSignal,

@@ -45,6 +45,6 @@ export function statusOf(
 function replacedWarning(path: string): string {
   return (
     "a new cluster was forced while this node was a manager of the old one. Writes that only the old one had are kept " +
-    `in ${path}: docs/operations.md says how to go back to them, or remove that directory`
+    `in ${path}: docs/operations.md explains how to restore them. Otherwise remove that directory`
   );
 }

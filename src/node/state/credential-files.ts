@@ -39,7 +39,7 @@ export async function readCredentials(folder: string, vault: KeyVault): Promise<
   try {
     if (at < 0) throw new Error("node.pem holds no private key");
     if (!keyMatches(credentials.certificate, credentials.key)) {
-      throw new Error("the key in node.pem is not the certificate's");
+      throw new Error("the key in node.pem does not match the certificate");
     }
     return credentials;
   } catch (error) {
@@ -63,7 +63,7 @@ async function readPem(path: string): Promise<string> {
   if (text?.includes("-----END ") === true) return text;
   throw new OperationalError(
     "dataLoss",
-    `The file ${path} is ${text === undefined ? "missing" : "cut short"}. Restore it from a backup, ` +
+    `The file ${path} is ${text === undefined ? "missing" : "truncated"}. Restore it from a backup, ` +
       "or remove the state directory and join again",
   );
 }

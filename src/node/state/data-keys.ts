@@ -18,9 +18,9 @@ interface DataKey {
 interface KeyedStore {
   /** Binds sealed keys to this store. */
   readonly place: string;
-  /** For messages. */
+  /** Used in error messages. */
   readonly name: string;
-  /** What a person can do about damaged records, and about missing keys; as sentences without their full stop. */
+  /** Advice for damaged records and for missing keys, without the final period. */
   readonly remedy: string;
   readonly keysRemedy: string;
 }
@@ -30,7 +30,7 @@ export const RAFT_LOG: KeyedStore = {
   name: "the raft log",
   remedy: LOG_REMEDY,
   keysRemedy:
-    "Restore it from a backup, or remove this node from the cluster, leave with --force and join anew",
+    "Restore it from a backup, or remove this node from the cluster, leave with --force and join again",
 };
 
 const JOURNAL_REMEDY =
@@ -43,26 +43,24 @@ export const TASK_JOURNAL: KeyedStore = {
   keysRemedy: JOURNAL_REMEDY,
 };
 
-/** Where data keys are, and what seals them. */
 export interface DataKeysOptions {
   readonly path: string;
   readonly store: KeyedStore;
   readonly vault: KeyVault;
-  /** Returns unpredictable bytes. */
+  /** Returns cryptographically secure random bytes. */
   readonly draw: (count: number) => Uint8Array;
   readonly files?: KeyFiles;
 }
 
 /**
- * The data keys of one encrypted store, in a file that only this user may read, beside the key of
- * the node's certificate; sealed where the node's vault seals. The last one is active.
- * On a locked node, opening them replaces an active key that was exposed: a renewal after the locking
- * may have failed.
+ * The data keys of one encrypted store, kept in an owner-only file and sealed if the node has a
+ * vault. The last key is active. On a locked node, `open` replaces an exposed active key, because
+ * the rotation after locking may have failed.
  */
 export class DataKeys implements Keyring {
   readonly #options: DataKeysOptions;
   readonly #files: KeyFiles;
-  /** One change of the file begins with what the one before has left. */
+  /** Serializes read-modify-write cycles on the file. */
   readonly #turns = new SerialQueue();
   #keys: readonly DataKey[];
   #ciphers = new Map<number, ValueCipher>();
@@ -73,7 +71,7 @@ export class DataKeys implements Keyring {
     this.#keys = keys;
   }
 
-  /** Reads the file, or makes it where `create` allows. */
+  /** Reads the key file. Creates a missing file if `create` is set. */
   static async open(options: DataKeysOptions, create: boolean): Promise<DataKeys> {
     const { path, store, files = REAL_KEY_FILES } = options;
     const text = await files.read(path);
@@ -122,12 +120,12 @@ export class DataKeys implements Keyring {
     this.#ciphers = new Map([...this.#ciphers].filter(([id]) => id === this.#keys[0]?.id));
   }
 
-  /** Writes them as the vault has keys written now. */
+  /** Rewrites the file to match the vault's current sealing state. */
   async rewrite(): Promise<void> {
     await this.#change((keys) => keys);
   }
 
-  /** Writes them to another file, as `vault` has keys written. */
+  /** Copies the keys to another file, protected by `vault`. */
   async copyTo(path: string, vault: KeyVault): Promise<void> {
     await new DataKeys({ ...this.#options, path, vault }, this.#keys).rewrite();
   }
@@ -158,17 +156,18 @@ function parse(text: string, { path, store, vault }: DataKeysOptions): readonly 
   try {
     value = JSON.parse(text);
   } catch {
-    throw refuse("is not valid JSON"); // Without the parser's words, which may quote a key.
+    throw refuse("is not valid JSON"); // Omit the parser's message, which may quote a key.
   }
   const { version, sealed, ...plain } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  if (version !== 1) throw refuse(`is of version ${String(version)}, and not of version 1`);
+  if (version !== 1)
+    throw refuse(`has version ${String(version)}, but only version 1 is supported`);
   const opened = typeof sealed === "string" ? vault.unseal(store.place, sealed) : undefined;
   if (sealed !== undefined && opened === undefined) throw refuse("was sealed by another node");
   const keys: unknown = opened === undefined ? plain["keys"] : JSON.parse(opened);
   if (!Array.isArray(keys) || keys.length === 0 || !keys.every(isDataKey)) {
-    throw refuse("holds a key that is none");
+    throw refuse("contains an invalid key");
   }
-  // A vault that seals has not written these: until now anyone could read them.
+  // These keys were stored in plaintext before the vault existed.
   if (opened === undefined && vault.seals) return keys.map((key) => ({ ...key, exposed: true }));
   return keys;
 }

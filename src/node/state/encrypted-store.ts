@@ -7,13 +7,16 @@ export interface EncryptedStore {
   readonly keys: DataKeys;
 }
 
-/** Opens `storage` with its data keys, and encrypts what was written in clear. Closes `storage` if that fails. */
+/**
+ * Opens `storage` with its data keys and encrypts any plaintext records. Closes `storage` on
+ * failure.
+ */
 export async function openEncrypted(
   storage: Storage,
   options: DataKeysOptions,
 ): Promise<EncryptedStore> {
   try {
-    // One that was written in clear has no keys yet.
+    // A plaintext store has no keys yet.
     const keys = await DataKeys.open(options, !(await isEncrypted(storage)));
     return { storage: await EncryptedStorage.open(storage, keys, options.store.remedy), keys };
   } catch (error) {

@@ -1,6 +1,6 @@
 import { readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
 
-/** Where keys are stored: files of this user, or the simulator's. */
+/** File access for keys. The simulator has its own implementation. */
 export interface KeyFiles {
   /** Undefined if there is no such file. */
   read(path: string): Promise<string | undefined>;

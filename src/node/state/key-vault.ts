@@ -7,20 +7,19 @@ const PLACE = "vault";
 const KEY_ID = 1;
 
 /**
- * What this node's keys on disk are sealed with: one key of its own, in a file that is either open or
- * sealed itself with the swarm's unlock key. So a swarm that locks its managers, unlocks them or has a
- * new key changes one file of each, at one stroke. A node that was never locked has no such file, and
- * seals nothing.
+ * Holds the key that seals this node's other keys on disk. Its file is either plaintext or sealed
+ * with the swarm's unlock key, so locking, unlocking and rotating each replace one file atomically.
+ * A node that was never locked has no vault file and seals nothing.
  */
 export class KeyVault {
   readonly #path: string;
   readonly #draw: (count: number) => Uint8Array;
   readonly #files: KeyFiles;
-  /** The file's, while nobody has opened it. */
+  /** The sealed vault key, until `unlock` succeeds. */
   #sealed: Uint8Array | undefined;
   #key: Uint8Array | undefined;
   #cipher: ValueCipher | undefined;
-  /** What opens the file; undefined where anybody may. */
+  /** Undefined if the file needs no unlock key. */
   #unlockKey: Uint8Array | undefined;
 
   private constructor(path: string, draw: (count: number) => Uint8Array, files: KeyFiles) {
@@ -29,7 +28,7 @@ export class KeyVault {
     this.#draw = draw;
   }
 
-  /** Reads the file, where there is one; `draw` gives unpredictable bytes. */
+  /** Reads the vault file if present. */
   static async open(
     path: string,
     draw: (count: number) => Uint8Array,
@@ -49,18 +48,18 @@ export class KeyVault {
     return this.#sealed !== undefined;
   }
 
-  /** Whether keys are to be sealed before they are written. */
+  /** True if keys must be sealed before they are written. */
   get seals(): boolean {
     return this.#cipher !== undefined;
   }
 
-  /** Whether the unlock key is asked for when this node starts again. */
+  /** Returns true if the next start requires exactly this key (undefined: no key). */
   isLockedBy(unlockKey: Uint8Array | undefined): boolean {
     if (!unlockKey || !this.#unlockKey) return unlockKey === this.#unlockKey;
     return Buffer.compare(unlockKey, this.#unlockKey) === 0;
   }
 
-  /** False where it is another key that opens this. */
+  /** Returns false if the key is wrong. */
   unlock(unlockKey: Uint8Array): boolean {
     if (!this.#sealed) return true;
     const key = aesCipher(KEY_ID, unlockKey).unseal(PLACE, this.#sealed);
@@ -71,12 +70,12 @@ export class KeyVault {
     return true;
   }
 
-  /** Unlocks this with the key that `other` was locked with last; no change where that is another one, or none. */
+  /** Tries the unlock key of `other`. Does nothing if that key is missing or wrong. */
   unlockLike(other: KeyVault): void {
     if (other.#unlockKey) this.unlock(other.#unlockKey);
   }
 
-  /** Makes the file where there is none, open at first; keys are sealed from now on. */
+  /** Creates an unlocked vault file if none exists. Keys are sealed from then on. */
   async make(): Promise<void> {
     if (this.#cipher) return;
     const key = this.#draw(DATA_KEY_BYTES);
@@ -84,7 +83,7 @@ export class KeyVault {
     this.#hold(key);
   }
 
-  /** Lets only `unlockKey` open the file from now on, or anybody where that is undefined. */
+  /** Seals the vault file with `unlockKey`, or stores it in plaintext if that is undefined. */
   async lockWith(unlockKey: Uint8Array | undefined): Promise<void> {
     const key = this.#key;
     if (!key) throw new OperationalError("internal", "There is no key vault to lock");
@@ -98,8 +97,8 @@ export class KeyVault {
   }
 
   /**
-   * Another vault at `path`, with a key of its own, that the same unlock key opens: it stays locked when this one
-   * no longer is. Seals nothing where this one does not.
+   * Creates a vault at `path` with a new key and the same unlock key, so that it stays locked after
+   * this vault is unlocked. If this vault seals nothing, neither does the copy.
    */
   async copyTo(path: string): Promise<KeyVault> {
     const copy = new KeyVault(path, this.#draw, this.#files);
@@ -113,7 +112,7 @@ export class KeyVault {
     return Buffer.from(this.#opened.seal(place, Buffer.from(plain))).toString("base64");
   }
 
-  /** Undefined for what was not sealed here, for this place. */
+  /** Returns undefined unless this vault sealed the value with the same `label`. */
   unseal(place: string, sealed: string): string | undefined {
     const plain = this.#opened.unseal(place, Buffer.from(sealed, "base64"));
     return plain && Buffer.from(plain).toString();
@@ -125,8 +124,8 @@ export class KeyVault {
       "dataLoss",
       this.#sealed
         ? "This node's keys are locked"
-        : `The file ${this.#path} is missing, and this node's keys are sealed with what it holds. Restore ` +
-            "it from a backup, or remove this node from the cluster, leave with --force and join anew",
+        : `The file ${this.#path} is missing, and this node's keys cannot be unsealed without it. Restore ` +
+            "it from a backup, or remove this node from the cluster, leave with --force and join again",
     );
   }
 
@@ -146,18 +145,16 @@ function parse(
   path: string,
 ): { readonly key?: Uint8Array; readonly sealed?: Uint8Array } {
   const refuse = (problem: string): OperationalError =>
-    new OperationalError(
-      "dataLoss",
-      `The file ${path} with the key of this node's keys ${problem}. Restore it from a backup`,
-    );
+    new OperationalError("dataLoss", `The key vault ${path} ${problem}. Restore it from a backup`);
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    throw refuse("is not valid JSON"); // Without the parser's words, which may quote a key.
+    throw refuse("is not valid JSON"); // Omit the parser's message, which may quote a key.
   }
   const { version, key, sealed } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  if (version !== 1) throw refuse(`is of version ${String(version)}, and not of version 1`);
+  if (version !== 1)
+    throw refuse(`has version ${String(version)}, but only version 1 is supported`);
   if (typeof sealed === "string") return { sealed: Buffer.from(sealed, "base64") };
   const bytes = typeof key === "string" ? Buffer.from(key, "base64") : Buffer.alloc(0);
   if (bytes.length !== DATA_KEY_BYTES) throw refuse("holds no key");

@@ -3,25 +3,25 @@ import type { Log } from "../../system/log.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import type { NodeState } from "./state-file.ts";
 
-/** What a member keeps on disk: a `StateDirectory` in life, simulated disks in simulation. */
+/** A member's persistent state. Implemented by `StateDirectory` and by the simulator. */
 export interface MemberFiles {
   save(state: NodeState): Promise<void>;
   saveCredentials(credentials: NodeCredentials): Promise<void>;
-  /** A manager's log. One that was begun must be there, whole. */
+  /** Opens the raft log. If `begun` is set, the log must exist and be intact. */
   openRaft(options: { readonly begun: boolean; readonly log: Log }): Promise<Storage>;
   /** Encrypts the manager's log and the agent's journal with new data keys, while they are open. */
   rotateDataKeys(): Promise<void>;
   forgetRaft(): Promise<void>;
   /**
-   * Moves the closed log aside, with the keys and credentials that belong to it, as its cluster was replaced. `kept`
-   * is the state that goes with it, `next` this node's own from now on. Returns where it is.
+   * Archives the closed log of a replaced cluster with its keys, credentials and `archivedState`.
+   * Saves `next` as the node's state and returns the archive's folder.
    */
   setRaftAside(kept: NodeState, next: NodeState): Promise<string>;
   /**
-   * From now on this node starts only with `unlockKey`, or without any where it is undefined. True where
-   * it started without one before.
+   * Sets the key required at startup; undefined removes it. Returns true if this locks a previously
+   * unlocked node.
    */
   setUnlockKey(unlockKey: Uint8Array | undefined): Promise<boolean>;
-  /** The agent's journal: its tasks, and where the managers are. */
+  /** Opens the agent's journal of tasks and manager addresses. */
   openTasks(): Promise<Storage>;
 }

@@ -10,19 +10,19 @@ import {
 import { formatNodeState, parseNodeState, type NodeState } from "./state-file.ts";
 
 const FOLDER = "replaced";
-/** Not complete until it is renamed. */
+/** Staging folder, renamed once the archive is complete. */
 const UNFINISHED = "replaced.new";
 const CERTIFICATES = "certificates";
-/** Certificates that are being exchanged for those of a log that is put back. */
+/** Holds the previous certificates during a restore. */
 const FORMER = "certificates.old";
 const RAFT = "raft";
 const STATE = "state.json";
-/** Each may be as large as the swarm's whole log. */
+/** Limits disk use: each archive is a full raft log. */
 const MAX_KEPT = 2;
 
 /**
- * Logs of clusters that were replaced by one that was forced later, in `replaced/<epoch of the newer one>/` of the
- * state directory. Each has what the manager needs to go on from it: log, keys, certificate and state.
+ * Archives the logs of replaced clusters in `replaced/<epoch of the newer cluster>/`. Each archive
+ * has everything needed to restore the manager: log, keys, certificate and state.
  */
 export class ReplacedLogs {
   readonly #root: string;
@@ -32,8 +32,8 @@ export class ReplacedLogs {
   }
 
   /**
-   * Begins to keep the log of `state`; returns the folder for the certificates and keys that belong to it. Until
-   * `takeLog` has been called a crash undoes this.
+   * Starts an archive and returns the folder for its certificates and keys. A crash before
+   * `moveLog` discards it.
    */
   async begin(state: NodeState): Promise<string> {
     const folder = join(this.#root, UNFINISHED);
@@ -44,14 +44,14 @@ export class ReplacedLogs {
     return certificates;
   }
 
-  /** Moves the closed log from its place; returns the folder that it is in from now on. */
+  /** Moves the closed log into the archive and returns the archive's folder. */
   async takeLog(): Promise<string> {
     await rename(join(this.#root, RAFT), join(this.#root, UNFINISHED, RAFT));
     await syncDirectory(join(this.#root, UNFINISHED));
     return this.#finish();
   }
 
-  /** Completes or undoes what a crash interrupted. */
+  /** Completes or rolls back an operation that a crash interrupted. */
   async recover(): Promise<void> {
     const [current, former] = [join(this.#root, CERTIFICATES), join(this.#root, FORMER)];
     if ((await exists(former)) && !(await exists(current))) await rename(former, current);
@@ -60,13 +60,13 @@ export class ReplacedLogs {
     else await rm(join(this.#root, UNFINISHED), { recursive: true, force: true });
   }
 
-  /** Folder of the newest one; undefined where none is kept. */
+  /** Returns the folder of the newest archive, if any. */
   async newest(): Promise<string | undefined> {
     const name = (await this.#names()).at(-1);
     return name === undefined ? undefined : join(this.#root, FOLDER, name);
   }
 
-  /** Folder of the certificates that `putBack` exchanges for the present ones; undefined once that is done. */
+  /** Returns the newest archive's certificate folder, or undefined once `restore` has moved it. */
   async certificates(): Promise<string | undefined> {
     const folder = await this.newest();
     if (folder === undefined) return undefined;
@@ -75,8 +75,8 @@ export class ReplacedLogs {
   }
 
   /**
-   * Puts the newest log back with its certificates and returns its state, which is to be saved next: a crash before
-   * that leaves an old log in place, which is kept again when its epoch is noticed.
+   * Restores the newest log and its certificates, and returns the state for the caller to save.
+   * After a crash before that save, the log is archived again once its old epoch is detected.
    */
   async putBack(): Promise<NodeState> {
     const folder = await this.newest();
@@ -98,7 +98,7 @@ export class ReplacedLogs {
     return state;
   }
 
-  /** Removes the newest one, which was put back. */
+  /** Call after `restore`, once the state is saved. */
   async forgetNewest(): Promise<void> {
     const folder = await this.newest();
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });

@@ -30,19 +30,19 @@ const TASKS = "tasks";
 const LOG_KEYS = "raft-keys.json";
 const TASK_KEYS = "task-keys.json";
 const VAULT = "vault.json";
-/** Credentials of a manager that has a worker's certificate by now, until its raft log is removed or set aside. */
+/** Holds a demoted manager's old credentials until its raft log is removed or archived. */
 const FORMER_MANAGER = "former-manager";
-/** A log that is being removed: what is left of it in a crash is no damaged log. */
+/** The log is renamed to this before deletion, so that a crash cannot leave a partial `raft/`. */
 const RAFT_GONE = "raft.gone";
-/** What membership leaves behind; the agent's own database is emptied by the agent. */
+/** Folders that are removed when the node leaves. */
 const OF_MEMBERSHIP = [CERTIFICATES, RAFT, TASKS, "replaced"] as const;
 
 /**
- * A node's files: `state.json` (the commit point), `certificates/`, `raft/` (a manager's log), `tasks/` (the agent's
- * journal), `replaced/` (logs of clusters that a forced one replaced), `lock/`. Log and journal are encrypted with the
- * keys in `certificates/raft-keys.json` and `task-keys.json`; once the swarm has locked its managers these and the
- * node's own key are sealed with what is in `certificates/vault.json`. One daemon at a time, and the kernel sees to
- * that: a database is locked as long as its process lives, whichever way that ends.
+ * A node's files: `state.json` (the commit point), `certificates/`, `raft/` (a manager's log),
+ * `tasks/` (the agent's journal), `replaced/` (logs of replaced clusters) and `lock/`. The log and
+ * journal are encrypted with the keys in `certificates/raft-keys.json` and `task-keys.json`. With
+ * autolock, `certificates/vault.json` seals those keys and the node's private key. A file lock
+ * excludes other daemons, and the kernel releases it when the process exits.
  */
 export class StateDirectory {
   readonly path: string;
@@ -50,7 +50,7 @@ export class StateDirectory {
   #raft: EncryptedStore | undefined;
   #tasks: EncryptedStore | undefined;
   #vault: Promise<KeyVault> | undefined;
-  /** New credentials must not be overwritten with what was read before them. */
+  /** Serializes key changes, so that a stale read cannot overwrite new credentials. */
   readonly #turns = new SerialQueue();
   readonly #replaced: ReplacedLogs;
 
@@ -59,14 +59,14 @@ export class StateDirectory {
     this.#replaced = new ReplacedLogs(path);
   }
 
-  /** Takes the directory for this process. Refused while another daemon has it. */
+  /** Locks the directory for this process. Throws if another daemon holds the lock. */
   static async open(path: string): Promise<StateDirectory> {
     const directory = new StateDirectory(path);
     await directory.#tryLock(); // `load` tries again.
     return directory;
   }
 
-  /** Without a lock where the disk is full, as that takes some room. */
+  /** Continues without the lock if the disk is full, because locking needs disk space. */
   async #tryLock(): Promise<void> {
     try {
       await this.#takeLock();
@@ -85,7 +85,9 @@ export class StateDirectory {
     await this.#lock?.release();
   }
 
-  /** What this node is part of; undefined where it is in no cluster. Cleans up after a join that was cut short. */
+  /**
+   * Returns the node's state, or undefined outside a cluster. Cleans up after an interrupted join.
+   */
   async load(): Promise<NodeState | undefined> {
     await this.#takeLock();
     await rm(join(this.path, RAFT_GONE), { recursive: true, force: true });
@@ -99,26 +101,26 @@ export class StateDirectory {
     const state = parseNodeState(text, path);
     if (state.phase === "member") {
       const { replacedLog: _saved, ...rest } = state;
-      const replacedLog = await this.#replaced.newest(); // It may have been removed by hand.
+      const replacedLog = await this.#replaced.newest(); // The operator may have deleted it.
       return { ...rest, ...(replacedLog !== undefined && { replacedLog }) };
     }
-    await this.forget(); // Nobody was told yet that it had joined.
+    await this.forget(); // The join was never acknowledged.
     return undefined;
   }
 
-  /** This node's keys are of no use until `unlock` has succeeded. */
+  /** While locked, the keys cannot be read. */
   async isLocked(): Promise<boolean> {
     return (await this.#keyVault()).isLocked;
   }
 
-  /** False where the key is not the one that this node was locked with. */
+  /** Returns false if the key is wrong. */
   async unlock(unlockKey: Uint8Array): Promise<boolean> {
     return (await this.#keyVault()).unlock(unlockKey);
   }
 
   /**
-   * From now on this node starts only with `unlockKey`, or without any where it is undefined. Until the
-   * last step everything can be read as before, and that step is one file. True where it was open before.
+   * See `MemberFiles`. Crash-safe: everything stays readable until the last step, which replaces
+   * one file.
    */
   setUnlockKey(unlockKey: Uint8Array | undefined): Promise<boolean> {
     return this.#turns.run(() => this.#setUnlockKey(unlockKey));
@@ -138,7 +140,7 @@ export class StateDirectory {
     return wasOpen;
   }
 
-  /** One for all who ask, also while it is being read. */
+  /** Caches the promise, so that concurrent callers share one vault. */
   #keyVault(): Promise<KeyVault> {
     const path = join(this.path, CERTIFICATES, VAULT);
     return (this.#vault ??= KeyVault.open(path, (count) => realEntropy.bytes(count)));
@@ -148,13 +150,13 @@ export class StateDirectory {
     await writeFileAtomically(join(this.path, "state.json"), formatNodeState(state), "secret");
   }
 
-  /** Removes everything of this node's membership; the commit point last, but first it says so. */
+  /** Removes all membership files, `state.json` last. */
   async forget(): Promise<void> {
     await this.#tryLock();
     const path = join(this.path, "state.json");
     const text = await readFileIfExists(path);
     try {
-      // Cut short from here on it is cleaned up at the next start, like a join that was cut short.
+      // After a crash from here on, the next start cleans up as it does after an interrupted join.
       if (text !== undefined) await this.save({ ...parseNodeState(text, path), phase: "joining" });
     } catch (error) {
       // On a full disk, or with a damaged file, a node that is interrupted here has to leave again.
@@ -186,7 +188,10 @@ export class StateDirectory {
     await syncDirectory(this.path);
   }
 
-  /** A worker's certificate may arrive before the log is set aside, which needs the manager's. */
+  /**
+   * A worker certificate may arrive before the log is archived, and the archive needs the
+   * manager's.
+   */
   async #keepManagerCredentials(next: NodeCredentials): Promise<void> {
     if (roleOf(next.certificate) === NodeRole.MANAGER) return;
     if (!(await exists(join(this.path, RAFT)))) return;
@@ -196,7 +201,7 @@ export class StateDirectory {
     await writeCredentials(folder, await this.#keyVault(), last);
   }
 
-  /** What this node's manager was certified with last. */
+  /** Returns the node's most recent manager credentials. */
   async #managerCredentials(): Promise<NodeCredentials> {
     const folder = join(this.path, CERTIFICATES, FORMER_MANAGER);
     const credentials = await this.loadCredentials();
@@ -208,7 +213,7 @@ export class StateDirectory {
     return rm(join(this.path, CERTIFICATES, FORMER_MANAGER), { recursive: true, force: true });
   }
 
-  /** A manager's log. One that was begun must be there, whole; what a crash cut short is told. */
+  /** See `MemberFiles`. Logs a warning if it truncates a torn write. */
   async openRaft({ begun, log }: { readonly begun: boolean; readonly log: Log }): Promise<Storage> {
     const options = await this.#keysOptions(LOG_KEYS);
     const storage = await openLevelStorage(join(this.path, RAFT), {
@@ -217,7 +222,7 @@ export class StateDirectory {
       incompressible: true,
       reserve: true,
       onTorn: ({ file, offset, bytes }) =>
-        log.warn("dropped what a crash had cut short at the end of the raft log", {
+        log.warn("truncated an incomplete record at the end of the raft log", {
           path: join(this.path, RAFT, file),
           index: offset,
           count: bytes,
@@ -233,7 +238,7 @@ export class StateDirectory {
     await this.#tasks?.storage.rotate();
   }
 
-  /** Removes a manager's log, at one stroke as far as a crash can tell. */
+  /** Removes the raft log atomically. */
   async forgetRaft(): Promise<void> {
     this.#raft = undefined;
     const gone = join(this.path, RAFT_GONE);
@@ -264,8 +269,8 @@ export class StateDirectory {
   }
 
   /**
-   * Makes this node the manager again that it was when its log was set aside. It forces a new cluster when it starts
-   * next; `alone` is its state for that, but for what belongs to the log.
+   * Restores the newest archived log and its manager credentials. Saves `nextState` with that log's
+   * raft id, marked to force a new cluster at the next start.
    */
   restoreReplaced(alone: NodeState): Promise<void> {
     return this.#turns.run(async () => {
@@ -284,18 +289,20 @@ export class StateDirectory {
     });
   }
 
-  /** The journal stays where it is when certificates are exchanged, so its keys are put beside the new ones first. */
+  /**
+   * A restore replaces `certificates/` but keeps the journal, so the journal's keys are copied
+   * first.
+   */
   async #copyTaskKeys(certificates: string): Promise<void> {
     const options = await this.#keysOptions(TASK_KEYS);
     if (!(await exists(options.path))) return;
     const keys = await DataKeys.open(options, false);
     const vault = await KeyVault.open(join(certificates, VAULT), options.draw);
     vault.unlockLike(options.vault);
-    // A worker cannot open a locked vault: then they are in clear, as on its disk before, until it is unlocked.
+    // A worker cannot open a locked vault. The keys then stay in plaintext until it is unlocked.
     await keys.copyTo(join(certificates, TASK_KEYS), vault);
   }
 
-  /** The agent's journal: its tasks, and where the managers are. */
   async openTasks(): Promise<Storage> {
     const options = await this.#keysOptions(TASK_KEYS);
     const storage = await openLevelStorage(join(this.path, TASKS), {
@@ -324,7 +331,7 @@ export class StateDirectory {
     if (left.length === 0) return;
     throw new OperationalError(
       "dataLoss",
-      `The state directory ${this.path} is half-written: it has ${left.join(", ")}/ but no state.json. ` +
+      `The state directory ${this.path} is incomplete: it contains ${left.join(", ")}/ but no state.json. ` +
         "If this node was part of a cluster, restore state.json from a backup; otherwise remove the directory",
     );
   }

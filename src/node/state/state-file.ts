@@ -1,8 +1,8 @@
 import { OperationalError } from "../../base/errors.ts";
 
 /**
- * What a node must know of itself to start again, besides its certificate: the commit point of
- * `init` and `join`. A directory with anything else but no such file is half-written.
+ * Contents of `state.json`, the commit point of `init` and `join`. A directory with membership
+ * files but no `state.json` is incomplete.
  */
 export interface NodeState {
   /** The layout of the state directory. */
@@ -11,27 +11,29 @@ export interface NodeState {
   readonly phase: "joining" | "member";
   readonly nodeId: string;
   readonly clusterId: string;
-  /** Where this node's cluster port listens, `host:port`. */
+  /** Listen address of the cluster port, as `host:port`. */
   readonly listenAddress: string;
-  /** Where others reach it, `host:port`. */
+  /** Address for other nodes to dial, as `host:port`. */
   readonly advertiseAddress: string;
   /** This manager's raft id in decimal, once it has one. */
   readonly raftId?: string;
-  /** Managers to turn to after a restart, `host:port` each. */
+  /** Managers to contact after a restart, as `host:port`. */
   readonly managers: readonly string[];
   /** The newest epoch that this node has seen; absent in a swarm that was never forced into a new cluster. */
   readonly seenEpoch?: number;
-  /** Managers that were given up when this node forced a new cluster, `host:port` each. */
+  /** Managers abandoned when this node forced a new cluster, as `host:port`. */
   readonly formerManagers?: readonly string[];
-  /** A new cluster is to be forced from this manager's log as soon as it starts. */
+  /** Forces a new cluster from this manager's log at the next start. */
   readonly forcesNewCluster?: boolean;
-  /** Where this node keeps the log of a cluster that was replaced while it was a manager there. */
+  /** Folder with the archived log of a replaced cluster. */
   readonly replacedLog?: string;
 }
 
 const TEXT_FIELDS = ["nodeId", "clusterId", "listenAddress", "advertiseAddress"] as const;
 
-/** Reads the file's text; `path` is named in the error. Refuses what is damaged or from the future. */
+/**
+ * Throws `dataLoss` if the text is damaged or has an unknown version. `path` is used in the error.
+ */
 export function parseNodeState(text: string, path: string): NodeState {
   const refuse = (problem: string): never => {
     throw new OperationalError(
@@ -46,29 +48,31 @@ export function parseNodeState(text: string, path: string): NodeState {
   } catch (error) {
     return refuse(`is not valid JSON (${error instanceof Error ? error.message : "unreadable"})`);
   }
-  if (typeof value !== "object" || value === null) return refuse("holds no object");
-  const fields = value as Readonly<Record<string, unknown>>; // An object, checked above.
+  if (typeof value !== "object" || value === null) return refuse("is not a JSON object");
+  const fields = value as Readonly<Record<string, unknown>>;
   if (fields["version"] !== 1) {
-    return refuse(`is of version ${String(fields["version"])}, and this skeind knows version 1`);
+    return refuse(
+      `has version ${String(fields["version"])}, but this skeind supports only version 1`,
+    );
   }
   for (const name of TEXT_FIELDS) {
-    if (typeof fields[name] !== "string") return refuse(`lacks the text field "${name}"`);
+    if (typeof fields[name] !== "string") return refuse(`is missing the string field "${name}"`);
   }
   const phase = fields["phase"];
   if (phase !== "joining" && phase !== "member") return refuse(`has an unknown phase`);
   const { managers, raftId } = fields;
   if (!Array.isArray(managers) || !managers.every((one) => typeof one === "string")) {
-    return refuse(`lacks the list "managers"`);
+    return refuse(`is missing the list "managers"`);
   }
   if (raftId !== undefined && (typeof raftId !== "string" || !/^[1-9][0-9]*$/.test(raftId))) {
-    return refuse(`has a "raftId" that is no decimal number`);
+    return refuse(`has a "raftId" that is not a decimal number`);
   }
   const { seenEpoch, formerManagers = [] } = fields;
   if (seenEpoch !== undefined && !Number.isSafeInteger(seenEpoch)) {
     return refuse(`has a "seenEpoch" that is not a whole number`);
   }
   if (!Array.isArray(formerManagers) || !formerManagers.every((one) => typeof one === "string")) {
-    return refuse(`has a "formerManagers" that is not a list of texts`);
+    return refuse(`has a "formerManagers" that is not a list of strings`);
   }
   return value as NodeState; // Every field was checked above.
 }

@@ -27,7 +27,7 @@ async function optionsOf(...args: readonly string[]): Promise<DaemonOptions> {
   return options;
 }
 
-test("a host whose owner lets no manager at its containers says so, and does not listen", async (t) => {
+test("--no-remote-containers: the node sets a label and serves no container requests", async (t) => {
   const sim = new Simulation(1);
   const process = sim.process("n1");
   const engine = new SimEngineHost(sim, "n1").connect(process);

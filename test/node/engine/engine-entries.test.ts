@@ -80,7 +80,7 @@ const SERVICE = makeService({
   }),
 });
 
-/** The entries by network, as people read them. */
+/** Returns the entries of each network as readable text. */
 async function entries(nodes: readonly Node[], tasks: readonly Task[]) {
   const store = new LocalStore(new Simulation(1).process("m1"));
   await store.write((tx) => {
@@ -111,7 +111,7 @@ const SKEIN = node("w1", 1, false);
 const ENGINE = node("e1", 2, true);
 
 test.serial(
-  "engine entries: tasks and nodes that run Skein, on networks that an engine carries",
+  "engine entries: list Skein nodes and their tasks on networks shared with a Docker Engine",
   async (t) => {
     const tasks = [task("t1", "w1", BACK, "10.0.1.5/24"), task("t2", "e1", BACK, "10.0.1.6/24")];
 
@@ -128,7 +128,7 @@ test.serial(
 );
 
 test.serial(
-  "engine entries: a node's own address is told while an engine's task may answer it",
+  "engine entries: a node's address is published while a Docker Engine has a task on the network",
   async (t) => {
     const tasks = [task("t1", "e1", MESH, "10.0.2.5/24")];
 
@@ -140,7 +140,7 @@ test.serial(
 );
 
 test.serial(
-  "engine entries: a task that does not serve or whose node is lost has a place and no name",
+  "engine entries: a task that is starting or on a down node has a peer entry but no name",
   async (t) => {
     const starting = makeTaskStatus({ state: TaskState.STARTING });
     const tasks = [{ ...task("t1", "w1", BACK, "10.0.1.5/24"), status: starting }];

@@ -26,7 +26,7 @@ function node(id: string, addr: string, labels: Readonly<Record<string, string>>
   });
 }
 
-/** A manager's part in the gossip, in a cluster with the keys for it. */
+/** Starts a manager's gossip loop in a cluster that has gossip keys. */
 async function managing(network: SimGossipNetwork, sim: Simulation) {
   const process = sim.process("m1");
   const store = new LocalStore(process);
@@ -61,22 +61,19 @@ async function managing(network: SimGossipNetwork, sim: Simulation) {
   return { store, lines, end };
 }
 
-test.serial(
-  "engine gossip: a cluster of nodes that all run Skein opens no port for it",
-  async (t) => {
-    const sim = new Simulation(1);
-    const { store, lines, end } = await managing(new SimGossipNetwork(sim), sim);
-    await store.write((tx) => tx.create("node", node("w1", "10.0.0.2", { [SKEIN_LABEL]: "0" })));
-    await sim.advance(60_000);
+test.serial("engine gossip: no port is opened if all nodes run Skein", async (t) => {
+  const sim = new Simulation(1);
+  const { store, lines, end } = await managing(new SimGossipNetwork(sim), sim);
+  await store.write((tx) => tx.create("node", node("w1", "10.0.0.2", { [SKEIN_LABEL]: "0" })));
+  await sim.advance(60_000);
 
-    t.false(lines().some((line) => line.includes("gossip")));
-    await end();
-    t.is(sim.pendingCount, 0);
-  },
-);
+  t.false(lines().some((line) => line.includes("gossip")));
+  await end();
+  t.is(sim.pendingCount, 0);
+});
 
 test.serial(
-  "engine gossip: begins with the first Docker Engine, and ends with the last",
+  "engine gossip: starts when the first Docker Engine joins and stops when the last is removed",
   async (t) => {
     const sim = new Simulation(1);
     const network = new SimGossipNetwork(sim);
@@ -87,7 +84,7 @@ test.serial(
     await store.write((tx) => tx.create("node", node("e1", "10.0.0.2", {})));
     await sim.advance(3_000);
 
-    t.true(lines().includes("taking part in the gossip of Docker Engines"));
+    t.true(lines().includes("joined the Docker Engine gossip"));
     t.not(asked.length, 0);
 
     await store.write((tx) => tx.remove("node", "e1"));
@@ -100,7 +97,7 @@ test.serial(
   },
 );
 
-test.serial("engine gossip: a port that is taken is said once, and tried again", async (t) => {
+test.serial("engine gossip: a port conflict is logged once and retried", async (t) => {
   const sim = new Simulation(1);
   const network = new SimGossipNetwork(sim);
   const deaf = { packet: () => undefined, message: () => undefined };
@@ -115,7 +112,7 @@ test.serial("engine gossip: a port that is taken is said once, and tried again",
   t.is(lost.length, 1);
   await other.close();
   await sim.advance(31_000);
-  t.true(lines().includes("taking part in the gossip of Docker Engines"));
+  t.true(lines().includes("joined the Docker Engine gossip"));
   await end();
   t.is(sim.pendingCount, 0);
 });

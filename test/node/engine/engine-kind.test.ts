@@ -5,7 +5,7 @@ import test from "ava";
 import { chooseEngine, resolveEngine, writeEngine } from "../../../src/node/engine/engine-kind.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 
-test("engine: it is Docker unless the operator asks for processes, and is kept", (t) => {
+test("resolveEngine: defaults to the recorded engine, then to Docker", (t) => {
   const unchanged = { isChanged: false };
   const docker = { kind: "docker", ...unchanged } as const;
   const processes = { kind: "process", ...unchanged } as const;
@@ -15,11 +15,11 @@ test("engine: it is Docker unless the operator asks for processes, and is kept",
   t.deepEqual(resolveEngine("process", undefined, false), processes);
   t.deepEqual(resolveEngine(undefined, processes, true), processes);
   t.deepEqual(resolveEngine("auto", processes, true), { kind: "docker", isChanged: true });
-  // A member of the first release counts as one with Docker.
+  // A member from the first release has no record and is assumed to have used Docker.
   t.deepEqual(resolveEngine("process", undefined, true), { kind: "process", isChanged: true });
 });
 
-test("engine: a change is remembered until its tasks are rejected", async (t) => {
+test("chooseEngine: an engine change stays recorded until earlier tasks are rejected", async (t) => {
   const stateDirectory = mkdtempSync(join(tmpdir(), "skein-engine-"));
   t.teardown(() => rmSync(stateDirectory, { recursive: true }));
   writeFileSync(join(stateDirectory, "state.json"), "{}");

@@ -19,7 +19,7 @@ const cluster = (
     }),
   });
 
-test("compaction settings: the cluster's are followed while it runs, but for what is fixed", async (t) => {
+test("compaction settings: follow the cluster spec, except for fixed limits", async (t) => {
   const { store } = testStore();
   const [followed, fixed]: Partial<CompactionLimits>[][] = [[], []];
   const record = (into: Partial<CompactionLimits>[] | undefined) => ({

@@ -5,7 +5,7 @@ import type { RaftStatus } from "../../../src/raft/status.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
-/** Managers of whom some cannot be reached, and the leader's watch over them. */
+/** Runs the loop against a raft status in which tests can mark managers unreachable. */
 async function watched(deadManagerMs: number | undefined, names: readonly string[]) {
   const sim = new Simulation(1);
   const process = sim.process("m1");
@@ -43,7 +43,7 @@ async function watched(deadManagerMs: number | undefined, names: readonly string
 }
 
 test.serial(
-  "dead managers: one that is out of reach for too long is demoted, and not before",
+  "dead managers: a manager is demoted only after being unreachable for the whole timeout",
   async (t) => {
     const { sim, unreachable, demoted, end } = await watched(60_000, ["m1", "m2", "m3"]);
     unreachable.add("m2");
@@ -60,7 +60,7 @@ test.serial(
   },
 );
 
-test.serial("dead managers: none is demoted where the rest would have no majority", async (t) => {
+test.serial("dead managers: no manager is demoted if the rest would have no quorum", async (t) => {
   const { sim, unreachable, demoted, end } = await watched(60_000, ["m1", "m2", "m3"]);
   unreachable.add("m3");
   unreachable.add("m2");
@@ -69,7 +69,7 @@ test.serial("dead managers: none is demoted where the rest would have no majorit
   await end();
 });
 
-test.serial("dead managers: nobody is demoted unless the operator has asked for it", async (t) => {
+test.serial("dead managers: demotion is off by default", async (t) => {
   const { sim, unreachable, demoted, end } = await watched(undefined, ["m1", "m2", "m3"]);
   unreachable.add("m2");
   await sim.advance(1_000_000);

@@ -16,7 +16,7 @@ import { ControlService } from "../../../src/wire/generated/services.ts";
 
 const NEVER = new AbortController().signal;
 
-/** A manager that has one service, of its own name, and makes such ones. */
+/** Fake manager that responds with a service whose id is `id`. */
 function managerNamed(id: string): Channel {
   const service = makeService({ id });
   return localChannel(
@@ -41,7 +41,7 @@ async function listedBy(channel: Channel, signal = NEVER): Promise<string | unde
   return services[0]?.id;
 }
 
-test("a follower answers reads itself, once it knows what the cluster knows", async (t) => {
+test("withFollowerReads: serves a read locally after the read barrier", async (t) => {
   let knows: () => void = () => undefined;
   const channel = follower(() => new Promise((resolve) => (knows = resolve)));
   let answer: string | undefined;
@@ -54,14 +54,14 @@ test("a follower answers reads itself, once it knows what the cluster knows", as
   t.is(answer, "here");
 });
 
-test("a follower lets the leader answer what changes anything", async (t) => {
+test("withFollowerReads: forwards writes to the leader", async (t) => {
   const channel = follower(() => Promise.resolve());
   const request = makeCreateServiceRequest();
   const { service } = await channel.unary(ControlService.CreateService, request, { signal: NEVER });
   t.is(service?.id, "leader");
 });
 
-test("a follower that cannot learn how far the cluster is lets the leader answer", async (t) => {
+test("withFollowerReads: forwards a read if the barrier fails or times out", async (t) => {
   const refused = follower(() => Promise.reject(new OperationalError("unavailable", "stopping")));
   t.is(await listedBy(refused), "leader");
 
@@ -74,7 +74,7 @@ test("a follower that cannot learn how far the cluster is lets the leader answer
   t.is(await listedBy(silent), "leader");
 });
 
-test("a follower answers a read itself if the leader is lost meanwhile, but repeats no write", async (t) => {
+test("withFollowerReads: retries a read locally if the leader is lost, but never a write", async (t) => {
   let barriers = 0;
   const calls: string[] = [];
   const lost = async (): Promise<never> => {

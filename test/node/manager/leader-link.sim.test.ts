@@ -36,7 +36,7 @@ function linkOf({ network }: RaftCluster, host: RaftHost): LeaderLink {
   );
 }
 
-/** The number of the manager that answers. */
+/** Returns the raft id of the manager that responds. */
 async function callBy(link: LeaderLink): Promise<number | undefined> {
   const { signal } = new AbortController();
   const request = makeHeartbeatRequest();

@@ -26,7 +26,7 @@ const message = (id: number): PublishLogsMessage =>
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("a local client stream carries messages in order, each when the handler takes it", async (t) => {
+test("localChannel: a client stream delivers messages in order, with backpressure", async (t) => {
   const got: string[] = [];
   let go: () => void = () => undefined;
   const stream = open(async (messages) => {
@@ -44,7 +44,7 @@ test("a local client stream carries messages in order, each when the handler tak
     }
   })();
   await settle();
-  t.deepEqual(sent, [1]); // The second waits for a handler that is at the first.
+  t.deepEqual(sent, [1]); // The handler is still processing the first message.
   for (let at = 0; at < 3; at++) {
     go();
     await settle();
@@ -56,7 +56,7 @@ test("a local client stream carries messages in order, each when the handler tak
   t.deepEqual(got, ["1", "2", "3"]);
 });
 
-test("an abort ends the handler's reader, the sender that waits and the answer", async (t) => {
+test("localChannel: an abort fails the handler's read, send() and finish()", async (t) => {
   const { signal, abort } = (() => {
     const controller = new AbortController();
     return { signal: controller.signal, abort: (error: Error) => controller.abort(error) };
@@ -83,7 +83,7 @@ test("an abort ends the handler's reader, the sender that waits and the answer",
   t.is(await t.throwsAsync(stream.finish()), reason);
 });
 
-test("a sender hears of a handler that failed, and not of one that is merely done", async (t) => {
+test("localChannel: send() rejects if the handler failed, but not if it returned early", async (t) => {
   const failure = new OperationalError("permissionDenied", "no");
   const failing = open(async () => Promise.reject(failure));
   t.is(await t.throwsAsync(failing.send(message(1))), failure);

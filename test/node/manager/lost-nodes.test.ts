@@ -3,7 +3,7 @@ import { NodeStatus_State, makeNode, makeNodeStatus } from "../../../src/model/g
 import { lostNodes } from "../../../src/node/manager/lost-nodes.ts";
 import { MemoryStore } from "../../support/memory-store.ts";
 
-test("lost nodes: those that are down, at the port that this manager uses", (t) => {
+test("lostNodes: returns the addresses of down nodes with this manager's port", (t) => {
   const { DOWN, READY } = NodeStatus_State;
   const store = new MemoryStore();
   store.write((tx) => {

@@ -24,7 +24,7 @@ const RESOLVED: readonly (readonly [string, string, readonly MachineAddress[], s
     ["[::1]:2377", "[fd00::2]:2377", ONE, "[::1]:2377", "[fd00::2]:2377"],
   ];
 for (const [listen, advertise, machine, wantedListen, wantedAdvertise] of RESOLVED) {
-  test(`resolveAddresses: listen "${listen}", advertise "${advertise}" of ${machine.length} addresses`, (t) => {
+  test(`resolveAddresses: listen "${listen}", advertise "${advertise}" on a machine with ${machine.length} addresses`, (t) => {
     t.deepEqual(resolveAddresses(listen, advertise, machine), {
       listen: wantedListen,
       advertise: wantedAdvertise,
@@ -48,12 +48,12 @@ const REFUSED: readonly (readonly [string, string, readonly MachineAddress[], Re
   ["0.0.0.0:99999", "", ONE, /must be from 1 to 65535/],
 ];
 for (const [listen, advertise, machine, message] of REFUSED) {
-  test(`resolveAddresses: refuses listen "${listen}", advertise "${advertise}" of ${machine.length} addresses`, (t) => {
+  test(`resolveAddresses: refuses listen "${listen}", advertise "${advertise}" on a machine with ${machine.length} addresses`, (t) => {
     t.throws(() => resolveAddresses(listen, advertise, machine), { message });
   });
 }
 
-test("resolveAddresses: of several addresses, a joining node advertises the one toward its managers", (t) => {
+test("resolveAddresses: a joining node with several addresses advertises the one that routes to its managers", (t) => {
   const advertised = (machine: readonly MachineAddress[]): string | undefined =>
     resolveAddresses("0.0.0.0:4000", "", machine, "198.51.100.9").advertise;
 
@@ -61,14 +61,14 @@ test("resolveAddresses: of several addresses, a joining node advertises the one 
   t.is(advertised(ONE), "192.0.2.7:4000");
 });
 
-test("resolveAddresses: the bridges of an engine's networks are no addresses of the machine", (t) => {
+test("resolveAddresses: ignores Docker's bridges", (t) => {
   const bridges = ["docker0", "docker_gwbridge", "br-0123456789ab"];
   const machine = [...bridges.map((name, at) => on(name, `172.${17 + at}.0.1`)), ...ONE];
 
   t.is(resolveAddresses("0.0.0.0:2377", "", machine).advertise, "192.0.2.7:2377");
 });
 
-test("addressToward: the address that the first manager with a route is reached from", async (t) => {
+test("sourceAddressFor: uses the first manager that has a route", async (t) => {
   const broadcast = "255.255.255.255:2377"; // Refused by the kernel.
   t.is(await addressToward([broadcast, "127.0.0.1:2377"]), "127.0.0.1");
   t.is(await addressToward([]), undefined);

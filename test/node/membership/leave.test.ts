@@ -7,7 +7,7 @@ const stateOf = async (asked: Machine, id: string): Promise<number | undefined> 
   (await asked.node(id))?.status?.state;
 
 test.serial(
-  "leaving: a manager goes only by force, hands over, and leaves a working majority",
+  "leave: a manager needs --force, transfers leadership and preserves the quorum",
   async (t) => {
     t.timeout(120_000);
     const machines = await Machine.boot(t, 4);
@@ -50,7 +50,7 @@ test.serial(
   },
 );
 
-test.serial("leaving: a node that was removed while it was away is told what to do", async (t) => {
+test.serial("leave: a node removed while it was down reports how to rejoin", async (t) => {
   t.timeout(120_000);
   const [manager, worker] = (await Machine.boot(t, 2)) as [Machine, Machine];
   await manager.init();
@@ -61,8 +61,11 @@ test.serial("leaving: a node that was removed while it was away is told what to 
   await manager.removeNode(nodeId, { force: true });
 
   await worker.start();
-  await until("it knows", () => worker.daemon.status().localState === "error");
-  t.regex(worker.daemon.status().error, /was removed from its swarm[^]*run "skein leave --force"/);
+  await until(
+    "the worker reports its removal",
+    () => worker.daemon.status().localState === "error",
+  );
+  t.regex(worker.daemon.status().error, /was removed from the swarm[^]*run "skein leave --force"/);
   t.is((await manager.nodes()).length, 1);
 
   await worker.leave();

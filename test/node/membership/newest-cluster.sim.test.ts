@@ -13,7 +13,9 @@ import { Simulation } from "../../sim/simulation.ts";
 
 const WORKER = { nodeId: "worker", role: NodeRole.WORKER, organization: "swarm" };
 
-/** A worker that calls managers m1, m2, … of these epochs; undefined is one of Docker's. */
+/**
+ * Sets up a worker and managers m1, m2, … with these epochs. Undefined stands for a Docker manager.
+ */
 function scene(epochs: readonly (number | undefined)[]): {
   readonly seen: () => number;
   readonly beat: (manager: string) => Promise<string>;
@@ -53,7 +55,7 @@ function scene(epochs: readonly (number | undefined)[]): {
   return { seen: () => seen, beat };
 }
 
-test.serial("agent: calls no manager below the highest epoch that its node has seen", async (t) => {
+test.serial("newestClusterOnly: rejects managers below the highest epoch seen", async (t) => {
   const { seen, beat } = scene([0, 7, 0]);
   t.is(await beat("m1"), "answered");
   t.is(await beat("m2"), "answered");
@@ -67,7 +69,7 @@ test.serial("agent: calls no manager below the highest epoch that its node has s
   t.is(await beat("m2"), "answered");
 });
 
-test.serial("agent: managers that know no epochs are called as before", async (t) => {
+test.serial("newestClusterOnly: accepts managers that do not support epochs", async (t) => {
   const { seen, beat } = scene([undefined, 3]);
 
   t.is(await beat("m1"), "answered");

@@ -16,7 +16,7 @@ import { openLevelStorage } from "../../../src/system/real/storage.ts";
 const log = realLog({ level: "silent" });
 const KEY = new Uint8Array(32).fill(7);
 const OTHER = new Uint8Array(32).fill(8);
-const VALUE = Buffer.from("what the log says");
+const VALUE = Buffer.from("log value");
 
 async function credentialsOf(nodeId: string): Promise<NodeCredentials> {
   const certificates = x509Certificates(realClock);
@@ -27,7 +27,7 @@ async function credentialsOf(nodeId: string): Promise<NodeCredentials> {
   return { root: root.certificate, certificate, key };
 }
 
-/** A state directory, used by one process after the other. */
+/** A state directory that is reopened for each use, as after a restart. */
 class Disk {
   readonly path = mkdtempSync(join(tmpdir(), "skein-vault-"));
 
@@ -48,7 +48,7 @@ class Disk {
     }
   }
 
-  /** What the log holds, read with the keys that are there. */
+  /** Reads the test value from the raft log. */
   async readLog(directory: StateDirectory): Promise<string> {
     const storage = await directory.openRaft({ begun: true, log });
     const value = await storage.get("k");
@@ -66,7 +66,7 @@ class Disk {
   }
 }
 
-test("key vault: wherever locking is cut short, everything can be read as before", async (t) => {
+test("key vault: data stays readable if locking is interrupted at any step", async (t) => {
   const disk = new Disk(t);
   const credentials = await credentialsOf("n1");
   await disk.begin(credentials);
@@ -77,7 +77,7 @@ test("key vault: wherever locking is cut short, everything can be read as before
       t.is(await disk.readLog(directory), VALUE.toString());
     });
 
-  // The vault is made, and nothing is sealed yet; then the node's key is, and the log's keys are not.
+  // First only the vault exists. Then the node key is sealed, but the log keys are not.
   await (await KeyVault.open(disk.vault, (count) => realEntropy.bytes(count))).make();
   await readable();
   await disk.with((directory) => directory.saveCredentials(credentials));
@@ -90,13 +90,13 @@ test("key vault: wherever locking is cut short, everything can be read as before
   });
 });
 
-test("key vault: a locked node that ended before its log had a new key gets one at the next start", async (t) => {
+test("key vault: a data key rotation missed after locking happens at the next start", async (t) => {
   const disk = new Disk(t);
   await disk.begin(await credentialsOf("n1"));
   const file = join(disk.path, "certificates", "raft-keys.json");
   const { keys } = JSON.parse(readFileSync(file, "utf8")) as { readonly keys: [{ key: string }] };
   const exposed = aesCipher(1, Buffer.from(keys[0].key, "base64"));
-  /** What is on the disk, read with the key that was there in clear. */
+  /** Tries to decrypt the stored value with the old plaintext key. */
   const readExposed = async (): Promise<Uint8Array | undefined> => {
     const storage = await openLevelStorage(join(disk.path, "raft"), { create: false });
     const sealed = await storage.get("k");
@@ -122,7 +122,7 @@ test("key vault: a locked node that ended before its log had a new key gets one 
   t.is(await start(), renewed, "once is enough");
 });
 
-test("key vault: a journal that is locked cannot be read with the key that was in clear", async (t) => {
+test("key vault: a locked journal cannot be read with the old plaintext key", async (t) => {
   for (const isOpen of [true, false]) {
     const disk = new Disk(t);
     await disk.begin(await credentialsOf("n1"));
@@ -157,14 +157,14 @@ test("key vault: a journal that is locked cannot be read with the key that was i
   }
 });
 
-test("key vault: only the key that it was locked with last opens it", async (t) => {
+test("key vault: only the latest unlock key works", async (t) => {
   const disk = new Disk(t);
   const credentials = await credentialsOf("n1");
   await disk.begin(credentials);
   await disk.with(async (directory) => {
     const storage = await directory.openRaft({ begun: true, log });
     t.true(await directory.setUnlockKey(OTHER));
-    t.false(await directory.setUnlockKey(OTHER), "as it is");
+    t.false(await directory.setUnlockKey(OTHER), "unchanged");
     t.false(await directory.setUnlockKey(KEY), "rotated");
     await directory.rotateDataKeys();
     await directory.saveCredentials(credentials);
@@ -190,7 +190,7 @@ test("key vault: only the key that it was locked with last opens it", async (t) 
   });
 });
 
-test("key vault: one that is missing, damaged or another's is named", async (t) => {
+test("key vault: reports a missing, damaged or foreign vault file", async (t) => {
   const disk = new Disk(t);
   await disk.begin(await credentialsOf("n1"));
   await disk.with((directory) => directory.setUnlockKey(KEY));

@@ -81,7 +81,7 @@ async function readTask(directory: StateDirectory): Promise<Uint8Array | undefin
   return value && new Uint8Array(value);
 }
 
-test("replaced log: the journal of tasks can be read after the log was put back", async (t) => {
+test("replaced log: the task journal is readable after a restore", async (t) => {
   for (const { unlockKey, isWorker } of [
     { unlockKey: undefined, isWorker: true },
     { unlockKey: UNLOCK_KEY, isWorker: true },
@@ -98,7 +98,7 @@ test("replaced log: the journal of tasks can be read after the log was put back"
     await directory.restoreReplaced({ ...WORKER, replacedLog });
 
     t.is(await directory.isLocked(), unlockKey !== undefined);
-    // A worker cannot seal them with a key that it does not have.
+    // A worker has no unlock key, so it cannot seal the task keys.
     t.is(keys().includes('"key"'), isWorker);
     if (unlockKey) t.true(await directory.unlock(unlockKey));
     const before = keys();
@@ -113,7 +113,7 @@ test("replaced log: the journal of tasks can be read after the log was put back"
   }
 });
 
-test("replaced log: it is put back with the manager's certificate, though a worker's came first", async (t) => {
+test("replaced log: restores the manager certificate even if a worker certificate arrived before archiving", async (t) => {
   const { directory } = await manager(t);
   const credentials = await directory.loadCredentials();
   await directory.saveCredentials(await credentialsOf(NodeRole.WORKER));
@@ -128,7 +128,7 @@ test("replaced log: it is put back with the manager's certificate, though a work
   await directory.close();
 });
 
-test("replaced log: it is kept with its keys, and put back with them", async (t) => {
+test("replaced log: is archived and restored together with its keys", async (t) => {
   const { directory, path } = await manager(t);
   const credentials = await directory.loadCredentials();
 
@@ -138,7 +138,7 @@ test("replaced log: it is kept with its keys, and put back with them", async (t)
   t.false(existsSync(join(path, "raft")));
   t.false(existsSync(join(path, "certificates", "raft-keys.json")));
   t.deepEqual(await directory.load(), { ...WORKER, replacedLog: folder });
-  // Promoted again, it has another log and other credentials.
+  // Simulate a later promotion, which creates a new log.
   await writeValue(directory, new Uint8Array([9]));
   await directory.restoreReplaced({ ...WORKER, seenEpoch: 9, replacedLog: folder });
   await directory.close();
@@ -176,26 +176,26 @@ test("replaced log: a crash at any step loses nothing", async (t) => {
   const { directory, path } = await manager(t);
   const folder = await directory.setRaftAside({ ...STATE, seenEpoch: 9 }, WORKER);
 
-  // Before the folder had its name.
+  // Crash before the staging folder is renamed.
   renameSync(folder, join(path, "replaced.new"));
   t.deepEqual(await directory.load(), { ...WORKER, replacedLog: folder });
-  // Before the log was moved: the manager does all of it again.
+  // Crash before the log is moved: the manager starts over.
   mkdirSync(join(path, "replaced.new", "certificates"), { recursive: true });
   t.deepEqual(await directory.load(), { ...WORKER, replacedLog: folder });
   t.false(existsSync(join(path, "replaced.new")));
-  // While certificates were exchanged for those of the log.
+  // Crash while the certificates are being swapped.
   const before = await directory.loadCredentials();
   renameSync(join(path, "certificates"), join(path, "certificates.old"));
   await directory.load();
   t.deepEqual(await directory.loadCredentials(), before);
-  // After the log was put back, before its certificates.
+  // Crash between restoring the log and restoring its certificates.
   renameSync(join(folder, "raft"), join(path, "raft"));
   await directory.restoreReplaced({ ...WORKER, replacedLog: folder });
   t.deepEqual(await readValue(directory), VALUE);
   await directory.close();
 });
 
-test("replaced log: the last two are kept, and none after the node has left", async (t) => {
+test("replaced log: only the last two archives are kept, and leaving removes them", async (t) => {
   const { directory, path } = await manager(t);
   for (const seenEpoch of [9, 10, 200]) {
     if (seenEpoch > 9) await writeValue(directory, VALUE);

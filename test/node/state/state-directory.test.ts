@@ -36,7 +36,7 @@ async function open(t: ExecutionContext, path: string): Promise<StateDirectory> 
   return directory;
 }
 
-test("state directory: gives back what was saved, after a restart", async (t) => {
+test("state directory: loads the saved state after a restart", async (t) => {
   const path = folder(t);
   const first = await open(t, path);
   t.is(await first.load(), undefined);
@@ -46,7 +46,7 @@ test("state directory: gives back what was saved, after a restart", async (t) =>
   t.deepEqual(await (await open(t, path)).load(), STATE);
 });
 
-test("state directory: a second daemon is refused while the first lives, and not after its kill -9", async (t) => {
+test("state directory: the lock excludes a second daemon and is released by kill -9", async (t) => {
   const path = folder(t);
   const module = new URL("../../../src/node/state/state-directory.js", import.meta.url).href;
   const script = `import { StateDirectory } from ${JSON.stringify(module)};
@@ -63,7 +63,7 @@ test("state directory: a second daemon is refused while the first lives, and not
   });
 });
 
-test("state directory: a join that was cut short is undone", async (t) => {
+test("state directory: an interrupted join is rolled back", async (t) => {
   const path = folder(t);
   const directory = await open(t, path);
   await directory.save({ ...STATE, phase: "joining" });
@@ -73,7 +73,7 @@ test("state directory: a join that was cut short is undone", async (t) => {
   t.is(await directory.load(), undefined);
 });
 
-test("state directory: a log whose removal was cut short is no damaged log", async (t) => {
+test("state directory: an interrupted log removal is cleaned up", async (t) => {
   const path = folder(t);
   const directory = await open(t, path);
   await directory.save(STATE);
@@ -90,26 +90,26 @@ test("state directory: a log whose removal was cut short is no damaged log", asy
   t.false(readdirSync(path).includes("raft.gone"));
 });
 
-test("state directory: leftovers without their state file are refused, and kept", async (t) => {
+test("state directory: membership files without state.json are an error", async (t) => {
   const path = folder(t);
   const directory = await open(t, path);
   mkdirSync(join(path, "raft"));
 
   await t.throwsAsync(directory.load(), {
-    message: /half-written: it has raft\/ but no state\.json/,
+    message: /incomplete: it contains raft\/ but no state\.json/,
   });
 });
 
-test("state directory: a damaged state file is refused with the field and the remedy", async (t) => {
+test("state directory: the error for a damaged state file names the problem", async (t) => {
   const path = folder(t);
   const directory = await open(t, path);
   const damaged: readonly (readonly [string, RegExp])[] = [
     ['{"version": 1, "pha', /is not valid JSON/],
-    ["[]", /is of version undefined/],
-    ['{"version": 2}', /is of version 2, and this skeind knows version 1/],
-    [JSON.stringify({ ...STATE, clusterId: 7 }), /lacks the text field "clusterId"/],
-    [JSON.stringify({ ...STATE, raftId: "x" }), /"raftId" that is no decimal number/],
-    [JSON.stringify({ ...STATE, managers: "all" }), /lacks the list "managers"/],
+    ["[]", /has version undefined/],
+    ['{"version": 2}', /has version 2, but this skeind supports only version 1/],
+    [JSON.stringify({ ...STATE, clusterId: 7 }), /is missing the string field "clusterId"/],
+    [JSON.stringify({ ...STATE, raftId: "x" }), /"raftId" that is not a decimal number/],
+    [JSON.stringify({ ...STATE, managers: "all" }), /is missing the list "managers"/],
   ];
 
   for (const [text, message] of damaged) {
@@ -118,7 +118,7 @@ test("state directory: a damaged state file is refused with the field and the re
   }
 });
 
-test("state directory: certificates come back; missing, cut and mismatched ones are named", async (t) => {
+test("state directory: loads saved certificates and reports missing, truncated or mismatched files", async (t) => {
   const path = folder(t);
   const directory = await open(t, path);
   const certificates = x509Certificates(realClock);
@@ -133,12 +133,12 @@ test("state directory: certificates come back; missing, cut and mismatched ones 
   await directory.saveCredentials(credentials);
   t.deepEqual(await directory.loadCredentials(), credentials);
   await directory.saveCredentials({ ...credentials, key: other.key });
-  await t.throwsAsync(directory.loadCredentials(), { message: /is not the certificate's/ });
+  await t.throwsAsync(directory.loadCredentials(), { message: /does not match the certificate/ });
   truncateSync(join(path, "certificates", "node.pem"), 10);
-  await t.throwsAsync(directory.loadCredentials(), { message: /node\.pem is cut short/ });
+  await t.throwsAsync(directory.loadCredentials(), { message: /node\.pem is truncated/ });
 });
 
-test("state directory: a log that was begun must be there", async (t) => {
+test("state directory: a missing raft log is reported as data loss", async (t) => {
   const path = folder(t);
   const directory = await open(t, path);
 
@@ -155,7 +155,7 @@ test("state directory: a log that was begun must be there", async (t) => {
   });
 });
 
-test("state directory: one that cannot be written is refused by name", async (t) => {
+test("state directory: the error names an unwritable directory", async (t) => {
   const path = join(folder(t), "file");
   writeFileSync(path, "");
 
