@@ -31,7 +31,7 @@ function textOutput(stream: NodeJS.WriteStream): TextOutput {
   };
 }
 
-const world: CliEnvironment = {
+const environment: CliEnvironment = {
   stdout: textOutput(process.stdout),
   stderr: textOutput(process.stderr),
   env: process.env,
@@ -43,8 +43,8 @@ const world: CliEnvironment = {
   readInput: () => buffer(process.stdin),
   readSecret: async (prompt) => {
     if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";
-    const unseen = new Writable({ write: (_chunk, _encoding, done) => done() });
-    const lines = createInterface({ input: process.stdin, output: unseen, terminal: true });
+    const mutedOutput = new Writable({ write: (_chunk, _encoding, done) => done() });
+    const lines = createInterface({ input: process.stdin, output: mutedOutput, terminal: true });
     process.stderr.write(prompt);
     try {
       return (await lines.question("", { signal: interrupt.signal })).trim();
@@ -57,4 +57,4 @@ const world: CliEnvironment = {
     runProgram(program, args, input, { env: process.env, signal: interrupt.signal }),
 };
 
-process.exitCode = await runSkein(process.argv.slice(2), world);
+process.exitCode = await runSkein(process.argv.slice(2), environment);

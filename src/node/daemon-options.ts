@@ -46,7 +46,7 @@ const ENGINE = new Option(
 /** Defines the daemon's command line. Calls `run` with the validated options. */
 export function daemonCommand(
   version: string,
-  act: (options: DaemonOptions) => Promise<void>,
+  run: (options: DaemonOptions) => Promise<void>,
 ): Command {
   const command = new Command("skeind")
     .description(
@@ -103,11 +103,11 @@ export function daemonCommand(
       wholeNumber(1, 100_000),
     )
     .addHelpText("after", HELP);
-  return withAccess(command).action(async () => act(read(command)));
+  return addAccessOptions(command).action(async () => run(readOptions(command)));
 }
 
 /** Adds the access control options. The TLS options have the same names as in `dockerd`. */
-function withAccess(command: Command): Command {
+function addAccessOptions(command: Command): Command {
   return command
     .option(
       "--no-remote-containers",
@@ -140,7 +140,7 @@ Then, in another terminal:
   skein init                                      create a cluster on this node
   skein join --token TOKEN HOST:2377              or join one`;
 
-interface Raw {
+interface RawOptions {
   readonly stateDir: string;
   readonly host: readonly string[];
   readonly allowHost: readonly string[];
@@ -162,8 +162,8 @@ interface Raw {
   readonly remoteContainers: boolean;
 }
 
-function read(command: Command): DaemonOptions {
-  const raw = command.opts<Raw>();
+function readOptions(command: Command): DaemonOptions {
+  const raw = command.opts<RawOptions>();
   if (raw.raftElectionTicks <= raw.raftHeartbeatTicks) {
     command.error(
       `error: --raft-election-ticks ${raw.raftElectionTicks} must be more than ` +
@@ -181,7 +181,7 @@ function read(command: Command): DaemonOptions {
     dockerSocket: raw.dockerSocket,
     memoryDirectory: raw.memoryDir,
     hostname: raw.hostname,
-    labels: Object.fromEntries(raw.label.map((text) => labelOf(text, command))),
+    labels: Object.fromEntries(raw.label.map((text) => parseLabel(text, command))),
     logLevel: raw.logLevel,
     deadManagerMinutes: raw.deadManagerMinutes,
     remoteContainers: raw.remoteContainers,
@@ -193,10 +193,10 @@ function read(command: Command): DaemonOptions {
   };
 }
 
-function tlsOf(raw: Raw, command: Command): DaemonOptions["tls"] {
+function tlsOf(raw: RawOptions, command: Command): DaemonOptions["tls"] {
   const { tlsverify = false, tlscacert: ca, tlscert: certificate, tlskey: key } = raw;
-  const given = [ca, certificate, key].filter((file) => file !== undefined);
-  if (!tlsverify && given.length === 0) return undefined;
+  const files = [ca, certificate, key].filter((file) => file !== undefined);
+  if (!tlsverify && files.length === 0) return undefined;
   if (tlsverify && ca !== undefined && certificate !== undefined && key !== undefined) {
     return { ca, certificate, key };
   }
@@ -206,7 +206,7 @@ function tlsOf(raw: Raw, command: Command): DaemonOptions["tls"] {
   );
 }
 
-function labelOf(text: string, command: Command): readonly [string, string] {
+function parseLabel(text: string, command: Command): readonly [string, string] {
   const at = text.indexOf("=");
   if (at < 1) command.error(`error: --label "${text}" must have the form key=value`);
   return [text.slice(0, at), text.slice(at + 1)];

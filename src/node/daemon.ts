@@ -19,16 +19,25 @@ import { StorageFailure } from "../system/storage/storage.ts";
 import { SerialQueue } from "../system/async/serial-queue.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
 import { announceStop } from "./membership/announce-stop.ts";
-import { Backoff } from "./backoff.ts";
+import { RetryTimer } from "./backoff.ts";
 import { ChangeFeed } from "./manager/change-feed.ts";
-import { DEFAULT_CLUSTER_SPEC, type ClusterSeed } from "./manager/initial-objects.ts";
-import { askDocker } from "./engine/docker-socket.ts";
-import { USE_PROCESSES, engineMissing, openEngine } from "./engine/engine-choice.ts";
+import { DEFAULT_CLUSTER_SPEC, type InitialObjects } from "./manager/initial-objects.ts";
+import { queryDocker } from "./engine/docker-socket.ts";
+import { ENGINE_MISSING_HINT, engineMissingMessage, openEngine } from "./engine/engine-choice.ts";
 import { enrolWithAny } from "./membership/enrol.ts";
-import { foundCluster } from "./membership/create-cluster.ts";
-import { refuseToReplace, refuseToSplit, stateAlone } from "./manager/force-new-cluster.ts";
-import { clearTasks, leaveFromDisk, leaveRaft, refuseHastyLeave } from "./membership/leave.ts";
-import { addresses, joiningAddresses } from "./machine-addresses.ts";
+import { createCluster } from "./membership/create-cluster.ts";
+import {
+  checkManagersDown,
+  checkQuorumLost,
+  forcedClusterState,
+} from "./manager/force-new-cluster.ts";
+import {
+  clearTasks,
+  leaveFromDisk,
+  leaveRaft,
+  refuseLeaveWithoutForce,
+} from "./membership/leave.ts";
+import { initAddresses, joinAddresses } from "./machine-addresses.ts";
 import type { Member } from "./membership/member.ts";
 import { statusOf } from "./membership/node-status.ts";
 import {
@@ -72,11 +81,11 @@ export class Daemon implements NodeControl {
   /** Shown until a manager that is started again works. */
   #lastError = "";
   readonly #turns = new SerialQueue();
-  readonly #backoff: Backoff;
+  readonly #backoff: RetryTimer;
 
   constructor(deps: DaemonDeps) {
     this.#deps = deps;
-    this.#backoff = new Backoff(deps.clock, () => void this.#turns.run(() => this.#retry()));
+    this.#backoff = new RetryTimer(deps.clock, () => void this.#turns.run(() => this.#retry()));
   }
 
   /** Starts the membership that the state directory describes, if any. In state `error` where that fails. */
@@ -128,7 +137,7 @@ export class Daemon implements NodeControl {
     if (!running) return;
     this.#running = undefined;
     // A leader hands over first, so that the cluster hardly notices.
-    await running.member.manager?.handOver();
+    await running.member.manager?.transferLeadership();
     await announceStop(() => running.member.dialManager(), this.#deps);
     await endMember(running);
   }
@@ -138,8 +147,8 @@ export class Daemon implements NodeControl {
     const isLocked = this.#locked !== undefined;
     const status = statusOf(this.#running?.member, error, isLocked, this.#stopped);
     if (this.#running?.member.isEngineMissing !== true) return status;
-    const missing = engineMissing(this.#deps.options.dockerSocket);
-    return { ...status, warning: `${missing}: ${USE_PROCESSES}` };
+    const missing = engineMissingMessage(this.#deps.options.dockerSocket);
+    return { ...status, warning: `${missing}: ${ENGINE_MISSING_HINT}` };
   }
 
   host(): HostInfo {
@@ -178,7 +187,7 @@ export class Daemon implements NodeControl {
     signal: AbortSignal,
   ): Promise<Readonly<Record<string, unknown>> | undefined> {
     if (this.#deps.engineKind !== "docker") return undefined;
-    return askDocker(this.#deps.options.dockerSocket, path, signal).catch(() => undefined);
+    return queryDocker(this.#deps.options.dockerSocket, path, signal).catch(() => undefined);
   }
 
   init(request: InitRequest, signal: AbortSignal): Promise<string> {
@@ -195,8 +204,8 @@ export class Daemon implements NodeControl {
       this.#refuseMember();
       await this.#checkEngine(signal);
       const { directory } = this.#deps;
-      const { listen, advertise } = addresses(request.listenAddress, request.advertiseAddress);
-      const founded = await foundCluster({ ...request, advertiseAddress: advertise }, this.#deps);
+      const { listen, advertise } = initAddresses(request.listenAddress, request.advertiseAddress);
+      const founded = await createCluster({ ...request, advertiseAddress: advertise }, this.#deps);
       const state: NodeState = {
         version: 1,
         phase: "joining",
@@ -209,7 +218,7 @@ export class Daemon implements NodeControl {
       return this.#undoneUnless(async () => {
         await directory.save(state);
         await directory.saveCredentials(founded.credentials);
-        this.#start(state, founded.credentials, founded.facts, { seed: founded.seed });
+        this.#start(state, founded.credentials, founded.facts, { seed: founded.initialObjects });
         await this.#untilFounded(signal);
         await this.#becomeMember();
         return founded.nodeId;
@@ -226,7 +235,7 @@ export class Daemon implements NodeControl {
       }
       await this.#checkEngine(signal);
       const { listenAddress, advertiseAddress, remoteAddresses: managers } = request;
-      const own = await joiningAddresses(listenAddress, advertiseAddress, managers);
+      const own = await joinAddresses(listenAddress, advertiseAddress, managers);
       const { certificates, directory } = this.#deps;
       const { csr, key } = await certificates.createRequest();
       const how = { ...this.#deps, dialer: { anonymous: dialAnonymously } };
@@ -261,7 +270,7 @@ export class Daemon implements NodeControl {
       if (!running && this.#error !== "") return this.#leaveFromDisk(this.#stopped, signal);
       if (!running) throw new OperationalError("unavailable", "This node is not part of a swarm");
       const { member, engine, carried } = running;
-      if (member.manager && !force) refuseHastyLeave(member.manager.status());
+      if (member.manager && !force) refuseLeaveWithoutForce(member.manager.status());
       if (member.manager) await leaveRaft(member, this.#deps, signal);
       this.#running = undefined;
       running.life.abort();
@@ -270,7 +279,7 @@ export class Daemon implements NodeControl {
         await clearTasks(engine, this.#deps, signal);
         await carried?.networks.clear(signal);
         await engine.close();
-        await this.#deps.directory.forget();
+        await this.#deps.directory.removeMembership();
       } catch (error) {
         // Its files are still there: the next leave goes on from them.
         this.#stopped = member.state;
@@ -330,9 +339,10 @@ export class Daemon implements NodeControl {
     running?: Member,
   ): Promise<string> {
     const { directory, log } = this.#deps;
-    if (running?.manager) refuseToSplit(running.manager.status());
-    const moved = advertiseAddress === "" ? undefined : addresses(listenAddress, advertiseAddress);
-    const alone = stateAlone(state, knownManagers, moved);
+    if (running?.manager) checkQuorumLost(running.manager.status());
+    const moved =
+      advertiseAddress === "" ? undefined : initAddresses(listenAddress, advertiseAddress);
+    const alone = forcedClusterState(state, knownManagers, moved);
     const isReplaced = state.raftId === undefined && state.replacedLog !== undefined;
     if (facts.role !== NodeRole.MANAGER || isReplaced) {
       return this.#goBack(running, alone, signal);
@@ -342,7 +352,7 @@ export class Daemon implements NodeControl {
     try {
       await directory.save(alone);
       this.#start(alone, credentials, facts, { alone: true });
-      await this.#until((member) => member.manager?.isFoundedAnew() === true, signal);
+      await this.#until((member) => member.manager?.isNewClusterReady() === true, signal);
       return state.nodeId;
     } catch (error) {
       await this.#endRunning();
@@ -362,7 +372,7 @@ export class Daemon implements NodeControl {
     signal: AbortSignal,
   ): Promise<string> {
     if (alone.replacedLog === undefined) throw new OperationalError("unavailable", WORKER);
-    if (member) refuseToReplace(member);
+    if (member) checkManagersDown(member);
     this.#deps.log.warn("forcing a new cluster from the log of the one that was replaced", {
       path: alone.replacedLog,
     });
@@ -373,7 +383,7 @@ export class Daemon implements NodeControl {
       await this.resume();
     }
     if (this.#locked) throw new OperationalError("unavailable", LOCKED);
-    await this.#until(({ manager }) => manager?.isFoundedAnew() === true, signal);
+    await this.#until(({ manager }) => manager?.isNewClusterReady() === true, signal);
     return alone.nodeId;
   }
 
@@ -387,7 +397,7 @@ export class Daemon implements NodeControl {
     state: NodeState,
     credentials: NodeCredentials,
     facts: CertificateInfo,
-    begin: { readonly seed?: ClusterSeed; readonly alone?: boolean } = {},
+    begin: { readonly seed?: InitialObjects; readonly alone?: boolean } = {},
   ): void {
     this.#error = "";
     this.#stopped = undefined;
@@ -416,7 +426,7 @@ export class Daemon implements NodeControl {
   async #untilFounded(signal: AbortSignal): Promise<void> {
     await this.#until((member) => {
       const manager = member.manager;
-      return manager?.status().leading === true && manager.isFounded();
+      return manager?.status().leading === true && manager.isInitialized();
     }, signal);
   }
 
@@ -463,7 +473,7 @@ export class Daemon implements NodeControl {
       }
       this.#running = undefined;
       if (running) await endMember(running);
-      await this.#deps.directory.forget();
+      await this.#deps.directory.removeMembership();
       this.#error = "";
       throw error;
     }
@@ -473,8 +483,8 @@ export class Daemon implements NodeControl {
   async #checkEngine(signal: AbortSignal): Promise<void> {
     if (this.#deps.engineKind !== "docker") return;
     if ((await this.askEngine("/info", signal)) !== undefined) return;
-    const missing = engineMissing(this.#deps.options.dockerSocket);
-    throw new OperationalError("unavailable", `${missing}: ${USE_PROCESSES}`);
+    const missing = engineMissingMessage(this.#deps.options.dockerSocket);
+    throw new OperationalError("unavailable", `${missing}: ${ENGINE_MISSING_HINT}`);
   }
 
   #refuseMember(): void {

@@ -23,13 +23,13 @@ export async function followLeadership(
   signal: AbortSignal,
 ): Promise<void> {
   let wake: (() => void) | undefined;
-  let reign: AbortController | undefined;
-  const look = (): void => {
-    if (!source.leading()) reign?.abort(new Error("leadership lost"));
+  let currentRun: AbortController | undefined;
+  const onChange = (): void => {
+    if (!source.leading()) currentRun?.abort(new Error("leadership lost"));
     wake?.();
   };
-  const stopObserving = source.observe(look);
-  signal.addEventListener("abort", look, { once: true });
+  const stopObserving = source.observe(onChange);
+  signal.addEventListener("abort", onChange, { once: true });
   try {
     while (!signal.aborted) {
       if (!source.leading()) {
@@ -38,20 +38,20 @@ export async function followLeadership(
         continue;
       }
       const { controller, release } = childController(signal);
-      reign = controller;
+      currentRun = controller;
       log.info("leading");
       try {
         await lead(controller.signal);
       } catch (error) {
         if (!controller.signal.aborted) log.error("leader failed", { error });
       }
-      reign = undefined;
+      currentRun = undefined;
       release();
       log.info("no longer leading");
       if (source.leading()) await clock.sleep(RESTART_MS, signal);
     }
   } finally {
     stopObserving();
-    signal.removeEventListener("abort", look);
+    signal.removeEventListener("abort", onChange);
   }
 }

@@ -11,7 +11,7 @@ import {
 } from "./membership/addresses.ts";
 
 /** Resolves the listen and advertise addresses against this machine's interfaces. */
-export function addresses(
+export function initAddresses(
   listenText: string,
   advertiseText: string,
 ): { readonly listen: string; readonly advertise: string } {
@@ -23,14 +23,14 @@ export function addresses(
  * Like `initAddresses`, for a joining node. Call it before requesting a certificate: the cluster
  * records every node that it certifies, even if the join then fails.
  */
-export async function joiningAddresses(
+export async function joinAddresses(
   listenText: string,
   advertiseText: string,
   managers: readonly string[],
 ): Promise<{ readonly listen: string; readonly advertise: string }> {
-  const own = advertiseText === "" ? await addressToward(managers) : undefined;
+  const sourceAddress = advertiseText === "" ? await sourceAddressFor(managers) : undefined;
   const machine = machineAddresses();
-  const { listen, advertise } = resolveAddresses(listenText, advertiseText, machine, own);
+  const { listen, advertise } = resolveAddresses(listenText, advertiseText, machine, sourceAddress);
   return { listen, advertise: advertise ?? listen };
 }
 
@@ -38,7 +38,7 @@ export async function joiningAddresses(
  * Returns the source address of the route to the first routable manager. Connecting a UDP socket
  * only consults the routing table and sends nothing.
  */
-export async function addressToward(managers: readonly string[]): Promise<string | undefined> {
+export async function sourceAddressFor(managers: readonly string[]): Promise<string | undefined> {
   for (const manager of managers) {
     const host = hostOf(manager) || manager; // The port may be left out.
     const socket = createSocket(isIPv6(host) ? "udp6" : "udp4");

@@ -13,10 +13,10 @@ import { notifyReady } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
 import { Daemon } from "./daemon.ts";
 import type { DaemonOptions } from "./daemon-options.ts";
-import { askDocker } from "./engine/docker-socket.ts";
-import { USE_PROCESSES } from "./engine/engine-choice.ts";
+import { queryDocker } from "./engine/docker-socket.ts";
+import { ENGINE_MISSING_HINT } from "./engine/engine-choice.ts";
 import { chooseEngine, writeEngine, type EngineKind } from "./engine/engine-kind.ts";
-import { findNetworkLack } from "./engine/host-networks.ts";
+import { checkOverlaySupport } from "./engine/host-networks.ts";
 import { captureLibraryLogs } from "./library-logs.ts";
 import { StateDirectory } from "./state/state-directory.ts";
 
@@ -32,12 +32,12 @@ export async function runDaemon(
   const log = realLog({ level: options.logLevel });
   exitOnUncaught(log);
   captureLibraryLogs(log);
-  await makeParents(options);
+  await createParentDirectories(options);
   const directory = await StateDirectory.open(options.stateDirectory);
   try {
     const { kind: engineKind, isChanged } = await chooseEngine(options, log);
     if (engineKind === "docker") void reportMissingDocker(options, log, signal);
-    const networkLack = await findNetworkLack(engineKind, realClock, signal);
+    const networkLack = await checkOverlaySupport(engineKind, realClock, signal);
     if (engineKind === "docker" && networkLack !== undefined) {
       log.warn("this node does not support overlay networks", { reason: networkLack });
     }
@@ -52,7 +52,8 @@ export async function runDaemon(
       engineKind,
       networkLack,
       ...(isChanged && {
-        onEarlierTasksRejected: () => void forgetChange(options.stateDirectory, engineKind, log),
+        onEarlierTasksRejected: () =>
+          void clearEngineChange(options.stateDirectory, engineKind, log),
       }),
     });
     const tls = options.tls && (await mutualTls(options.tls));
@@ -88,7 +89,7 @@ export async function runDaemon(
  * Creates the parent directories of API sockets and task files, so that a bad path fails at
  * startup.
  */
-async function makeParents({ hosts, memoryDirectory }: DaemonOptions): Promise<void> {
+async function createParentDirectories({ hosts, memoryDirectory }: DaemonOptions): Promise<void> {
   const sockets = hosts.flatMap((host) => /^unix:\/\/(\/.*)$/.exec(host)?.[1] ?? []);
   for (const path of [...sockets, memoryDirectory]) {
     try {
@@ -105,15 +106,19 @@ async function reportMissingDocker(
   log: Log,
   signal: AbortSignal,
 ): Promise<void> {
-  const info = await askDocker(dockerSocket, "/info", signal).catch(() => undefined);
+  const info = await queryDocker(dockerSocket, "/info", signal).catch(() => undefined);
   if (info !== undefined || signal.aborted) return;
   log.warn("Docker Engine does not answer: tasks wait for it", {
     path: dockerSocket,
-    reason: USE_PROCESSES,
+    reason: ENGINE_MISSING_HINT,
   });
 }
 
-async function forgetChange(stateDirectory: string, kind: EngineKind, log: Log): Promise<void> {
+async function clearEngineChange(
+  stateDirectory: string,
+  kind: EngineKind,
+  log: Log,
+): Promise<void> {
   try {
     await writeEngine(stateDirectory, { kind, isChanged: false });
   } catch (error) {

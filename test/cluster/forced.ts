@@ -56,7 +56,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
     await sim.advance(prng.below(3000));
     await cluster.force(machine);
     await sim.runUntil(
-      () => cluster.managerOf(machine)?.isFoundedAnew() === true,
+      () => cluster.managerOf(machine)?.isNewClusterReady() === true,
       ELECTION_MS,
       `${machine.name} to lead a new cluster`,
     );

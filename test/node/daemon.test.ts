@@ -76,7 +76,7 @@ const initRequest = (daemon: Daemon, number: number): Parameters<Daemon["init"]>
   forceNewCluster: false,
 });
 
-function join_(
+function joinCluster(
   { daemon }: Machine,
   number: number,
   joinToken: string,
@@ -108,7 +108,7 @@ async function tasksOf({ daemon }: Machine): Promise<readonly Task[]> {
 }
 
 async function until(what: string, done: () => Promise<boolean>): Promise<void> {
-  for (let look = 0; look < 1000; look++) {
+  for (let attempt = 0; attempt < 1000; attempt++) {
     if (await done().catch(() => false)) return;
     await realClock.sleep(20, never);
   }
@@ -126,13 +126,13 @@ test("daemon: nodes form a cluster, run a service, restart from disk and leave",
 
   const nodeId = await first.daemon.init(initRequest(first.daemon, 1), never);
   const tokens = await tokensOf(first);
-  await t.throwsAsync(join_(second, 2, tokens.worker, "wlan7"), {
+  await t.throwsAsync(joinCluster(second, 2, tokens.worker, "wlan7"), {
     message: /advertise address must be/,
   });
   t.is((await nodesOf(first)).length, 1, "a node that could not join must not be listed");
-  await join_(second, 2, tokens.manager);
-  await join_(third, 3, tokens.manager);
-  await join_(fourth, 4, tokens.worker);
+  await joinCluster(second, 2, tokens.manager);
+  await joinCluster(third, 3, tokens.manager);
+  await joinCluster(fourth, 4, tokens.worker);
   t.like(first.daemon.status(), { localState: "active", nodeId, controlAvailable: true });
   t.throws(() => fourth.daemon.control(), { message: /Worker nodes can't be used/ });
   await t.throwsAsync(first.daemon.init(initRequest(first.daemon, 1), never), {
@@ -148,8 +148,8 @@ test("daemon: nodes form a cluster, run a service, restart from disk and leave",
   const { service } = await second.daemon
     .control()
     .unary(ControlService.CreateService, makeCreateServiceRequest({ spec }), { signal: never });
-  const allRun = async (asked: Machine): Promise<boolean> => {
-    const running = (await tasksOf(asked)).filter(
+  const allRun = async (machine: Machine): Promise<boolean> => {
+    const running = (await tasksOf(machine)).filter(
       ({ status }) => status?.state === TaskState.RUNNING,
     );
     return running.length === 8;
@@ -162,21 +162,21 @@ test("daemon: nodes form a cluster, run a service, restart from disk and leave",
   };
   await Promise.all(machines.map(shutDown));
   machines = await Promise.all(machines.map(({ path }, index) => boot(index + 1, path)));
-  const [again] = machines as [Machine];
+  const [restarted] = machines as [Machine];
   await until("every node is ready again", async () =>
-    (await nodesOf(again)).every(({ status }) => status?.state === 2),
+    (await nodesOf(restarted)).every(({ status }) => status?.state === 2),
   );
-  await until("8 tasks run again", () => allRun(again));
-  t.deepEqual((await nodesOf(again)).map(({ id }) => id).sort(), before.nodes);
+  await until("8 tasks run again", () => allRun(restarted));
+  t.deepEqual((await nodesOf(restarted)).map(({ id }) => id).sort(), before.nodes);
   t.deepEqual(
-    (await tasksOf(again)).map(({ id, status }) => [id, status?.container?.pid]).sort(),
+    (await tasksOf(restarted)).map(({ id, status }) => [id, status?.container?.pid]).sort(),
     before.tasks,
   );
 
   const remove = makeRemoveServiceRequest({ serviceId: service!.id });
-  await again.daemon.control().unary(ControlService.RemoveService, remove, { signal: never });
-  await until("no task is left", async () => (await tasksOf(again)).length === 0);
-  await t.throwsAsync(again.daemon.leave({ force: false }, never), {
+  await restarted.daemon.control().unary(ControlService.RemoveService, remove, { signal: never });
+  await until("no task is left", async () => (await tasksOf(restarted)).length === 0);
+  await t.throwsAsync(restarted.daemon.leave({ force: false }, never), {
     message: /participating as a manager/,
   });
   await machines[3]!.daemon.leave({ force: false }, never);

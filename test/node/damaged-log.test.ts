@@ -21,7 +21,10 @@ import { openLevelStorage } from "../../src/system/real/storage.ts";
 
 const REMEDY = /skein node rm --force.*skein leave --force.*join anew.*--force-new-cluster/s;
 
-function listener(): { readonly log: Log; readonly warnings: [string, LogFields | undefined][] } {
+function recordingLog(): {
+  readonly log: Log;
+  readonly warnings: [string, LogFields | undefined][];
+} {
   const warnings: [string, LogFields | undefined][] = [];
   const quiet = (): void => undefined;
   const log: Log = {
@@ -65,7 +68,7 @@ async function withLog(
   path: string,
   begun: boolean,
   work: (store: LogStore) => Promise<void>,
-  { log } = listener(),
+  { log } = recordingLog(),
 ): Promise<void> {
   const directory = await StateDirectory.open(path);
   try {
@@ -74,7 +77,7 @@ async function withLog(
       const store = await LogStore.open(storage);
       const snapshot = store.openSnapshot();
       let bytes = 0;
-      if (snapshot) for await (const piece of snapshot.reader) bytes += piece.length;
+      if (snapshot) for await (const chunk of snapshot.reader) bytes += chunk.length;
       if (snapshot && bytes !== snapshot.reader.stored.bytes) throw new Error("too short");
       await work(store);
     } finally {
@@ -85,7 +88,7 @@ async function withLog(
   }
 }
 
-async function refusal(t: ExecutionContext, path: string): Promise<string> {
+async function expectDataLoss(t: ExecutionContext, path: string): Promise<string> {
   const error = await t.throwsAsync(
     withLog(path, true, async () => undefined),
     { instanceOf: OperationalError },
@@ -141,28 +144,36 @@ for (const key of KINDS) {
     value[value.length - 5] = (value[value.length - 5] ?? 0) ^ 64;
     await raw.batch([{ type: "put", key, value }], { sync: true });
     await raw.close();
-    t.true((await refusal(t, above)).startsWith(`The encrypted record ${key} cannot be read`));
+    t.true(
+      (await expectDataLoss(t, above)).startsWith(`The encrypted record ${key} cannot be read`),
+    );
 
     // Below LevelDB: corrupt the table that reopening created from its write-ahead log.
     const under = await stateDirectory(t);
     await withLog(under, true, async () => undefined);
     await flipInFile(under, ".ldb", key);
-    t.regex(await refusal(t, under), /raft is damaged: the file \d+\.ldb: the block at byte \d+/);
+    t.regex(
+      await expectDataLoss(t, under),
+      /raft is damaged: the file \d+\.ldb: the block at byte \d+/,
+    );
   });
 }
 
 test("damaged log: a flipped byte anywhere in LevelDB's log is detected", async (t) => {
   const path = await stateDirectory(t);
   const log = fileOf(path, ".log");
-  const whole = readFileSync(log);
-  for (const share of [0.01, 0.2, 0.5, 0.8, 0.999]) {
-    const bytes = Buffer.from(whole);
-    const at = Math.floor(bytes.length * share);
+  const original = readFileSync(log);
+  for (const fraction of [0.01, 0.2, 0.5, 0.8, 0.999]) {
+    const bytes = Buffer.from(original);
+    const at = Math.floor(bytes.length * fraction);
     bytes[at] = (bytes[at] ?? 0) ^ 1;
     writeFileSync(log, bytes);
-    t.regex(await refusal(t, path), /raft is damaged: the file \d+\.log: the record at byte \d+/);
+    t.regex(
+      await expectDataLoss(t, path),
+      /raft is damaged: the file \d+\.log: the record at byte \d+/,
+    );
   }
-  writeFileSync(log, whole);
+  writeFileSync(log, original);
   await t.notThrowsAsync(withLog(path, true, async () => undefined));
 });
 
@@ -175,17 +186,20 @@ test("damaged log: preallocated space does not hide a flipped byte in the last r
     }
   });
   const log = fileOf(path, ".log");
-  const whole = readFileSync(log);
-  const end = whole.findLastIndex((byte) => byte !== 0);
-  t.true(whole.length - end > 128 * 1024, "the daemon's log has space at its end");
-  const bytes = Buffer.from(whole);
+  const original = readFileSync(log);
+  const end = original.findLastIndex((byte) => byte !== 0);
+  t.true(original.length - end > 128 * 1024, "the daemon's log has space at its end");
+  const bytes = Buffer.from(original);
   bytes[end - 20] = (bytes[end - 20] ?? 0) ^ 1;
   writeFileSync(log, bytes);
-  t.regex(await refusal(t, path), /raft is damaged: the file \d+\.log: the record at byte \d+/);
-  writeFileSync(log, whole);
-  const heard = listener();
-  await withLog(path, true, async (store) => void t.is(store.hardState.commitIndex, 60), heard);
-  t.deepEqual(heard.warnings, []);
+  t.regex(
+    await expectDataLoss(t, path),
+    /raft is damaged: the file \d+\.log: the record at byte \d+/,
+  );
+  writeFileSync(log, original);
+  const recorder = recordingLog();
+  await withLog(path, true, async (store) => void t.is(store.hardState.commitIndex, 60), recorder);
+  t.deepEqual(recorder.warnings, []);
 });
 
 test("damaged log: a torn tail is truncated with a warning, and earlier entries survive", async (t) => {
@@ -194,7 +208,7 @@ test("damaged log: a torn tail is truncated with a warning, and earlier entries 
   // Simulate a crash during an unacknowledged write.
   const log = fileOf(path, ".log");
   truncateSync(log, readFileSync(log).length - 30);
-  const heard = listener();
+  const recorder = recordingLog();
 
   await withLog(
     path,
@@ -208,10 +222,10 @@ test("damaged log: a torn tail is truncated with a warning, and earlier entries 
       t.deepEqual(entries[2]?.data, entry(6).data);
       await store.write([write({ entries: [entry(7)] })]);
     },
-    heard,
+    recorder,
   );
-  t.is(heard.warnings.length, 1);
-  t.regex(heard.warnings[0]?.[0] ?? "", /incomplete record at the end of the raft log/);
+  t.is(recorder.warnings.length, 1);
+  t.regex(recorder.warnings[0]?.[0] ?? "", /incomplete record at the end of the raft log/);
   await withLog(path, true, async (store) => {
     t.is(store.peekLog().entries.length, 4);
   });
@@ -234,9 +248,9 @@ test("damaged log: the error names the missing file", async (t) => {
     const path = await stateDirectory(t);
     await appendEntry(path, 7);
     rmSync(fileOf(path, part));
-    t.regex(await refusal(t, path), problem);
+    t.regex(await expectDataLoss(t, path), problem);
   }
   const path = await stateDirectory(t);
   rmSync(join(path, "raft"), { recursive: true });
-  t.regex(await refusal(t, path), /no such file or directory/);
+  t.regex(await expectDataLoss(t, path), /no such file or directory/);
 });

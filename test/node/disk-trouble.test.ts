@@ -8,9 +8,9 @@ import {
   call,
   init,
   start as startIn,
-  untilAnswer,
+  untilResponse,
   untilSwarm,
-  type Answer,
+  type ApiResponse,
   type Skeind,
 } from "./skeind.ts";
 
@@ -21,7 +21,7 @@ const isRoot = process.getuid?.() === 0;
 interface Disk {
   readonly path: string;
   /** Shell commands to run before the daemon starts. */
-  readonly limit: string;
+  readonly shellPrefix: string;
   readonly free: (skeind: Skeind) => void;
   readonly setWritable: (writable: boolean) => void;
 }
@@ -34,7 +34,7 @@ function smallDisk(t: ExecutionContext): Disk {
   if (!isRoot) {
     return {
       path,
-      limit: "ulimit -S -f 3000; ",
+      shellPrefix: "ulimit -S -f 3000; ",
       free: ({ process: { pid } }) =>
         void execFileSync("prlimit", ["--pid", `${pid}`, "--fsize=unlimited:"]),
       setWritable: (writable) => chmodSync(join(path, "state"), writable ? 0o700 : 0o500),
@@ -44,7 +44,7 @@ function smallDisk(t: ExecutionContext): Disk {
   t.teardown(() => execFileSync("umount", ["--lazy", path]));
   return {
     path,
-    limit: "",
+    shellPrefix: "",
     free: () => void mount("remount", "size=200m"),
     setWritable: (writable) => void mount("remount", writable ? "rw" : "ro"),
   };
@@ -53,7 +53,7 @@ function smallDisk(t: ExecutionContext): Disk {
 /** Returns incompressible text. */
 const filler = (bytes: number): string => randomBytes((bytes * 3) / 4).toString("base64");
 
-const create = (skeind: Skeind, name: string, bytes: number): Promise<Answer | undefined> =>
+const create = (skeind: Skeind, name: string, bytes: number): Promise<ApiResponse | undefined> =>
   call(skeind, "POST", "/services/create", {
     Name: name,
     TaskTemplate: {
@@ -70,7 +70,7 @@ async function untilLogged(skeind: Skeind, count: number, text: string): Promise
 }
 
 const start = (t: ExecutionContext, disk: Disk): Skeind =>
-  startIn(t, join(disk.path, "state"), disk.limit);
+  startIn(t, join(disk.path, "state"), disk.shellPrefix);
 
 test.serial(
   "daemon: stays up in state error on a full disk and recovers when space is freed",
@@ -93,25 +93,25 @@ test.serial(
     // A daemon that starts on the full disk does the same.
     skeind.process.kill("SIGKILL");
     await skeind.exitCode;
-    const again = start(t, disk);
-    await untilSwarm(again, isFull);
-    const refused = await call(again, "GET", "/services");
+    const restarted = start(t, disk);
+    await untilSwarm(restarted, isFull);
+    const refused = await call(restarted, "GET", "/services");
     t.is(refused?.status, 503);
     // The error persists across retries.
-    await untilLogged(again, 3, "retryInMs");
-    await untilSwarm(again, isFull);
+    await untilLogged(restarted, 3, "retryInMs");
+    await untilSwarm(restarted, isFull);
 
-    disk.free(again);
-    const { body } = await untilAnswer(again, "/services", ({ status }) => status === 200);
+    disk.free(restarted);
+    const { body } = await untilResponse(restarted, "/services", ({ status }) => status === 200);
     const names = new Set((body as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name));
     t.deepEqual(
       acknowledged.filter((name) => !names.has(name)),
       [],
     );
-    t.is((await create(again, "more", 10))?.status, 201);
-    t.is((await untilSwarm(again, () => true)).LocalNodeState, "active");
-    again.process.kill("SIGTERM");
-    t.is(await again.exitCode, 0);
+    t.is((await create(restarted, "more", 10))?.status, 201);
+    t.is((await untilSwarm(restarted, () => true)).LocalNodeState, "active");
+    restarted.process.kill("SIGTERM");
+    t.is(await restarted.exitCode, 0);
   },
 );
 
@@ -153,14 +153,14 @@ test.serial("daemon: writes after a failed data key rotation are durable", async
     if ((await create(skeind, name, 10))?.status === 201) names.push(name);
   }
   t.is(names.length, 40);
-  const answer = await untilAnswer(skeind, "/swarm/unlockkey", ({ status }) => status === 200);
+  const answer = await untilResponse(skeind, "/swarm/unlockkey", ({ status }) => status === 200);
   skeind.process.kill("SIGKILL");
   await skeind.exitCode;
-  const again = startIn(t, path);
-  await untilSwarm(again, ({ LocalNodeState }) => LocalNodeState === "locked");
-  const unlocked = await call(again, "POST", "/swarm/unlock", answer.body as object);
+  const restarted = startIn(t, path);
+  await untilSwarm(restarted, ({ LocalNodeState }) => LocalNodeState === "locked");
+  const unlocked = await call(restarted, "POST", "/swarm/unlock", answer.body as object);
   t.is(unlocked?.status, 200, JSON.stringify(unlocked));
-  const services = await untilAnswer(again, "/services", ({ status }) => status === 200);
+  const services = await untilResponse(restarted, "/services", ({ status }) => status === 200);
   const found = (services.body as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name);
   t.deepEqual(
     names.filter((name) => !found.includes(name)),
@@ -182,14 +182,14 @@ test.serial("daemon: reports a read-only disk and recovers when it is writable",
     const { Error } = await untilSwarm(refused, ({ LocalNodeState }) => LocalNodeState === "error");
     t.regex(Error, /^The directory .* cannot be written: .*EROFS/);
     disk.setWritable(true);
-    await untilAnswer(refused, "/services", ({ status }) => status === 200);
+    await untilResponse(refused, "/services", ({ status }) => status === 200);
     return;
   }
   // A permission error is fatal.
   t.is(await refused.exitCode, 1);
   t.regex(refused.stderr, /^skeind: The directory .* cannot be written: .*EACCES/m);
   disk.setWritable(true);
-  await untilAnswer(start(t, disk), "/services", ({ status }) => status === 200);
+  await untilResponse(start(t, disk), "/services", ({ status }) => status === 200);
 });
 
 test.serial("daemon: reports a damaged log, and can leave and create a new cluster", async (t) => {

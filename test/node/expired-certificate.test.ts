@@ -22,7 +22,7 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import { formatUnlockKey } from "../../src/system/unlock-key.ts";
 import { CAService, ControlService } from "../../src/wire/generated/services.ts";
-import { address, call, init, start, untilAnswer, untilSwarm, type Skeind } from "./skeind.ts";
+import { address, call, init, start, untilResponse, untilSwarm, type Skeind } from "./skeind.ts";
 
 // Real daemons on the disk of a manager that was off for longer than its certificate is valid.
 
@@ -32,7 +32,7 @@ const never = new AbortController().signal;
 /** Creates the state directory of a manager that last ran 91 days ago, with a service "web". */
 async function oldDirectory(
   t: ExecutionContext,
-  locks = false,
+  autolock = false,
 ): Promise<{ readonly path: string; readonly unlockKey: string }> {
   const path = mkdtempSync(join(tmpdir(), "skein-expired-"));
   t.teardown(() => rmSync(path, { recursive: true, force: true }));
@@ -55,7 +55,7 @@ async function oldDirectory(
     },
     spec: {
       ...daemon.defaultClusterSpec,
-      encryptionConfig: makeEncryptionConfig({ autoLockManagers: locks }),
+      encryptionConfig: makeEncryptionConfig({ autoLockManagers: autolock }),
     },
     ...{ defaultAddressPool: [], subnetSize: 24 },
     ...{ dataPathPort: 4789, forceNewCluster: false },
@@ -69,7 +69,7 @@ async function oldDirectory(
   const create = makeCreateServiceRequest({ spec });
   await daemon.control().unary(ControlService.CreateService, create, { signal: never });
   const vault = join(path, "certificates", "vault.json");
-  while (locks && !(existsSync(vault) && readFileSync(vault, "utf8").includes("sealed"))) {
+  while (autolock && !(existsSync(vault) && readFileSync(vault, "utf8").includes("sealed"))) {
     await realClock.sleep(20, never);
   }
   const { unlockKey } = await daemon
@@ -77,7 +77,7 @@ async function oldDirectory(
     .unary(CAService.GetUnlockKey, makeGetUnlockKeyRequest(), { signal: never });
   await daemon.stop();
   await directory.close();
-  return { path, unlockKey: locks ? formatUnlockKey(unlockKey) : "" };
+  return { path, unlockKey: autolock ? formatUnlockKey(unlockKey) : "" };
 }
 
 const expiryIn = (path: string): number =>
@@ -111,7 +111,7 @@ async function forceNewCluster(t: ExecutionContext, skeind: Skeind): Promise<voi
     ...{ ListenAddr: address, AdvertiseAddr: address, ForceNewCluster: true },
   });
   t.is(forced?.status, 200, JSON.stringify(forced));
-  const { body } = await untilAnswer(skeind, "/services", ({ status }) => status === 200);
+  const { body } = await untilResponse(skeind, "/services", ({ status }) => status === 200);
   t.deepEqual(
     (body as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name),
     ["web"],
@@ -139,6 +139,6 @@ test.serial("expired certificate: a manager can force a new cluster", async (t) 
   const copy = `${path}-copy`;
   t.teardown(() => rmSync(copy, { recursive: true, force: true }));
   cpSync(path, copy, { recursive: true });
-  const again = start(t, copy);
-  await untilAnswer(again, "/services", ({ status }) => status === 200);
+  const restarted = start(t, copy);
+  await untilResponse(restarted, "/services", ({ status }) => status === 200);
 });

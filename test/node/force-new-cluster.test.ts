@@ -23,18 +23,18 @@ import { Machine, never, until } from "./machines.ts";
 
 const { READY, DOWN } = NodeStatus_State;
 
-async function running(asked: Machine): Promise<number> {
-  const nodes = await asked.nodes();
+async function countRunning(manager: Machine): Promise<number> {
+  const nodes = await manager.nodes();
   const ready = new Set(nodes.flatMap(({ id, status }) => (status?.state === READY ? id : [])));
-  const tasks = await asked.tasks();
+  const tasks = await manager.tasks();
   return tasks.filter(
     ({ status, nodeId }) => status?.state === TaskState.RUNNING && ready.has(nodeId),
   ).length;
 }
 
-const states = async (asked: Machine): Promise<Readonly<Record<string, number | undefined>>> =>
+const states = async (manager: Machine): Promise<Readonly<Record<string, number | undefined>>> =>
   Object.fromEntries(
-    (await asked.nodes()).map(({ description, status }) => [
+    (await manager.nodes()).map(({ description, status }) => [
       description?.hostname ?? "",
       status?.state,
     ]),
@@ -62,7 +62,7 @@ test.serial(
       data: new TextEncoder().encode("tiger"),
     });
     await first.control(ControlService.CreateSecret, makeCreateSecretRequest({ spec: secret }));
-    await until("4 tasks run", async () => (await running(second)) === 4);
+    await until("4 tasks run", async () => (await countRunning(second)) === 4);
     const tokens = await second.tokens();
     const nodeId = second.nodeId;
 
@@ -91,7 +91,7 @@ test.serial(
       const now = await states(second);
       return now["m1"] === DOWN && now["m2"] === READY && now["m3"] === DOWN && now["m4"] === READY;
     });
-    await until("4 tasks run on what is left", async () => (await running(second)) === 4);
+    await until("4 tasks run on what is left", async () => (await countRunning(second)) === 4);
     const roles = (await second.nodes()).map(({ role }) => role).sort();
     t.deepEqual(
       roles,
@@ -130,19 +130,19 @@ test.serial("force new cluster: a single manager can change its address", async 
   await until("it is ready there", async () => (await states(only))["m1"] === READY);
 });
 
-const secretsOf = async (asked: Machine): Promise<readonly (string | undefined)[]> => {
-  const { secrets } = await asked.control(ControlService.ListSecrets, makeListSecretsRequest());
+const secretsOf = async (manager: Machine): Promise<readonly (string | undefined)[]> => {
+  const { secrets } = await manager.control(ControlService.ListSecrets, makeListSecretsRequest());
   return secrets.map(({ spec }) => spec?.annotations?.name).sort();
 };
 
-async function createSecret(asked: Machine, name: string): Promise<void> {
+async function createSecret(manager: Machine, name: string): Promise<void> {
   const data = new TextEncoder().encode("tiger");
   const spec = makeSecretSpec({ annotations: makeAnnotations({ name }), data });
-  await asked.control(ControlService.CreateSecret, makeCreateSecretRequest({ spec }));
+  await manager.control(ControlService.CreateSecret, makeCreateSecretRequest({ spec }));
 }
 
 /** Rejects until the node notices that the other managers are down. */
-const goesAlone = (machine: Machine): Promise<boolean> =>
+const forceNewCluster = (machine: Machine): Promise<boolean> =>
   machine.init({ forceNewCluster: true, advertiseAddress: "" }).then(() => true);
 
 const isWorker = ({ daemon }: Machine): boolean => {
@@ -161,7 +161,7 @@ test.serial(
     await third.join(first, "manager");
     await createSecret(first, "before");
     await Promise.all([first.stop(), second.stop()]);
-    await until("the survivor has a new cluster", () => goesAlone(third));
+    await until("the survivor has a new cluster", () => forceNewCluster(third));
     await createSecret(third, "new");
 
     // The two have a majority of the old cluster, and a leader.
@@ -188,7 +188,7 @@ test.serial(
 
     await t.throwsAsync(first.init({ forceNewCluster: true }), { message: /managers are running/ });
     await third.stop();
-    await until("the first is back at its own log", () => goesAlone(first));
+    await until("the first is back at its own log", () => forceNewCluster(first));
     t.deepEqual(await secretsOf(first), ["before", "old"]);
     t.is(first.daemon.status().warning, undefined);
     await third.start();
@@ -223,7 +223,7 @@ test.serial("force new cluster: a locked archived log is restored after unlockin
     .unary(CAService.GetUnlockKey, makeGetUnlockKeyRequest(), { signal: never });
   const key = formatUnlockKey(unlockKey);
   await second.stop();
-  await until("the first has a new cluster", () => goesAlone(first));
+  await until("the first has a new cluster", () => forceNewCluster(first));
   await second.start();
   t.true(await second.daemon.unlock(key, never));
   await until(

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { address, call, init, start, untilAnswer } from "./skeind.ts";
+import { address, call, init, start, untilResponse } from "./skeind.ts";
 
 // Makes membership changes fail halfway in real daemons. Root ignores permissions, so as root the
 // tests fill the disk or turn a directory into a mount point.
@@ -36,7 +36,7 @@ test.serial("init --force-new-cluster: on a full disk the node keeps its swarm",
 
   if (isRoot) rmSync(filler);
   else chmodSync(state, 0o700);
-  const { body } = await untilAnswer(skeind, "/services", ({ status }) => status === 200);
+  const { body } = await untilResponse(skeind, "/services", ({ status }) => status === 200);
   t.is((body as readonly object[]).length, 1);
 });
 

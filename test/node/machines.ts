@@ -43,12 +43,12 @@ export const never = new AbortController().signal;
 const LOG_LEVEL = process.env["TEST_LOG"] ?? "silent";
 
 // Loopback addresses unique to this test file and run.
-const third = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
-const network = `127.${100 + (process.pid % 100)}.${third}`;
+const thirdOctet = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
+const network = `127.${100 + (process.pid % 100)}.${thirdOctet}`;
 
 /** Polls until `done` returns true. The 30 s timeout allows for a busy machine. */
 export async function until(what: string, done: () => Promise<boolean> | boolean): Promise<void> {
-  for (let look = 0; look < 1500; look++) {
+  for (let attempt = 0; attempt < 1500; attempt++) {
     if (await Promise.resolve(done()).catch(() => false)) return;
     await realClock.sleep(20, never);
   }
@@ -56,7 +56,7 @@ export async function until(what: string, done: () => Promise<boolean> | boolean
 }
 
 /** Retries a read-modify-write after a version conflict. */
-async function inSequence(work: () => Promise<void>): Promise<void> {
+async function retryOnConflict(work: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
       await work();
@@ -179,7 +179,7 @@ export class Machine {
     change: (spec: ClusterSpec) => Partial<ClusterSpec>,
     rotation: Partial<KeyRotation> = {},
   ): Promise<void> {
-    return inSequence(async () => {
+    return retryOnConflict(async () => {
       const { id: clusterId, meta, spec } = await this.cluster();
       const request = makeUpdateClusterRequest({
         ...{ clusterId, clusterVersion: meta?.version, rotation: makeKeyRotation(rotation) },
@@ -203,7 +203,7 @@ export class Machine {
 
   /** Updates a node spec through this manager, retrying on version conflicts. */
   updateNode(nodeId: string, change: Partial<NodeSpec>): Promise<void> {
-    return inSequence(async () => {
+    return retryOnConflict(async () => {
       const node = (await this.node(nodeId))!;
       const spec = { ...node.spec!, ...change };
       const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node.meta?.version, spec });

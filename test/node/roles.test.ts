@@ -8,8 +8,8 @@ import { Machine, until } from "./machines.ts";
 
 const { UNREACHABLE } = RaftMemberStatus_Reachability;
 
-const ready = async (asked: Machine, count: number): Promise<boolean> => {
-  const nodes = await asked.nodes();
+const ready = async (manager: Machine, count: number): Promise<boolean> => {
+  const nodes = await manager.nodes();
   return nodes.filter(({ status }) => status?.state === NodeStatus_State.READY).length === count;
 };
 

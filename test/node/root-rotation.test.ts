@@ -11,11 +11,11 @@ const bytes = (from: string): Uint8Array => new TextEncoder().encode(from);
 const rotate = (machine: Machine, config: Partial<CAConfig>): Promise<void> =>
   machine.updateCluster(({ caConfig }) => ({ caConfig: { ...caConfig!, ...config } }));
 
-const isOver = async (machine: Machine): Promise<boolean> =>
+const isRotationComplete = async (machine: Machine): Promise<boolean> =>
   (await machine.cluster()).rootCa?.rootRotation === undefined;
 
 /** Returns true if all nodes are ready, trust `root` and have a certificate issued by it. */
-async function allBelieve(machine: Machine, root: string, count: number): Promise<boolean> {
+async function allTrust(machine: Machine, root: string, count: number): Promise<boolean> {
   const nodes = await machine.nodes();
   const { publicKey } = new X509Certificate(root);
   const key = publicKey.export({ type: "spki", format: "der" });
@@ -30,7 +30,7 @@ async function allBelieve(machine: Machine, root: string, count: number): Promis
 }
 
 /** Forms a cluster of three managers and a worker. Returns the root certificate. */
-async function form(
+async function formCluster(
   first: Machine,
   second: Machine,
   third: Machine,
@@ -41,7 +41,7 @@ async function form(
   await third.join(first, "manager");
   await worker.join(first, "worker");
   const root = text((await first.cluster()).rootCa?.caCert);
-  await until("all are ready", () => allBelieve(first, root, 4));
+  await until("all are ready", () => allTrust(first, root, 4));
   return root;
 }
 
@@ -55,24 +55,24 @@ test.serial("root rotation: all nodes get new certificates and trust the new roo
     Machine,
     Machine,
   ];
-  const oldRoot = await form(first, second, third, worker);
+  const oldRoot = await formCluster(first, second, third, worker);
   const oldTokens = await first.tokens();
 
   await rotate(second, { forceRotate: 1 });
-  await until("the rotation is complete", () => isOver(first));
+  await until("the rotation is complete", () => isRotationComplete(first));
   const { rootCa } = await second.cluster();
   const root = text(rootCa?.caCert);
   t.not(root, oldRoot);
-  await until("all nodes trust the new root", () => allBelieve(second, root, 4));
+  await until("all nodes trust the new root", () => allTrust(second, root, 4));
   t.not(rootCa?.joinTokens?.worker.split("-")[2], oldTokens.worker.split("-")[2]);
   await t.throwsAsync(late.joinWith(first, oldTokens.worker));
   await late.join(third, "manager");
-  await until("the late one is ready", () => allBelieve(first, root, 5));
+  await until("the late one is ready", () => allTrust(first, root, 5));
 
   // All nodes must be able to restart with the stored certificates.
   for (const machine of machines) await machine.stop();
   await Promise.all(machines.map((machine) => machine.start()));
-  await until("all are ready after a restart", () => allBelieve(third, root, 5));
+  await until("all are ready after a restart", () => allTrust(third, root, 5));
 });
 
 test.serial(
@@ -85,7 +85,7 @@ test.serial(
       Machine,
       Machine,
     ];
-    await form(first, second, third, worker);
+    await formCluster(first, second, third, worker);
     const { certificate, key } = await x509Certificates(realClock).createRoot();
 
     await worker.stop();
@@ -101,14 +101,14 @@ test.serial(
       );
       return certified.length === 3;
     });
-    t.false(await isOver(first));
+    t.false(await isRotationComplete(first));
     await first.stop();
     await until("another leader is elected", async () => (await second.leads()) || third.leads());
-    t.false(await isOver(second));
+    t.false(await isRotationComplete(second));
 
     await worker.start();
     await first.start();
-    await until("the rotation is complete", () => isOver(second));
-    await until("all nodes trust the new root", () => allBelieve(second, certificate, 4));
+    await until("the rotation is complete", () => isRotationComplete(second));
+    await until("all nodes trust the new root", () => allTrust(second, certificate, 4));
   },
 );

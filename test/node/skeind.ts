@@ -7,8 +7,8 @@ import { threadId } from "node:worker_threads";
 import type { ExecutionContext } from "ava";
 
 // Loopback address unique to this test file and run.
-const third = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
-export const address = `127.${100 + (process.pid % 100)}.${third}.99:4377`;
+const thirdOctet = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
+export const address = `127.${100 + (process.pid % 100)}.${thirdOctet}.99:4377`;
 
 /** A daemon running as a child process. */
 export interface Skeind {
@@ -19,7 +19,7 @@ export interface Skeind {
 }
 
 /** Starts a daemon on the state directory `state`, after running `shellPrefix` in its shell. */
-export function start(t: ExecutionContext, state: string, limit = ""): Skeind {
+export function start(t: ExecutionContext, state: string, shellPrefix = ""): Skeind {
   const sockets = mkdtempSync(join(tmpdir(), "skein-socket-"));
   const socket = join(sockets, "api.sock");
   const daemon = resolve("build/bin/skeind.js");
@@ -27,7 +27,7 @@ export function start(t: ExecutionContext, state: string, limit = ""): Skeind {
     "sh",
     [
       "-c",
-      `${limit}exec "$@"`,
+      `${shellPrefix}exec "$@"`,
       "sh",
       ...[process.execPath, daemon, "--state-dir", state, "--host", `unix://${socket}`],
       ...["--engine", "process", "--hostname", "small", "--log-level", "debug"],
@@ -44,7 +44,7 @@ export function start(t: ExecutionContext, state: string, limit = ""): Skeind {
   return skeind;
 }
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly body: unknown;
 }
@@ -56,10 +56,10 @@ export function call(
   path: string,
   body?: object,
   extraHeaders: Readonly<Record<string, string>> = {},
-): Promise<Answer | undefined> {
+): Promise<ApiResponse | undefined> {
   return new Promise((done) => {
     const headers = { "content-type": "application/json", ...extraHeaders };
-    const asked = request({ socketPath: socket, method, path, headers }, (response) => {
+    const clientRequest = request({ socketPath: socket, method, path, headers }, (response) => {
       let text = "";
       response.on("data", (part: Buffer) => (text += part.toString()));
       response.on("error", () => done(undefined));
@@ -69,19 +69,19 @@ export function call(
         done({ status, body: isJson && text !== "" ? JSON.parse(text) : text });
       });
     });
-    asked.on("error", () => done(undefined));
-    asked.end(body && JSON.stringify(body));
+    clientRequest.on("error", () => done(undefined));
+    clientRequest.end(body && JSON.stringify(body));
   });
 }
 
-export async function untilAnswer(
+export async function untilResponse(
   skeind: Skeind,
   path: string,
-  is: (answer: Answer) => boolean,
-): Promise<Answer> {
+  predicate: (answer: ApiResponse) => boolean,
+): Promise<ApiResponse> {
   for (const deadline = Date.now() + 40_000; Date.now() < deadline;) {
     const answer = await call(skeind, "GET", path);
-    if (answer && is(answer)) return answer;
+    if (answer && predicate(answer)) return answer;
     if (skeind.process.exitCode !== null) break;
     await new Promise((wait) => setTimeout(wait, 50));
   }
@@ -89,19 +89,26 @@ export async function untilAnswer(
 }
 
 export async function init(skeind: Skeind): Promise<void> {
-  await untilAnswer(skeind, "/_ping", ({ status }) => status === 200);
-  const founded = await call(skeind, "POST", "/swarm/init", {
+  await untilResponse(skeind, "/_ping", ({ status }) => status === 200);
+  const response = await call(skeind, "POST", "/swarm/init", {
     ListenAddr: address,
     AdvertiseAddr: address,
   });
-  if (founded?.status !== 200) throw new Error(`init: ${JSON.stringify(founded)}`);
+  if (response?.status !== 200) throw new Error(`init: ${JSON.stringify(response)}`);
 }
 
 /** Polls the Swarm section of `/info` until it matches `predicate`. */
-export async function untilSwarm(skeind: Skeind, is: (swarm: Swarm) => boolean): Promise<Swarm> {
-  const swarmOf = ({ body }: Answer): Swarm => (body as { readonly Swarm: Swarm }).Swarm;
+export async function untilSwarm(
+  skeind: Skeind,
+  predicate: (swarm: Swarm) => boolean,
+): Promise<Swarm> {
+  const swarmOf = ({ body }: ApiResponse): Swarm => (body as { readonly Swarm: Swarm }).Swarm;
   return swarmOf(
-    await untilAnswer(skeind, "/info", (answer) => answer.status === 200 && is(swarmOf(answer))),
+    await untilResponse(
+      skeind,
+      "/info",
+      (answer) => answer.status === 200 && predicate(swarmOf(answer)),
+    ),
   );
 }
 

@@ -3,7 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { call, init, start, untilAnswer, untilSwarm, type Answer, type Skeind } from "./skeind.ts";
+import {
+  call,
+  init,
+  start,
+  untilResponse,
+  untilSwarm,
+  type ApiResponse,
+  type Skeind,
+} from "./skeind.ts";
 
 const PASSWORD = "correct-horse";
 const AUTH = Buffer.from('{"username":"me","password":"battery-staple"}').toString("base64url");
@@ -13,7 +21,7 @@ interface Task {
   readonly Status: { readonly State: string; readonly ContainerStatus?: { readonly PID: number } };
 }
 
-const tasksOf = ({ body }: Answer): readonly Task[] => body as readonly Task[];
+const tasksOf = ({ body }: ApiResponse): readonly Task[] => body as readonly Task[];
 
 /**
  * Lists the files under `path` that contain any of `texts`. Uses grep, which tolerates files that
@@ -26,9 +34,9 @@ function filesWith(path: string, texts: readonly string[]): readonly string[] {
 }
 
 async function runningTask(skeind: Skeind): Promise<Task> {
-  const isRunning = (answer: Answer): boolean =>
+  const isRunning = (answer: ApiResponse): boolean =>
     answer.status === 200 && tasksOf(answer).some(({ Status }) => Status.State === "running");
-  const [task, ...others] = tasksOf(await untilAnswer(skeind, "/tasks", isRunning));
+  const [task, ...others] = tasksOf(await untilResponse(skeind, "/tasks", isRunning));
   if (!task || others.length > 0) throw new Error("There is more than one task");
   return task;
 }
@@ -48,7 +56,7 @@ test.serial("node: service passwords never appear in files or logs", async (t) =
   const journaled = (): number =>
     // LevelDB's manifest keeps names of deleted records.
     filesWith(join(state, "tasks"), [task.ID]).filter((file) => !file.includes("MANIFEST")).length;
-  await untilAnswer(first, "/_ping", () => journaled() > 0);
+  await untilResponse(first, "/_ping", () => journaled() > 0);
   t.deepEqual(filesWith(state, values), []);
 
   // The remedy for a damaged journal: its tasks come from the managers, and keep running.
@@ -57,11 +65,11 @@ test.serial("node: service passwords never appear in files or logs", async (t) =
   rmSync(join(state, "tasks"), { recursive: true });
   const second = start(t, state);
   await untilSwarm(second, ({ LocalNodeState }) => LocalNodeState === "active");
-  await untilAnswer(second, "/_ping", () => journaled() > 0);
+  await untilResponse(second, "/_ping", () => journaled() > 0);
   t.deepEqual((await runningTask(second)).Status.ContainerStatus, task.Status.ContainerStatus);
 
   t.is((await call(second, "DELETE", "/services/web"))?.status, 200);
-  await untilAnswer(second, "/_ping", () => journaled() === 0);
+  await untilResponse(second, "/_ping", () => journaled() === 0);
   t.deepEqual(filesWith(state, values), []);
   for (const { stderr } of [first, second]) {
     t.regex(stderr, /"level":"debug"/);

@@ -44,20 +44,20 @@ const DENIED = { code: "permissionDenied" };
 /** Calls as a worker whose daemon is down, with a copy of its certificate. */
 class WorkerCalls {
   readonly channel: Channel;
-  readonly #life = new AbortController();
+  readonly #controller = new AbortController();
   sessionId = "";
 
   constructor(t: ExecutionContext, credentials: NodeCredentials, address: string) {
     this.channel = grpcDialer(() => credentials).certified(address);
     t.teardown(() => {
-      this.#life.abort();
+      this.#controller.abort();
       this.channel.close();
     });
   }
 
   /** Registers the node and keeps it up. */
   async register(hostname: string, wireGuardKey = ""): Promise<void> {
-    const { signal } = this.#life;
+    const { signal } = this.#controller;
     const engine = makeEngineDescription({ labels: { [WIREGUARD_KEY_LABEL]: wireGuardKey } });
     const description = makeNodeDescription({ hostname, engine });
     const request = makeSessionRequest({ description });
@@ -65,11 +65,11 @@ class WorkerCalls {
     const messages = session[Symbol.asyncIterator]();
     const first = (await messages.next()) as IteratorYieldResult<SessionMessage>;
     this.sessionId = first.value.sessionId;
-    void this.#beat();
+    void this.#sendHeartbeats();
   }
 
-  async #beat(): Promise<void> {
-    const { signal } = this.#life;
+  async #sendHeartbeats(): Promise<void> {
+    const { signal } = this.#controller;
     while (!signal.aborted) {
       const request = makeHeartbeatRequest({ sessionId: this.sessionId });
       await this.channel
@@ -90,11 +90,11 @@ class WorkerCalls {
   /** Answers the next request for logs with one line, which names `task`. */
   async publish(nodeId: string, { id: taskId, serviceId }: Task, text: string): Promise<void> {
     const request = makeListenSubscriptionsRequest();
-    const { signal } = this.#life;
-    const asks = this.channel.serverStream(LogBrokerService.ListenSubscriptions, request, {
+    const { signal } = this.#controller;
+    const subscriptions = this.channel.serverStream(LogBrokerService.ListenSubscriptions, request, {
       signal,
     });
-    for await (const { id: subscriptionId } of asks) {
+    for await (const { id: subscriptionId } of subscriptions) {
       const stream = this.channel.clientStream(LogBrokerService.PublishLogs, { signal });
       const context = makeLogContext({ nodeId, taskId, serviceId });
       const line = makeLogMessage({ context, data: new TextEncoder().encode(text) });

@@ -2,7 +2,7 @@ import { assert, must } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import { NodeRole, NodeStatus_State, type JoinTokens } from "../../src/model/generated/types.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
-import { stateAlone } from "../../src/node/manager/force-new-cluster.ts";
+import { forcedClusterState } from "../../src/node/manager/force-new-cluster.ts";
 import type { Manager } from "../../src/node/manager/manager.ts";
 import type { Member } from "../../src/node/membership/member.ts";
 import type { Prng } from "../../src/base/prng.ts";
@@ -23,11 +23,11 @@ import { SimNetwork } from "./network.ts";
 import { SimFiles } from "./node-files.ts";
 import {
   addressOf,
-  isIn,
+  hasJoined,
   runNode,
-  type Beginning,
-  type Invitation,
-  type NodeLife,
+  type Bootstrap,
+  type JoinArguments,
+  type RunningNode,
 } from "./node.ts";
 import { Operator } from "./operator.ts";
 import type { SimProcess } from "./process.ts";
@@ -47,7 +47,7 @@ const CHECK_MS = 50;
 const BOOT_MS = 30_000;
 
 /** A node's current daemon. */
-interface Life extends NodeLife {
+interface Life extends RunningNode {
   readonly process: SimProcess;
 }
 
@@ -68,7 +68,7 @@ export class SimCluster implements FaultTarget {
   );
   readonly data = new DataChecker();
   readonly leaders = new LeaderChecker();
-  readonly #beginnings = new Map<SimMachine, Beginning>();
+  readonly #beginnings = new Map<SimMachine, Bootstrap>();
   readonly #lives = new Map<SimMachine, Life>();
   /** Every id that a machine ever had, the newest last. */
   readonly #nodeIds = new Map<SimMachine, string[]>();
@@ -203,7 +203,7 @@ export class SimCluster implements FaultTarget {
   /** Makes a blank machine join through a random manager. */
   join(machine: SimMachine, role: "manager" | "worker", prng: Prng): void {
     assert(this.isBlank(machine), `${machine.name} is in a cluster`);
-    const invitation = (): Invitation | undefined => {
+    const invitation = (): JoinArguments | undefined => {
       const tokens = this.#joinTokens();
       const hosts = this.machines.filter(
         (each) => this.managerOf(each)?.status().leaderId !== undefined,
@@ -231,7 +231,10 @@ export class SimCluster implements FaultTarget {
     const { state, knownManagers } = must(this.memberOf(machine), `${machine.name} is no member`);
     machine.kill();
     const process = this.sim.process(machine.name);
-    const alone = { ...stateAlone(state, knownManagers, undefined), forcesNewCluster: true };
+    const alone = {
+      ...forcedClusterState(state, knownManagers, undefined),
+      forcesNewCluster: true,
+    };
     await this.sim.finish(new SimFiles(machine, process).save(alone));
     process.kill();
     machine.start();
@@ -270,7 +273,7 @@ export class SimCluster implements FaultTarget {
       nodeId: this.nodeIdOf(machine),
       containers: machine.engine.containers,
       files: machine.engine.files,
-      held: this.memberOf(machine)?.held,
+      held: this.memberOf(machine)?.dependencies,
       present: present.includes(machine),
     }));
     const { members } = manager.status();
@@ -352,13 +355,13 @@ export class SimCluster implements FaultTarget {
     ];
   }
 
-  async #add(machine: SimMachine, beginning: Beginning): Promise<void> {
+  async #add(machine: SimMachine, beginning: Bootstrap): Promise<void> {
     this.#beginnings.set(machine, beginning);
     machine.start();
     await this.sim.runUntil(
       () => {
         const member = this.memberOf(machine);
-        return member?.state.phase === "member" && isIn(member);
+        return member?.state.phase === "member" && hasJoined(member);
       },
       BOOT_MS,
       `${machine.name} to be a member`,
@@ -406,7 +409,7 @@ export class SimCluster implements FaultTarget {
     if (status?.role === "leader") this.leaders.observe(machine.name, status.term);
     const nodeIds = this.#nodeIds.get(machine) ?? [];
     if (nodeIds.length > 0) {
-      this.data.check(nodeIds, machine.engine.files, this.memberOf(machine)?.held);
+      this.data.check(nodeIds, machine.engine.files, this.memberOf(machine)?.dependencies);
     }
     for (const { task } of machine.engine.containers) {
       const placed = this.tasks.nodeOf(task.id);

@@ -71,16 +71,16 @@ export class SimFiles implements MemberFiles {
     return Promise.resolve(false);
   }
 
-  async forgetRaft(): Promise<void> {
+  async removeRaftLog(): Promise<void> {
     this.#raft = undefined;
     this.#machine.disk("raft").erase();
     this.#machine.disk("files").erase(LOG_KEYS);
   }
 
   /** Unlike the real state directory, this discards the old log. */
-  async setRaftAside(_kept: NodeState, next: NodeState): Promise<string> {
+  async archiveRaftLog(_kept: NodeState, next: NodeState): Promise<string> {
     await this.save(next);
-    await this.forgetRaft();
+    await this.removeRaftLog();
     return "replaced";
   }
 

@@ -7,9 +7,12 @@ import {
   makeEngineDescription,
   type NodeDescription,
 } from "../../src/model/generated/types.ts";
-import { DEFAULT_CLUSTER_SPEC, type ClusterSeed } from "../../src/node/manager/initial-objects.ts";
+import {
+  DEFAULT_CLUSTER_SPEC,
+  type InitialObjects,
+} from "../../src/node/manager/initial-objects.ts";
 import { enrol } from "../../src/node/membership/enrol.ts";
-import { foundCluster } from "../../src/node/membership/create-cluster.ts";
+import { createCluster } from "../../src/node/membership/create-cluster.ts";
 import { clearTasks, leaveRaft } from "../../src/node/membership/leave.ts";
 import { Member } from "../../src/node/membership/member.ts";
 import type { NodeState } from "../../src/node/state/state-file.ts";
@@ -23,24 +26,24 @@ import { SimFiles } from "./node-files.ts";
 import type { SimProcess } from "./process.ts";
 
 /** Arguments of `skein join`. */
-export interface Invitation {
+export interface JoinArguments {
   readonly token: string;
   readonly remote: string;
 }
 
 /** Command for a machine outside a cluster. A join is retried until it succeeds. */
-export type Beginning =
+export type Bootstrap =
   | { readonly kind: "init" }
-  | { readonly kind: "join"; readonly invitation: () => Invitation | undefined };
+  | { readonly kind: "join"; readonly invitation: () => JoinArguments | undefined };
 
-export interface NodeLife {
+export interface RunningNode {
   readonly member: Member;
   /** Leaves the cluster gracefully and removes all tasks and membership files. */
   readonly leave: () => Promise<void>;
 }
 
 const CLUSTER_PORT = 2377;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 const JOIN_RETRY_MS = 500;
 
 export function addressOf(machine: SimMachine): string {
@@ -55,9 +58,9 @@ export async function runNode(
   machine: SimMachine,
   process: SimProcess,
   network: SimNetwork,
-  beginning: Beginning | undefined,
+  bootstrap: Bootstrap | undefined,
   limits: Partial<RaftLimits>,
-  onLife: (life: NodeLife) => void,
+  onStart: (life: RunningNode) => void,
 ): Promise<void> {
   const { clock, entropy, log } = process;
   // Aborted only by `leave`: a killed process gets no signal.
@@ -66,11 +69,14 @@ export async function runNode(
   const certificates = new SimCertificates(clock, entropy);
   const directory = new SimFiles(machine, process);
   const engine = machine.engine.connect(process);
-  const known = await directory.load();
-  if (known === undefined && beginning === undefined) return forever();
-  const begun =
-    known ?? (await begin({ machine, process, network, beginning, certificates, directory }));
-  const facts = await certificates.inspect(begun.credentials.certificate, begun.credentials.root);
+  const stored = await directory.load();
+  if (stored === undefined && bootstrap === undefined) return forever();
+  const membership =
+    stored ?? (await initOrJoin({ machine, process, network, bootstrap, certificates, directory }));
+  const facts = await certificates.inspect(
+    membership.credentials.certificate,
+    membership.credentials.root,
+  );
   const member = new Member(
     {
       ...{ clock, entropy, log, certificates, directory, engine },
@@ -79,7 +85,7 @@ export async function runNode(
       limits,
       describe: async (signal) => describeSkein(await engine.describe(signal)),
     },
-    { ...begun, facts },
+    { ...membership, facts },
   );
   const running = member.run(signal);
   const leave = async (): Promise<void> => {
@@ -90,10 +96,10 @@ export async function runNode(
     await clearTasks(engine, { clock, log }, unlimited);
     await directory.forget();
   };
-  onLife({ member, leave });
-  if (begun.state.phase === "joining") {
+  onStart({ member, leave });
+  if (membership.state.phase === "joining") {
     // A rejection of `running` is rethrown below.
-    while (!isIn(member)) await clock.sleep(LOOK_MS, signal);
+    while (!hasJoined(member)) await clock.sleep(POLL_MS, signal);
     await member.becomeMember();
   }
   await running;
@@ -112,49 +118,50 @@ function forever(): Promise<never> {
 }
 
 /** Returns true once `init` or `join` has taken effect. */
-export function isIn(member: Member): boolean {
+export function hasJoined(member: Member): boolean {
   if (member.facts.role !== NodeRole.MANAGER) return true;
   const { manager } = member;
   const members = manager?.status().members ?? [];
   return (
-    manager?.isFounded() === true && members.some(({ nodeId }) => nodeId === member.facts.nodeId)
+    manager?.isInitialized() === true &&
+    members.some(({ nodeId }) => nodeId === member.facts.nodeId)
   );
 }
 
-interface Begun {
+interface Membership {
   readonly state: NodeState;
   readonly credentials: NodeCredentials;
-  readonly seed?: ClusterSeed;
+  readonly initialObjects?: InitialObjects;
 }
 
-interface Scene {
+interface NodeSetup {
   readonly machine: SimMachine;
   readonly process: SimProcess;
   readonly network: SimNetwork;
-  readonly beginning: Beginning | undefined;
+  readonly bootstrap: Bootstrap | undefined;
   readonly certificates: SimCertificates;
   readonly directory: SimFiles;
 }
 
 /** Creates or joins a cluster, and writes the files in the same order as the daemon. */
-async function begin(scene: Scene): Promise<Begun> {
-  const { beginning, directory } = scene;
-  assert(beginning !== undefined, "a new machine needs a bootstrap command");
-  if (beginning.kind === "init") {
-    const begun = await found(scene);
-    await directory.save(begun.state);
-    await directory.saveCredentials(begun.credentials);
-    return begun;
+async function initOrJoin(setup: NodeSetup): Promise<Membership> {
+  const { bootstrap, directory } = setup;
+  assert(bootstrap !== undefined, "a new machine needs a bootstrap command");
+  if (bootstrap.kind === "init") {
+    const membership = await init(setup);
+    await directory.save(membership.state);
+    await directory.saveCredentials(membership.credentials);
+    return membership;
   }
-  const begun = await joinWhenPossible(scene, beginning.invitation);
-  await directory.save(begun.state);
-  await directory.saveCredentials(begun.credentials);
-  const state = { ...begun.state, phase: "member" as const };
+  const membership = await joinWithRetry(setup, bootstrap.invitation);
+  await directory.save(membership.state);
+  await directory.saveCredentials(membership.credentials);
+  const state = { ...membership.state, phase: "member" as const };
   await directory.save(state);
-  return { ...begun, state };
+  return { ...membership, state };
 }
 
-function placeOf(machine: SimMachine): Pick<NodeState, "version" | "phase"> & {
+function initialState(machine: SimMachine): Pick<NodeState, "version" | "phase"> & {
   readonly listenAddress: string;
   readonly advertiseAddress: string;
 } {
@@ -162,9 +169,14 @@ function placeOf(machine: SimMachine): Pick<NodeState, "version" | "phase"> & {
   return { version: 1, phase: "joining", listenAddress: address, advertiseAddress: address };
 }
 
-async function found({ machine, process, certificates }: Scene): Promise<Begun> {
+async function init({ machine, process, certificates }: NodeSetup): Promise<Membership> {
   const address = addressOf(machine);
-  const { nodeId, clusterId, credentials, seed } = await foundCluster(
+  const {
+    nodeId,
+    clusterId,
+    credentials,
+    initialObjects: seed,
+  } = await createCluster(
     {
       listenAddress: address,
       advertiseAddress: address,
@@ -177,20 +189,20 @@ async function found({ machine, process, certificates }: Scene): Promise<Begun> 
     },
     { certificates, entropy: process.entropy },
   );
-  const state = { ...placeOf(machine), nodeId, clusterId, managers: [address] };
-  return { state, credentials, seed };
+  const state = { ...initialState(machine), nodeId, clusterId, managers: [address] };
+  return { state, credentials, initialObjects: seed };
 }
 
 /** Retries the join, as an operator would. */
-async function joinWhenPossible(
-  scene: Scene,
-  invitation: () => Invitation | undefined,
-): Promise<Begun> {
-  const { clock, log } = scene.process;
+async function joinWithRetry(
+  setup: NodeSetup,
+  invitation: () => JoinArguments | undefined,
+): Promise<Membership> {
+  const { clock, log } = setup.process;
   for (;;) {
     const current = invitation();
     try {
-      if (current !== undefined) return await join(scene, current);
+      if (current !== undefined) return await join(setup, current);
     } catch (error) {
       if (!(error instanceof OperationalError)) throw error;
       log.info("not joined", { error });
@@ -200,9 +212,9 @@ async function joinWhenPossible(
 }
 
 async function join(
-  { machine, process, network, certificates }: Scene,
-  { token, remote }: Invitation,
-): Promise<Begun> {
+  { machine, process, network, certificates }: NodeSetup,
+  { token, remote }: JoinArguments,
+): Promise<Membership> {
   const { csr, key } = await certificates.createRequest();
   const dialer = network.dialer(process, () => undefined);
   const checkRoot = (root: string): void => {
@@ -218,6 +230,6 @@ async function join(
   );
   const credentials = { root: rootPem, certificate: certificatePem, key };
   const { organization } = await certificates.inspect(certificatePem, rootPem);
-  const state = { ...placeOf(machine), nodeId, clusterId: organization, managers: [remote] };
+  const state = { ...initialState(machine), nodeId, clusterId: organization, managers: [remote] };
   return { state, credentials };
 }

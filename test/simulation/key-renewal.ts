@@ -209,7 +209,7 @@ export class KeyRenewalSim {
   async #lock({ vault, keys, journal }: ManagerProcess, prng: Prng): Promise<void> {
     const unlockKey = prng.chance(0.3) ? undefined : this.#randomBytes(32);
     if (vault.isLockedBy(undefined)) {
-      await vault.make();
+      await vault.create();
       await keys.rewrite();
       await journal.keys.rewrite();
     }

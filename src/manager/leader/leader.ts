@@ -20,7 +20,7 @@ const MAX_BACKOFF_MS = 5000;
  * Runs the control loops until `signal` aborts. A failed loop restarts with backoff, which is safe
  * because every loop rebuilds its state from the store.
  */
-export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise<void> {
+export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Promise<void> {
   const reconcilers: readonly ((deps: LoopDeps) => Reconciler)[] = [
     replicaCounts,
     replacements,
@@ -34,20 +34,22 @@ export async function runLeader(given: LeaderDeps, signal: AbortSignal): Promise
     networkKeys,
   ];
   // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
-  const { allocator, stop } = watchAddresses(given.store);
-  const deps: LoopDeps = { ...given, allocator };
-  const keep = (name: string, run: (own: LoopDeps) => Promise<void>): Promise<void> =>
+  const { allocator, stop } = watchAddresses(leaderDeps.store);
+  const deps: LoopDeps = { ...leaderDeps, allocator };
+  const supervise = (name: string, run: (loopDeps: LoopDeps) => Promise<void>): Promise<void> =>
     keepRunning(name, run, deps, signal);
   try {
     const running: Promise<void>[] = [];
-    for (const make of reconcilers) {
+    for (const createReconciler of reconcilers) {
       // Each loop starts with a full scan. Yield between scans so that heartbeats are sent.
       await deps.clock.sleep(0, signal);
-      const { name } = make(deps);
-      running.push(keep(name, (own) => runReconciler(make(own), own, signal)));
+      const { name } = createReconciler(deps);
+      running.push(
+        supervise(name, (loopDeps) => runReconciler(createReconciler(loopDeps), loopDeps, signal)),
+      );
     }
     await deps.clock.sleep(0, signal);
-    running.push(keep("scheduling", (own) => runScheduling(own, signal)));
+    running.push(supervise("scheduling", (loopDeps) => runScheduling(loopDeps, signal)));
     await Promise.all(running);
   } finally {
     stop();

@@ -7,7 +7,7 @@ import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 
 /** Serves managers' requests for this host's containers. */
-export interface ContainersFromAfar {
+export interface ContainerAccess {
   readonly server: PassageServer;
   close(): void;
 }
@@ -17,7 +17,7 @@ export function openContainers(
   engineKind: EngineKind,
   { dockerSocket, remoteContainers = true }: DaemonOptions,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
-): ContainersFromAfar | undefined {
+): ContainerAccess | undefined {
   if (engineKind !== "docker" || !remoteContainers) return undefined;
   const engine = new LocalEngine(dockerSocket, clock);
   const server = new ContainerServer({ engine, log });

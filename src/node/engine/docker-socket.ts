@@ -2,7 +2,7 @@ import { request } from "node:http";
 import { OperationalError } from "../../base/errors.ts";
 
 /** Fetches a JSON object from the Docker Engine. Returns undefined for any other response. */
-export function askDocker(
+export function queryDocker(
   socketPath: string,
   path: string,
   signal: AbortSignal,
@@ -10,7 +10,7 @@ export function askDocker(
   return new Promise((resolve, reject) => {
     const call = request({ socketPath, path, signal, timeout: 5_000 }, (response) => {
       let text = "";
-      response.setEncoding("utf8").on("data", (part: string) => (text += part));
+      response.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
       response.on("error", reject);
       response.on("end", () => {
         if (response.statusCode !== 200) resolve(undefined);

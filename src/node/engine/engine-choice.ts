@@ -44,7 +44,7 @@ export function openEngine(
 /** Engine label with the reason why a node does not support overlay networks. */
 export const NO_NETWORKS_LABEL = "io.skein.networks.missing";
 
-export interface NetworkAbility {
+export interface NetworkSupport {
   /** Reason why overlay networks are unsupported. */
   readonly lack: string | undefined;
   readonly encryption: Encryption | undefined;
@@ -58,23 +58,29 @@ export interface NetworkAbility {
 export async function describeNode(
   engine: Engine,
   options: DaemonOptions,
-  { lack: networkLack, encryption }: NetworkAbility,
+  { lack: unsupportedReason, encryption }: NetworkSupport,
   signal: AbortSignal,
 ): Promise<NodeDescription> {
   const description = makeNodeDescription(await engine.describe(signal));
-  const { engine: facts } = description;
-  const lack = networkLack === undefined ? {} : { [NO_NETWORKS_LABEL]: networkLack };
-  const closed = options.remoteContainers === false ? { [REMOTE_CONTAINERS_LABEL]: "off" } : {};
-  const own = { ...encryptionLabels(encryption), ...closed, [SKEIN_LABEL]: SKEIN_VERSION };
-  const carries = ({ type, name }: PluginDescription): boolean =>
-    networkLack === undefined || type !== "Network" || name !== "overlay";
+  const { engine: engineInfo } = description;
+  const networkLabels =
+    unsupportedReason === undefined ? {} : { [NO_NETWORKS_LABEL]: unsupportedReason };
+  const accessLabels =
+    options.remoteContainers === false ? { [REMOTE_CONTAINERS_LABEL]: "off" } : {};
+  const skeinLabels = {
+    ...encryptionLabels(encryption),
+    ...accessLabels,
+    [SKEIN_LABEL]: SKEIN_VERSION,
+  };
+  const isSupported = ({ type, name }: PluginDescription): boolean =>
+    unsupportedReason === undefined || type !== "Network" || name !== "overlay";
   return {
     ...description,
     hostname: options.hostname ?? description.hostname,
-    engine: facts && {
-      ...facts,
-      labels: { ...facts.labels, ...lack, ...options.labels, ...own },
-      plugins: facts.plugins.filter(carries),
+    engine: engineInfo && {
+      ...engineInfo,
+      labels: { ...engineInfo.labels, ...networkLabels, ...options.labels, ...skeinLabels },
+      plugins: engineInfo.plugins.filter(isSupported),
     },
   };
 }
@@ -82,7 +88,7 @@ export async function describeNode(
 /** Description of this machine while its Docker Engine does not answer. */
 export function describeWithoutEngine({ hostname, dockerSocket }: DaemonOptions): NodeDescription {
   const labels = {
-    [ENGINE_MISSING_LABEL]: engineMissing(dockerSocket),
+    [ENGINE_MISSING_LABEL]: engineMissingMessage(dockerSocket),
     [SKEIN_LABEL]: SKEIN_VERSION,
   };
   return makeNodeDescription({
@@ -91,10 +97,10 @@ export function describeWithoutEngine({ hostname, dockerSocket }: DaemonOptions)
   });
 }
 
-export const USE_PROCESSES =
+export const ENGINE_MISSING_HINT =
   "start it, or start skeind with --engine process: tasks are then plain processes of this host, without images and isolation";
 
-export function engineMissing(dockerSocket: string): string {
+export function engineMissingMessage(dockerSocket: string): string {
   return `Docker Engine does not answer at ${dockerSocket}`;
 }
 

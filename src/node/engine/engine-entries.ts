@@ -22,8 +22,8 @@ import { bareAddress, hardwareAddress } from "../../worker/overlay/addresses.ts"
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 
 /** Docker's gossip tables. Source: moby libnetwork, agent.go and drivers/overlay. */
-const NAMES = "endpoint_table";
-const PLACES = "overlay_peer_table";
+const ENDPOINT_TABLE = "endpoint_table";
+const PEER_TABLE = "overlay_peer_table";
 
 /**
  * Builds the gossip entries for Skein nodes and their tasks, keyed by network id. Includes only
@@ -31,50 +31,51 @@ const PLACES = "overlay_peer_table";
  */
 export function entriesForEngines(
   tx: ReadTx,
-  carriers: Pick<NetworkUsage, "on">,
+  usage: Pick<NetworkUsage, "on">,
 ): ReadonlyMap<string, readonly TableEntry[]> {
   const nodes = tx.nodes.all();
   const engines = nodes.filter(isDockerEngine);
-  const carried = engines.flatMap(({ attachments }) =>
+  const networkIds = engines.flatMap(({ attachments }) =>
     attachments.flatMap(({ network }) => network?.id ?? []),
   );
   const entries = new Map<string, TableEntry[]>();
-  for (const networkId of new Set(carried)) {
+  for (const networkId of new Set(networkIds)) {
     if (vxlanIdsOf(tx.networks.get(networkId)?.driverState).length > 0) entries.set(networkId, []);
   }
   if (entries.size === 0) return entries;
-  const foreign = new Set(engines.map(({ id }) => id));
-  const ours = nodes.filter(
-    ({ id, status }) => !foreign.has(id) && status?.state !== NodeStatus_State.DOWN,
+  const engineIds = new Set(engines.map(({ id }) => id));
+  const skeinNodes = nodes.filter(
+    ({ id, status }) => !engineIds.has(id) && status?.state !== NodeStatus_State.DOWN,
   );
   for (const [networkId, rows] of entries) {
-    const { tasks } = carriers.on(networkId);
+    const { tasks } = usage.on(networkId);
     for (const taskId of tasks) {
       const nodeId = tx.tasks.get(taskId)?.nodeId ?? "";
-      if (!foreign.has(nodeId)) rows.push(...ofTask(tx, networkId, taskId));
+      if (!engineIds.has(nodeId)) rows.push(...taskEntries(tx, networkId, taskId));
     }
-    if (tasks.size > 0) rows.push(...ours.flatMap(({ id }) => ofNode(tx, networkId, id)));
+    if (tasks.size > 0)
+      rows.push(...skeinNodes.flatMap(({ id }) => nodeEntries(tx, networkId, id)));
     if (rows.length === 0) entries.delete(networkId);
   }
   return entries;
 }
 
-function ofNode(tx: ReadTx, networkId: string, nodeId: string): readonly TableEntry[] {
+function nodeEntries(tx: ReadTx, networkId: string, nodeId: string): readonly TableEntry[] {
   const peer = describePeer(tx, networkId, nodeId);
-  return peer ? placesOf(nodeId, peer.gateways, peer.nodeAddress) : [];
+  return peer ? peerEntries(nodeId, peer.gateways, peer.nodeAddress) : [];
 }
 
-function ofTask(tx: ReadTx, networkId: string, taskId: string): readonly TableEntry[] {
+function taskEntries(tx: ReadTx, networkId: string, taskId: string): readonly TableEntry[] {
   const endpoint = describeEndpoint(tx, networkId, taskId);
   if (!endpoint || endpoint.nodeAddress === "") return [];
-  const places = placesOf(taskId, endpoint.addresses, endpoint.nodeAddress);
+  const peers = peerEntries(taskId, endpoint.addresses, endpoint.nodeAddress);
   const network = tx.networks.get(networkId);
   // The ingress network needs no names: each node's mesh rules route published ports.
-  if (!endpoint.serving || !network || isIngress(network)) return places;
-  return [...places, nameOf(tx, networkId, endpoint)];
+  if (!endpoint.serving || !network || isIngress(network)) return peers;
+  return [...peers, endpointEntry(tx, networkId, endpoint)];
 }
 
-function placesOf(
+function peerEntries(
   key: string,
   addresses: readonly string[],
   tunnelEndpointIp: string,
@@ -84,11 +85,11 @@ function placesOf(
     if (endpointMac === undefined) return [];
     const record = makeLibnetworkPeerRecord({ endpointIp, endpointMac, tunnelEndpointIp });
     const value = LibnetworkPeerRecordCodec.encode(record);
-    return { table: PLACES, key: index === 0 ? key : `${key}-${index}`, value };
+    return { table: PEER_TABLE, key: index === 0 ? key : `${key}-${index}`, value };
   });
 }
 
-function nameOf(tx: ReadTx, networkId: string, endpoint: OverlayEndpoint): TableEntry {
+function endpointEntry(tx: ReadTx, networkId: string, endpoint: OverlayEndpoint): TableEntry {
   const { taskId, taskName, serviceId, addresses, aliases, hostname } = endpoint;
   const service = describeService(tx, networkId, serviceId);
   const record = makeLibnetworkEndpointRecord({
@@ -100,5 +101,9 @@ function nameOf(tx: ReadTx, networkId: string, endpoint: OverlayEndpoint): Table
     aliases: service?.aliases ?? aliases,
     taskAliases: hostname === "" ? [] : [hostname],
   });
-  return { table: NAMES, key: taskId, value: LibnetworkEndpointRecordCodec.encode(record) };
+  return {
+    table: ENDPOINT_TABLE,
+    key: taskId,
+    value: LibnetworkEndpointRecordCodec.encode(record),
+  };
 }

@@ -39,7 +39,7 @@ interface EngineGossipDeps {
 const PORT = 7946;
 const SUBSYSTEM = "networking:gossip";
 /** Minimum interval between scans of the node list. */
-const LOOK_MS = 1_000;
+const MIN_SCAN_INTERVAL_MS = 1_000;
 const RETRY_MS = 30_000;
 
 /**
@@ -52,33 +52,33 @@ export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSigna
   const unsubscribe = store.onCommit(({ changes }) => {
     if (changes.some(({ kind }) => kind === "node")) wake.set();
   });
-  let life: { readonly ended: Promise<void>; readonly end: () => void } | undefined;
+  let running: { readonly ended: Promise<void>; readonly end: () => void } | undefined;
   try {
     while (!signal.aborted) {
-      const wanted = store.view((tx) => tx.nodes.all()).some(isDockerEngine);
-      if (wanted && !life) {
+      const hasEngines = store.view((tx) => tx.nodes.all()).some(isDockerEngine);
+      if (hasEngines && !running) {
         const { controller, release } = childController(signal);
-        const ended = takePart(deps, controller.signal).finally(release);
-        life = { ended, end: () => controller.abort() };
-      } else if (!wanted && life) {
-        life.end();
-        await life.ended;
-        life = undefined;
+        const ended = runGossip(deps, controller.signal).finally(release);
+        running = { ended, end: () => controller.abort() };
+      } else if (!hasEngines && running) {
+        running.end();
+        await running.ended;
+        running = undefined;
       }
-      await clock.sleep(LOOK_MS, signal);
+      await clock.sleep(MIN_SCAN_INTERVAL_MS, signal);
       await wake.wait(signal);
     }
   } finally {
     unsubscribe();
-    await life?.ended;
+    await running?.ended;
   }
 }
 
 /** Runs the gossip until `signal` aborts, restarting it after failures. */
-async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<void> {
+async function runGossip(deps: EngineGossipDeps, signal: AbortSignal): Promise<void> {
   const { store, clock, seams, log } = deps;
   const keys = (): readonly Uint8Array[] => keysOf(store);
-  let said = "";
+  let lastReason = "";
   while (!signal.aborted) {
     const address = { host: hostOf(deps.advertiseAddress), port: PORT };
     const published = new PublishedEntries(deps);
@@ -89,14 +89,14 @@ async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<vo
       peers: () => peersOf(deps),
       published: () => published.read(),
     });
-    const unsubscribe = published.follow(() => gossip.schedulePublish());
+    const unsubscribe = published.subscribe(() => gossip.schedulePublish());
     try {
       const port = await seams.network.open(
         { host: hostOf(deps.listenAddress), port: PORT },
         gossip,
       );
       log.info("joined the Docker Engine gossip", { address: address.host });
-      said = "";
+      lastReason = "";
       try {
         await gossip.run(port, signal);
       } finally {
@@ -105,11 +105,11 @@ async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<vo
     } catch (error) {
       if (signal.aborted) return;
       const reason = messageOf(error);
-      const lost =
+      const warning =
         "containers on different Docker Engines may not find each other over overlay networks: " +
         `TCP and UDP port ${PORT} of this manager must be free, and open to the engines`;
-      if (reason !== said) log.warn(lost, { reason, retryInMs: RETRY_MS });
-      said = reason;
+      if (reason !== lastReason) log.warn(warning, { reason, retryInMs: RETRY_MS });
+      lastReason = reason;
       await clock.sleep(RETRY_MS, signal);
     } finally {
       unsubscribe();
@@ -117,41 +117,41 @@ async function takePart(deps: EngineGossipDeps, signal: AbortSignal): Promise<vo
   }
 }
 
-const NOTHING: PublishedState = { version: 0, networks: new Map() };
-const CONCERNING: ReadonlySet<string> = new Set(["node", "task", "service", "network"]);
+const NO_ENTRIES: PublishedState = { version: 0, networks: new Map() };
+const RELEVANT_KINDS: ReadonlySet<string> = new Set(["node", "task", "service", "network"]);
 
 /** Caches the gossip entries of Skein nodes. Relevant commits invalidate the cache. */
 class PublishedEntries {
   readonly #deps: EngineGossipDeps;
   /** Indexes tasks by network, to avoid scanning all tasks. */
-  readonly #carriers: NetworkUsage;
-  #known: PublishedState | undefined;
+  readonly #usage: NetworkUsage;
+  #cache: PublishedState | undefined;
 
   constructor(deps: EngineGossipDeps) {
     this.#deps = deps;
-    this.#carriers = deps.store.view((tx) => new NetworkUsage(tx));
+    this.#usage = deps.store.view((tx) => new NetworkUsage(tx));
   }
 
   read(): PublishedState {
     const { store, leading } = this.#deps;
-    if (!leading()) return NOTHING;
-    this.#known ??= {
+    if (!leading()) return NO_ENTRIES;
+    this.#cache ??= {
       // The applied index keeps increasing across leader changes.
       version: store.appliedIndex,
-      networks: store.view((tx) => entriesForEngines(tx, this.#carriers)),
+      networks: store.view((tx) => entriesForEngines(tx, this.#usage)),
     };
-    return this.#known;
+    return this.#cache;
   }
 
   /** Calls `onChange` when the entries may have changed. Returns a function that unsubscribes. */
-  follow(onChange: () => void): () => void {
+  subscribe(onChange: () => void): () => void {
     const { store } = this.#deps;
     return store.onCommit(({ changes }) => {
       store.view((tx) => {
-        for (const change of changes) this.#carriers.applyChange(change, tx);
+        for (const change of changes) this.#usage.applyChange(change, tx);
       });
-      if (!changes.some(({ kind }) => CONCERNING.has(kind))) return;
-      this.#known = undefined;
+      if (!changes.some(({ kind }) => RELEVANT_KINDS.has(kind))) return;
+      this.#cache = undefined;
       onChange();
     });
   }
@@ -171,9 +171,9 @@ function peersOf({ store, managers, advertiseAddress }: EngineGossipDeps): Gossi
     .view((tx) => tx.nodes.all())
     .filter((node) => isDockerEngine(node) && node.status?.state === NodeStatus_State.READY)
     .map(({ status }) => status?.addr ?? "");
-  const own = hostOf(advertiseAddress);
+  const ownHost = hostOf(advertiseAddress);
   const hosts = new Set([...engines, ...managers().map(hostOf)]);
   return [...hosts]
-    .filter((host) => host !== "" && host !== own)
+    .filter((host) => host !== "" && host !== ownHost)
     .map((host) => ({ host, port: PORT }));
 }

@@ -13,7 +13,8 @@ import { ProxyProtocolMesh } from "../../worker/network/proxy-protocol-mesh.ts";
 import { realPrograms } from "../../worker/network/kernel/programs.ts";
 
 const RESOLV_CONF = "/etc/resolv.conf";
-const PROCESSES = "tasks run as plain processes of this machine, which share its network";
+const PROCESS_ENGINE_REASON =
+  "tasks run as plain processes of this machine, which share its network";
 
 /** The overlay networks of one membership, with their DNS server and proxies. */
 export interface HostNetworks {
@@ -23,12 +24,12 @@ export interface HostNetworks {
 }
 
 /** Returns the reason why overlay networks are unsupported, or undefined if they work. */
-export async function findNetworkLack(
+export async function checkOverlaySupport(
   kind: "docker" | "process",
   clock: Clock,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (kind === "process") return PROCESSES;
+  if (kind === "process") return PROCESS_ENGINE_REASON;
   return new HostKernel(realPrograms(clock)).lack(signal);
 }
 

@@ -25,7 +25,7 @@ const RETRY_MS = 1000;
 export async function followAutolock(deps: AutolockDeps, signal: AbortSignal): Promise<void> {
   const { clock, log, store, clusterId, files } = deps;
   const wake = new Wake();
-  const unfollow = store.onCommit(({ changes }) => {
+  const unsubscribe = store.onCommit(({ changes }) => {
     if (changes.some(({ kind }) => kind === "cluster")) wake.set();
   });
   /**
@@ -55,7 +55,7 @@ export async function followAutolock(deps: AutolockDeps, signal: AbortSignal): P
       }
     }
   } finally {
-    unfollow();
+    unsubscribe();
   }
 }
 

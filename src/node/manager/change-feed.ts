@@ -2,7 +2,7 @@ import type { ClusterChange } from "../../api/node-control.ts";
 import type { Change, Commit, Store } from "../../manager/store/store.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 
-interface Source {
+interface ChangeSource {
   readonly store: Pick<Store, "onCommit">;
   status(): Pick<RaftStatus, "leaderId" | "commitIndex">;
 }
@@ -20,13 +20,13 @@ export class ChangeFeed {
   }
 
   /** Forwards the manager's commits once it has caught up. Returns a function that unsubscribes. */
-  follow(manager: Source): () => void {
+  follow(manager: ChangeSource): () => void {
     let caughtUp = false;
     return manager.store.onCommit((commit) => {
       caughtUp ||= isNew(manager, commit);
       if (!caughtUp) return;
       for (const change of commit.changes) {
-        if (!isTold(change)) continue;
+        if (!isPublished(change)) continue;
         for (const listener of this.#listeners) listener(change);
       }
     });
@@ -34,11 +34,11 @@ export class ChangeFeed {
 }
 
 /** Excludes replayed entries, which are all below the leader's commit index. */
-function isNew(manager: Source, { version }: Commit): boolean {
+function isNew(manager: ChangeSource, { version }: Commit): boolean {
   const { leaderId, commitIndex } = manager.status();
   return leaderId !== undefined && version >= commitIndex;
 }
 
-function isTold(change: Change): change is Change & ClusterChange {
+function isPublished(change: Change): change is Change & ClusterChange {
   return ["service", "node", "secret", "config", "network"].includes(change.kind);
 }

@@ -15,7 +15,7 @@ export interface DeadManagersDeps {
   readonly deadManagerMs?: number | undefined;
 }
 
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 
 /**
  * Demotes long-unreachable managers one at a time, so that the next failure does not cost the
@@ -24,19 +24,21 @@ const LOOK_MS = 1000;
 export async function runDeadManagers(deps: DeadManagersDeps, signal: AbortSignal): Promise<void> {
   const { raft, clock, deadManagerMs } = deps;
   if (deadManagerMs === undefined) return;
-  let missedSince: ReadonlyMap<RaftId, number> = new Map();
+  let unreachableSince: ReadonlyMap<RaftId, number> = new Map();
   while (!signal.aborted) {
     const status = raft.status();
     const nowMs = clock.monotonicMs();
-    const missing = status.members.filter(({ reachable }) => !reachable);
-    missedSince = new Map(missing.map(({ raftId }) => [raftId, missedSince.get(raftId) ?? nowMs]));
-    const dead = missing.find(
-      ({ raftId }) => nowMs - (missedSince.get(raftId) ?? nowMs) >= deadManagerMs,
+    const unreachable = status.members.filter(({ reachable }) => !reachable);
+    unreachableSince = new Map(
+      unreachable.map(({ raftId }) => [raftId, unreachableSince.get(raftId) ?? nowMs]),
+    );
+    const dead = unreachable.find(
+      ({ raftId }) => nowMs - (unreachableSince.get(raftId) ?? nowMs) >= deadManagerMs,
     );
     if (dead && explainUnsafeRemoval(status.members, dead.raftId) === undefined) {
       await demote(deps, dead.nodeId, signal);
     }
-    await clock.sleep(LOOK_MS, signal);
+    await clock.sleep(POLL_MS, signal);
   }
 }
 

@@ -5,7 +5,7 @@ import type { CallOptions, Channel, UnaryMethod } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 
 /** Methods that read only the store, so every manager returns the same result. */
-const READS: ReadonlySet<string> = new Set(
+const READ_METHODS: ReadonlySet<string> = new Set(
   [
     ControlService.GetService,
     ControlService.ListServices,
@@ -26,7 +26,7 @@ const BARRIER_MS = 500;
 /** Time to wait for a new leader if the leader is lost during a read. */
 const ELECTION_MS = 3000;
 
-export interface ReadingDeps {
+export interface FollowerReadDeps {
   readonly clock: Clock;
   readonly leader: Channel;
   /** The control API on this manager's own store. */
@@ -39,7 +39,7 @@ export interface ReadingDeps {
  * Serves reads from the follower's own store after a read barrier, which saves the leader from
  * encoding long lists and the follower from decoding them. Forwards all other calls to the leader.
  */
-export function readingHere({ clock, leader, local, barrier }: ReadingDeps): Channel {
+export function withFollowerReads({ clock, leader, local, barrier }: FollowerReadDeps): Channel {
   const caughtUp = async (withinMs: number, signal: AbortSignal): Promise<boolean> => {
     try {
       await withDeadline(clock, withinMs, signal, barrier);
@@ -55,7 +55,7 @@ export function readingHere({ clock, leader, local, barrier }: ReadingDeps): Cha
       options: CallOptions,
     ) => {
       const { signal } = options;
-      const isRead = READS.has(method.path);
+      const isRead = READ_METHODS.has(method.path);
       if (isRead && (await caughtUp(BARRIER_MS, signal))) {
         return local.unary(method, request, options);
       }

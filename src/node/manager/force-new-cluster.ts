@@ -8,14 +8,14 @@ import type { NodeState } from "../state/state-file.ts";
  * Throws unless the quorum is lost. Forcing a new cluster would otherwise create a second swarm
  * with the same name, nodes and keys.
  */
-export function refuseToSplit({ raftId, leaderId, members }: RaftStatus): void {
+export function checkQuorumLost({ raftId, leaderId, members }: RaftStatus): void {
   if (leaderId === undefined || members.length <= 1) return;
   const leader = members.find((member) => member.raftId === leaderId);
-  const where =
+  const leaderText =
     leaderId === raftId ? "this node leads it" : `node ${leader?.nodeId ?? ""} leads it`;
   throw new OperationalError(
     "failedPrecondition",
-    `The swarm still has a quorum: ${where}, and ${members.length} managers belong to it. ` +
+    `The swarm still has a quorum: ${leaderText}, and ${members.length} managers belong to it. ` +
       "--force-new-cluster would split it in two. To remove a manager, demote it " +
       '("skein node demote NODE") or let it leave ("skein leave --force" there). To abandon the ' +
       "other managers anyway, shut them down permanently first",
@@ -23,7 +23,7 @@ export function refuseToSplit({ raftId, leaderId, members }: RaftStatus): void {
 }
 
 /** A worker may restore the log of a replaced cluster only if the newer cluster is down too. */
-export function refuseToReplace({ hasManagers }: { readonly hasManagers: boolean }): void {
+export function checkManagersDown({ hasManagers }: { readonly hasManagers: boolean }): void {
   if (!hasManagers) return;
   throw new OperationalError(
     "failedPrecondition",
@@ -36,22 +36,22 @@ export function refuseToReplace({ hasManagers }: { readonly hasManagers: boolean
  * Returns the state of a node that forces a new cluster. `knownManagers` become former managers.
  * `newAddresses` is set if the node also changes its addresses.
  */
-export function stateAlone(
+export function forcedClusterState(
   state: NodeState,
-  known: readonly string[],
-  moved: { readonly listen: string; readonly advertise: string } | undefined,
+  knownManagers: readonly string[],
+  newAddresses: { readonly listen: string; readonly advertise: string } | undefined,
 ): NodeState {
-  const { listen: listenAddress, advertise: advertiseAddress } = moved ?? {
+  const { listen: listenAddress, advertise: advertiseAddress } = newAddresses ?? {
     listen: state.listenAddress,
     advertise: state.advertiseAddress,
   };
-  const own = new Set([state.advertiseAddress, advertiseAddress]);
-  const former = [...known, ...state.managers, ...(state.formerManagers ?? [])];
+  const ownAddresses = new Set([state.advertiseAddress, advertiseAddress]);
+  const former = [...knownManagers, ...state.managers, ...(state.formerManagers ?? [])];
   return {
     ...state,
     ...{ listenAddress, advertiseAddress },
     managers: [advertiseAddress],
-    formerManagers: [...new Set(former)].filter((each) => !own.has(each)),
+    formerManagers: [...new Set(former)].filter((each) => !ownAddresses.has(each)),
   };
 }
 

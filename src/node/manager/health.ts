@@ -7,7 +7,7 @@ import { LEARNER_HEALTH, RAFT_HEALTH } from "../../raft/membership-service.ts";
 import { HealthService } from "../../wire/generated/services.ts";
 
 /** Services that other managers check before they admit or trust this one. */
-const PARTS = ["", RAFT_HEALTH, LEARNER_HEALTH];
+const SERVICES = ["", RAFT_HEALTH, LEARNER_HEALTH];
 
 /**
  * Serves Health.Check. The empty service name stands for the whole server. Source: swarmkit
@@ -17,7 +17,7 @@ export function healthRoutes(): readonly Route[] {
   return [
     serve(HealthService.Check, async ({ service }) =>
       makeHealthCheckResponse({
-        status: PARTS.includes(service)
+        status: SERVICES.includes(service)
           ? HealthCheckResponse_ServingStatus.SERVING
           : HealthCheckResponse_ServingStatus.NOT_SERVING,
       }),

@@ -31,7 +31,7 @@ import { durationOf } from "../../model/time.ts";
 import { hostOf } from "../membership/addresses.ts";
 
 /** Objects of a new cluster, created by `init` and written by the first leader. */
-export interface ClusterSeed {
+export interface InitialObjects {
   readonly cluster: Cluster;
   readonly node: Node;
   readonly networks: readonly Network[];
@@ -59,7 +59,7 @@ export const DEFAULT_CLUSTER_SPEC: ClusterSpec = makeClusterSpec({
   encryptionConfig: makeEncryptionConfig(),
 });
 
-export function clusterSeed(facts: {
+export function makeInitialObjects(options: {
   readonly clusterId: string;
   readonly nodeId: string;
   readonly spec: ClusterSpec;
@@ -73,11 +73,11 @@ export function clusterSeed(facts: {
   readonly unlockKeys?: readonly EncryptionKey[];
   /** Address of the first manager, as `host:port`. */
   readonly advertiseAddress?: string;
-}): ClusterSeed {
-  const { clusterId, nodeId, spec, rootCa, certificate, availability } = facts;
-  const { defaultAddressPool, subnetSize, vxlanUdpPort, unlockKeys = [] } = facts;
+}): InitialObjects {
+  const { clusterId, nodeId, spec, rootCa, certificate, availability } = options;
+  const { defaultAddressPool, subnetSize, vxlanUdpPort, unlockKeys = [] } = options;
   return {
-    networks: facts.networks,
+    networks: options.networks,
     cluster: makeCluster({
       id: clusterId,
       spec,
@@ -98,7 +98,7 @@ export function clusterSeed(facts: {
       }),
       status: makeNodeStatus({
         state: NodeStatus_State.UNKNOWN,
-        addr: hostOf(facts.advertiseAddress ?? ""),
+        addr: hostOf(options.advertiseAddress ?? ""),
       }),
       certificate: makeCertificate({
         cn: nodeId,
@@ -111,16 +111,18 @@ export function clusterSeed(facts: {
 }
 
 /** Does nothing if the store already has a cluster, so every leader may call it. */
-export async function plantSeed(store: Store, seed: ClusterSeed): Promise<void> {
+export async function writeInitialObjects(store: Store, objects: InitialObjects): Promise<void> {
   if (store.view((tx) => tx.clusters.size > 0)) return;
   await store.update((tx) => {
     if (tx.clusters.size > 0) return;
-    tx.create("cluster", seed.cluster);
-    if (!tx.nodes.get(seed.node.id)) tx.create("node", seed.node);
-    for (const network of seed.networks) {
-      const given = allocateNetwork(network, tx.networks.all(), seed.cluster, [seed.node]);
+    tx.create("cluster", objects.cluster);
+    if (!tx.nodes.get(objects.node.id)) tx.create("node", objects.node);
+    for (const network of objects.networks) {
+      const allocation = allocateNetwork(network, tx.networks.all(), objects.cluster, [
+        objects.node,
+      ]);
       // If allocation fails, store the network without a subnet. The allocator retries later.
-      tx.create("network", given.ok ? given.value : network);
+      tx.create("network", allocation.ok ? allocation.value : network);
     }
   });
 }

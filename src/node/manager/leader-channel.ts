@@ -26,7 +26,7 @@ export class LeaderChannel implements Channel {
     request: Request,
     options: CallOptions,
   ): Promise<Response> {
-    return this.#explained(options, () => this.#channel.unary(method, request, options));
+    return this.#withErrorMapping(options, () => this.#channel.unary(method, request, options));
   }
 
   async *serverStream<Request, Response>(
@@ -37,7 +37,7 @@ export class LeaderChannel implements Channel {
     try {
       yield* this.#channel.serverStream(method, request, options);
     } catch (error) {
-      throw this.#explain(error, options);
+      throw this.#mapError(error, options);
     }
   }
 
@@ -47,8 +47,8 @@ export class LeaderChannel implements Channel {
   ): ClientStream<Request, Response> {
     const stream = this.#channel.clientStream(method, options);
     return {
-      send: (request) => this.#explained(options, () => stream.send(request)),
-      finish: () => this.#explained(options, () => stream.finish()),
+      send: (request) => this.#withErrorMapping(options, () => stream.send(request)),
+      finish: () => this.#withErrorMapping(options, () => stream.finish()),
     };
   }
 
@@ -57,20 +57,20 @@ export class LeaderChannel implements Channel {
   }
 
   /** Closes the channel because its manager no longer leads. */
-  lose(): void {
+  closeAsLost(): void {
     this.#isLost = true;
     this.close();
   }
 
-  async #explained<T>(options: CallOptions, call: () => Promise<T>): Promise<T> {
+  async #withErrorMapping<T>(options: CallOptions, call: () => Promise<T>): Promise<T> {
     try {
       return await call();
     } catch (error) {
-      throw this.#explain(error, options);
+      throw this.#mapError(error, options);
     }
   }
 
-  #explain(error: unknown, { signal }: CallOptions): unknown {
+  #mapError(error: unknown, { signal }: CallOptions): unknown {
     if (!this.#isLost || signal.aborted) return error;
     return new OperationalError(
       "unavailable",

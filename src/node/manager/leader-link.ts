@@ -11,12 +11,12 @@ type Raft = Pick<RaftNode, "raftId" | "leading" | "leader" | "observe">;
  * Grace period for in-flight calls to a former leader, which responds promptly unless it is frozen
  * or unreachable.
  */
-const LAST_ANSWERS_MS = 1000;
+const CLOSE_GRACE_MS = 1000;
 
 interface OpenChannel {
   readonly channel: LeaderChannel;
   /** Cancels the closing of a channel whose manager no longer leads. */
-  keep: (() => void) | undefined;
+  cancelClose: (() => void) | undefined;
 }
 
 /** Keeps a channel to the manager that leads, and ends its calls when that manager is lost. */
@@ -26,7 +26,7 @@ export class LeaderLink {
   readonly #clock: Clock;
   readonly #stopObserving: () => void;
   /** Keyed by address. */
-  readonly #open = new Map<string, OpenChannel>();
+  readonly #channels = new Map<string, OpenChannel>();
 
   constructor(raft: Raft, dialer: Pick<Dialer, "certified">, clock: Clock) {
     this.#raft = raft;
@@ -52,11 +52,11 @@ export class LeaderLink {
 
   close(): void {
     this.#stopObserving();
-    for (const { channel, keep } of this.#open.values()) {
+    for (const { channel, cancelClose: keep } of this.#channels.values()) {
       keep?.();
       channel.close();
     }
-    this.#open.clear();
+    this.#channels.clear();
   }
 
   /** Returns undefined if this member is elected but still applying earlier entries. */
@@ -67,23 +67,23 @@ export class LeaderLink {
 
   #channelTo(address: string): Channel {
     this.#closeAllExcept(address);
-    const open = this.#open.get(address);
+    const open = this.#channels.get(address);
     if (open) return open.channel;
     const channel = new LeaderChannel(address, this.#dialer.certified(address));
-    this.#open.set(address, { channel, keep: undefined });
+    this.#channels.set(address, { channel, cancelClose: undefined });
     return channel;
   }
 
   /** Closes after a delay, because a follower often loses contact with its leader only briefly. */
   #closeAllExcept(leader: string | undefined): void {
-    for (const [address, open] of this.#open) {
+    for (const [address, open] of this.#channels) {
       if (address === leader) {
-        open.keep?.();
-        open.keep = undefined;
+        open.cancelClose?.();
+        open.cancelClose = undefined;
       } else {
-        open.keep ??= this.#clock.after(LAST_ANSWERS_MS, () => {
-          this.#open.delete(address);
-          open.channel.lose();
+        open.cancelClose ??= this.#clock.after(CLOSE_GRACE_MS, () => {
+          this.#channels.delete(address);
+          open.channel.closeAsLost();
         });
       }
     }

@@ -66,9 +66,9 @@ function streamTo<Request, Response>(
   context: CallContext,
 ): ClientStream<Request, Response> {
   const queue = new BoundedQueue<Request>(UNBUFFERED);
-  const answer = handler(queue.read(context.signal), context);
+  const response = handler(queue.read(context.signal), context);
   // Discard unread messages once the handler returns. `finish` returns its response.
-  answer.then(
+  response.then(
     () => queue.discard(),
     (error: unknown) => queue.fail((context.signal.reason ?? error) as Error),
   );
@@ -76,7 +76,7 @@ function streamTo<Request, Response>(
     send: (value) => queue.write(value, context.signal),
     finish: () => {
       queue.end();
-      return unlessAborted(answer, context.signal);
+      return unlessAborted(response, context.signal);
     },
   };
 }

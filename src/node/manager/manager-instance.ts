@@ -15,13 +15,13 @@ import type { Log } from "../../system/log.ts";
 import type { Dialer } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
-import type { ClusterSeed } from "./initial-objects.ts";
+import type { InitialObjects } from "./initial-objects.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";
 import { healthRoutes } from "./health.ts";
 import { lostNodes } from "./lost-nodes.ts";
 import { Manager } from "./manager.ts";
 import type { MemberFiles } from "../state/member-files.ts";
-import { epochOfManager, refuseReplaced } from "../membership/newest-cluster.ts";
+import { epochOfManager, checkEpoch } from "../membership/newest-cluster.ts";
 import type { NodeState } from "../state/state-file.ts";
 
 export interface ManagerLifeDeps {
@@ -38,7 +38,7 @@ export interface ManagerLifeDeps {
   /** Managers that could admit this one, `host:port` each. */
   readonly managers: () => readonly string[];
   /** Set where this node makes a cluster. */
-  readonly seed?: ClusterSeed | undefined;
+  readonly seed?: InitialObjects | undefined;
   readonly deadManagerMs?: number | undefined;
   readonly gossip?: GossipSeams | undefined;
   /** Stores the managers that a forced cluster has given up. */
@@ -93,7 +93,7 @@ export class ManagerLife {
         lostNodes: () => lostNodes(store, state.advertiseAddress),
       };
       const options = { ...deps, epochs, storage, stateMachine: store };
-      const raft = await openMember(deps, state, options, signal);
+      const raft = await openRaftNode(deps, state, options, signal);
       const { nodeId, clusterId, listenAddress, advertiseAddress } = state;
       const own = { nodeId, clusterId, listenAddress, advertiseAddress };
       const onRevoked = (): void => server.recheckCalls();
@@ -122,7 +122,7 @@ function epochsOf(state: NodeState): Omit<EpochOptions, "lostNodes" | "onFormerM
   return { seenEpoch, formerManagers, organization: clusterId, address: advertiseAddress };
 }
 
-async function openMember(
+async function openRaftNode(
   deps: ManagerLifeDeps,
   state: NodeState,
   options: RaftNodeOptions,
@@ -148,7 +148,7 @@ async function openMember(
   if (deps.seed) {
     return RaftNode.bootstrap(options, { raftId: newRaftId(deps.entropy), nodeId, address });
   }
-  return RaftNode.join(options, await askAdmission(deps, state, signal));
+  return RaftNode.join(options, await requestAdmission(deps, state, signal));
 }
 
 /** Rejects a log copied from another member: it contains that member's votes. */
@@ -159,28 +159,28 @@ function checkOwner(state: NodeState, raftId: bigint): void {
 }
 
 /** Tries the managers in turn until one admits this node to the raft group. */
-async function askAdmission(
+async function requestAdmission(
   deps: ManagerLifeDeps,
   { advertiseAddress: address, seenEpoch = 0 }: NodeState,
   signal: AbortSignal,
 ): Promise<Parameters<typeof RaftNode.join>[1]> {
   const { clock, dialer, log } = deps;
   for (;;) {
-    let last: unknown;
+    let lastError: unknown;
     for (const remote of deps.managers().filter((each) => each !== address)) {
       const channel = dialer.certified(remote);
       try {
-        const { raftId, members } = await withDeadline(clock, JOIN_MS, signal, async (inTime) => {
+        const { raftId, members } = await withDeadline(clock, JOIN_MS, signal, async (deadline) => {
           // A replaced cluster would mistake this node for the member whose log it has archived.
           if (seenEpoch > 0) {
-            refuseReplaced((await epochOfManager(channel, inTime)) ?? 0, seenEpoch, remote);
+            checkEpoch((await epochOfManager(channel, deadline)) ?? 0, seenEpoch, remote);
           }
           const request = makeJoinRequest({ addr: address });
-          return channel.unary(RaftMembershipService.Join, request, { signal: inTime });
+          return channel.unary(RaftMembershipService.Join, request, { signal: deadline });
         });
         return { raftId, members };
       } catch (error) {
-        last = error;
+        lastError = error;
         log.warn("not admitted as a manager yet", { address: remote, error });
         // These rejections are final.
         const code = errorCodeOf(error);
@@ -190,7 +190,9 @@ async function askAdmission(
       }
     }
     if (signal.aborted) {
-      throw new OperationalError("unavailable", "No manager admitted this node", { cause: last });
+      throw new OperationalError("unavailable", "No manager admitted this node", {
+        cause: lastError,
+      });
     }
     await clock.sleep(JOIN_RETRY_MS, signal);
   }

@@ -38,7 +38,7 @@ import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer, Route } from "../../system/rpc.ts";
 import { StallMonitor } from "../../system/async/stall-monitor.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
-import { plantSeed, type ClusterSeed } from "./initial-objects.ts";
+import { writeInitialObjects, type InitialObjects } from "./initial-objects.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { demoteOthers } from "./force-new-cluster.ts";
 import { healthRoutes } from "./health.ts";
@@ -49,7 +49,7 @@ import { runEngineGossip, type GossipSeams } from "../engine/engine-gossip.ts";
 import { followLeadership } from "../leadership.ts";
 import { localChannel } from "./local-channel.ts";
 import type { MemberFiles } from "../state/member-files.ts";
-import { readingHere } from "./follower-reads.ts";
+import { withFollowerReads } from "./follower-reads.ts";
 
 export interface ManagerDeps {
   readonly clock: Clock;
@@ -64,7 +64,7 @@ export interface ManagerDeps {
   /** Where this manager keeps its keys. */
   readonly directory: Pick<MemberFiles, "setUnlockKey" | "rotateDataKeys">;
   /** On the manager that makes a cluster: its first objects. */
-  readonly seed?: ClusterSeed | undefined;
+  readonly seed?: InitialObjects | undefined;
   /** How long another manager may be out of reach before it is demoted; absent: for ever. */
   readonly deadManagerMs?: number | undefined;
   /** The other managers are lost for ever: their nodes are to be workers, if they come back at all. */
@@ -82,7 +82,7 @@ export interface ManagerDeps {
 
 /** Agents take any manager alike. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
-const HAND_OVER_MS = 2000;
+const TRANSFER_TIMEOUT_MS = 2000;
 
 /**
  * A manager, made of its parts and of seams alone: the daemon gives it the real world, the simulator
@@ -105,11 +105,11 @@ export class Manager {
   readonly #passages: Passages;
   readonly #demotions: Demotions;
   /** Whether the nodes of managers that are lost are still managers in the store. */
-  #mourning: boolean;
+  #mustDemoteOthers: boolean;
 
   constructor(deps: ManagerDeps) {
     this.#deps = deps;
-    this.#mourning = deps.alone;
+    this.#mustDemoteOthers = deps.alone;
     const { clock, entropy, log, certificates, store, raft, dialer, nodeId, clusterId } = deps;
     this.#stalls = new StallMonitor(clock);
     this.#outage = new LeaderOutage(clock);
@@ -142,7 +142,7 @@ export class Manager {
       ],
       self,
     );
-    const leaders = [
+    const leaderRoutes = [
       ...this.#dispatcher.routes,
       ...this.#overlays.routes,
       ...this.#logs.readerRoutes,
@@ -153,7 +153,7 @@ export class Manager {
       ...attachmentRoutes({ store, clock, entropy }),
       ...membershipRoutes({
         ...{ node: raft, dialer, clock, entropy, log },
-        refusal: (id) => this.#whyNoManager(id),
+        refusal: (id) => this.#checkAdmission(id),
       }),
     ];
     this.routes = [
@@ -161,7 +161,7 @@ export class Manager {
       ...healthRoutes(),
       // Control calls are not forwarded: other managers call the leader directly.
       ...leadersOnly(control, () => raft.leading),
-      ...forwardToLeader(leaders, () => this.#link.address()),
+      ...forwardToLeader(leaderRoutes, () => this.#link.address()),
     ];
     this.#agents = localChannel(this.routes, self);
   }
@@ -181,13 +181,13 @@ export class Manager {
     if (leader === local) return local;
     if (this.#follower?.leader !== leader) {
       const barrier = (signal: AbortSignal): Promise<void> => raft.readIndex(signal);
-      this.#follower = { leader, channel: readingHere({ clock, leader, local, barrier }) };
+      this.#follower = { leader, channel: withFollowerReads({ clock, leader, local, barrier }) };
     }
     return this.#follower.channel;
   }
 
   /** The way for this node's own agent, to this manager or through it to the one that leads. */
-  forAgent(): Channel {
+  agentChannel(): Channel {
     return this.#agents;
   }
 
@@ -206,22 +206,22 @@ export class Manager {
   }
 
   /** Returns true once the initial objects are committed. */
-  isFounded(): boolean {
+  isInitialized(): boolean {
     return this.#deps.store.view((tx) => tx.clusters.get(this.#deps.clusterId) !== undefined);
   }
 
   /** Returns true once a forced cluster has a leader and has demoted the former managers. */
-  isFoundedAnew(): boolean {
-    return this.#deps.raft.leading && this.isFounded() && !this.#mourning;
+  isNewClusterReady(): boolean {
+    return this.#deps.raft.leading && this.isInitialized() && !this.#mustDemoteOthers;
   }
 
   /** Transfers leadership if this manager is the leader and has peers. Logs failures. */
-  async handOver(): Promise<void> {
+  async transferLeadership(): Promise<void> {
     const { raft, clock, log } = this.#deps;
     const { leading, members } = raft.status();
     if (!leading || members.length <= 1) return;
     try {
-      await withDeadline(clock, HAND_OVER_MS, new AbortController().signal, (signal) =>
+      await withDeadline(clock, TRANSFER_TIMEOUT_MS, new AbortController().signal, (signal) =>
         raft.transferLeadership(signal),
       );
     } catch (error) {
@@ -288,9 +288,9 @@ export class Manager {
 
   async #lead(reign: AbortSignal): Promise<void> {
     const { store, seed, nodeId } = this.#deps;
-    if (seed) await plantSeed(store, seed);
-    if (this.#mourning) await demoteOthers(store, nodeId);
-    this.#mourning = false;
+    if (seed) await writeInitialObjects(store, seed);
+    if (this.#mustDemoteOthers) await demoteOthers(store, nodeId);
+    this.#mustDemoteOthers = false;
     await runConcurrently(reign, [
       // Must subscribe first, to defer task stops before the dispatcher sees the commit.
       (signal) => this.#overlays.run(signal),
@@ -301,7 +301,7 @@ export class Manager {
       (signal) => runRootRotation({ ...this.#deps, log: this.#deps.log.child("ca") }, signal),
       (signal) => runRoleReconciliation({ ...this.#deps, membership: this.#membership() }, signal),
       (signal) =>
-        runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#whyNotEntitled(id) }, signal),
+        runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
       (signal) => runDeadManagers(this.#deps, signal),
       (signal) => runLeader(this.#deps, signal),
     ]);
@@ -329,20 +329,20 @@ export class Manager {
   }
 
   /** Checks the role in the store, because a manager certificate stays valid after demotion. */
-  #whyNoManager(nodeId: string): string | undefined {
+  #checkAdmission(nodeId: string): string | undefined {
     if (!this.status().leading)
       throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
-    return this.#whyNotEntitled(nodeId);
+    return this.#checkManagerRole(nodeId);
   }
 
   /**
    * Also rejects a node with a pending demotion: it would count towards the quorum and then leave.
    */
-  #whyNotEntitled(nodeId: string): string | undefined {
+  #checkManagerRole(nodeId: string): string | undefined {
     const node = this.#deps.store.view((tx) => tx.nodes.get(nodeId));
     if (!node) return `Node ${nodeId} was removed from the swarm, or never was part of it`;
-    const isToStay = node.spec?.desiredRole !== NodeRole.WORKER;
-    if (node.role === NodeRole.MANAGER && isToStay) return undefined;
+    const staysManager = node.spec?.desiredRole !== NodeRole.WORKER;
+    if (node.role === NodeRole.MANAGER && staysManager) return undefined;
     return `Node ${nodeId} is a worker: "skein node promote ${nodeId}" makes it a manager`;
   }
 

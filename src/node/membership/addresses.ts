@@ -36,9 +36,9 @@ export function resolveAddresses(
   const listenHost = addressOf(listen.host, machine, "listen");
   const advertise = splitOptionalPort(advertiseText === "" ? listenText : advertiseText);
   const port = advertiseText === "" ? listen.port : (advertise.port ?? listen.port);
-  const at = (host: string, chosen: number | undefined): string =>
+  const formatAddress = (host: string, chosen: number | undefined): string =>
     `${host.includes(":") ? `[${host}]` : host}:${chosen ?? CLUSTER_PORT}`;
-  const result = { listen: at(listenHost, listen.port) };
+  const result = { listen: formatAddress(listenHost, listen.port) };
   if (advertiseText !== "") {
     const host = addressOf(advertise.host, machine, "advertise");
     if (isUnspecified(host)) {
@@ -46,10 +46,10 @@ export function resolveAddresses(
         "advertise address must be a non-zero IP address or network interface (with optional port number)",
       );
     }
-    return { ...result, advertise: at(host, port) };
+    return { ...result, advertise: formatAddress(host, port) };
   }
-  if (!isUnspecified(listenHost)) return { ...result, advertise: at(listenHost, port) };
-  return { ...result, advertise: at(onlyAddress(machine, towardManager), port) };
+  if (!isUnspecified(listenHost)) return { ...result, advertise: formatAddress(listenHost, port) };
+  return { ...result, advertise: formatAddress(onlyAddress(machine, towardManager), port) };
 }
 
 /** Docker's own bridges, which other machines cannot reach. */
@@ -57,18 +57,19 @@ const ENGINE_BRIDGE = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 
 /** Returns the only external IPv4 address, or else `towardManager`. Throws if neither exists. */
 function onlyAddress(machine: readonly MachineAddress[], towardManager?: string): string {
-  const outside = machine.filter(
+  const external = machine.filter(
     ({ internal, family, interface: name }) =>
       !internal && family === "IPv4" && !ENGINE_BRIDGE.test(name),
   );
-  const [first, second] = outside;
+  const [first, second] = external;
   if (towardManager !== undefined && (!first || second)) return towardManager;
   if (!first) refuse("could not find the system's IP address", "noAddress");
   if (second) {
-    const on = ({ address, interface: name }: MachineAddress): string => `${address} on ${name}`;
+    const describe = ({ address, interface: name }: MachineAddress): string =>
+      `${address} on ${name}`;
     refuse(
       "could not choose an IP address to advertise since this system has multiple addresses on " +
-        `different interfaces (${on(first)} and ${on(second)})`,
+        `different interfaces (${describe(first)} and ${describe(second)})`,
       "noAddress",
     );
   }
@@ -78,14 +79,14 @@ function onlyAddress(machine: readonly MachineAddress[], towardManager?: string)
 function addressOf(
   host: string,
   machine: readonly MachineAddress[],
-  what: "listen" | "advertise",
+  purpose: "listen" | "advertise",
 ): string {
   if (isAddress(host)) return host;
-  const named = machine.filter((each) => each.interface === host && each.family === "IPv4");
-  const [first, second] = named;
+  const matches = machine.filter((each) => each.interface === host && each.family === "IPv4");
+  const [first, second] = matches;
   if (!first) {
     refuse(
-      what === "listen"
+      purpose === "listen"
         ? "listen address must be an IP address or network interface (with optional port number)"
         : "advertise address must be a non-zero IP address or network interface (with optional port number)",
     );

@@ -17,7 +17,7 @@ import { Wake } from "../../system/async/wake.ts";
 import { NodeCAService } from "../../wire/generated/services.ts";
 import { renewalInMs, renewalRetryInMs } from "../../worker/task/renewal.ts";
 
-export interface KeeperDeps {
+export interface RenewerDeps {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
@@ -36,24 +36,24 @@ export interface KeeperDeps {
 const URGENT_RETRY_MS = 2_000;
 const RENEWAL_MS = 15_000;
 /** Node.js timers overflow after 24.8 days. */
-const LONGEST_SLEEP_MS = 86_400_000;
+const MAX_SLEEP_MS = 86_400_000;
 
 /**
  * Renews this node's certificate before it expires, when the cluster requests it, and when the
  * node's role changes. Source: swarmkit ca/renewer.go.
  */
-export class CredentialsKeeper {
-  readonly #deps: KeeperDeps;
+export class CertificateRenewer {
+  readonly #deps: RenewerDeps;
   readonly #wake = new Wake();
   #credentials: NodeCredentials;
   #facts: CertificateInfo;
-  #asked = false;
+  #isRenewalRequested = false;
   /** Root certificate received from a manager but not yet adopted. */
-  #rootHeard: string | undefined;
+  #pendingRoot: string | undefined;
   /** Role in the latest session message. */
   #role: NodeRole | undefined;
 
-  constructor(deps: KeeperDeps, credentials: NodeCredentials, facts: CertificateInfo) {
+  constructor(deps: RenewerDeps, credentials: NodeCredentials, facts: CertificateInfo) {
     this.#deps = deps;
     this.#credentials = credentials;
     this.#facts = facts;
@@ -68,16 +68,16 @@ export class CredentialsKeeper {
   }
 
   /** Checks for a role change, a rotation request or a new root certificate (PEM). */
-  heard(node: Node | undefined, root = ""): void {
+  onSessionMessage(node: Node | undefined, root = ""): void {
     if (root !== "" && root !== this.#credentials.root) {
-      this.#rootHeard = root;
+      this.#pendingRoot = root;
       this.#wake.set();
     }
     if (!node) return;
     const state = node.certificate?.status?.state;
     this.#role = node.role;
-    if (!this.#isMisfit() && state !== IssuanceStatus_State.ROTATE) return;
-    this.#asked = true;
+    if (!this.#hasRoleChanged() && state !== IssuanceStatus_State.ROTATE) return;
+    this.#isRenewalRequested = true;
     this.#wake.set();
   }
 
@@ -88,14 +88,14 @@ export class CredentialsKeeper {
     let isUrgent = false;
     let renewAtMs = clock.wallMs() + renewalInMs(this.#facts, clock.wallMs(), prng.unit());
     while (!signal.aborted) {
-      const patienceMs = this.#rootHeard === undefined ? LONGEST_SLEEP_MS : URGENT_RETRY_MS;
-      const waitMs = Math.min(patienceMs, Math.max(0, renewAtMs - clock.wallMs()));
+      const maxWaitMs = this.#pendingRoot === undefined ? MAX_SLEEP_MS : URGENT_RETRY_MS;
+      const waitMs = Math.min(maxWaitMs, Math.max(0, renewAtMs - clock.wallMs()));
       const cancel = clock.after(waitMs, () => this.#wake.set());
       await this.#wake.wait(signal);
       cancel();
-      await this.#followRoot();
-      if (signal.aborted || (!this.#asked && clock.wallMs() < renewAtMs)) continue;
-      isUrgent ||= this.#asked;
+      await this.#adoptPendingRoot();
+      if (signal.aborted || (!this.#isRenewalRequested && clock.wallMs() < renewAtMs)) continue;
+      isUrgent ||= this.#isRenewalRequested;
       try {
         await this.#renew(signal);
         failures = 0;
@@ -103,38 +103,38 @@ export class CredentialsKeeper {
         // The role may have changed again during the renewal.
         renewAtMs =
           clock.wallMs() +
-          (this.#isMisfit()
+          (this.#hasRoleChanged()
             ? URGENT_RETRY_MS
             : renewalInMs(this.#facts, clock.wallMs(), prng.unit()));
         log.info("certificate renewed", { nodeId: this.#facts.nodeId });
       } catch (error) {
         if (signal.aborted) return;
         failures++;
-        const longestMs = isUrgent ? URGENT_RETRY_MS : Infinity;
-        const retryInMs = Math.min(longestMs, renewalRetryInMs(failures));
+        const maxDelayMs = isUrgent ? URGENT_RETRY_MS : Infinity;
+        const retryInMs = Math.min(maxDelayMs, renewalRetryInMs(failures));
         renewAtMs = clock.wallMs() + retryInMs;
         log.warn("certificate not renewed", { error, retryInMs });
       }
-      this.#asked = false;
+      this.#isRenewalRequested = false;
     }
   }
 
   /** Trusts the new root certificate if it verifies this node's own certificate. */
-  async #followRoot(): Promise<void> {
-    const root = this.#rootHeard;
+  async #adoptPendingRoot(): Promise<void> {
+    const root = this.#pendingRoot;
     if (root === undefined) return;
     const { log, certificates } = this.#deps;
     try {
       const facts = await certificates.inspect(this.#credentials.certificate, root);
       await this.#adopt({ ...this.#credentials, root }, facts);
-      this.#rootHeard = undefined;
+      this.#pendingRoot = undefined;
       log.info("trusting the cluster's new root certificate", { nodeId: facts.nodeId });
     } catch (error) {
       log.warn("cannot trust the cluster's new root certificate yet", { error });
     }
   }
 
-  #isMisfit(): boolean {
+  #hasRoleChanged(): boolean {
     return this.#role !== undefined && this.#role !== this.#facts.role;
   }
 
@@ -143,8 +143,8 @@ export class CredentialsKeeper {
     const { csr, key } = await certificates.createRequest();
     const channel = dial();
     try {
-      const certificate = await withDeadline(clock, RENEWAL_MS, signal, (inTime) =>
-        this.#issue(channel, csr, inTime),
+      const certificate = await withDeadline(clock, RENEWAL_MS, signal, (deadline) =>
+        this.#issue(channel, csr, deadline),
       );
       const credentials = { root: this.#credentials.root, certificate, key };
       const facts = await certificates.inspect(certificate, credentials.root);

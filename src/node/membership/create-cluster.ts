@@ -1,5 +1,5 @@
-import { firstNetworks } from "./first-networks.ts";
-import { clusterSeed, type ClusterSeed } from "../manager/initial-objects.ts";
+import { initialNetworks } from "./first-networks.ts";
+import { makeInitialObjects, type InitialObjects } from "../manager/initial-objects.ts";
 import type { InitRequest } from "../../api/node-control.ts";
 import { NodeRole, makeRootCA } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
@@ -13,21 +13,21 @@ import { newId, type Entropy } from "../../system/entropy.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
 
 /** Initial objects of a new cluster and the credentials of its first manager. */
-export interface Founded {
+export interface CreatedCluster {
   readonly nodeId: string;
   readonly clusterId: string;
   readonly credentials: NodeCredentials;
   readonly facts: CertificateInfo;
-  readonly seed: ClusterSeed;
+  readonly initialObjects: InitialObjects;
 }
 
 const DEFAULT_EXPIRY_MS = 2160 * 3_600_000;
 
 /** Generates the root CA, the first certificate and the initial objects. Writes nothing to disk. */
-export async function foundCluster(
+export async function createCluster(
   request: InitRequest,
   { certificates, entropy }: { readonly certificates: Certificates; readonly entropy: Entropy },
-): Promise<Founded> {
+): Promise<CreatedCluster> {
   const [clusterId, nodeId] = [newId(entropy), newId(entropy)];
   const root = await certificates.createRoot();
   const { csr, key } = await certificates.createRequest();
@@ -35,10 +35,10 @@ export async function foundCluster(
   const expiryMs = durationMs(request.spec.caConfig?.nodeCertExpiry, DEFAULT_EXPIRY_MS);
   const certificate = await certificates.sign(root, csr, subject, expiryMs);
   const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-  const seed = clusterSeed({
+  const initialObjects = makeInitialObjects({
     ...request,
     ...{ clusterId, nodeId, certificate: bytes(certificate), vxlanUdpPort: request.dataPathPort },
-    networks: firstNetworks(entropy),
+    networks: initialNetworks(entropy),
     unlockKeys:
       request.spec.encryptionConfig?.autoLockManagers === true
         ? [newManagerUnlockKey(entropy)]
@@ -47,5 +47,5 @@ export async function foundCluster(
   });
   const facts = await certificates.inspect(certificate, root.certificate);
   const credentials = { root: root.certificate, certificate, key };
-  return { nodeId, clusterId, credentials, facts, seed };
+  return { nodeId, clusterId, credentials, facts, initialObjects };
 }

@@ -26,8 +26,8 @@ export async function epochOfCluster(
     for (const address of managers()) {
       const channel = dialer.certified(address);
       try {
-        const call = (inTime: AbortSignal): Promise<number | undefined> =>
-          epochOfManager(channel, inTime);
+        const call = (deadline: AbortSignal): Promise<number | undefined> =>
+          epochOfManager(channel, deadline);
         return (await withDeadline(clock, CALL_MS, signal, call)) ?? 0;
       } catch {
         // Try the next manager.

@@ -27,7 +27,7 @@ export interface Enrolment {
   readonly checkRoot: (rootPem: string) => void;
 }
 
-export interface Enrolled {
+export interface EnrolmentResult {
   readonly nodeId: string;
   readonly rootPem: string;
   readonly certificatePem: string;
@@ -36,7 +36,7 @@ export interface Enrolled {
 /** Timeouts for fetching the root certificate and for the whole enrolment. */
 const CALL_MS = 5_000;
 const JOIN_MS = 20_000;
-const ASK_AGAIN_MS = 100;
+const RETRY_MS = 100;
 
 /**
  * Obtains this node's first certificate with a join token. Fetches the root certificate over an
@@ -44,13 +44,13 @@ const ASK_AGAIN_MS = 100;
  * calls.
  * Source: swarmkit ca/certificates.go.
  */
-export async function enrol(enrolment: Enrolment, signal: AbortSignal): Promise<Enrolled> {
-  return withDeadline(enrolment.clock, JOIN_MS, signal, async (inTime) => {
-    const rootPem = await fetchRoot(enrolment, inTime);
+export async function enrol(enrolment: Enrolment, signal: AbortSignal): Promise<EnrolmentResult> {
+  return withDeadline(enrolment.clock, JOIN_MS, signal, async (deadline) => {
+    const rootPem = await fetchRoot(enrolment, deadline);
     enrolment.checkRoot(rootPem);
     const channel = enrolment.dialer.anonymous(enrolment.remote, rootPem);
     try {
-      return { rootPem, ...(await certify(channel, enrolment, inTime)) };
+      return { rootPem, ...(await requestCertificate(channel, enrolment, deadline)) };
     } finally {
       channel.close();
     }
@@ -67,8 +67,8 @@ export async function enrolWithAny(
     ...deps
   }: Pick<Enrolment, "clock" | "dialer"> & { readonly certificates: Certificates },
   signal: AbortSignal,
-): Promise<Enrolled> {
-  let last: unknown;
+): Promise<EnrolmentResult> {
+  let lastError: unknown;
   for (const remote of remoteAddresses) {
     const checkRoot = (pem: string): void => {
       if (digestText(certificates.rootDigest(pem)) === digest) return;
@@ -83,24 +83,28 @@ export async function enrolWithAny(
         signal,
       );
     } catch (error) {
-      last = error;
+      lastError = error;
     }
   }
-  throw last;
+  throw lastError;
 }
 
 /**
  * Retries while a reachable manager is unavailable, as during an election. Connection errors fail
  * immediately.
  */
-async function patiently<T>(clock: Clock, signal: AbortSignal, call: () => Promise<T>): Promise<T> {
+async function retryWhileUnavailable<T>(
+  clock: Clock,
+  signal: AbortSignal,
+  call: () => Promise<T>,
+): Promise<T> {
   for (;;) {
     try {
       return await call();
     } catch (error) {
       const mayPass = errorCodeOf(error) === "unavailable" && !isUnreached(error);
       if (!mayPass || signal.aborted) throw error;
-      await clock.sleep(ASK_AGAIN_MS, signal);
+      await clock.sleep(RETRY_MS, signal);
     }
   }
 }
@@ -112,10 +116,10 @@ function isUnreached(error: unknown): boolean {
 async function fetchRoot(enrolment: Enrolment, signal: AbortSignal): Promise<string> {
   const channel = enrolment.dialer.anonymous(enrolment.remote);
   try {
-    const { certificate } = await patiently(enrolment.clock, signal, () =>
-      withDeadline(enrolment.clock, CALL_MS, signal, (inTime) =>
+    const { certificate } = await retryWhileUnavailable(enrolment.clock, signal, () =>
+      withDeadline(enrolment.clock, CALL_MS, signal, (deadline) =>
         channel.unary(CAService.GetRootCACertificate, makeGetRootCACertificateRequest(), {
-          signal: inTime,
+          signal: deadline,
         }),
       ),
     );
@@ -132,12 +136,12 @@ async function fetchRoot(enrolment: Enrolment, signal: AbortSignal): Promise<str
   }
 }
 
-async function certify(
+async function requestCertificate(
   channel: Channel,
   { clock, token, csr, availability }: Enrolment,
   signal: AbortSignal,
 ): Promise<{ readonly nodeId: string; readonly certificatePem: string }> {
-  const { nodeId } = await patiently(clock, signal, () =>
+  const { nodeId } = await retryWhileUnavailable(clock, signal, () =>
     channel.unary(
       NodeCAService.IssueNodeCertificate,
       makeIssueNodeCertificateRequest({ csr, token, availability }),
@@ -145,7 +149,7 @@ async function certify(
     ),
   );
   for (;;) {
-    const { status, certificate } = await patiently(clock, signal, () =>
+    const { status, certificate } = await retryWhileUnavailable(clock, signal, () =>
       channel.unary(
         NodeCAService.NodeCertificateStatus,
         makeNodeCertificateStatusRequest({ nodeId }),
@@ -163,6 +167,6 @@ async function certify(
       return { nodeId, certificatePem: new TextDecoder().decode(certificate.certificate) };
     }
     // Avoids a busy loop if the server does not long-poll.
-    await clock.sleep(ASK_AGAIN_MS, signal);
+    await clock.sleep(RETRY_MS, signal);
   }
 }

@@ -14,7 +14,7 @@ const PREDEFINED = ["bridge", "host"];
  * Returns the ingress and predefined networks of a new cluster, without subnets. Source: swarmkit
  * manager/manager.go.
  */
-export function firstNetworks(entropy: Entropy): readonly Network[] {
+export function initialNetworks(entropy: Entropy): readonly Network[] {
   const ingress = makeNetwork({
     id: newId(entropy),
     spec: makeNetworkSpec({

@@ -19,7 +19,7 @@ const LEAVE_RETRY_MS = 100;
 const CLEAR_MS = 60_000;
 
 /** The texts are Docker's. Source: moby daemon/cluster/swarm.go. */
-export function refuseHastyLeave({ members }: RaftStatus): never {
+export function refuseLeaveWithoutForce({ members }: RaftStatus): never {
   const intro =
     "You are attempting to leave the swarm on a node that is participating as a manager. ";
   if (members.length <= 1) {
@@ -57,16 +57,18 @@ export async function leaveRaft(
   const node = makeRaftMember({ raftId: status.raftId, nodeId: state.nodeId });
   const request = makeLeaveRequest({ node });
   try {
-    await withDeadline(clock, LEAVE_MS, signal, async (inTime) => {
-      if (status.leading) await manager.handOver();
+    await withDeadline(clock, LEAVE_MS, signal, async (deadline) => {
+      if (status.leading) await manager.transferLeadership();
       for (;;) {
         try {
-          await manager.forAgent().unary(RaftMembershipService.Leave, request, { signal: inTime });
+          await manager
+            .agentChannel()
+            .unary(RaftMembershipService.Leave, request, { signal: deadline });
           return;
         } catch (error) {
           if (manager.status().removed) return; // The removal succeeded, but its response was lost.
-          if (inTime.aborted) throw error;
-          await clock.sleep(LEAVE_RETRY_MS, inTime);
+          if (deadline.aborted) throw error;
+          await clock.sleep(LEAVE_RETRY_MS, deadline);
         }
       }
     });
@@ -83,7 +85,7 @@ export async function leaveFromDisk(
 ): Promise<void> {
   if (engine) await clearTasks(engine, deps, signal);
   await engine?.close();
-  await deps.directory.forget();
+  await deps.directory.removeMembership();
   deps.log.info("left the cluster");
 }
 
@@ -94,9 +96,9 @@ export async function clearTasks(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    await withDeadline(clock, CLEAR_MS, signal, async (inTime) => {
-      const held = await engine.list(inTime);
-      await Promise.all(held.map(({ taskId }) => engine.remove(taskId, inTime)));
+    await withDeadline(clock, CLEAR_MS, signal, async (deadline) => {
+      const tasks = await engine.list(deadline);
+      await Promise.all(tasks.map(({ taskId }) => engine.remove(taskId, deadline)));
     });
   } catch (error) {
     log.warn("some tasks of this node could not be removed from its engine", { error });

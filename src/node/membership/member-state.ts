@@ -34,25 +34,25 @@ export class MemberState {
   }
 
   /** Removes the log of a membership that has ended. */
-  async forgetRaft(): Promise<void> {
+  async removeRaftLog(): Promise<void> {
     if (this.#current.raftId === undefined) return;
-    const { raftId: _gone, ...rest } = this.#current;
+    const { raftId: _raftId, ...rest } = this.#current;
     this.#current = rest;
     // Saved first: the log of a member with a raft id must exist.
     await this.change({});
-    await this.#directory.forgetRaft();
+    await this.#directory.removeRaftLog();
   }
 
   /**
    * Archives the log of a replaced cluster and returns its folder. `epoch` and `managers` describe
    * the newer cluster.
    */
-  async setRaftAside(epoch: number, managers: readonly string[]): Promise<string> {
-    const { raftId: _gone, formerManagers: _former, ...rest } = this.#current;
-    const kept = { ...this.#current, seenEpoch: epoch, formerManagers: managers };
+  async archiveRaftLog(epoch: number, managers: readonly string[]): Promise<string> {
+    const { raftId: _raftId, formerManagers: _former, ...rest } = this.#current;
+    const archivedState = { ...this.#current, seenEpoch: epoch, formerManagers: managers };
     this.#current = { ...rest, seenEpoch: epoch, managers };
     const replacedLog = await this.#writes.run(() =>
-      this.#directory.setRaftAside(kept, this.#current),
+      this.#directory.archiveRaftLog(archivedState, this.#current),
     );
     await this.change({ replacedLog });
     return replacedLog;

@@ -24,8 +24,8 @@ import type { CarriedNetworks } from "../../worker/agent/carried-networks.ts";
 import { HeldObjects } from "../../worker/agent/dependency-store.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
-import type { ClusterSeed } from "../manager/initial-objects.ts";
-import { CredentialsKeeper } from "./certificate-renewer.ts";
+import type { InitialObjects } from "../manager/initial-objects.ts";
+import { CertificateRenewer } from "./certificate-renewer.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";
 import { ManagerLife } from "../manager/manager-instance.ts";
 import type { Manager } from "../manager/manager.ts";
@@ -82,34 +82,34 @@ const REMOVED =
  */
 export class Member {
   /** Secrets and configs assigned to this node, in memory only. */
-  readonly held = new HeldObjects();
+  readonly dependencies = new HeldObjects();
   readonly #deps: MemberDeps;
-  readonly #keeper: CredentialsKeeper;
+  readonly #keeper: CertificateRenewer;
   readonly #dialer: Dialer;
   readonly #agentDialer: Pick<Dialer, "certified">;
   readonly #roleChanged = new Wake();
   /** Set when the agent must send a new node description. */
   readonly #described = new Wake();
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
-  #seed: ClusterSeed | undefined;
+  #seed: InitialObjects | undefined;
   readonly #prng: Prng;
   #alone: boolean;
   readonly #state: MemberState;
   /**
    * The cluster that replaced this node's former cluster. Cleared by the first session as a worker.
    */
-  #newest: NewerCluster | undefined;
+  #newerCluster: NewerCluster | undefined;
   #managers: readonly { readonly nodeId: string; readonly address: string }[] = [];
   #life: ManagerLife | undefined;
   #fault = "";
   #address: string | undefined;
-  #removed = false;
+  #isRemoved = false;
   #isEngineMissing = false;
   /** Set if a key rotation finds that the raft log or journal no longer accepts writes. */
   #diskFailure: StorageFailure | undefined;
   readonly #diskFailed = new Wake();
   /** Time of the last contact with a manager of the newest cluster; Infinity during a session. */
-  #contactMs = -Infinity;
+  #lastContactMs = -Infinity;
 
   constructor(
     deps: MemberDeps,
@@ -117,7 +117,7 @@ export class Member {
       readonly state: NodeState;
       readonly credentials: NodeCredentials;
       readonly facts: CertificateInfo;
-      readonly seed?: ClusterSeed;
+      readonly seed?: InitialObjects;
       /** Go on as the only manager, once. */
       readonly alone?: boolean;
     },
@@ -127,7 +127,7 @@ export class Member {
     this.#seed = begin.seed;
     this.#alone = begin.alone ?? begin.state.forcesNewCluster ?? false;
     this.#prng = deps.entropy.prng();
-    this.#keeper = new CredentialsKeeper(
+    this.#keeper = new CertificateRenewer(
       {
         ...deps,
         log: deps.log.child("certificate"),
@@ -170,7 +170,7 @@ export class Member {
 
   /** Reason why this node cannot perform its role, or "". */
   get fault(): string {
-    return this.#removed ? REMOVED : this.#fault;
+    return this.#isRemoved ? REMOVED : this.#fault;
   }
 
   /** This node's IP address as seen by the managers. Undefined before the first session. */
@@ -196,7 +196,7 @@ export class Member {
 
   /** True if a session is open or ended recently. */
   get hasManagers(): boolean {
-    const contactMs = this.#contactMs;
+    const contactMs = this.#lastContactMs;
     return this.#deps.clock.monotonicMs() - contactMs < CONTACT_MS;
   }
 
@@ -236,14 +236,14 @@ export class Member {
       ...this.#deps,
       dialer: this.#agentDialer,
       managers: this.#state.current.managers,
-      ownManager: () => this.#life?.manager.forAgent() ?? this.#dialNewest(),
+      ownManager: () => this.#life?.manager.agentChannel() ?? this.#dialNewest(),
       storage,
-      held: this.held,
+      held: this.dependencies,
       describe: (until: AbortSignal) => this.#describe(until),
       describeWithoutEngine: withoutEngine && (() => this.#withTlsInfo(withoutEngine())),
       described: this.#described,
-      onSession: (message: SessionMessage) => this.#heard(message),
-      onNoSession: (error: unknown) => this.#noSession(error),
+      onSession: (message: SessionMessage) => this.#onSessionMessage(message),
+      onNoSession: (error: unknown) => this.#onSessionError(error),
     };
     return runAgent(deps, signal);
   }
@@ -302,7 +302,7 @@ export class Member {
     this.#life = life;
     // The agent may have found a newer one while it began.
     const { seenEpoch: epoch = 0 } = this.#state.current;
-    life.manager.learnEpoch({ epoch, address: this.#newest?.address ?? "" });
+    life.manager.learnEpoch({ epoch, address: this.#newerCluster?.address ?? "" });
     // They may have been renewed while it began.
     life.server.setCredentials(this.#keeper.credentials);
     this.#fault = "";
@@ -316,17 +316,17 @@ export class Member {
       this.#life = undefined;
     }
     const { newerCluster } = life.manager;
-    if (newerCluster) await this.#setRaftAside(newerCluster);
-    else await this.#forgetRaft();
+    if (newerCluster) await this.#archiveRaftLog(newerCluster);
+    else await this.#removeRaftLog();
     // A worker's certificate follows and ends this life; where none comes, the node may have been
     // promoted again before it noticed, and asks to be admitted once more.
     await clock.sleep(ROLE_CHANGE_MS, signal);
   }
 
   /** The cluster exists by now. If this node is promoted again, it must join, not create a new cluster. */
-  async #forgetRaft(): Promise<void> {
+  async #removeRaftLog(): Promise<void> {
     this.#seed = undefined;
-    await this.#state.forgetRaft();
+    await this.#state.removeRaftLog();
   }
 
   /**
@@ -344,20 +344,20 @@ export class Member {
       epoch > 0 &&
       (await epochOfLog(this.#deps)) < epoch
     ) {
-      await this.#setRaftAside({ epoch, address: "" });
-    } else await this.#forgetRaft();
+      await this.#archiveRaftLog({ epoch, address: "" });
+    } else await this.#removeRaftLog();
   }
 
   /** Keeps the log of a replaced cluster: it may hold writes that the newer one does not have. */
-  async #setRaftAside({ epoch, address }: NewerCluster): Promise<void> {
+  async #archiveRaftLog({ epoch, address }: NewerCluster): Promise<void> {
     const { log } = this.#deps;
     this.#seed = undefined;
-    const found = address === "" ? this.#newest?.address : address;
+    const found = address === "" ? this.#newerCluster?.address : address;
     const managers = found === undefined || found === "" ? this.#addresses() : [found];
-    this.#newest = { epoch, address: found ?? "" };
-    this.#contactMs = Math.max(this.#contactMs, this.#deps.clock.monotonicMs());
+    this.#newerCluster = { epoch, address: found ?? "" };
+    this.#lastContactMs = Math.max(this.#lastContactMs, this.#deps.clock.monotonicMs());
     this.#managers = [];
-    const path = await this.#state.setRaftAside(epoch, managers);
+    const path = await this.#state.archiveRaftLog(epoch, managers);
     log.warn(
       "a new cluster was forced while this manager was cut off: it continues there as a worker, and its log is kept",
       { path, address: found },
@@ -366,14 +366,14 @@ export class Member {
 
   /** Dials the newer cluster for a former manager, whose agent may know only the old managers. */
   #dialNewest(): Channel | undefined {
-    const address = this.#newest?.address ?? "";
+    const address = this.#newerCluster?.address ?? "";
     return address === "" ? undefined : this.#agentDialer.certified(address);
   }
 
   async #onEpoch(cluster: NewerCluster): Promise<void> {
     if (cluster.epoch <= (this.#state.current.seenEpoch ?? 0)) return;
     await this.#state.change({ seenEpoch: cluster.epoch });
-    this.#newest = cluster;
+    this.#newerCluster = cluster;
     this.#life?.manager.learnEpoch(cluster);
   }
 
@@ -406,10 +406,10 @@ export class Member {
     return { ...description, tlsInfo };
   }
 
-  #noSession(error: unknown): void {
-    if (this.#contactMs === Infinity) this.#contactMs = this.#deps.clock.monotonicMs();
-    if (this.#removed || !this.#isRemoval(error)) return;
-    this.#removed = true;
+  #onSessionError(error: unknown): void {
+    if (this.#lastContactMs === Infinity) this.#lastContactMs = this.#deps.clock.monotonicMs();
+    if (this.#isRemoved || !this.#isRemoval(error)) return;
+    this.#isRemoved = true;
     this.#deps.log.error("this node was removed from the swarm", { reason: REMOVED });
   }
 
@@ -422,26 +422,26 @@ export class Member {
     );
   }
 
-  #heard(message: SessionMessage): void {
-    this.#removed = false;
-    this.#contactMs = Infinity;
-    if (!this.#life) this.#newest = undefined;
+  #onSessionMessage(message: SessionMessage): void {
+    this.#isRemoved = false;
+    this.#lastContactMs = Infinity;
+    if (!this.#life) this.#newerCluster = undefined;
     const address = message.node?.status?.addr ?? "";
     if (address !== "") this.#address = address;
     this.#managers = message.managers.flatMap(({ peer }) =>
       peer ? [{ nodeId: peer.nodeId, address: peer.addr }] : [],
     );
-    this.#keeper.heard(message.node, new TextDecoder().decode(message.rootCa));
+    this.#keeper.onSessionMessage(message.node, new TextDecoder().decode(message.rootCa));
   }
 
   #addresses(): readonly string[] {
-    const heard = this.#managers.map(({ address }) => address);
-    return heard.length > 0 ? heard : this.#state.current.managers;
+    const addresses = this.#managers.map(({ address }) => address);
+    return addresses.length > 0 ? addresses : this.#state.current.managers;
   }
 
   /** Dials a manager of the newest cluster; the caller closes the channel. */
   dialManager(): Channel {
-    const own = this.#life?.manager.forAgent();
+    const own = this.#life?.manager.agentChannel();
     if (own) return own;
     const { advertiseAddress } = this.#state.current;
     const others = this.#addresses().filter((address) => address !== advertiseAddress);

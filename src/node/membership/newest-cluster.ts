@@ -24,7 +24,7 @@ export function newestClusterOnly(deps: NewestClusterDeps): Pick<Dialer, "certif
         if (isChecked) return;
         const epoch = await epochOfManager(channel, signal);
         if (epoch !== undefined) {
-          refuseReplaced(epoch, deps.seenEpoch(), address);
+          checkEpoch(epoch, deps.seenEpoch(), address);
           await deps.onEpoch({ epoch, address });
         }
         isChecked = true;
@@ -58,7 +58,7 @@ export async function epochOfManager(
   }
 }
 
-export function refuseReplaced(epoch: number, seenEpoch: number, address: string): void {
+export function checkEpoch(epoch: number, seenEpoch: number, address: string): void {
   if (epoch >= seenEpoch) return;
   throw new OperationalError(
     "unavailable",

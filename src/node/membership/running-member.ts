@@ -1,4 +1,4 @@
-import type { ClusterSeed } from "../manager/initial-objects.ts";
+import type { InitialObjects } from "../manager/initial-objects.ts";
 import { FAST_TIMING } from "../../raft/options.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
@@ -49,7 +49,7 @@ export interface Beginning {
   readonly state: NodeState;
   readonly credentials: NodeCredentials;
   readonly facts: CertificateInfo;
-  readonly seed?: ClusterSeed;
+  readonly seed?: InitialObjects;
   readonly alone?: boolean;
 }
 

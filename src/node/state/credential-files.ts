@@ -22,22 +22,24 @@ export async function writeCredentials(
 ): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await writeFileAtomically(join(folder, ROOT), root, "open");
-  const kept = vault.seals ? `${SEALED_KEY}\n${vault.seal(NODE_KEY, key)}\n${SEALED_END}\n` : key;
-  await writeFileAtomically(join(folder, NODE), `${certificate}${kept}`, "secret");
+  const storedKey = vault.seals
+    ? `${SEALED_KEY}\n${vault.seal(NODE_KEY, key)}\n${SEALED_END}\n`
+    : key;
+  await writeFileAtomically(join(folder, NODE), `${certificate}${storedKey}`, "secret");
 }
 
 /** Throws "dataLoss" if a file is missing, incomplete or does not match its key. */
 export async function readCredentials(folder: string, vault: KeyVault): Promise<NodeCredentials> {
   const root = await readPem(join(folder, ROOT));
   const node = await readPem(join(folder, NODE));
-  const at = Math.max(node.indexOf(PLAIN_KEY), node.indexOf(SEALED_KEY));
+  const keyOffset = Math.max(node.indexOf(PLAIN_KEY), node.indexOf(SEALED_KEY));
   const credentials = {
     root,
-    certificate: node.slice(0, at),
-    key: openKey(node.slice(at), vault),
+    certificate: node.slice(0, keyOffset),
+    key: openKey(node.slice(keyOffset), vault),
   };
   try {
-    if (at < 0) throw new Error("node.pem holds no private key");
+    if (keyOffset < 0) throw new Error("node.pem holds no private key");
     if (!keyMatches(credentials.certificate, credentials.key)) {
       throw new Error("the key in node.pem does not match the certificate");
     }

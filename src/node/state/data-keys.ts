@@ -17,7 +17,7 @@ interface DataKey {
 /** Encrypted store that data keys belong to. */
 interface KeyedStore {
   /** Binds sealed keys to this store. */
-  readonly place: string;
+  readonly label: string;
   /** Used in error messages. */
   readonly name: string;
   /** Advice for damaged records and for missing keys, without the final period. */
@@ -26,7 +26,7 @@ interface KeyedStore {
 }
 
 export const RAFT_LOG: KeyedStore = {
-  place: "raft-keys",
+  label: "raft-keys",
   name: "the raft log",
   remedy: LOG_REMEDY,
   keysRemedy:
@@ -37,7 +37,7 @@ const JOURNAL_REMEDY =
   "Remove tasks/ from the state directory: the managers send the tasks again, and containers keep running";
 
 export const TASK_JOURNAL: KeyedStore = {
-  place: "task-keys",
+  label: "task-keys",
   name: "this node's tasks",
   remedy: JOURNAL_REMEDY,
   keysRemedy: JOURNAL_REMEDY,
@@ -48,7 +48,7 @@ export interface DataKeysOptions {
   readonly store: KeyedStore;
   readonly vault: KeyVault;
   /** Returns cryptographically secure random bytes. */
-  readonly draw: (count: number) => Uint8Array;
+  readonly randomBytes: (count: number) => Uint8Array;
   readonly files?: KeyFiles;
 }
 
@@ -61,7 +61,7 @@ export class DataKeys implements Keyring {
   readonly #options: DataKeysOptions;
   readonly #files: KeyFiles;
   /** Serializes read-modify-write cycles on the file. */
-  readonly #turns = new SerialQueue();
+  readonly #writes = new SerialQueue();
   #keys: readonly DataKey[];
   #ciphers = new Map<number, ValueCipher>();
 
@@ -93,8 +93,8 @@ export class DataKeys implements Keyring {
   }
 
   byId(keyId: number): ValueCipher | undefined {
-    const known = this.#ciphers.get(keyId);
-    if (known) return known;
+    const cached = this.#ciphers.get(keyId);
+    if (cached) return cached;
     const found = this.#keys.find(({ id }) => id === keyId);
     if (!found) return undefined;
     const cipher = aesCipher(keyId, Buffer.from(found.key, "base64"));
@@ -111,7 +111,7 @@ export class DataKeys implements Keyring {
   }
 
   async rotate(): Promise<void> {
-    const key = Buffer.from(this.#options.draw(DATA_KEY_BYTES)).toString("base64");
+    const key = Buffer.from(this.#options.randomBytes(DATA_KEY_BYTES)).toString("base64");
     await this.#change((keys) => [...keys, { id: (keys.at(-1)?.id ?? 0) + 1, key }]);
   }
 
@@ -131,7 +131,7 @@ export class DataKeys implements Keyring {
   }
 
   #change(change: (keys: readonly DataKey[]) => readonly DataKey[]): Promise<void> {
-    return this.#turns.run(() => this.#save(change(this.#keys)));
+    return this.#writes.run(() => this.#save(change(this.#keys)));
   }
 
   async #save(changed: readonly DataKey[]): Promise<void> {
@@ -139,7 +139,7 @@ export class DataKeys implements Keyring {
     const { seals } = vault;
     const isExposed = seals && vault.isLockedBy(undefined);
     const keys = isExposed ? changed.map((key) => ({ ...key, exposed: true as const })) : changed;
-    const content = seals ? { sealed: vault.seal(store.place, JSON.stringify(keys)) } : { keys };
+    const content = seals ? { sealed: vault.seal(store.label, JSON.stringify(keys)) } : { keys };
     const text = `${JSON.stringify({ version: 1, ...content }, undefined, 2)}\n`;
     await this.#files.write(path, text);
     this.#keys = keys;
@@ -147,7 +147,7 @@ export class DataKeys implements Keyring {
 }
 
 function parse(text: string, { path, store, vault }: DataKeysOptions): readonly DataKey[] {
-  const refuse = (problem: string): OperationalError =>
+  const damagedFile = (problem: string): OperationalError =>
     new OperationalError(
       "dataLoss",
       `The file ${path} with the keys of ${store.name} ${problem}. Restore it from a backup`,
@@ -156,19 +156,20 @@ function parse(text: string, { path, store, vault }: DataKeysOptions): readonly 
   try {
     value = JSON.parse(text);
   } catch {
-    throw refuse("is not valid JSON"); // Omit the parser's message, which may quote a key.
+    throw damagedFile("is not valid JSON"); // Omit the parser's message, which may quote a key.
   }
   const { version, sealed, ...plain } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (version !== 1)
-    throw refuse(`has version ${String(version)}, but only version 1 is supported`);
-  const opened = typeof sealed === "string" ? vault.unseal(store.place, sealed) : undefined;
-  if (sealed !== undefined && opened === undefined) throw refuse("was sealed by another node");
-  const keys: unknown = opened === undefined ? plain["keys"] : JSON.parse(opened);
+    throw damagedFile(`has version ${String(version)}, but only version 1 is supported`);
+  const plaintext = typeof sealed === "string" ? vault.unseal(store.label, sealed) : undefined;
+  if (sealed !== undefined && plaintext === undefined)
+    throw damagedFile("was sealed by another node");
+  const keys: unknown = plaintext === undefined ? plain["keys"] : JSON.parse(plaintext);
   if (!Array.isArray(keys) || keys.length === 0 || !keys.every(isDataKey)) {
-    throw refuse("contains an invalid key");
+    throw damagedFile("contains an invalid key");
   }
   // These keys were stored in plaintext before the vault existed.
-  if (opened === undefined && vault.seals) return keys.map((key) => ({ ...key, exposed: true }));
+  if (plaintext === undefined && vault.seals) return keys.map((key) => ({ ...key, exposed: true }));
   return keys;
 }
 

@@ -3,7 +3,7 @@ import { DATA_KEY_BYTES, aesCipher } from "../../security/value-cipher.ts";
 import type { ValueCipher } from "../../system/storage/value-cipher.ts";
 import { REAL_KEY_FILES, type KeyFiles } from "./key-files.ts";
 
-const PLACE = "vault";
+const LABEL = "vault";
 const KEY_ID = 1;
 
 /**
@@ -13,7 +13,7 @@ const KEY_ID = 1;
  */
 export class KeyVault {
   readonly #path: string;
-  readonly #draw: (count: number) => Uint8Array;
+  readonly #randomBytes: (count: number) => Uint8Array;
   readonly #files: KeyFiles;
   /** The sealed vault key, until `unlock` succeeds. */
   #sealed: Uint8Array | undefined;
@@ -22,23 +22,23 @@ export class KeyVault {
   /** Undefined if the file needs no unlock key. */
   #unlockKey: Uint8Array | undefined;
 
-  private constructor(path: string, draw: (count: number) => Uint8Array, files: KeyFiles) {
+  private constructor(path: string, randomBytes: (count: number) => Uint8Array, files: KeyFiles) {
     this.#path = path;
     this.#files = files;
-    this.#draw = draw;
+    this.#randomBytes = randomBytes;
   }
 
   /** Reads the vault file if present. */
   static async open(
     path: string,
-    draw: (count: number) => Uint8Array,
+    randomBytes: (count: number) => Uint8Array,
     files: KeyFiles = REAL_KEY_FILES,
   ): Promise<KeyVault> {
-    const vault = new KeyVault(path, draw, files);
+    const vault = new KeyVault(path, randomBytes, files);
     const text = await files.read(path);
     if (text === undefined) return vault;
     const { key, sealed } = parse(text, path);
-    if (key) vault.#hold(key);
+    if (key) vault.#setKey(key);
     else vault.#sealed = sealed;
     return vault;
   }
@@ -62,25 +62,25 @@ export class KeyVault {
   /** Returns false if the key is wrong. */
   unlock(unlockKey: Uint8Array): boolean {
     if (!this.#sealed) return true;
-    const key = aesCipher(KEY_ID, unlockKey).unseal(PLACE, this.#sealed);
+    const key = aesCipher(KEY_ID, unlockKey).unseal(LABEL, this.#sealed);
     if (!key) return false;
-    this.#hold(key);
+    this.#setKey(key);
     this.#sealed = undefined;
     this.#unlockKey = unlockKey;
     return true;
   }
 
   /** Tries the unlock key of `other`. Does nothing if that key is missing or wrong. */
-  unlockLike(other: KeyVault): void {
+  unlockWithKeyOf(other: KeyVault): void {
     if (other.#unlockKey) this.unlock(other.#unlockKey);
   }
 
   /** Creates an unlocked vault file if none exists. Keys are sealed from then on. */
-  async make(): Promise<void> {
+  async create(): Promise<void> {
     if (this.#cipher) return;
-    const key = this.#draw(DATA_KEY_BYTES);
+    const key = this.#randomBytes(DATA_KEY_BYTES);
     await this.#write({ key: Buffer.from(key).toString("base64") });
-    this.#hold(key);
+    this.#setKey(key);
   }
 
   /** Seals the vault file with `unlockKey`, or stores it in plaintext if that is undefined. */
@@ -90,7 +90,7 @@ export class KeyVault {
     const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
     await this.#write(
       unlockKey
-        ? { sealed: text(aesCipher(KEY_ID, unlockKey).seal(PLACE, key)) }
+        ? { sealed: text(aesCipher(KEY_ID, unlockKey).seal(LABEL, key)) }
         : { key: text(key) },
     );
     this.#unlockKey = unlockKey;
@@ -101,24 +101,24 @@ export class KeyVault {
    * this vault is unlocked. If this vault seals nothing, neither does the copy.
    */
   async copyTo(path: string): Promise<KeyVault> {
-    const copy = new KeyVault(path, this.#draw, this.#files);
+    const copy = new KeyVault(path, this.#randomBytes, this.#files);
     if (!this.#cipher) return copy;
-    copy.#hold(this.#draw(DATA_KEY_BYTES));
+    copy.#setKey(this.#randomBytes(DATA_KEY_BYTES));
     await copy.lockWith(this.#unlockKey);
     return copy;
   }
 
-  seal(place: string, plain: string): string {
-    return Buffer.from(this.#opened.seal(place, Buffer.from(plain))).toString("base64");
+  seal(label: string, plain: string): string {
+    return Buffer.from(this.#unlockedCipher.seal(label, Buffer.from(plain))).toString("base64");
   }
 
   /** Returns undefined unless this vault sealed the value with the same `label`. */
-  unseal(place: string, sealed: string): string | undefined {
-    const plain = this.#opened.unseal(place, Buffer.from(sealed, "base64"));
+  unseal(label: string, sealed: string): string | undefined {
+    const plain = this.#unlockedCipher.unseal(label, Buffer.from(sealed, "base64"));
     return plain && Buffer.from(plain).toString();
   }
 
-  get #opened(): ValueCipher {
+  get #unlockedCipher(): ValueCipher {
     if (this.#cipher) return this.#cipher;
     throw new OperationalError(
       "dataLoss",
@@ -129,7 +129,7 @@ export class KeyVault {
     );
   }
 
-  #hold(key: Uint8Array): void {
+  #setKey(key: Uint8Array): void {
     this.#key = key;
     this.#cipher = aesCipher(KEY_ID, key);
   }
@@ -144,19 +144,19 @@ function parse(
   text: string,
   path: string,
 ): { readonly key?: Uint8Array; readonly sealed?: Uint8Array } {
-  const refuse = (problem: string): OperationalError =>
+  const damagedFile = (problem: string): OperationalError =>
     new OperationalError("dataLoss", `The key vault ${path} ${problem}. Restore it from a backup`);
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    throw refuse("is not valid JSON"); // Omit the parser's message, which may quote a key.
+    throw damagedFile("is not valid JSON"); // Omit the parser's message, which may quote a key.
   }
   const { version, key, sealed } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (version !== 1)
-    throw refuse(`has version ${String(version)}, but only version 1 is supported`);
+    throw damagedFile(`has version ${String(version)}, but only version 1 is supported`);
   if (typeof sealed === "string") return { sealed: Buffer.from(sealed, "base64") };
   const bytes = typeof key === "string" ? Buffer.from(key, "base64") : Buffer.alloc(0);
-  if (bytes.length !== DATA_KEY_BYTES) throw refuse("holds no key");
+  if (bytes.length !== DATA_KEY_BYTES) throw damagedFile("holds no key");
   return { key: bytes };
 }

@@ -11,12 +11,12 @@ export interface MemberFiles {
   openRaft(options: { readonly begun: boolean; readonly log: Log }): Promise<Storage>;
   /** Encrypts the manager's log and the agent's journal with new data keys, while they are open. */
   rotateDataKeys(): Promise<void>;
-  forgetRaft(): Promise<void>;
+  removeRaftLog(): Promise<void>;
   /**
    * Archives the closed log of a replaced cluster with its keys, credentials and `archivedState`.
    * Saves `next` as the node's state and returns the archive's folder.
    */
-  setRaftAside(kept: NodeState, next: NodeState): Promise<string>;
+  archiveRaftLog(archivedState: NodeState, next: NodeState): Promise<string>;
   /**
    * Sets the key required at startup; undefined removes it. Returns true if this locks a previously
    * unlocked node.

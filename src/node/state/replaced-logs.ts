@@ -11,14 +11,14 @@ import { formatNodeState, parseNodeState, type NodeState } from "./state-file.ts
 
 const FOLDER = "replaced";
 /** Staging folder, renamed once the archive is complete. */
-const UNFINISHED = "replaced.new";
+const STAGING = "replaced.new";
 const CERTIFICATES = "certificates";
 /** Holds the previous certificates during a restore. */
-const FORMER = "certificates.old";
+const OLD_CERTIFICATES = "certificates.old";
 const RAFT = "raft";
 const STATE = "state.json";
 /** Limits disk use: each archive is a full raft log. */
-const MAX_KEPT = 2;
+const MAX_ARCHIVES = 2;
 
 /**
  * Archives the logs of replaced clusters in `replaced/<epoch of the newer cluster>/`. Each archive
@@ -36,7 +36,7 @@ export class ReplacedLogs {
    * `moveLog` discards it.
    */
   async begin(state: NodeState): Promise<string> {
-    const folder = join(this.#root, UNFINISHED);
+    const folder = join(this.#root, STAGING);
     await rm(folder, { recursive: true, force: true });
     const certificates = join(folder, CERTIFICATES);
     await mkdir(certificates, { recursive: true, mode: 0o700 });
@@ -45,19 +45,19 @@ export class ReplacedLogs {
   }
 
   /** Moves the closed log into the archive and returns the archive's folder. */
-  async takeLog(): Promise<string> {
-    await rename(join(this.#root, RAFT), join(this.#root, UNFINISHED, RAFT));
-    await syncDirectory(join(this.#root, UNFINISHED));
+  async moveLog(): Promise<string> {
+    await rename(join(this.#root, RAFT), join(this.#root, STAGING, RAFT));
+    await syncDirectory(join(this.#root, STAGING));
     return this.#finish();
   }
 
   /** Completes or rolls back an operation that a crash interrupted. */
   async recover(): Promise<void> {
-    const [current, former] = [join(this.#root, CERTIFICATES), join(this.#root, FORMER)];
+    const [current, former] = [join(this.#root, CERTIFICATES), join(this.#root, OLD_CERTIFICATES)];
     if ((await exists(former)) && !(await exists(current))) await rename(former, current);
     await rm(former, { recursive: true, force: true });
-    if (await exists(join(this.#root, UNFINISHED, RAFT))) await this.#finish();
-    else await rm(join(this.#root, UNFINISHED), { recursive: true, force: true });
+    if (await exists(join(this.#root, STAGING, RAFT))) await this.#finish();
+    else await rm(join(this.#root, STAGING), { recursive: true, force: true });
   }
 
   /** Returns the folder of the newest archive, if any. */
@@ -78,7 +78,7 @@ export class ReplacedLogs {
    * Restores the newest log and its certificates, and returns the state for the caller to save.
    * After a crash before that save, the log is archived again once its old epoch is detected.
    */
-  async putBack(): Promise<NodeState> {
+  async restore(): Promise<NodeState> {
     const folder = await this.newest();
     if (folder === undefined) {
       throw new OperationalError("notFound", `${join(this.#root, FOLDER)} contains no log`);
@@ -90,30 +90,30 @@ export class ReplacedLogs {
       await rename(join(folder, RAFT), join(this.#root, RAFT));
     }
     if (await exists(join(folder, CERTIFICATES))) {
-      await rename(join(this.#root, CERTIFICATES), join(this.#root, FORMER));
+      await rename(join(this.#root, CERTIFICATES), join(this.#root, OLD_CERTIFICATES));
       await rename(join(folder, CERTIFICATES), join(this.#root, CERTIFICATES));
-      await rm(join(this.#root, FORMER), { recursive: true, force: true });
+      await rm(join(this.#root, OLD_CERTIFICATES), { recursive: true, force: true });
     }
     await syncDirectory(this.#root);
     return state;
   }
 
   /** Call after `restore`, once the state is saved. */
-  async forgetNewest(): Promise<void> {
+  async removeNewest(): Promise<void> {
     const folder = await this.newest();
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });
   }
 
   async #finish(): Promise<string> {
-    const path = join(this.#root, UNFINISHED, STATE);
+    const path = join(this.#root, STAGING, STATE);
     const { seenEpoch = 0 } = parseNodeState((await readFileIfExists(path)) ?? "", path);
     const folder = join(this.#root, FOLDER, String(seenEpoch));
     await mkdir(join(this.#root, FOLDER), { recursive: true, mode: 0o700 });
     await rm(folder, { recursive: true, force: true });
-    await rename(join(this.#root, UNFINISHED), folder);
+    await rename(join(this.#root, STAGING), folder);
     await syncDirectory(join(this.#root, FOLDER));
     await syncDirectory(this.#root);
-    for (const old of (await this.#names()).slice(0, -MAX_KEPT)) {
+    for (const old of (await this.#names()).slice(0, -MAX_ARCHIVES)) {
       await rm(join(this.#root, FOLDER, old), { recursive: true, force: true });
     }
     return folder;

@@ -33,9 +33,9 @@ const VAULT = "vault.json";
 /** Holds a demoted manager's old credentials until its raft log is removed or archived. */
 const FORMER_MANAGER = "former-manager";
 /** The log is renamed to this before deletion, so that a crash cannot leave a partial `raft/`. */
-const RAFT_GONE = "raft.gone";
+const RAFT_TRASH = "raft.gone";
 /** Folders that are removed when the node leaves. */
-const OF_MEMBERSHIP = [CERTIFICATES, RAFT, TASKS, "replaced"] as const;
+const MEMBERSHIP_FOLDERS = [CERTIFICATES, RAFT, TASKS, "replaced"] as const;
 
 /**
  * A node's files: `state.json` (the commit point), `certificates/`, `raft/` (a manager's log),
@@ -51,7 +51,7 @@ export class StateDirectory {
   #tasks: EncryptedStore | undefined;
   #vault: Promise<KeyVault> | undefined;
   /** Serializes key changes, so that a stale read cannot overwrite new credentials. */
-  readonly #turns = new SerialQueue();
+  readonly #keyChanges = new SerialQueue();
   readonly #replaced: ReplacedLogs;
 
   private constructor(path: string) {
@@ -90,7 +90,7 @@ export class StateDirectory {
    */
   async load(): Promise<NodeState | undefined> {
     await this.#takeLock();
-    await rm(join(this.path, RAFT_GONE), { recursive: true, force: true });
+    await rm(join(this.path, RAFT_TRASH), { recursive: true, force: true });
     await this.#replaced.recover();
     const path = join(this.path, "state.json");
     const text = await readFileIfExists(path);
@@ -104,7 +104,7 @@ export class StateDirectory {
       const replacedLog = await this.#replaced.newest(); // The operator may have deleted it.
       return { ...rest, ...(replacedLog !== undefined && { replacedLog }) };
     }
-    await this.forget(); // The join was never acknowledged.
+    await this.removeMembership(); // The join was never acknowledged.
     return undefined;
   }
 
@@ -123,7 +123,7 @@ export class StateDirectory {
    * one file.
    */
   setUnlockKey(unlockKey: Uint8Array | undefined): Promise<boolean> {
-    return this.#turns.run(() => this.#setUnlockKey(unlockKey));
+    return this.#keyChanges.run(() => this.#setUnlockKey(unlockKey));
   }
 
   async #setUnlockKey(unlockKey: Uint8Array | undefined): Promise<boolean> {
@@ -131,7 +131,7 @@ export class StateDirectory {
     if (vault.isLockedBy(unlockKey)) return false;
     const wasOpen = vault.isLockedBy(undefined);
     if (wasOpen) {
-      await vault.make();
+      await vault.create();
       await this.#writeCredentials(await this.loadCredentials());
       await this.#raft?.keys.rewrite();
       await this.#tasks?.keys.rewrite();
@@ -151,7 +151,7 @@ export class StateDirectory {
   }
 
   /** Removes all membership files, `state.json` last. */
-  async forget(): Promise<void> {
+  async removeMembership(): Promise<void> {
     await this.#tryLock();
     const path = join(this.path, "state.json");
     const text = await readFileIfExists(path);
@@ -162,7 +162,7 @@ export class StateDirectory {
       // On a full disk, or with a damaged file, a node that is interrupted here has to leave again.
       if (!(error instanceof OperationalError)) throw error;
     }
-    for (const name of OF_MEMBERSHIP) {
+    for (const name of MEMBERSHIP_FOLDERS) {
       await rm(join(this.path, name), { recursive: true, force: true });
     }
     await rm(path, { force: true });
@@ -177,7 +177,7 @@ export class StateDirectory {
   }
 
   saveCredentials(credentials: NodeCredentials): Promise<void> {
-    return this.#turns.run(() => this.#writeCredentials(credentials));
+    return this.#keyChanges.run(() => this.#writeCredentials(credentials));
   }
 
   async #writeCredentials(credentials: NodeCredentials): Promise<void> {
@@ -209,7 +209,7 @@ export class StateDirectory {
     return (await exists(folder)) ? readCredentials(folder, await this.#keyVault()) : credentials;
   }
 
-  #forgetManagerCredentials(): Promise<void> {
+  #removeManagerCredentials(): Promise<void> {
     return rm(join(this.path, CERTIFICATES, FORMER_MANAGER), { recursive: true, force: true });
   }
 
@@ -239,31 +239,31 @@ export class StateDirectory {
   }
 
   /** Removes the raft log atomically. */
-  async forgetRaft(): Promise<void> {
+  async removeRaftLog(): Promise<void> {
     this.#raft = undefined;
-    const gone = join(this.path, RAFT_GONE);
-    await rm(gone, { recursive: true, force: true });
-    await rename(join(this.path, RAFT), gone);
+    const trash = join(this.path, RAFT_TRASH);
+    await rm(trash, { recursive: true, force: true });
+    await rename(join(this.path, RAFT), trash);
     await syncDirectory(this.path);
     await rm(join(this.path, CERTIFICATES, LOG_KEYS), { force: true });
-    await this.#forgetManagerCredentials();
-    await rm(gone, { recursive: true, force: true });
+    await this.#removeManagerCredentials();
+    await rm(trash, { recursive: true, force: true });
   }
 
   /** See `MemberFiles`. */
-  setRaftAside(kept: NodeState, next: NodeState): Promise<string> {
-    return this.#turns.run(async () => {
+  archiveRaftLog(archivedState: NodeState, next: NodeState): Promise<string> {
+    return this.#keyChanges.run(async () => {
       const options = await this.#keysOptions(LOG_KEYS);
       const keys = await DataKeys.open(options, false);
       this.#raft = undefined;
-      const certificates = await this.#replaced.begin(kept);
+      const certificates = await this.#replaced.begin(archivedState);
       const copy = await options.vault.copyTo(join(certificates, VAULT));
       await writeCredentials(certificates, copy, await this.#managerCredentials());
       await keys.copyTo(join(certificates, LOG_KEYS), copy);
       await this.save(next);
-      const folder = await this.#replaced.takeLog();
+      const folder = await this.#replaced.moveLog();
       await rm(options.path, { force: true });
-      await this.#forgetManagerCredentials();
+      await this.#removeManagerCredentials();
       return folder;
     });
   }
@@ -272,20 +272,20 @@ export class StateDirectory {
    * Restores the newest archived log and its manager credentials. Saves `nextState` with that log's
    * raft id, marked to force a new cluster at the next start.
    */
-  restoreReplaced(alone: NodeState): Promise<void> {
-    return this.#turns.run(async () => {
+  restoreReplaced(nextState: NodeState): Promise<void> {
+    return this.#keyChanges.run(async () => {
       const certificates = await this.#replaced.certificates();
       if (certificates !== undefined) await this.#copyTaskKeys(certificates);
       this.#vault = undefined;
       this.#tasks = undefined;
-      const { raftId } = await this.#replaced.putBack();
-      const { replacedLog: _gone, ...state } = alone;
+      const { raftId } = await this.#replaced.restore();
+      const { replacedLog: _replacedLog, ...state } = nextState;
       await this.save({
         ...state,
         ...(raftId !== undefined && { raftId }),
         forcesNewCluster: true,
       });
-      await this.#replaced.forgetNewest();
+      await this.#replaced.removeNewest();
     });
   }
 
@@ -297,8 +297,8 @@ export class StateDirectory {
     const options = await this.#keysOptions(TASK_KEYS);
     if (!(await exists(options.path))) return;
     const keys = await DataKeys.open(options, false);
-    const vault = await KeyVault.open(join(certificates, VAULT), options.draw);
-    vault.unlockLike(options.vault);
+    const vault = await KeyVault.open(join(certificates, VAULT), options.randomBytes);
+    vault.unlockWithKeyOf(options.vault);
     // A worker cannot open a locked vault. The keys then stay in plaintext until it is unlocked.
     await keys.copyTo(join(certificates, TASK_KEYS), vault);
   }
@@ -321,17 +321,17 @@ export class StateDirectory {
       path: join(directory, name),
       store: name === LOG_KEYS ? RAFT_LOG : TASK_JOURNAL,
       vault: await this.#keyVault(),
-      draw: (count) => realEntropy.bytes(count),
+      randomBytes: (count) => realEntropy.bytes(count),
     };
   }
 
   async #refuseLeftovers(): Promise<void> {
     const names = await readdir(this.path);
-    const left = OF_MEMBERSHIP.filter((name) => names.includes(name));
-    if (left.length === 0) return;
+    const leftovers = MEMBERSHIP_FOLDERS.filter((name) => names.includes(name));
+    if (leftovers.length === 0) return;
     throw new OperationalError(
       "dataLoss",
-      `The state directory ${this.path} is incomplete: it contains ${left.join(", ")}/ but no state.json. ` +
+      `The state directory ${this.path} is incomplete: it contains ${leftovers.join(", ")}/ but no state.json. ` +
         "If this node was part of a cluster, restore state.json from a backup; otherwise remove the directory",
     );
   }

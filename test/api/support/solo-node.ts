@@ -28,11 +28,11 @@ import {
   type SubscribeLogsRequest,
 } from "../../../src/model/generated/types.ts";
 import { ChangeFeed } from "../../../src/node/manager/change-feed.ts";
-import { firstNetworks } from "../../../src/node/membership/first-networks.ts";
+import { initialNetworks } from "../../../src/node/membership/first-networks.ts";
 import {
   DEFAULT_CLUSTER_SPEC,
-  clusterSeed,
-  plantSeed,
+  makeInitialObjects,
+  writeInitialObjects,
 } from "../../../src/node/manager/initial-objects.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import type { Clock } from "../../../src/system/clock.ts";
@@ -131,10 +131,10 @@ export class SoloNode implements NodeControl {
     this.#nodeId = newId(entropy);
     this.#clusterId = newId(entropy);
     const digest = "a".repeat(50);
-    const seed = clusterSeed({
+    const seed = makeInitialObjects({
       ...request,
       ...{ clusterId: this.#clusterId, nodeId: this.#nodeId, vxlanUdpPort: request.dataPathPort },
-      networks: firstNetworks(entropy),
+      networks: initialNetworks(entropy),
       certificate: new Uint8Array(0),
       rootCa: makeRootCA({
         caCert: new TextEncoder().encode(ROOT_PEM),
@@ -146,7 +146,7 @@ export class SoloNode implements NodeControl {
       }),
     });
     this.#changes.follow({ store, status: () => ({ leaderId: 1n, commitIndex: 0 }) });
-    await plantSeed(store, seed);
+    await writeInitialObjects(store, seed);
     this.#store = store;
     await this.write((tx) => {
       const node = tx.nodes.get(this.#nodeId);

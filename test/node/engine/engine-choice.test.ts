@@ -14,12 +14,12 @@ import { SimEngineHost } from "../../sim/engine.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
 const NEVER = new AbortController().signal;
-const CARRIES_ALL = { lack: undefined, encryption: undefined };
+const FULL_SUPPORT = { lack: undefined, encryption: undefined };
 
 async function optionsOf(...args: readonly string[]): Promise<DaemonOptions> {
   let options: DaemonOptions | undefined;
-  const read = (given: DaemonOptions): Promise<void> => {
-    options = given;
+  const read = (parsed: DaemonOptions): Promise<void> => {
+    options = parsed;
     return Promise.resolve();
   };
   await daemonCommand("1.2.3", read).parseAsync(args, { from: "user" });
@@ -32,7 +32,7 @@ test("--no-remote-containers: the node sets a label and serves no container requ
   const process = sim.process("n1");
   const engine = new SimEngineHost(sim, "n1").connect(process);
   const labelsWith = async (options: DaemonOptions): Promise<Readonly<Record<string, string>>> => {
-    const { engine: facts } = await sim.finish(describeNode(engine, options, CARRIES_ALL, NEVER));
+    const { engine: facts } = await sim.finish(describeNode(engine, options, FULL_SUPPORT, NEVER));
     return facts?.labels ?? {};
   };
   const [open, closed] = [await optionsOf(), await optionsOf("--no-remote-containers")];

@@ -27,7 +27,7 @@ function node(id: string, addr: string, labels: Readonly<Record<string, string>>
 }
 
 /** Starts a manager's gossip loop in a cluster that has gossip keys. */
-async function managing(network: SimGossipNetwork, sim: Simulation) {
+async function startGossip(network: SimGossipNetwork, sim: Simulation) {
   const process = sim.process("m1");
   const store = new LocalStore(process);
   const key = (lamportTime: number, byte: number): ReturnType<typeof makeEncryptionKey> =>
@@ -40,7 +40,7 @@ async function managing(network: SimGossipNetwork, sim: Simulation) {
     tx.create("node", node("m1", "10.0.0.1", { [SKEIN_LABEL]: "0" }));
   });
   const { clock, entropy, log } = process;
-  const life = new AbortController();
+  const controller = new AbortController();
   const running = runEngineGossip(
     {
       ...{ store, clock, entropy, log },
@@ -50,12 +50,12 @@ async function managing(network: SimGossipNetwork, sim: Simulation) {
       managers: () => [MANAGER],
       leading: () => true,
     },
-    life.signal,
+    controller.signal,
   );
   const lines = (): readonly string[] =>
     sim.logBook.lines.filter(({ level }) => level !== "debug").map(({ message }) => message);
   const end = async (): Promise<void> => {
-    life.abort();
+    controller.abort();
     await sim.finish(running);
   };
   return { store, lines, end };
@@ -63,7 +63,7 @@ async function managing(network: SimGossipNetwork, sim: Simulation) {
 
 test.serial("engine gossip: no port is opened if all nodes run Skein", async (t) => {
   const sim = new Simulation(1);
-  const { store, lines, end } = await managing(new SimGossipNetwork(sim), sim);
+  const { store, lines, end } = await startGossip(new SimGossipNetwork(sim), sim);
   await store.write((tx) => tx.create("node", node("w1", "10.0.0.2", { [SKEIN_LABEL]: "0" })));
   await sim.advance(60_000);
 
@@ -77,21 +77,21 @@ test.serial(
   async (t) => {
     const sim = new Simulation(1);
     const network = new SimGossipNetwork(sim);
-    const { store, lines, end } = await managing(network, sim);
-    const asked: string[] = [];
-    const engine = { packet: () => undefined, message: () => void asked.push("the engine") };
+    const { store, lines, end } = await startGossip(network, sim);
+    const messages: string[] = [];
+    const engine = { packet: () => undefined, message: () => void messages.push("the engine") };
     await network.of(sim.process("engine"), "10.0.0.2").open({ host: "", port: 7946 }, engine);
     await store.write((tx) => tx.create("node", node("e1", "10.0.0.2", {})));
     await sim.advance(3_000);
 
     t.true(lines().includes("joined the Docker Engine gossip"));
-    t.not(asked.length, 0);
+    t.not(messages.length, 0);
 
     await store.write((tx) => tx.remove("node", "e1"));
     await sim.advance(3_000);
-    const before = asked.length;
+    const before = messages.length;
     await sim.advance(60_000);
-    t.is(asked.length, before);
+    t.is(messages.length, before);
     await end();
     t.is(sim.pendingCount, 0);
   },
@@ -100,16 +100,16 @@ test.serial(
 test.serial("engine gossip: a port conflict is logged once and retried", async (t) => {
   const sim = new Simulation(1);
   const network = new SimGossipNetwork(sim);
-  const deaf = { packet: () => undefined, message: () => undefined };
+  const noopHandler = { packet: () => undefined, message: () => undefined };
   const other = await network
     .of(sim.process("other"), "10.0.0.1")
-    .open({ host: "", port: 7946 }, deaf);
-  const { store, lines, end } = await managing(network, sim);
+    .open({ host: "", port: 7946 }, noopHandler);
+  const { store, lines, end } = await startGossip(network, sim);
   await store.write((tx) => tx.create("node", node("e1", "10.0.0.2", {})));
   await sim.advance(120_000);
 
-  const lost = lines().filter((line) => line.includes("TCP and UDP port 7946"));
-  t.is(lost.length, 1);
+  const warnings = lines().filter((line) => line.includes("TCP and UDP port 7946"));
+  t.is(warnings.length, 1);
   await other.close();
   await sim.advance(31_000);
   t.true(lines().includes("joined the Docker Engine gossip"));

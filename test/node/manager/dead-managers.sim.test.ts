@@ -6,7 +6,7 @@ import { Simulation } from "../../sim/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 /** Runs the loop against a raft status in which tests can mark managers unreachable. */
-async function watched(deadManagerMs: number | undefined, names: readonly string[]) {
+async function startLoop(deadManagerMs: number | undefined, names: readonly string[]) {
   const sim = new Simulation(1);
   const process = sim.process("m1");
   const { clock, log } = process;
@@ -26,17 +26,17 @@ async function watched(deadManagerMs: number | undefined, names: readonly string
       ...{ reachable: !unreachable.has(nodeId), learner: false, matchIndex: 1 },
     })),
   });
-  const life = new AbortController();
+  const controller = new AbortController();
   const watch = runDeadManagers(
     { raft: { status }, store, clock, log, deadManagerMs },
-    life.signal,
+    controller.signal,
   );
   const demoted = (): readonly string[] =>
     store.view((tx) =>
       tx.nodes.all().flatMap(({ id, spec }) => (spec?.desiredRole === role ? [] : id)),
     );
   const end = async (): Promise<void> => {
-    life.abort();
+    controller.abort();
     await sim.finish(watch);
   };
   return { sim, unreachable, demoted, end };
@@ -45,7 +45,7 @@ async function watched(deadManagerMs: number | undefined, names: readonly string
 test.serial(
   "dead managers: a manager is demoted only after being unreachable for the whole timeout",
   async (t) => {
-    const { sim, unreachable, demoted, end } = await watched(60_000, ["m1", "m2", "m3"]);
+    const { sim, unreachable, demoted, end } = await startLoop(60_000, ["m1", "m2", "m3"]);
     unreachable.add("m2");
     await sim.advance(50_000);
     unreachable.delete("m2");
@@ -61,7 +61,7 @@ test.serial(
 );
 
 test.serial("dead managers: no manager is demoted if the rest would have no quorum", async (t) => {
-  const { sim, unreachable, demoted, end } = await watched(60_000, ["m1", "m2", "m3"]);
+  const { sim, unreachable, demoted, end } = await startLoop(60_000, ["m1", "m2", "m3"]);
   unreachable.add("m3");
   unreachable.add("m2");
   await sim.advance(120_000);
@@ -70,7 +70,7 @@ test.serial("dead managers: no manager is demoted if the rest would have no quor
 });
 
 test.serial("dead managers: demotion is off by default", async (t) => {
-  const { sim, unreachable, demoted, end } = await watched(undefined, ["m1", "m2", "m3"]);
+  const { sim, unreachable, demoted, end } = await startLoop(undefined, ["m1", "m2", "m3"]);
   unreachable.add("m2");
   await sim.advance(1_000_000);
   t.deepEqual(demoted(), []);

@@ -9,7 +9,7 @@ import {
   makeService,
 } from "../../../src/model/generated/types.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
-import { readingHere } from "../../../src/node/manager/follower-reads.ts";
+import { withFollowerReads } from "../../../src/node/manager/follower-reads.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { serve, type Channel } from "../../../src/system/rpc.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
@@ -32,7 +32,7 @@ function managerNamed(id: string): Channel {
 
 function follower(barrier: (signal: AbortSignal) => Promise<void>): Channel {
   const [leader, local] = [managerNamed("leader"), managerNamed("here")];
-  return readingHere({ clock: realClock, leader, local, barrier });
+  return withFollowerReads({ clock: realClock, leader, local, barrier });
 }
 
 async function listedBy(channel: Channel, signal = NEVER): Promise<string | undefined> {
@@ -42,15 +42,15 @@ async function listedBy(channel: Channel, signal = NEVER): Promise<string | unde
 }
 
 test("withFollowerReads: serves a read locally after the read barrier", async (t) => {
-  let knows: () => void = () => undefined;
-  const channel = follower(() => new Promise((resolve) => (knows = resolve)));
+  let passBarrier: () => void = () => undefined;
+  const channel = follower(() => new Promise((resolve) => (passBarrier = resolve)));
   let answer: string | undefined;
-  const asked = listedBy(channel).then((id) => (answer = id));
+  const read = listedBy(channel).then((id) => (answer = id));
   await new Promise((done) => setImmediate(done));
   t.is(answer, undefined);
 
-  knows();
-  await asked;
+  passBarrier();
+  await read;
   t.is(answer, "here");
 });
 
@@ -87,7 +87,7 @@ test("withFollowerReads: retries a read locally if the leader is lost, but never
       return lost();
     },
   };
-  const channel = readingHere({
+  const channel = withFollowerReads({
     clock: realClock,
     leader,
     local: managerNamed("here"),

@@ -17,14 +17,14 @@ const LOCAL = localChannel([], SELF);
 
 /** Three managers that answer a heartbeat after 700 ms with their number. */
 async function cluster(): Promise<RaftCluster> {
-  const made = new RaftCluster(new Simulation(7), {}, undefined, (host, process) => [
+  const managers = new RaftCluster(new Simulation(7), {}, undefined, (host, process) => [
     serve(DispatcherService.Heartbeat, async (_request, { signal }) => {
       await process.clock.sleep(700, signal);
       return makeHeartbeatResponse({ period: { seconds: Number(host.raftId), nanos: 0 } });
     }),
   ]);
-  await made.form(3);
-  return made;
+  await managers.form(3);
+  return managers;
 }
 
 function linkOf({ network }: RaftCluster, host: RaftHost): LeaderLink {
@@ -37,7 +37,7 @@ function linkOf({ network }: RaftCluster, host: RaftHost): LeaderLink {
 }
 
 /** Returns the raft id of the manager that responds. */
-async function callBy(link: LeaderLink): Promise<number | undefined> {
+async function callLeader(link: LeaderLink): Promise<number | undefined> {
   const { signal } = new AbortController();
   const request = makeHeartbeatRequest();
   const channel = link.channel(LOCAL);
@@ -51,11 +51,11 @@ test.serial(
     const { sim } = managers;
     const [frozen, follower] = [managers.leader(), managers.followers()[0]!];
     const link = linkOf(managers, follower);
-    t.is(await sim.finish(callBy(link)), Number(frozen.raftId));
+    t.is(await sim.finish(callLeader(link)), Number(frozen.raftId));
 
     frozen.process!.pause();
     const error = await sim.finish(
-      t.throwsAsync(callBy(link), { instanceOf: OperationalError }),
+      t.throwsAsync(callLeader(link), { instanceOf: OperationalError }),
       3000,
     );
 
@@ -66,7 +66,7 @@ test.serial(
       3000,
       "another leader",
     );
-    if (!follower.running.leading) t.not(await sim.finish(callBy(link)), Number(frozen.raftId));
+    if (!follower.running.leading) t.not(await sim.finish(callLeader(link)), Number(frozen.raftId));
     link.close();
   },
 );
@@ -76,7 +76,7 @@ test.serial("LeaderLink: a former leader still answers the calls it has received
   const { sim } = managers;
   const [leader, follower] = [managers.leader(), managers.followers()[0]!];
   const link = linkOf(managers, follower);
-  const answer = callBy(link);
+  const answer = callLeader(link);
   await sim.advance(100);
 
   await sim.finish(leader.running.transferLeadership(managers.signal), 500);
@@ -90,7 +90,7 @@ test.serial("LeaderLink: a follower that loses its leader briefly keeps its call
   const { sim, network } = managers;
   const [leader, follower] = [managers.leader(), managers.followers()[0]!];
   const link = linkOf(managers, follower);
-  const answer = callBy(link);
+  const answer = callLeader(link);
   await sim.advance(10);
 
   managers.isolate(follower);

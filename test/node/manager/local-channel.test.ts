@@ -27,12 +27,12 @@ const message = (id: number): PublishLogsMessage =>
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test("localChannel: a client stream delivers messages in order, with backpressure", async (t) => {
-  const got: string[] = [];
-  let go: () => void = () => undefined;
+  const received: string[] = [];
+  let resume: () => void = () => undefined;
   const stream = open(async (messages) => {
     for await (const { subscriptionId } of messages) {
-      got.push(subscriptionId);
-      await new Promise<void>((resolve) => (go = resolve));
+      received.push(subscriptionId);
+      await new Promise<void>((resolve) => (resume = resolve));
     }
     return makePublishLogsResponse();
   });
@@ -46,14 +46,14 @@ test("localChannel: a client stream delivers messages in order, with backpressur
   await settle();
   t.deepEqual(sent, [1]); // The handler is still processing the first message.
   for (let at = 0; at < 3; at++) {
-    go();
+    resume();
     await settle();
   }
   await sending;
   const answer = stream.finish();
-  go();
+  resume();
   t.truthy(await answer);
-  t.deepEqual(got, ["1", "2", "3"]);
+  t.deepEqual(received, ["1", "2", "3"]);
 });
 
 test("localChannel: an abort fails the handler's read, send() and finish()", async (t) => {

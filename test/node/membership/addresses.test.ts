@@ -1,5 +1,5 @@
 import test from "ava";
-import { addressToward } from "../../../src/node/machine-addresses.ts";
+import { sourceAddressFor } from "../../../src/node/machine-addresses.ts";
 import { resolveAddresses, type MachineAddress } from "../../../src/node/membership/addresses.ts";
 
 const on = (name: string, address: string, internal = false): MachineAddress => ({
@@ -70,6 +70,6 @@ test("resolveAddresses: ignores Docker's bridges", (t) => {
 
 test("sourceAddressFor: uses the first manager that has a route", async (t) => {
   const broadcast = "255.255.255.255:2377"; // Refused by the kernel.
-  t.is(await addressToward([broadcast, "127.0.0.1:2377"]), "127.0.0.1");
-  t.is(await addressToward([]), undefined);
+  t.is(await sourceAddressFor([broadcast, "127.0.0.1:2377"]), "127.0.0.1");
+  t.is(await sourceAddressFor([]), undefined);
 });

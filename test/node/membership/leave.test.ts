@@ -3,8 +3,8 @@ import { NodeStatus_State } from "../../../src/model/generated/types.ts";
 import { Machine, until } from "../machines.ts";
 
 const { READY, DOWN } = NodeStatus_State;
-const stateOf = async (asked: Machine, id: string): Promise<number | undefined> =>
-  (await asked.node(id))?.status?.state;
+const stateOf = async (manager: Machine, id: string): Promise<number | undefined> =>
+  (await manager.node(id))?.status?.state;
 
 test.serial(
   "leave: a manager needs --force, transfers leadership and preserves the quorum",

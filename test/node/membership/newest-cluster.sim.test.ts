@@ -16,7 +16,7 @@ const WORKER = { nodeId: "worker", role: NodeRole.WORKER, organization: "swarm" 
 /**
  * Sets up a worker and managers m1, m2, … with these epochs. Undefined stands for a Docker manager.
  */
-function scene(epochs: readonly (number | undefined)[]): {
+function setUp(epochs: readonly (number | undefined)[]): {
   readonly seen: () => number;
   readonly beat: (manager: string) => Promise<string>;
 } {
@@ -56,7 +56,7 @@ function scene(epochs: readonly (number | undefined)[]): {
 }
 
 test.serial("newestClusterOnly: rejects managers below the highest epoch seen", async (t) => {
-  const { seen, beat } = scene([0, 7, 0]);
+  const { seen, beat } = setUp([0, 7, 0]);
   t.is(await beat("m1"), "answered");
   t.is(await beat("m2"), "answered");
   t.is(seen(), 7);
@@ -70,7 +70,7 @@ test.serial("newestClusterOnly: rejects managers below the highest epoch seen", 
 });
 
 test.serial("newestClusterOnly: accepts managers that do not support epochs", async (t) => {
-  const { seen, beat } = scene([undefined, 3]);
+  const { seen, beat } = setUp([undefined, 3]);
 
   t.is(await beat("m1"), "answered");
   t.is(await beat("m2"), "answered");

@@ -56,7 +56,7 @@ class Disk {
     return Buffer.from(value ?? []).toString();
   }
 
-  async begin(credentials: NodeCredentials): Promise<void> {
+  async initialize(credentials: NodeCredentials): Promise<void> {
     await this.with(async (directory) => {
       await directory.saveCredentials(credentials);
       const storage = await directory.openRaft({ begun: false, log });
@@ -69,7 +69,7 @@ class Disk {
 test("key vault: data stays readable if locking is interrupted at any step", async (t) => {
   const disk = new Disk(t);
   const credentials = await credentialsOf("n1");
-  await disk.begin(credentials);
+  await disk.initialize(credentials);
   const readable = (): Promise<void> =>
     disk.with(async (directory) => {
       t.false(await directory.isLocked());
@@ -78,7 +78,7 @@ test("key vault: data stays readable if locking is interrupted at any step", asy
     });
 
   // First only the vault exists. Then the node key is sealed, but the log keys are not.
-  await (await KeyVault.open(disk.vault, (count) => realEntropy.bytes(count))).make();
+  await (await KeyVault.open(disk.vault, (count) => realEntropy.bytes(count))).create();
   await readable();
   await disk.with((directory) => directory.saveCredentials(credentials));
   await readable();
@@ -92,7 +92,7 @@ test("key vault: data stays readable if locking is interrupted at any step", asy
 
 test("key vault: a data key rotation missed after locking happens at the next start", async (t) => {
   const disk = new Disk(t);
-  await disk.begin(await credentialsOf("n1"));
+  await disk.initialize(await credentialsOf("n1"));
   const file = join(disk.path, "certificates", "raft-keys.json");
   const { keys } = JSON.parse(readFileSync(file, "utf8")) as { readonly keys: [{ key: string }] };
   const exposed = aesCipher(1, Buffer.from(keys[0].key, "base64"));
@@ -125,7 +125,7 @@ test("key vault: a data key rotation missed after locking happens at the next st
 test("key vault: a locked journal cannot be read with the old plaintext key", async (t) => {
   for (const isOpen of [true, false]) {
     const disk = new Disk(t);
-    await disk.begin(await credentialsOf("n1"));
+    await disk.initialize(await credentialsOf("n1"));
     const file = join(disk.path, "certificates", "task-keys.json");
     const change = { type: "put", key: "task/1", value: VALUE } as const;
     const exposed = await disk.with(async (directory) => {
@@ -160,7 +160,7 @@ test("key vault: a locked journal cannot be read with the old plaintext key", as
 test("key vault: only the latest unlock key works", async (t) => {
   const disk = new Disk(t);
   const credentials = await credentialsOf("n1");
-  await disk.begin(credentials);
+  await disk.initialize(credentials);
   await disk.with(async (directory) => {
     const storage = await directory.openRaft({ begun: true, log });
     t.true(await directory.setUnlockKey(OTHER));
@@ -192,22 +192,22 @@ test("key vault: only the latest unlock key works", async (t) => {
 
 test("key vault: reports a missing, damaged or foreign vault file", async (t) => {
   const disk = new Disk(t);
-  await disk.begin(await credentialsOf("n1"));
+  await disk.initialize(await credentialsOf("n1"));
   await disk.with((directory) => directory.setUnlockKey(KEY));
-  const reading = async (): Promise<string> => {
+  const loadError = async (): Promise<string> => {
     const error = await t.throwsAsync(disk.with((directory) => directory.loadCredentials()));
     return error?.message ?? "";
   };
 
   rmSync(disk.vault);
-  t.regex(await reading(), /vault\.json is missing, .*Restore it from a backup/);
+  t.regex(await loadError(), /vault\.json is missing, .*Restore it from a backup/);
   writeFileSync(disk.vault, "{ no json");
-  t.regex(await reading(), /vault\.json .*is not valid JSON/);
+  t.regex(await loadError(), /vault\.json .*is not valid JSON/);
   writeFileSync(disk.vault, '{"version":1,"key":"c2hvcnQ="}');
-  t.regex(await reading(), /holds no key/);
+  t.regex(await loadError(), /holds no key/);
   writeFileSync(
     disk.vault,
     JSON.stringify({ version: 1, key: Buffer.alloc(32).toString("base64") }),
   );
-  t.regex(await reading(), /certificates .* are damaged/);
+  t.regex(await loadError(), /certificates .* are damaged/);
 });

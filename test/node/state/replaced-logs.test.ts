@@ -91,7 +91,7 @@ test("replaced log: the task journal is readable after a restore", async (t) => 
     const keys = (): string => readFileSync(join(path, "certificates", "task-keys.json"), "utf8");
     await writeTask(directory);
     await directory.setUnlockKey(unlockKey);
-    const replacedLog = await directory.setRaftAside({ ...STATE, seenEpoch: 9 }, WORKER);
+    const replacedLog = await directory.archiveRaftLog({ ...STATE, seenEpoch: 9 }, WORKER);
     if (isWorker) await directory.setUnlockKey(undefined);
     t.deepEqual(await readTask(directory), TASK);
 
@@ -119,7 +119,7 @@ test("replaced log: restores the manager certificate even if a worker certificat
   await directory.saveCredentials(await credentialsOf(NodeRole.WORKER));
   await directory.saveCredentials(await credentialsOf(NodeRole.WORKER));
 
-  const replacedLog = await directory.setRaftAside({ ...STATE, seenEpoch: 9 }, WORKER);
+  const replacedLog = await directory.archiveRaftLog({ ...STATE, seenEpoch: 9 }, WORKER);
   t.not((await directory.loadCredentials()).certificate, credentials.certificate);
   await directory.restoreReplaced({ ...WORKER, seenEpoch: 9, replacedLog });
 
@@ -132,7 +132,7 @@ test("replaced log: is archived and restored together with its keys", async (t) 
   const { directory, path } = await manager(t);
   const credentials = await directory.loadCredentials();
 
-  const folder = await directory.setRaftAside({ ...STATE, seenEpoch: 9 }, WORKER);
+  const folder = await directory.archiveRaftLog({ ...STATE, seenEpoch: 9 }, WORKER);
 
   t.is(folder, join(path, "replaced", "9"));
   t.false(existsSync(join(path, "raft")));
@@ -143,22 +143,23 @@ test("replaced log: is archived and restored together with its keys", async (t) 
   await directory.restoreReplaced({ ...WORKER, seenEpoch: 9, replacedLog: folder });
   await directory.close();
 
-  const again = await open(path);
-  t.deepEqual(await again.load(), { ...STATE, seenEpoch: 9, forcesNewCluster: true });
-  t.deepEqual(await again.loadCredentials(), credentials);
-  t.deepEqual(await readValue(again), VALUE);
-  await again.close();
+  const reopened = await open(path);
+  t.deepEqual(await reopened.load(), { ...STATE, seenEpoch: 9, forcesNewCluster: true });
+  t.deepEqual(await reopened.loadCredentials(), credentials);
+  t.deepEqual(await readValue(reopened), VALUE);
+  await reopened.close();
 });
 
 test("replaced log: keys that were locked stay locked when the node becomes a worker", async (t) => {
   const { directory, path } = await manager(t);
   await directory.setUnlockKey(UNLOCK_KEY);
-  const folder = await directory.setRaftAside({ ...STATE, seenEpoch: 9 }, WORKER);
+  const folder = await directory.archiveRaftLog({ ...STATE, seenEpoch: 9 }, WORKER);
   await directory.setUnlockKey(undefined);
 
-  const kept = (name: string): string => readFileSync(join(folder, "certificates", name), "utf8");
-  t.false(kept("node.pem").includes("PRIVATE KEY"));
-  const { sealed } = JSON.parse(kept("raft-keys.json")) as { readonly sealed: string };
+  const readArchived = (name: string): string =>
+    readFileSync(join(folder, "certificates", name), "utf8");
+  t.false(readArchived("node.pem").includes("PRIVATE KEY"));
+  const { sealed } = JSON.parse(readArchived("raft-keys.json")) as { readonly sealed: string };
   const open = JSON.parse(readFileSync(join(path, "certificates", "vault.json"), "utf8")) as {
     readonly key: string;
   };
@@ -174,7 +175,7 @@ test("replaced log: keys that were locked stay locked when the node becomes a wo
 
 test("replaced log: a crash at any step loses nothing", async (t) => {
   const { directory, path } = await manager(t);
-  const folder = await directory.setRaftAside({ ...STATE, seenEpoch: 9 }, WORKER);
+  const folder = await directory.archiveRaftLog({ ...STATE, seenEpoch: 9 }, WORKER);
 
   // Crash before the staging folder is renamed.
   renameSync(folder, join(path, "replaced.new"));
@@ -199,11 +200,11 @@ test("replaced log: only the last two archives are kept, and leaving removes the
   const { directory, path } = await manager(t);
   for (const seenEpoch of [9, 10, 200]) {
     if (seenEpoch > 9) await writeValue(directory, VALUE);
-    await directory.setRaftAside({ ...STATE, seenEpoch }, WORKER);
+    await directory.archiveRaftLog({ ...STATE, seenEpoch }, WORKER);
   }
   t.deepEqual(readdirSync(join(path, "replaced")).sort(), ["10", "200"]);
 
-  await directory.forget();
+  await directory.removeMembership();
   t.false(existsSync(join(path, "replaced")));
   await directory.close();
 });

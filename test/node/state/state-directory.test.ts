@@ -82,7 +82,7 @@ test("state directory: an interrupted log removal is cleaned up", async (t) => {
   mkdirSync(join(path, "raft.gone"));
   writeFileSync(join(path, "raft.gone", "000005.ldb"), "");
 
-  await directory.forgetRaft();
+  await directory.removeRaftLog();
   t.false(readdirSync(path).some((name) => name.startsWith("raft")));
 
   mkdirSync(join(path, "raft.gone"));

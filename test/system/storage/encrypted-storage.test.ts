@@ -34,7 +34,7 @@ function folder(t: ExecutionContext): string {
 
 async function keysIn(path: string): Promise<DataKeysOptions> {
   const vault = await KeyVault.open(join(path, "vault.json"), draw);
-  return { path: join(path, "keys.json"), store: RAFT_LOG, vault, draw };
+  return { path: join(path, "keys.json"), store: RAFT_LOG, vault, randomBytes: draw };
 }
 
 async function open(
