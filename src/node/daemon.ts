@@ -19,7 +19,7 @@ import { StorageFailure } from "../system/storage/storage.ts";
 import { SerialQueue } from "../system/async/serial-queue.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
 import { announceStop } from "./membership/announce-stop.ts";
-import { RetryTimer } from "./backoff.ts";
+import { RetryTimer } from "./retry-timer.ts";
 import { ChangeFeed } from "./manager/change-feed.ts";
 import { DEFAULT_CLUSTER_SPEC, type InitialObjects } from "./manager/initial-objects.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
@@ -39,7 +39,7 @@ import {
 } from "./membership/leave.ts";
 import { initAddresses, joinAddresses } from "./machine-addresses.ts";
 import type { Member } from "./membership/member.ts";
-import { statusOf } from "./membership/node-status.ts";
+import { statusOf } from "./membership/phase.ts";
 import {
   IN_SWARM,
   LEAVING_LOCKED,
@@ -54,7 +54,7 @@ import {
   runMember,
   type DaemonDeps,
   type RunningMember,
-} from "./membership/running-member.ts";
+} from "./membership/start-member.ts";
 import type { NodeState } from "./state/state-file.ts";
 
 /** What a node needs to start as a member. */

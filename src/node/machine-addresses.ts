@@ -8,7 +8,7 @@ import {
   isUnspecified,
   resolveAddresses,
   type MachineAddress,
-} from "./membership/addresses.ts";
+} from "./addresses.ts";
 
 /** Resolves the listen and advertise addresses against this machine's interfaces. */
 export function initAddresses(

@@ -1,4 +1,4 @@
-import { hostOf } from "../membership/addresses.ts";
+import { hostOf } from "../addresses.ts";
 import { messageOf } from "../../base/errors.ts";
 import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";

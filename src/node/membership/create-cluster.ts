@@ -1,4 +1,4 @@
-import { initialNetworks } from "./first-networks.ts";
+import { initialNetworks } from "./initial-networks.ts";
 import { makeInitialObjects, type InitialObjects } from "../manager/initial-objects.ts";
 import type { InitRequest } from "../../api/node-control.ts";
 import { NodeRole, makeRootCA } from "../../model/generated/types.ts";

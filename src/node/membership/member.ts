@@ -27,14 +27,14 @@ import type { Engine } from "../../worker/engine/engine.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
 import { CertificateRenewer } from "./certificate-renewer.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";
-import { ManagerLife } from "../manager/manager-instance.ts";
+import { ManagerLife } from "../manager/open-raft.ts";
 import type { Manager } from "../manager/manager.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import { MemberState } from "./member-state.ts";
-import { epochOfCluster, epochOfLog } from "./ended-membership.ts";
-import { newestClusterOnly } from "./newest-cluster.ts";
+import { epochOfCluster, epochOfLog } from "./epochs.ts";
+import { newestClusterOnly } from "../newest-cluster.ts";
 import type { NodeState } from "../state/state-file.ts";
-import { keepAgentRunning } from "./agent-restart.ts";
+import { keepAgentRunning } from "./run-member.ts";
 
 export interface MemberDeps {
   readonly clock: Clock;

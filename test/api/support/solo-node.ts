@@ -28,7 +28,7 @@ import {
   type SubscribeLogsRequest,
 } from "../../../src/model/generated/types.ts";
 import { ChangeFeed } from "../../../src/node/manager/change-feed.ts";
-import { initialNetworks } from "../../../src/node/membership/first-networks.ts";
+import { initialNetworks } from "../../../src/node/membership/initial-networks.ts";
 import {
   DEFAULT_CLUSTER_SPEC,
   makeInitialObjects,

@@ -21,7 +21,7 @@ import { healthRoutes } from "./health.ts";
 import { lostNodes } from "./lost-nodes.ts";
 import { Manager } from "./manager.ts";
 import type { MemberFiles } from "../state/member-files.ts";
-import { epochOfManager, checkEpoch } from "../membership/newest-cluster.ts";
+import { epochOfManager, checkEpoch } from "../newest-cluster.ts";
 import type { NodeState } from "../state/state-file.ts";
 
 export interface ManagerLifeDeps {

@@ -1,4 +1,4 @@
-import { OperationalError, type Reason } from "../../base/errors.ts";
+import { OperationalError, type Reason } from "../base/errors.ts";
 
 export const CLUSTER_PORT = 2377;
 

@@ -1,6 +1,6 @@
 import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
-import { keepAgentRunning } from "../../../src/node/membership/agent-restart.ts";
+import { keepAgentRunning } from "../../../src/node/membership/run-member.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 

@@ -1,7 +1,7 @@
-import { OperationalError, errorCodeOf } from "../../base/errors.ts";
-import { makeRaftEpoch } from "../../model/generated/types.ts";
-import { exchangeEpochs, type NewerCluster } from "../../raft/peers/epoch-watch.ts";
-import type { Channel, Dialer } from "../../system/rpc.ts";
+import { OperationalError, errorCodeOf } from "../base/errors.ts";
+import { makeRaftEpoch } from "../model/generated/types.ts";
+import { exchangeEpochs, type NewerCluster } from "../raft/peers/epoch-watch.ts";
+import type { Channel, Dialer } from "../system/rpc.ts";
 
 export interface NewestClusterDeps {
   readonly dialer: Pick<Dialer, "certified">;
