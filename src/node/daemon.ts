@@ -218,7 +218,9 @@ export class Daemon implements NodeControl {
       return this.#undoneUnless(async () => {
         await directory.save(state);
         await directory.saveCredentials(founded.credentials);
-        this.#start(state, founded.credentials, founded.facts, { seed: founded.initialObjects });
+        this.#start(state, founded.credentials, founded.facts, {
+          initialObjects: founded.initialObjects,
+        });
         await this.#untilFounded(signal);
         await this.#becomeMember();
         return founded.nodeId;
@@ -331,7 +333,7 @@ export class Daemon implements NodeControl {
     });
   }
 
-  /** Makes a cluster of this manager alone, from its disk. As before where that fails. */
+  /** Makes a cluster of this manager forceNewCluster, from its disk. As before where that fails. */
   async #goOnAlone(
     { state, facts, credentials, knownManagers }: Membership,
     { listenAddress, advertiseAddress }: InitRequest,
@@ -342,16 +344,16 @@ export class Daemon implements NodeControl {
     if (running?.manager) checkQuorumLost(running.manager.status());
     const moved =
       advertiseAddress === "" ? undefined : initAddresses(listenAddress, advertiseAddress);
-    const alone = forcedClusterState(state, knownManagers, moved);
+    const forceNewCluster = forcedClusterState(state, knownManagers, moved);
     const isReplaced = state.raftId === undefined && state.replacedLog !== undefined;
     if (facts.role !== NodeRole.MANAGER || isReplaced) {
-      return this.#goBack(running, alone, signal);
+      return this.#goBack(running, forceNewCluster, signal);
     }
     log.warn("going on as the only manager of this swarm", { nodeId: state.nodeId });
     await this.#endRunning();
     try {
-      await directory.save(alone);
-      this.#start(alone, credentials, facts, { alone: true });
+      await directory.save(forceNewCluster);
+      this.#start(forceNewCluster, credentials, facts, { forceNewCluster: true });
       await this.#until((member) => member.manager?.isNewClusterReady() === true, signal);
       return state.nodeId;
     } catch (error) {
@@ -368,23 +370,24 @@ export class Daemon implements NodeControl {
   /** Forces a new cluster from the log of one that was replaced while this worker was a manager there. */
   async #goBack(
     member: Member | undefined,
-    alone: NodeState,
+    forceNewCluster: NodeState,
     signal: AbortSignal,
   ): Promise<string> {
-    if (alone.replacedLog === undefined) throw new OperationalError("unavailable", WORKER);
+    if (forceNewCluster.replacedLog === undefined)
+      throw new OperationalError("unavailable", WORKER);
     if (member) checkManagersDown(member);
     this.#deps.log.warn("forcing a new cluster from the log of the one that was replaced", {
-      path: alone.replacedLog,
+      path: forceNewCluster.replacedLog,
     });
     await this.#endRunning();
     try {
-      await this.#deps.directory.restoreReplaced(alone);
+      await this.#deps.directory.restoreReplaced(forceNewCluster);
     } finally {
       await this.resume();
     }
     if (this.#locked) throw new OperationalError("unavailable", LOCKED);
     await this.#until(({ manager }) => manager?.isNewClusterReady() === true, signal);
-    return alone.nodeId;
+    return forceNewCluster.nodeId;
   }
 
   async #endRunning(): Promise<void> {
@@ -397,7 +400,7 @@ export class Daemon implements NodeControl {
     state: NodeState,
     credentials: NodeCredentials,
     facts: CertificateInfo,
-    begin: { readonly seed?: InitialObjects; readonly alone?: boolean } = {},
+    begin: { readonly initialObjects?: InitialObjects; readonly forceNewCluster?: boolean } = {},
   ): void {
     this.#error = "";
     this.#stopped = undefined;

@@ -202,7 +202,7 @@ rigTest(
       { timeoutMs: 20_000 },
     );
     t.not(started.code, 0);
-    t.regex(started.stderr, /half-written/);
+    t.regex(started.stderr, /is incomplete/);
 
     // An unwritable state directory.
     const file = join(second.host.directory, "file");

@@ -54,10 +54,10 @@ export class SimFiles implements MemberFiles {
 
   async openRaft(): Promise<Storage> {
     const { entropy } = this.#process;
-    const draw = (count: number): Uint8Array => entropy.bytes(count);
+    const randomBytes = (count: number): Uint8Array => entropy.bytes(count);
     const files = keyFiles(this.#files);
-    const vault = await KeyVault.open("vault", draw, files);
-    const options = { path: LOG_KEYS, store: RAFT_LOG, vault, draw, files };
+    const vault = await KeyVault.open("vault", randomBytes, files);
+    const options = { path: LOG_KEYS, store: RAFT_LOG, vault, randomBytes, files };
     const raw = this.#machine.disk("raft").open(this.#process);
     return (this.#raft = (await openEncrypted(raw, options)).storage);
   }

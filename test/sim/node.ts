@@ -171,12 +171,7 @@ function initialState(machine: SimMachine): Pick<NodeState, "version" | "phase">
 
 async function init({ machine, process, certificates }: NodeSetup): Promise<Membership> {
   const address = addressOf(machine);
-  const {
-    nodeId,
-    clusterId,
-    credentials,
-    initialObjects: seed,
-  } = await createCluster(
+  const { nodeId, clusterId, credentials, initialObjects } = await createCluster(
     {
       listenAddress: address,
       advertiseAddress: address,
@@ -190,7 +185,7 @@ async function init({ machine, process, certificates }: NodeSetup): Promise<Memb
     { certificates, entropy: process.entropy },
   );
   const state = { ...initialState(machine), nodeId, clusterId, managers: [address] };
-  return { state, credentials, initialObjects: seed };
+  return { state, credentials, initialObjects };
 }
 
 /** Retries the join, as an operator would. */

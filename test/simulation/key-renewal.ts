@@ -298,13 +298,13 @@ export class KeyRenewalSim {
 
   async #open(process: SimProcess): Promise<ManagerProcess> {
     const files = keyFiles(this.#files.openFiles(process));
-    const draw = (count: number): Uint8Array => this.#randomBytes(count);
-    const vault = await KeyVault.open("vault", draw, files);
+    const randomBytes = (count: number): Uint8Array => this.#randomBytes(count);
+    const vault = await KeyVault.open("vault", randomBytes, files);
     if (vault.isLocked) {
       const opens = this.#unlockKeys.some((key) => key !== undefined && vault.unlock(key));
       assert(opens, "no unlock key that was set opens the vault");
     }
-    const options = { vault, draw, files };
+    const options = { vault, randomBytes, files };
     const journal = await openEncrypted(this.#openTasks(process), {
       ...{ ...options, path: "task keys", store: TASK_JOURNAL },
     });

@@ -64,11 +64,11 @@ export interface ManagerDeps {
   /** Where this manager keeps its keys. */
   readonly directory: Pick<MemberFiles, "setUnlockKey" | "rotateDataKeys">;
   /** On the manager that makes a cluster: its first objects. */
-  readonly seed?: InitialObjects | undefined;
+  readonly initialObjects?: InitialObjects | undefined;
   /** How long another manager may be out of reach before it is demoted; absent: for ever. */
   readonly deadManagerMs?: number | undefined;
   /** The other managers are lost for ever: their nodes are to be workers, if they come back at all. */
-  readonly alone: boolean;
+  readonly forceNewCluster: boolean;
   /** Where this manager listens and where others reach it, `host:port` each. */
   readonly listenAddress: string;
   readonly advertiseAddress: string;
@@ -85,7 +85,7 @@ const PEER_WEIGHT = 10;
 const TRANSFER_TIMEOUT_MS = 2000;
 
 /**
- * A manager, made of its parts and of seams alone: the daemon gives it the real world, the simulator
+ * A manager, made of its parts and of seams forceNewCluster: the daemon gives it the real world, the simulator
  * a virtual one. It replicates always; while it leads it also decides, serves agents and signs.
  */
 export class Manager {
@@ -109,7 +109,7 @@ export class Manager {
 
   constructor(deps: ManagerDeps) {
     this.#deps = deps;
-    this.#mustDemoteOthers = deps.alone;
+    this.#mustDemoteOthers = deps.forceNewCluster;
     const { clock, entropy, log, certificates, store, raft, dialer, nodeId, clusterId } = deps;
     this.#stalls = new StallMonitor(clock);
     this.#outage = new LeaderOutage(clock);
@@ -287,8 +287,8 @@ export class Manager {
   }
 
   async #lead(reign: AbortSignal): Promise<void> {
-    const { store, seed, nodeId } = this.#deps;
-    if (seed) await writeInitialObjects(store, seed);
+    const { store, initialObjects, nodeId } = this.#deps;
+    if (initialObjects) await writeInitialObjects(store, initialObjects);
     if (this.#mustDemoteOthers) await demoteOthers(store, nodeId);
     this.#mustDemoteOthers = false;
     await runConcurrently(reign, [

@@ -38,13 +38,13 @@ export interface ManagerLifeDeps {
   /** Managers that could admit this one, `host:port` each. */
   readonly managers: () => readonly string[];
   /** Set where this node makes a cluster. */
-  readonly seed?: InitialObjects | undefined;
+  readonly initialObjects?: InitialObjects | undefined;
   readonly deadManagerMs?: number | undefined;
   readonly gossip?: GossipSeams | undefined;
   /** Stores the managers that a forced cluster has given up. */
   readonly saveFormerManagers: (addresses: readonly string[]) => void;
-  /** This manager is to go on alone: the others are lost for ever. */
-  readonly alone: boolean;
+  /** This manager is to go on forceNewCluster: the others are lost for ever. */
+  readonly forceNewCluster: boolean;
 }
 
 /** A call to a manager that may or may not be the leader, or there. */
@@ -130,14 +130,14 @@ async function openRaftNode(
 ): Promise<RaftNode> {
   const { nodeId, advertiseAddress: address } = state;
   try {
-    const raft = deps.alone
+    const raft = deps.forceNewCluster
       ? await RaftNode.forceNewCluster(options, { nodeId, address })
       : await RaftNode.restart(options);
     checkOwner(state, raft.raftId);
     return raft;
   } catch (error) {
     // `failedPrecondition` means that the log is not initialized yet.
-    if (errorCodeOf(error) !== "failedPrecondition" || deps.alone) throw error;
+    if (errorCodeOf(error) !== "failedPrecondition" || deps.forceNewCluster) throw error;
     if (state.raftId !== undefined) {
       throw corruptionError(
         "the member's identity",
@@ -145,7 +145,7 @@ async function openRaftNode(
       );
     }
   }
-  if (deps.seed) {
+  if (deps.initialObjects) {
     return RaftNode.bootstrap(options, { raftId: newRaftId(deps.entropy), nodeId, address });
   }
   return RaftNode.join(options, await requestAdmission(deps, state, signal));

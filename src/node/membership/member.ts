@@ -91,9 +91,9 @@ export class Member {
   /** Set when the agent must send a new node description. */
   readonly #described = new Wake();
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
-  #seed: InitialObjects | undefined;
+  #initialObjects: InitialObjects | undefined;
   readonly #prng: Prng;
-  #alone: boolean;
+  #forceNewCluster: boolean;
   readonly #state: MemberState;
   /**
    * The cluster that replaced this node's former cluster. Cleared by the first session as a worker.
@@ -117,15 +117,15 @@ export class Member {
       readonly state: NodeState;
       readonly credentials: NodeCredentials;
       readonly facts: CertificateInfo;
-      readonly seed?: InitialObjects;
+      readonly initialObjects?: InitialObjects;
       /** Go on as the only manager, once. */
-      readonly alone?: boolean;
+      readonly forceNewCluster?: boolean;
     },
   ) {
     this.#deps = deps;
     this.#state = new MemberState(begin.state, deps);
-    this.#seed = begin.seed;
-    this.#alone = begin.alone ?? begin.state.forcesNewCluster ?? false;
+    this.#initialObjects = begin.initialObjects;
+    this.#forceNewCluster = begin.forceNewCluster ?? begin.state.forcesNewCluster ?? false;
     this.#prng = deps.entropy.prng();
     this.#keeper = new CertificateRenewer(
       {
@@ -288,14 +288,14 @@ export class Member {
         dialer: this.#dialer,
         credentials: () => this.#keeper.credentials,
         managers: () => this.#addresses(),
-        seed: this.#seed,
-        alone: this.#alone,
+        initialObjects: this.#initialObjects,
+        forceNewCluster: this.#forceNewCluster,
         saveFormerManagers: (formerManagers) => void this.#state.addFormerManagers(formerManagers),
       },
       this.#state.current,
       signal,
     );
-    this.#alone = false;
+    this.#forceNewCluster = false;
     if (this.#state.current.raftId === undefined || this.#state.current.forcesNewCluster === true) {
       await this.#state.change({ raftId: String(raftId), forcesNewCluster: false });
     }
@@ -325,7 +325,7 @@ export class Member {
 
   /** The cluster exists by now. If this node is promoted again, it must join, not create a new cluster. */
   async #removeRaftLog(): Promise<void> {
-    this.#seed = undefined;
+    this.#initialObjects = undefined;
     await this.#state.removeRaftLog();
   }
 
@@ -351,7 +351,7 @@ export class Member {
   /** Keeps the log of a replaced cluster: it may hold writes that the newer one does not have. */
   async #archiveRaftLog({ epoch, address }: NewerCluster): Promise<void> {
     const { log } = this.#deps;
-    this.#seed = undefined;
+    this.#initialObjects = undefined;
     const found = address === "" ? this.#newerCluster?.address : address;
     const managers = found === undefined || found === "" ? this.#addresses() : [found];
     this.#newerCluster = { epoch, address: found ?? "" };

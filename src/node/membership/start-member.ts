@@ -49,8 +49,8 @@ export interface Beginning {
   readonly state: NodeState;
   readonly credentials: NodeCredentials;
   readonly facts: CertificateInfo;
-  readonly seed?: InitialObjects;
-  readonly alone?: boolean;
+  readonly initialObjects?: InitialObjects;
+  readonly forceNewCluster?: boolean;
 }
 
 /** Starts a member on this machine's engine, networks and disk. */

@@ -246,10 +246,10 @@ test("log keys: a file that is missing or damaged is refused without a word of w
   const key = /"key": "([^"]+)"/.exec(text)?.[1] ?? "";
   t.is(Buffer.from(key, "base64").length, 32);
   for (const [content, problem] of [
-    [undefined, /is missing\. .*join anew/],
+    [undefined, /is missing\. .*join again/],
     [text.slice(0, -5), /is not valid JSON/],
-    [text.replace('"version": 1', '"version": 2'), /is of version 2/],
-    [text.replace(key, key.slice(4)), /holds a key that is none/],
+    [text.replace('"version": 1', '"version": 2'), /has version 2/],
+    [text.replace(key, key.slice(4)), /contains an invalid key/],
   ] as const) {
     if (content === undefined) rmSync(file);
     else writeFileSync(file, content);
