@@ -187,7 +187,8 @@ test("swarm: an update changes only the specified settings", async (t) => {
   t.is(after.Spec.Orchestration.TaskHistoryRetentionLimit, 0);
   t.deepEqual(after.Spec.Raft, {
     ...before.Spec.Raft,
-    ...{ SnapshotInterval: 500, KeepOldSnapshots: 2 },
+    SnapshotInterval: 500,
+    KeepOldSnapshots: 2,
   });
   t.deepEqual(after.Spec.Dispatcher, before.Spec.Dispatcher);
   t.deepEqual(after.Spec.CAConfig, before.Spec.CAConfig);
@@ -223,8 +224,11 @@ test("swarm: init rejects unsupported options by name", async (t) => {
 test("swarm: join passes its options to the node and maps a timeout to 503", async (t) => {
   await using scene = await ApiScene.open();
   const body = {
-    ...{ ListenAddr: "0.0.0.0:2377", AdvertiseAddr: "eth0", JoinToken: "token" },
-    ...{ RemoteAddrs: ["10.0.0.1:2377"], Availability: "drain" },
+    ListenAddr: "0.0.0.0:2377",
+    AdvertiseAddr: "eth0",
+    JoinToken: "token",
+    RemoteAddrs: ["10.0.0.1:2377"],
+    Availability: "drain",
   };
 
   const joined = await scene.post("/swarm/join", body);
@@ -264,8 +268,12 @@ test("info: reports the swarm state with and without an engine", async (t) => {
   t.is(outside.Name, "solo");
   t.is(outside.Warnings, null);
   t.deepEqual(outside.Swarm, {
-    ...{ NodeID: "", NodeAddr: "", LocalNodeState: "inactive", ControlAvailable: false },
-    ...{ Error: "", RemoteManagers: null },
+    NodeID: "",
+    NodeAddr: "",
+    LocalNodeState: "inactive",
+    ControlAvailable: false,
+    Error: "",
+    RemoteManagers: null,
   });
   t.is(inside.Name, "engine");
   t.is(inside.Containers, 7);

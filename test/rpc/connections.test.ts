@@ -124,8 +124,13 @@ test("connections: TLS sessions are never resumed", async (t) => {
     new Promise((resolve, reject) => {
       const tickets: Buffer[] = [];
       const socket = connectTls({
-        ...{ host, port: Number(port), ca: root.certificate, servername: "swarm-manager" },
-        ...{ cert: worker.certificate, key: worker.key, ALPNProtocols: ["h2"] },
+        host,
+        port: Number(port),
+        ca: root.certificate,
+        servername: "swarm-manager",
+        cert: worker.certificate,
+        key: worker.key,
+        ALPNProtocols: ["h2"],
         ...(earlier && { session: earlier }),
       });
       t.teardown(() => socket.destroy());
@@ -528,7 +533,9 @@ test("connections: the server survives calls cancelled before dispatch", async (
     await new Promise((ready) => raw.once("remoteSettings", ready));
     const calls = Array.from({ length: 60 }, () => {
       const call = raw.request({
-        ...{ ":method": "POST", ":path": "/unknown", te: "trailers" },
+        ":method": "POST",
+        ":path": "/unknown",
+        te: "trailers",
         "content-type": "application/grpc",
       });
       call.on("error", () => undefined).write(Buffer.alloc(5));

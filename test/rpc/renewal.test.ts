@@ -55,8 +55,12 @@ test("renewal: accepts a peer without ALPN, like a Docker Engine after renewal",
   const { address } = await listen(t, { routes: [beat] });
   const [host, port] = address.split(":");
   const socket = tls.connect({
-    ...{ host, port: Number(port), servername: "swarm-manager", ca: root.certificate },
-    ...{ cert: worker.certificate, key: worker.key },
+    host,
+    port: Number(port),
+    servername: "swarm-manager",
+    ca: root.certificate,
+    cert: worker.certificate,
+    key: worker.key,
   });
   await once(socket, "secureConnect");
   t.is(socket.alpnProtocol, false);

@@ -97,7 +97,10 @@ function parametersIn(
   parameters: Readonly<Record<string, JsonSchema>>,
 ): readonly Json[] {
   return Object.entries(parameters).map(([name, { description, ...schema }]) => ({
-    ...{ name, in: location, description, schema },
+    name,
+    in: location,
+    description,
+    schema,
     ...(name === "version" && { required: true }),
   }));
 }

@@ -29,7 +29,9 @@ export async function callEngine(
 ): Promise<EngineResponse> {
   const text = body === undefined ? "" : stringifyJson(body);
   const call = engine.request({
-    ...{ method, path: await pathForEngine(engine, url), signal },
+    method,
+    path: await pathForEngine(engine, url),
+    signal,
     headers: {
       "Content-Length": String(Buffer.byteLength(text)),
       ...(text !== "" && { "Content-Type": "application/json" }),

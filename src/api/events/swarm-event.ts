@@ -25,7 +25,10 @@ export function eventOf(change: ClusterChange, now: Timestamp): SwarmEvent {
   const { createdAt, updatedAt } = object.meta ?? {};
   const at = { create: createdAt, update: updatedAt, remove: undefined }[action];
   return {
-    ...{ type: kind, action, id: object.id, time: at ?? now },
+    type: kind,
+    action,
+    id: object.id,
+    time: at ?? now,
     attributes: { name: nameOf(change), ...differences(change) },
   };
 }

@@ -33,7 +33,9 @@ export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<Ser
     refuse(`--tlskey ${key}: it is not the key of the certificate in ${certificate}`);
   }
   return {
-    ...{ ca: caPem, cert: certificatePem, key: keyPem },
+    ca: caPem,
+    cert: certificatePem,
+    key: keyPem,
     requestCert: true,
     rejectUnauthorized: true,
     minVersion: "TLSv1.2",

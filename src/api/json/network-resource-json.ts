@@ -73,8 +73,16 @@ export const networkCreateRequest: JsonCodec<NetworkCreateRequest> = named(
   "NetworkCreateRequest",
   record<NetworkCreateRequest>(
     (fields) => ({
-      ...{ name: "", driver: "", scope: "", enableIpv6: false, internal: false, attachable: false },
-      ...{ ingress: false, configOnly: false, options: {}, labels: {} },
+      name: "",
+      driver: "",
+      scope: "",
+      enableIpv6: false,
+      internal: false,
+      attachable: false,
+      ingress: false,
+      configOnly: false,
+      options: {},
+      labels: {},
       ...fields,
     }),
     {
@@ -101,7 +109,9 @@ export function specOf(request: NetworkCreateRequest): NetworkSpec {
     annotations: annotationsOf({ name, labels }),
     driverConfig: makeDriver({ name: driver === "" ? "overlay" : driver, options }),
     ipv6Enabled: enableIpv6,
-    ...{ internal, attachable, ingress },
+    internal,
+    attachable,
+    ingress,
     ipam:
       request.ipam &&
       makeIPAMOptions({

@@ -58,7 +58,10 @@ export const secretSpec: JsonCodec<SecretSpec> = named(
     ({ name, labels, ...rest }) =>
       makeSecretSpec({ annotations: annotationsOf({ name, labels }), ...rest }),
     ({ annotations, data, templating, driver: from }) => ({
-      ...{ ...annotationsShape(annotations), data, templating, driver: from },
+      ...annotationsShape(annotations),
+      data,
+      templating,
+      driver: from,
     }),
   ),
 );
@@ -69,9 +72,7 @@ export const configSpec: JsonCodec<ConfigSpec> = named(
     record<DataShape>((fields) => ({ ...NO_DATA, ...fields }), dataFields),
     ({ name, labels, ...rest }) =>
       makeConfigSpec({ annotations: annotationsOf({ name, labels }), ...rest }),
-    ({ annotations, data, templating }) => ({
-      ...{ ...annotationsShape(annotations), data, templating },
-    }),
+    ({ annotations, data, templating }) => ({ ...annotationsShape(annotations), data, templating }),
   ),
 );
 

@@ -219,7 +219,10 @@ function checkRoute(control: ControlCall, local: LocalNetworks | undefined): Api
         nodes.map(({ nodeId, findings }) => ({
           NodeID: nodeId,
           Findings: findings.map(({ kind, subject, ok, detail }) => ({
-            ...{ Kind: kind, Subject: subject, OK: ok, Detail: detail },
+            Kind: kind,
+            Subject: subject,
+            OK: ok,
+            Detail: detail,
           })),
         })),
       );

@@ -107,7 +107,7 @@ async function* frames(
     if (request.signal.aborted) return;
     if (!(error instanceof OperationalError || error instanceof ApiError)) throw error;
     // The headers are already sent, so report the error in the stream.
-    const { message } = { message: messageOf(fromControl(error)) };
+    const message = messageOf(fromControl(error));
     yield errorFrame(`Error grabbing logs: ${message}\n`, format);
   }
 }

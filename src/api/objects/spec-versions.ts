@@ -40,7 +40,10 @@ function olderContainer(version: ApiVersion, container: ContainerSpec): Containe
       configs: container.configs.filter(({ file }) => file !== undefined),
     }),
     ...(isOlder(version, "1.41") && {
-      ...{ capabilityAdd: [], capabilityDrop: [], ulimits: [], pidsLimit: 0 },
+      capabilityAdd: [],
+      capabilityDrop: [],
+      ulimits: [],
+      pidsLimit: 0,
     }),
     ...(isOlder(version, "1.44") &&
       healthcheck && { healthcheck: { ...healthcheck, startInterval: { seconds: 0, nanos: 0 } } }),

@@ -135,7 +135,9 @@ function access<Spec extends StoredSpec, T extends Stored<Spec>>(
       await create(spec);
     },
     update: ({ id }, spec) => update(id, index, spec),
-    ...{ remove, withSpec, annotated },
+    remove,
+    withSpec,
+    annotated,
   };
 }
 

@@ -146,8 +146,13 @@ export class ContainerServer {
     command: string | undefined,
   ): void {
     this.#audit.info("a manager asked about a container", {
-      ...{ peer: managerId, client, taskId, containerId },
-      ...{ method: route.method, path: pathForAudit(route), ...(command && { command }) },
+      peer: managerId,
+      client,
+      taskId,
+      containerId,
+      method: route.method,
+      path: pathForAudit(route),
+      ...(command && { command }),
     });
   }
 
@@ -156,8 +161,12 @@ export class ContainerServer {
     const call = this.#calls.get(socket);
     if (error instanceof ApiError || error instanceof OperationalError) {
       this.#audit.warn("a manager's request about a container failed", {
-        ...{ peer: call?.managerId, client: call?.client, taskId: call?.taskId },
-        ...{ method, path: path?.split("?")[0], reason: error.message },
+        peer: call?.managerId,
+        client: call?.client,
+        taskId: call?.taskId,
+        method,
+        path: path?.split("?")[0],
+        reason: error.message,
       });
     } else {
       this.#log.error("a request failed for an unexpected reason", { path, error });

@@ -209,14 +209,22 @@ export class RemoteContainers {
   #auditRequest({ route, client, command }: ClientRequestInfo, opened: PassageOpened): void {
     const { nodeId, taskId, containerId } = opened;
     this.#audit.info("asked another node about a container", {
-      ...{ client, nodeId, taskId, containerId, method: route.method, path: pathForAudit(route) },
+      client,
+      nodeId,
+      taskId,
+      containerId,
+      method: route.method,
+      path: pathForAudit(route),
       ...(command !== undefined && { command }),
     });
   }
 
   #auditFailure({ route, client, command }: ClientRequestInfo, error: unknown): void {
     this.#audit.warn("could not ask another node about a container", {
-      ...{ client, method: route.method, path: pathForAudit(route), reason: messageOf(error) },
+      client,
+      method: route.method,
+      path: pathForAudit(route),
+      reason: messageOf(error),
       ...(command !== undefined && { command }),
     });
   }

@@ -64,9 +64,14 @@ async function version(
   const { kernelVersion, architecture } = node.host();
   const apiVersions = { ApiVersion: commonVersion(versions), MinAPIVersion: OLDEST };
   const own = {
-    ...{ Version: SKEIN_VERSION, ...apiVersions, GitCommit: "", GoVersion: "" },
-    ...{ Os: "linux", Arch: GO_ARCHITECTURES.get(architecture) ?? architecture },
-    ...{ KernelVersion: kernelVersion, BuildTime: "" },
+    Version: SKEIN_VERSION,
+    ...apiVersions,
+    GitCommit: "",
+    GoVersion: "",
+    Os: "linux",
+    Arch: GO_ARCHITECTURES.get(architecture) ?? architecture,
+    KernelVersion: kernelVersion,
+    BuildTime: "",
   };
   const details = Object.fromEntries(
     Object.entries({ ...own, Experimental: "false" }).filter(([key]) => key !== "Version"),

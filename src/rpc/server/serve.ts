@@ -165,7 +165,10 @@ async function inContext<T>(
   }
   try {
     const context = {
-      ...{ caller, remoteAddress, forwardedBy, metadata },
+      caller,
+      remoteAddress,
+      forwardedBy,
+      metadata,
       get signal() {
         return controller.signal;
       },

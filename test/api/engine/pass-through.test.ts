@@ -39,7 +39,8 @@ test("pass-through: non-swarm requests reach the engine unchanged", async (t) =>
     response.writeHead(418, "Its Own Words", { "X-Of-The-Engine": "yes" }).end("body");
 
   const answer = await scene.ask({
-    ...{ method: "POST", path: "/v1.44/containers/a%2Fb/start?x=%20y" },
+    method: "POST",
+    path: "/v1.44/containers/a%2Fb/start?x=%20y",
     headers: { "X-Registry-Auth": "secret" },
   });
 

@@ -45,7 +45,11 @@ async function serve(
 /** Returns the response body or the error message. */
 async function ping(port: number, ca: string, party?: Party): Promise<string> {
   const call = request({
-    ...{ host: "127.0.0.1", port, path: "/_ping", ca: readFileSync(ca), agent: false },
+    host: "127.0.0.1",
+    port,
+    path: "/_ping",
+    ca: readFileSync(ca),
+    agent: false,
     ...(party && { cert: readFileSync(party.certificate), key: readFileSync(party.key) }),
   });
   call.end();
@@ -85,7 +89,11 @@ test("tls: upgraded streams are bidirectional and support half-close", async (t)
   const { server, port } = await serve(party, engine.socket);
   const files = { ca: readFileSync(party.ca), cert: readFileSync(party.certificate) };
   const client: TLSSocket = connect({
-    ...{ host: "127.0.0.1", port, ...files, key: readFileSync(party.key), allowHalfOpen: true },
+    host: "127.0.0.1",
+    port,
+    ...files,
+    key: readFileSync(party.key),
+    allowHalfOpen: true,
   });
   let text = "";
   client.setEncoding("utf8").on("data", (part: string) => (text += part));

@@ -81,7 +81,12 @@ test("networks: a new cluster lists ingress and hides predefined networks", asyn
 });
 
 const own = (Name: string, Id: string, more: object = {}): object => ({
-  ...{ Name, Id, Scope: "local", Driver: "bridge", Labels: {}, ...more },
+  Name,
+  Id,
+  Scope: "local",
+  Driver: "bridge",
+  Labels: {},
+  ...more,
 });
 
 test("networks: lists and resolves both local and swarm networks", async (t) => {

@@ -101,7 +101,9 @@ test("logs: query parameters map to subscription options", async (t) => {
   const [first, second] = scene.node.subscriptions;
   t.deepEqual(first?.selector?.serviceIds, ["svc1"]);
   t.like(first?.options, {
-    ...{ streams: [LogStream.LOG_STREAM_STDERR], follow: true, tail: -11 },
+    streams: [LogStream.LOG_STREAM_STDERR],
+    follow: true,
+    tail: -11,
     since: { seconds: 12, nanos: 500_000_000 },
   });
   t.deepEqual(second?.selector?.taskIds, [TASK]);

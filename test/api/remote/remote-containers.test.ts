@@ -104,7 +104,9 @@ test("containers: a large archive is uploaded to the remote container", async (t
     request.on("end", () => response.end());
   };
   const answer = await scene.api.ask({
-    ...{ method: "PUT", path: `/containers/${NAME}/archive?path=/tmp`, body: "x".repeat(size) },
+    method: "PUT",
+    path: `/containers/${NAME}/archive?path=/tmp`,
+    body: "x".repeat(size),
     headers: { "Content-Type": "application/x-tar" },
   });
   t.is(answer.status, 200);
@@ -124,7 +126,9 @@ test("containers: exec ids include the task, and both nodes audit the command", 
     } else response.end(JSON.stringify(EXEC_JSON));
   };
   const made = await scene.api.post(`/containers/${NAME}/exec`, {
-    ...{ Cmd: ["sh", "-c", "id"], Env: ["PASSWORD=secret"], AttachStdout: true },
+    Cmd: ["sh", "-c", "id"],
+    Env: ["PASSWORD=secret"],
+    AttachStdout: true,
   });
   t.is(made.status, 201);
   const { Id } = made.json() as { Id: string };

@@ -100,7 +100,10 @@ export class RemoteScene implements AsyncDisposable {
     const door = new LocalEngine(far.socket, realClock);
     const server = new ContainerServer({ engine: door, log: workerLog });
     const answers = new PassageAnswers({
-      ...{ server, clock: realClock, log: workerLog, tasks: { tasks: [task] } },
+      server,
+      clock: realClock,
+      log: workerLog,
+      tasks: { tasks: [task] },
     });
     const worker = { nodeId: "far", role: NodeRole.WORKER, organization: "cluster" };
     const agent = answers.run(localChannel(passages.agentRoutes, worker), life.signal);
@@ -120,7 +123,10 @@ export class RemoteScene implements AsyncDisposable {
 async function putTask({ node }: ApiScene): Promise<ReturnType<typeof makeTask>> {
   const engine = makeEngineDescription({ labels: { [SKEIN_LABEL]: "1" } });
   const task = makeTask({
-    ...{ id: TASK, nodeId: "far", slot: 1, serviceAnnotations: makeAnnotations({ name: "web" }) },
+    id: TASK,
+    nodeId: "far",
+    slot: 1,
+    serviceAnnotations: makeAnnotations({ name: "web" }),
     status: makeTaskStatus({
       state: TaskState.RUNNING,
       container: makeContainerStatus({ containerId: CONTAINER }),

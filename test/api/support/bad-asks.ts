@@ -93,10 +93,12 @@ export const BAD_OUTSIDE: BadAsks = {
     post("init: no address to listen on", "/swarm/init", {}),
     post("init: an address to listen on that is none", "/swarm/init", { ListenAddr: "no address" }),
     post("init: an address to advertise that is none", "/swarm/init", {
-      ...{ ...LISTEN, AdvertiseAddr: "nonsense" },
+      ...LISTEN,
+      AdvertiseAddr: "nonsense",
     }),
     post("init: the unspecified address to advertise", "/swarm/init", {
-      ...{ ...LISTEN, AdvertiseAddr: "0.0.0.0" },
+      ...LISTEN,
+      AdvertiseAddr: "0.0.0.0",
     }),
     post("init: an unknown availability", "/swarm/init", { ...LISTEN, Availability: "asleep" }),
     post("init: a spec of another name", "/swarm/init", { ...LISTEN, Spec: { Name: "other" } }),
@@ -104,22 +106,26 @@ export const BAD_OUTSIDE: BadAsks = {
     post("init: a high data path port", "/swarm/init", { ...LISTEN, DataPathPort: 60000 }),
     post("init: a pool that is none", "/swarm/init", { ...LISTEN, DefaultAddrPool: ["nonsense"] }),
     post("init: a pool smaller than its subnets", "/swarm/init", {
-      ...{ ...LISTEN, DefaultAddrPool: ["10.0.0.0/26"] },
+      ...LISTEN,
+      DefaultAddrPool: ["10.0.0.0/26"],
     }),
     post("init: subnets too small", "/swarm/init", {
-      ...{ ...LISTEN, DefaultAddrPool: ["10.0.0.0/8"], SubnetSize: 30 },
+      ...LISTEN,
+      DefaultAddrPool: ["10.0.0.0/8"],
+      SubnetSize: 30,
     }),
     post("join: no manager to ask", "/swarm/join", { ...LISTEN, JoinToken: "x" }),
     post(
       "join: a token that is none",
       "/swarm/join",
-      {
-        ...{ ...LISTEN, RemoteAddrs: ["127.0.0.1:1"], JoinToken: "nonsense" },
-      },
+      { ...LISTEN, RemoteAddrs: ["127.0.0.1:1"], JoinToken: "nonsense" },
       SAYS_WHERE,
     ),
     post("join: an unknown availability", "/swarm/join", {
-      ...{ ...LISTEN, RemoteAddrs: ["127.0.0.1:1"], JoinToken: "x", Availability: "asleep" },
+      ...LISTEN,
+      RemoteAddrs: ["127.0.0.1:1"],
+      JoinToken: "x",
+      Availability: "asleep",
     }),
   ],
 };
@@ -144,7 +150,10 @@ const TRANSPORT: BadAsks = {
     },
     {
       what: "a body that is not said to be JSON",
-      ...{ method: "POST", path: CREATE, body: "{}", headers: { "Content-Type": "text/plain" } },
+      method: "POST",
+      path: CREATE,
+      body: "{}",
+      headers: { "Content-Type": "text/plain" },
     },
     get("filters that are no JSON", "/services?filters=nonsense"),
     get("filters that are a list", "/services?filters=[]"),
@@ -184,7 +193,8 @@ const NOBODY: BadAsks = {
     ),
     post("a service that is updated", "/services/nobody/update?version=1", service("nobody")),
     post("a node that is updated", "/nodes/nobody/update?version=1", {
-      ...{ Role: "worker", Availability: "active" },
+      Role: "worker",
+      Availability: "active",
     }),
     post("a secret that is updated", "/secrets/nobody/update?version=1", { Name: "nobody" }),
     post("a config that is updated", "/configs/nobody/update?version=1", { Name: "nobody" }),
@@ -204,7 +214,9 @@ const SWARM: BadAsks = {
     { method: "GET", path: "/swarm", keep: "swarm" },
     post("init: in a swarm already", "/swarm/init", LISTEN),
     post("join: in a swarm already", "/swarm/join", {
-      ...{ ...LISTEN, RemoteAddrs: ["x:1"], JoinToken: "x" },
+      ...LISTEN,
+      RemoteAddrs: ["x:1"],
+      JoinToken: "x",
     }),
     post("leave: the last manager", "/swarm/leave", {}),
     post("unlock: not locked", "/swarm/unlock", { UnlockKey: "x" }),
@@ -301,7 +313,9 @@ const SERVICES: BadAsks = {
     wrong("one port twice", {
       EndpointSpec: {
         Ports: [80, 80].map((PublishedPort) => ({
-          ...{ TargetPort: 80, PublishedPort, PublishMode: "host" },
+          TargetPort: 80,
+          PublishedPort,
+          PublishMode: "host",
         })),
       },
     }),
@@ -317,7 +331,8 @@ function published(port: number): object {
 
 function reference(kind: "Secret" | "Config", id: string, file: string): object {
   return {
-    ...{ [`${kind}ID`]: id, [`${kind}Name`]: id },
+    [`${kind}ID`]: id,
+    [`${kind}Name`]: id,
     File: { Name: file, UID: "0", GID: "0", Mode: 292 },
   };
 }
@@ -375,11 +390,13 @@ function stored(kind: "secret" | "config", tooLarge: number): BadAsks {
       post("no version", update, { Name: kind }),
       post("a version that is none", `${update}?version=x`, { Name: kind }),
       post("a version that it does not have", `${update}?version=999999`, {
-        ...{ Name: kind, Labels: { a: "b" } },
+        Name: kind,
+        Labels: { a: "b" },
       }),
       post("another name", `${update}?version={${kind}.version}`, { Name: "other" }),
       post("other data", `${update}?version={${kind}.version}`, {
-        ...{ Name: kind, Data: base64("other") },
+        Name: kind,
+        Data: base64("other"),
       }),
       make(CREATE, holding(kind)),
       remove(`a ${kind} that a service holds`, `${path}/{${kind}}`),
@@ -390,7 +407,8 @@ function stored(kind: "secret" | "config", tooLarge: number): BadAsks {
 function holding(kind: "secret" | "config"): object {
   const [field, name] = kind === "secret" ? ["Secrets", "Secret"] : ["Configs", "Config"];
   const held = {
-    ...{ [`${name}ID`]: `{${kind}}`, [`${name}Name`]: kind },
+    [`${name}ID`]: `{${kind}}`,
+    [`${name}Name`]: kind,
     File: { Name: "file", UID: "0", GID: "0", Mode: 292 },
   };
   return service(`holds-${kind}`, { TaskTemplate: template({}, { [field ?? ""]: [held] }) });
@@ -398,7 +416,9 @@ function holding(kind: "secret" | "config"): object {
 
 const CREATE_NETWORK = "/networks/create";
 const network = (name: string, fields: object = {}): object => ({
-  ...{ Name: name, Driver: "overlay", ...fields },
+  Name: name,
+  Driver: "overlay",
+  ...fields,
 });
 
 const NETWORKS: BadAsks = {
@@ -426,7 +446,8 @@ const NETWORKS: BadAsks = {
         IPAM: {
           Config: [
             {
-              ...{ Subnet: "10.9.0.0/24", IPRange: "10.8.0.0/16" },
+              Subnet: "10.9.0.0/24",
+              IPRange: "10.8.0.0/16",
               AuxiliaryAddresses: { host: "nonsense" },
             },
           ],
@@ -449,21 +470,26 @@ const NODES: BadAsks = {
     { method: "GET", path: "/nodes/{node}", keep: "node" },
     post("no version", "/nodes/{node}/update", { Role: "manager", Availability: "active" }),
     post("a version that is none", "/nodes/{node}/update?version=x", {
-      ...{ Role: "manager", Availability: "active" },
+      Role: "manager",
+      Availability: "active",
     }),
     post("a version that it does not have", "/nodes/{node}/update?version=999999", {
-      ...{ Role: "manager", Availability: "active" },
+      Role: "manager",
+      Availability: "active",
     }),
     post("an empty spec", "/nodes/{node}/update?version={node.version}", {}),
     post("an unknown role", "/nodes/{node}/update?version={node.version}", {
-      ...{ Role: "king", Availability: "active" },
+      Role: "king",
+      Availability: "active",
     }),
     post("no availability", "/nodes/{node}/update?version={node.version}", { Role: "manager" }),
     post("an unknown availability", "/nodes/{node}/update?version={node.version}", {
-      ...{ Role: "manager", Availability: "asleep" },
+      Role: "manager",
+      Availability: "asleep",
     }),
     post("the last manager as a worker", "/nodes/{node}/update?version={node.version}", {
-      ...{ Role: "worker", Availability: "active" },
+      Role: "worker",
+      Availability: "active",
     }),
     remove("a manager that is removed", "/nodes/{node}"),
     remove("a manager that is removed by force", "/nodes/{node}?force=1"),

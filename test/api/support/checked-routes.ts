@@ -11,7 +11,11 @@ type Json = Readonly<Record<string, unknown>>;
 
 const ANY = (): boolean => true;
 const FORMATS = {
-  ...{ int32: ANY, uint32: ANY, int64: ANY, uint64: ANY, float: ANY },
+  int32: ANY,
+  uint32: ANY,
+  int64: ANY,
+  uint64: ANY,
+  float: ANY,
   "date-time": /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d{1,9})?(Z|[+-]\d{2}:\d{2})$/,
 };
 

@@ -18,7 +18,9 @@ export interface Ask {
 const get = (path: string, keep?: string): Ask =>
   keep === undefined ? { method: "GET", path } : { method: "GET", path, keep };
 const post = (path: string, body: unknown, keep?: string): Ask => ({
-  ...{ method: "POST", path, body },
+  method: "POST",
+  path,
+  body,
   ...(keep !== undefined && { keep }),
 });
 const remove = (path: string): Ask => ({ method: "DELETE", path });
@@ -56,7 +58,9 @@ export const OUTSIDE: readonly Ask[] = [
   post("/swarm/init", { ListenAddr: "0.0.0.0:2377", DefaultAddrPool: ["nonsense"] }),
   post("/swarm/init", { ListenAddr: "0.0.0.0:2377", DefaultAddrPool: ["10.0.0.0/26"] }),
   post("/swarm/init", {
-    ...{ ListenAddr: "0.0.0.0:2377", DefaultAddrPool: ["10.0.0.0/8"], SubnetSize: 30 },
+    ListenAddr: "0.0.0.0:2377",
+    DefaultAddrPool: ["10.0.0.0/8"],
+    SubnetSize: 30,
   }),
 ];
 
@@ -207,7 +211,9 @@ export const MANAGING: readonly Ask[] = [
   wrong({
     EndpointSpec: {
       Ports: [80, 80].map((PublishedPort) => ({
-        ...{ TargetPort: 80, PublishedPort, PublishMode: "host" },
+        TargetPort: 80,
+        PublishedPort,
+        PublishMode: "host",
       })),
     },
   }),
@@ -294,7 +300,10 @@ export const OF_NODES: readonly Ask[] = [
   post("/nodes/{node}/update?version=999999", { Role: "manager", Availability: "active" }),
   post("/nodes/nobody/update?version=1", { Role: "manager", Availability: "active" }),
   post("/nodes/{node}/update?version={node.version}", {
-    ...{ Name: "named", Labels: { zone: "a" }, Role: "Manager", Availability: "PAUSE" },
+    Name: "named",
+    Labels: { zone: "a" },
+    Role: "Manager",
+    Availability: "PAUSE",
   }),
   get("/nodes/{node}", "node"),
   get("/nodes"),

@@ -133,7 +133,9 @@ export class SoloNode implements NodeControl {
     const digest = "a".repeat(50);
     const seed = makeInitialObjects({
       ...request,
-      ...{ clusterId: this.#clusterId, nodeId: this.#nodeId, vxlanUdpPort: request.dataPathPort },
+      clusterId: this.#clusterId,
+      nodeId: this.#nodeId,
+      vxlanUdpPort: request.dataPathPort,
       networks: initialNetworks(entropy),
       certificate: new Uint8Array(0),
       rootCa: makeRootCA({

@@ -33,7 +33,10 @@ export class TestCa implements Disposable {
     const { X509CertificateGenerator, BasicConstraintsExtension } = await x509();
     const keys = await generateKeys();
     const ca = await X509CertificateGenerator.createSelfSigned({
-      ...{ name: `CN=${name}`, keys, signingAlgorithm: KEY_ALGORITHM, ...validity() },
+      name: `CN=${name}`,
+      keys,
+      signingAlgorithm: KEY_ALGORITHM,
+      ...validity(),
       extensions: [new BasicConstraintsExtension(true, undefined, true)],
     });
     return new TestCa(name, keys, ca.toString("pem"));
@@ -43,8 +46,11 @@ export class TestCa implements Disposable {
     const { X509CertificateGenerator, SubjectAlternativeNameExtension } = await x509();
     const keys = await generateKeys();
     const signed = await X509CertificateGenerator.create({
-      ...{ subject: `CN=${name}`, issuer: `CN=${this.#name}`, ...validity() },
-      ...{ publicKey: keys.publicKey, signingKey: this.#keys.privateKey },
+      subject: `CN=${name}`,
+      issuer: `CN=${this.#name}`,
+      ...validity(),
+      publicKey: keys.publicKey,
+      signingKey: this.#keys.privateKey,
       signingAlgorithm: KEY_ALGORITHM,
       extensions: [new SubjectAlternativeNameExtension([{ type: "ip", value: "127.0.0.1" }])],
     });

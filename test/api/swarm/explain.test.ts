@@ -21,7 +21,10 @@ async function pendingScene(): Promise<ApiScene> {
     ] as const) {
       const at = { seconds, nanos: 0 };
       const task = makeTask({
-        ...{ id, serviceId: created.ID, slot: 1, desiredState: TaskState.RUNNING },
+        id,
+        serviceId: created.ID,
+        slot: 1,
+        desiredState: TaskState.RUNNING,
         serviceAnnotations: makeAnnotations({ name: "web" }),
         status: makeTaskStatus({ state: TaskState.PENDING, err: ERR, timestamp: at }),
       });
