@@ -110,7 +110,7 @@ export class ApiServer {
     const guard = host.startsWith("unix:") ? undefined : { secured, allowedHosts };
     const listener = (request: IncomingMessage, response: ServerResponse): void => {
       this.#serve(request, response, guard).catch((error: unknown) => {
-        log.error("a request could not be answered", { path: request.url, error });
+        log.error("cannot send a response", { path: request.url, error });
         response.destroy();
       });
     };
@@ -124,7 +124,7 @@ export class ApiServer {
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       socket.on("error", () => undefined); // Node.js has just removed its own listener. "close" follows.
       this.#upgrade(request, socket, head, guard).catch((error: unknown) => {
-        this.#deps.log.error("a stream could not be passed on", { path: request.url, error });
+        this.#deps.log.error("cannot forward a stream", { path: request.url, error });
         socket.destroy();
       });
     });
@@ -153,7 +153,7 @@ export class ApiServer {
     response.on("close", () => {
       // A completed response needs no abort.
       if (!response.writableFinished) {
-        controller.abort(new OperationalError("cancelled", "The client went away"));
+        controller.abort(new OperationalError("cancelled", "The client disconnected"));
       }
       if (this.#closing) closeIdle(this.#servers);
     });
@@ -286,7 +286,7 @@ export class ApiServer {
     const { log } = this.#deps;
     const path = request.url;
     if (response.headersSent) {
-      log.warn("a stream broke off", { path, error });
+      log.warn("response stream failed", { path, error });
       response.destroy();
       return;
     }

@@ -101,7 +101,7 @@ function authorize(
   if (authorized === "anyone") return caller;
   if (!caller) throw permissionDenied(method, certificateProblem);
   if (caller.organization !== organization) {
-    throw permissionDenied(method, "the certificate is of another cluster");
+    throw permissionDenied(method, "the certificate belongs to another cluster");
   }
   if (isRemoved(caller.nodeId)) throw permissionDenied(method, NODE_REMOVED, "nodeRemoved");
   const wasDemoted = caller.role === NodeRole.MANAGER && isDemoted(caller.nodeId, issuedAtMs);
@@ -109,7 +109,7 @@ function authorize(
   const getsRemovalNotice = wasDemoted && REMOVAL_NOTICES.has(method.path);
   if (!authorized.includes(role) && !getsRemovalNotice) {
     const requiredRole = authorized.includes(NodeRole.WORKER) ? "a node" : "a manager";
-    const reason = wasDemoted ? DEMOTED : "the certificate is a worker's";
+    const reason = wasDemoted ? DEMOTED : "the certificate belongs to a worker";
     throw permissionDenied(method, `${reason}, and only ${requiredRole} may call this`);
   }
   return wasDemoted ? { ...caller, role } : caller;

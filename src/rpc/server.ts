@@ -89,7 +89,7 @@ export class RpcServer {
     tls.on("secureConnection", (socket) => {
       const { identity, refusal } = this.#peers.add(socket);
       if (refusal !== undefined) {
-        log.info("a peer's certificate is refused", {
+        log.info("rejected a peer's certificate", {
           peer: socket.remoteAddress,
           reason: refusal,
         });
@@ -105,7 +105,7 @@ export class RpcServer {
       log.debug("TLS handshake failed", { peer: socket.remoteAddress, error });
       socket.destroy(); // Node.js leaves it open.
     });
-    tls.on("error", (error) => log.warn("cannot take a connection", { error }));
+    tls.on("error", (error) => log.warn("cannot accept a connection", { error }));
     tls.on("connection", (socket: Socket) => {
       if (!this.#anonymousLimit.admit(socket)) {
         log.debug("too many connections without a certificate", { peer: socket.remoteAddress });

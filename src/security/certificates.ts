@@ -178,7 +178,7 @@ async function readRoot(
   }
   const certificate = new X509Certificate(pem);
   if (!createPublicKey(privateKey).equals(certificate.publicKey)) {
-    return refuse("its key is not its certificate's");
+    return refuse("its key does not match its certificate");
   }
   return { issuer: new lib.X509Certificate(pem), ...(await importSigningKey(privateKey)) };
 }

@@ -20,7 +20,7 @@ export function inspectCertificate(
 ): CertificateInfo {
   const [leaf, ...intermediates] = parseBundle(certificatePem) ?? refuse("it is not valid PEM");
   const roots = parseBundle(rootPem) ?? refuse("the root is not valid PEM");
-  if (!leaf) return refuse("there is none");
+  if (!leaf) return refuse("no certificate was found");
   const issuer = issuerOf(leaf, intermediates, roots, nowMs);
   // Parse the subject the same way as for a TLS peer.
   const identity = identityOfSubject(leaf.toLegacyObject().subject);
@@ -57,9 +57,9 @@ export function inspectRoot(pem: string, key?: string): RootInfo {
   // The text is SwarmKit's; tools may match it. Source: swarmkit manager/controlapi/ca_rotation.go.
   if (more.length > 0)
     return refuseRoot("the desired CA certificate cannot contain multiple certificates");
-  if (!root.ca) return refuseRoot("it is no certificate authority's (basicConstraints CA:TRUE)");
+  if (!root.ca) return refuseRoot("it is not a CA certificate (basicConstraints CA:TRUE)");
   if (key !== undefined && !isKeyOf(root, key)) {
-    return refuseRoot("the key that came with it cannot be read, or is not its own");
+    return refuseRoot("its key is unreadable or does not match");
   }
   return {
     certificate: withNewline(root.toString()),
@@ -100,7 +100,7 @@ function issuerOf(
     if (!parent) {
       return first
         ? refuse("its issuer was not certified by this cluster's root")
-        : refuse("it was issued by another root than this cluster's");
+        : refuse("it was issued by another root, not by this cluster's");
     }
     checkValidityPeriod(parent, "its issuer's certificate", nowMs);
     first ??= parent;

@@ -245,7 +245,7 @@ test("listen: the socket has mode 0660 and can be reused only after it is closed
   await using again = await ApiServer.open(deps(), [`unix://${path}`]);
   stale.close();
 
-  t.regex(taken, /Cannot listen on .*: another daemon does/);
+  t.regex(taken, /Cannot listen on .*: another daemon is using it/);
   t.truthy(again);
 });
 
@@ -258,7 +258,7 @@ test("listen: rejects a regular file, an invalid address and a port in use", asy
   const address = other.address();
   const port = typeof address === "object" ? (address?.port ?? 0) : 0;
 
-  t.regex(await refused(`unix://${file}`), /it is no socket/);
+  t.regex(await refused(`unix://${file}`), /it is not a socket/);
   t.regex(await refused("http://x"), /write unix:\/\/\/path or tcp:\/\/host:port/);
   t.regex(await refused(`tcp://127.0.0.1:${port}`), /Cannot listen on .*EADDRINUSE/);
   t.true(statSync(file).isFile());

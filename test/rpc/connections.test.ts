@@ -362,7 +362,7 @@ test("streams: a slow server applies backpressure to a client stream", async (t)
   })();
 
   await realClock.sleep(300, never);
-  t.true(sent < 150, `${sent} messages of 100 kB were taken from a sender nobody listens to`);
+  t.true(sent < 150, `${sent} messages of 100 kB were sent although the server is not reading`);
   letRead();
   await sending;
   await t.notThrowsAsync(stream.finish());

@@ -115,7 +115,11 @@ test("demotion: a demoted manager may forward only its own calls", async (t) => 
   const own = { ...forwardedFrom("m2", "swarm-manager"), remote_addr: "192.0.2.9:1" };
   await scene.beat(own);
   t.like(scene.seen.at(-1)?.caller, { nodeId: "m2", role: NodeRole.WORKER });
-  t.regex(scene.seen.at(-1)?.remoteAddress ?? "", /^127\.0\.0\.1:/, "not what it says");
+  t.regex(
+    scene.seen.at(-1)?.remoteAddress ?? "",
+    /^127\.0\.0\.1:/,
+    "the claimed address is ignored",
+  );
   await t.throwsAsync(scene.list(own), DENIED);
 });
 

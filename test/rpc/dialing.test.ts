@@ -66,7 +66,7 @@ test("dialing: connection errors name the address and the cause", async (t) => {
   const old = await listen(t, { routes: [beat], credentials: expired });
   const reasons: readonly (readonly [string, typeof worker, string])[] = [
     ["127.0.0.1:1", worker, "connection refused; nothing listens there"],
-    ["no-such-name.invalid:2377", worker, "its name has no address"],
+    ["no-such-name.invalid:2377", worker, "the host name cannot be resolved"],
     [asWorker.address, worker, "its certificate is not that of a manager"],
     [fine.address, stranger, "its certificate was not issued by this cluster's root"],
     [old.address, worker, "its certificate has expired"],
@@ -187,8 +187,8 @@ test("forwarding: requires a manager of this cluster, and keeps anonymous caller
   await t.notThrowsAsync(speak(manager, names("n1", "swarm-worker", "cluster1")));
   for (const [from, spoken, message] of [
     [worker, names("n1", "swarm-manager", "cluster1"), /only a manager may forward/],
-    [foreign, names("n1", "swarm-worker", "cluster1"), /of another cluster/],
-    [manager, names("n1", "swarm-worker", "other"), /of another cluster/],
+    [foreign, names("n1", "swarm-worker", "cluster1"), /belongs to another cluster/],
+    [manager, names("n1", "swarm-worker", "other"), /belongs to another cluster/],
     [manager, names("removed", "swarm-worker", "cluster1"), /was removed/],
     [manager, names("", "", ""), /no certificate was presented/],
     [manager, names("n1", "swarm-ca", "cluster1"), /no certificate was presented/],

@@ -118,5 +118,5 @@ export async function until(condition: () => boolean, what: string): Promise<voi
     if (condition()) return;
     await realClock.sleep(10, never);
   }
-  throw new Error(`Waited in vain for ${what}`);
+  throw new Error(`Timed out waiting for ${what}`);
 }

@@ -47,7 +47,7 @@ test("renewal: new calls use the new certificate, and open streams continue", as
   t.true(isOpen);
   channel.close();
   await ended;
-  t.false(isOpen, "closing the channel ends calls of before, too");
+  t.false(isOpen, "closing the channel also ends calls on the old connection");
 });
 
 test("renewal: accepts a peer without ALPN, like a Docker Engine after renewal", async (t) => {
@@ -120,6 +120,9 @@ test("renewal: switching to the new root disconnects only nodes with old certifi
   }
 
   rpc.setCredentials({ ...server, root: next.certificate });
-  await until(() => streams[1]?.isOpen === false, "the late one to be cut");
+  await until(
+    () => streams[1]?.isOpen === false,
+    "the node with the old certificate to be disconnected",
+  );
   t.true(streams[0]?.isOpen);
 });

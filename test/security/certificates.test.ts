@@ -124,7 +124,7 @@ const ROOTS: readonly (readonly [string, readonly string[]])[] = [
   ["Ed25519", ["genpkey", "-algorithm", "ED25519"]],
 ];
 for (const [kind, generate] of ROOTS) {
-  test(`certificates: an operator's own root signs, ${kind}`, async (t) => {
+  test(`certificates: signs with a custom root key: ${kind}`, async (t) => {
     const folder = folderOf(t);
     const [keyFile, rootFile, nodeFile] = ["key", "root", "node"].map((name) => join(folder, name));
     openssl(...generate, "-out", keyFile!);

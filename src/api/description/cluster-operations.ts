@@ -28,69 +28,69 @@ const swarm: SchemaBuilder = (registry) =>
   }));
 
 const PING: Operations[string] = {
-  summary: "Whether the daemon is there, and what it speaks: see the headers.",
-  answers: { 200: { description: "It is.", type: "text/plain" } },
+  summary: "Check that the daemon is running. Headers report the API version and swarm state.",
+  answers: { 200: { description: "The daemon is running.", type: "text/plain" } },
 };
 
 export const CLUSTER_OPERATIONS: Operations = {
   "GET /_ping": PING,
   "HEAD /_ping": PING,
   "GET /version": {
-    summary: "Versions of the daemon and of the engine behind it.",
+    summary: "Get the versions of the daemon and its engine.",
     answers: { 200: { description: "The versions.", json: anyObject } },
   },
   "GET /info": {
-    summary: "What the engine says of its host, and this node's part of the swarm.",
-    answers: { 200: { description: "The facts.", json: anyObject } },
+    summary: "Get host information and this node's swarm state.",
+    answers: { 200: { description: "System information.", json: anyObject } },
   },
   "GET /swarm": {
-    summary: "The swarm, with the tokens that let others join.",
+    summary: "Inspect the swarm, including its join tokens.",
     answers: { 200: { description: "The swarm.", json: swarm } },
   },
   "POST /swarm/init": {
-    summary: "Begin a swarm, whose first manager this node is.",
+    summary: "Create a swarm with this node as its first manager.",
     body: initBody,
     answers: { 200: { description: "The id of the node.", json: () => TEXT } },
   },
   "POST /swarm/join": {
-    summary: "Join a swarm, as what the token says.",
+    summary: "Join a swarm. The token determines the role.",
     body: joinBody,
     answers: DONE,
   },
   "POST /swarm/leave": {
     summary: "Leave the swarm.",
     query: {
-      force: booleanParameter("Leave even where the swarm loses a manager, or all there is of it."),
+      force: booleanParameter("Leave even if this node is a manager, including the last one."),
     },
     answers: DONE,
   },
   "POST /swarm/update": {
-    summary: "Change the swarm's settings; have new tokens or a new unlock key made.",
+    summary: "Update the swarm's settings, or rotate its tokens or unlock key.",
     query: {
       version: objectVersion,
-      rotateWorkerToken: booleanParameter("Make a new token for workers."),
-      rotateManagerToken: booleanParameter("Make a new token for managers."),
-      rotateManagerUnlockKey: booleanParameter("Make a new unlock key."),
+      rotateWorkerToken: booleanParameter("Rotate the worker join token."),
+      rotateManagerToken: booleanParameter("Rotate the manager join token."),
+      rotateManagerUnlockKey: booleanParameter("Rotate the unlock key."),
     },
     body: swarmSpec.schema,
     answers: DONE,
   },
   "GET /swarm/unlockkey": {
-    summary: "The key that unlocks managers; empty where they do not lock.",
+    summary: "Get the unlock key, which is empty if autolock is off.",
     answers: { 200: { description: "The key.", json: () => objectOf({ UnlockKey: TEXT }) } },
   },
   "POST /swarm/unlock": {
-    summary: "Unlock this manager, which was started again and needs the swarm's key.",
+    summary: "Unlock this manager after a restart.",
     body: unlockBody,
     answers: DONE,
   },
   "GET /nodes": {
-    summary: "The nodes.",
+    summary: "List nodes.",
     query: { filters: filters(NODE_FILTERS) },
     answers: { 200: { description: "The nodes.", json: arrayOf(node.schema) } },
   },
   "GET /nodes/{id}": {
-    summary: "A node, by its id, its name or the beginning of its id.",
+    summary: "Inspect a node by id, name or id prefix.",
     answers: { 200: { description: "The node.", json: node.schema } },
   },
   "POST /nodes/{id}/update": {
@@ -101,23 +101,23 @@ export const CLUSTER_OPERATIONS: Operations = {
   },
   "DELETE /nodes/{id}": {
     summary: "Remove a node that is down.",
-    query: { force: booleanParameter("Remove it even though it is up.") },
+    query: { force: booleanParameter("Remove it even if it is up.") },
     answers: DONE,
   },
   "GET /tasks": {
-    summary: "The tasks.",
+    summary: "List tasks.",
     query: { filters: filters(TASK_FILTERS) },
     answers: { 200: { description: "The tasks.", json: arrayOf(task.schema) } },
   },
   "GET /tasks/{id}": {
-    summary: "A task, by its id or the beginning of it.",
+    summary: "Inspect a task by id or id prefix.",
     answers: { 200: { description: "The task.", json: task.schema } },
   },
   "GET /skein/explain/{object}": {
-    summary: "Why a service or a task is as it is, in sentences. Not part of Docker's API.",
+    summary: "Explain the state of a service or task. Not part of Docker's API.",
     answers: {
       200: {
-        description: "The sentences.",
+        description: "The explanation.",
         json: () =>
           objectOf({
             Kind: { type: "string", enum: ["service", "task"] },
@@ -129,16 +129,18 @@ export const CLUSTER_OPERATIONS: Operations = {
     },
   },
   "GET /skein/openapi.json": {
-    summary: "This description. Not part of Docker's API.",
+    summary: "Get this document. Not part of Docker's API.",
     answers: { 200: { description: "OpenAPI 3.1.", json: anyObject } },
   },
   "GET /events": {
-    summary: "What happens: the engine's events and the cluster's, as they come.",
+    summary: "Stream engine and cluster events.",
     query: {
-      since: stringParameter("Begin with what happened at this Unix time."),
+      since: stringParameter("Replay events from this Unix time."),
       until: stringParameter("End at this Unix time."),
-      filters: stringParameter("JSON: an object of lists, or of objects, by filter."),
+      filters: stringParameter(
+        "JSON object that maps each filter to an array or object of values.",
+      ),
     },
-    answers: { 200: { description: "One JSON object a line.", type: "application/json" } },
+    answers: { 200: { description: "One JSON object per line.", type: "application/json" } },
   },
 };

@@ -49,7 +49,7 @@ export function apiDocument(): Json {
         ]),
       ),
       default: {
-        description: "Refused, or failed: why.",
+        description: "Error. The Skein-Reason header, if present, contains a reason code.",
         content: { [JSON_TYPE]: { schema: registry.refer("Refusal", () => ERROR_BODY) } },
       },
     },
@@ -65,9 +65,9 @@ export function apiDocument(): Json {
       title: "Skein's part of Docker's API",
       version: NEWEST,
       description:
-        "What a daemon answers itself. Every other request is passed to the node's engine, which " +
-        "Docker describes. Paths may begin with a version, such as /v1.41; members of a request that " +
-        "are null count as left out, and names of members are read whatever their case.",
+        "Routes served by the daemon. All other requests are forwarded to the node's Docker " +
+        "Engine. Paths may have a version prefix such as /v1.41. In requests, null fields " +
+        "count as omitted and field names are case-insensitive.",
       license: { name: "Apache-2.0", identifier: "Apache-2.0" },
     },
     paths,

@@ -26,22 +26,20 @@ const WARNINGS: JsonSchema = { anyOf: [{ type: "array", items: TEXT }, { type: "
 const REGISTRY_AUTH = stringParameter("Credentials for the image's registry: JSON in base64url.");
 
 const LOGS: Operation = {
-  summary: "Lines that tasks wrote; with `follow` also those to come.",
+  summary: "Get task logs.",
   query: {
-    follow: booleanParameter("Go on with what is written from now on."),
-    stdout: booleanParameter("What was written to stdout."),
-    stderr: booleanParameter("What was written to stderr."),
-    since: stringParameter("Nothing older than this Unix time."),
-    until: stringParameter("Taken, and without effect."),
-    timestamps: booleanParameter("Begin each line with its time."),
-    details: booleanParameter("Begin each line with the node, service and task that it is of."),
-    tail: stringParameter("So many of the last lines of each task, or all."),
-    notices: booleanParameter(
-      "Tell of missing logs apart from the lines. Not part of Docker's API.",
-    ),
+    follow: booleanParameter("Keep streaming new output."),
+    stdout: booleanParameter("Include stdout."),
+    stderr: booleanParameter("Include stderr."),
+    since: stringParameter("Only return lines since this Unix time."),
+    until: stringParameter("Accepted but ignored."),
+    timestamps: booleanParameter("Prefix each line with its timestamp."),
+    details: booleanParameter("Prefix each line with its node, service and task."),
+    tail: stringParameter("Number of most recent lines per task, or `all`."),
+    notices: booleanParameter("Report missing logs in separate frames. Not part of Docker's API."),
   },
   answers: {
-    200: { description: "Frames, or the bytes as they are of a terminal.", type: "*/*" },
+    200: { description: "Multiplexed frames, or raw bytes for a TTY.", type: "*/*" },
   },
 };
 
@@ -54,21 +52,23 @@ function storedOperations(
 ): Operations {
   return {
     [`GET /${noun}s`]: {
-      summary: `The ${noun}s.`,
+      summary: `List ${noun}s.`,
       query: { filters: filters(filterKeys) },
       answers: { 200: { description: `The ${noun}s.`, json: arrayOf(object) } },
     },
     [`POST /${noun}s/create`]: {
       summary: `Create a ${noun}.`,
       body: spec,
-      answers: { 201: { description: "Its id.", json: () => objectOf({ ID: TEXT }) } },
+      answers: {
+        201: { description: "Id of the new object.", json: () => objectOf({ ID: TEXT }) },
+      },
     },
     [`GET /${noun}s/{id}`]: {
-      summary: `A ${noun}, by its id, its name or the beginning of its id.`,
+      summary: `Inspect a ${noun} by id, name or id prefix.`,
       answers: { 200: { description: `The ${noun}.`, json: object } },
     },
     [`POST /${noun}s/{id}/update`]: {
-      summary: `Change a ${noun}'s labels; of a stack's, also its data.`,
+      summary: `Change a ${noun}'s labels. In a stack, new data creates a new version.`,
       query: { version: objectVersion },
       body: spec,
       answers: DONE,
@@ -102,11 +102,11 @@ const finding = objectOf({
 
 export const OBJECT_OPERATIONS: Operations = {
   "GET /services": {
-    summary: "The services.",
+    summary: "List services.",
     query: {
       filters: filters(SERVICE_FILTERS),
-      status: booleanParameter("With how many tasks run, and how many should."),
-      insertDefaults: booleanParameter("Taken, and without effect."),
+      status: booleanParameter("Include running and desired task counts."),
+      insertDefaults: booleanParameter("Accepted but ignored."),
     },
     answers: { 200: { description: "The services.", json: arrayOf(serviceView.schema) } },
   },
@@ -115,23 +115,28 @@ export const OBJECT_OPERATIONS: Operations = {
     headers: { "X-Registry-Auth": REGISTRY_AUTH },
     body: serviceSpec.schema,
     answers: {
-      201: { description: "Its id.", json: () => objectOf({ ID: TEXT, Warnings: WARNINGS }) },
+      201: {
+        description: "Id of the new object.",
+        json: () => objectOf({ ID: TEXT, Warnings: WARNINGS }),
+      },
     },
   },
   "GET /services/{id}": {
-    summary: "A service, by its id, its name or the beginning of its id.",
+    summary: "Inspect a service by id, name or id prefix.",
     query: {
-      insertDefaults: booleanParameter("Write out what holds where the spec says nothing."),
+      insertDefaults: booleanParameter("Fill in defaults for unset fields."),
     },
     answers: { 200: { description: "The service.", json: serviceView.schema } },
   },
   "POST /services/{id}/update": {
-    summary: "Change a service, or go back to what it was before.",
+    summary: "Update or roll back a service.",
     headers: { "X-Registry-Auth": REGISTRY_AUTH },
     query: {
       version: objectVersion,
-      registryAuthFrom: stringParameter("Whose credentials are kept: spec or previous-spec."),
-      rollback: stringParameter("previous: go back."),
+      registryAuthFrom: stringParameter(
+        "Source of the registry credentials: spec or previous-spec.",
+      ),
+      rollback: stringParameter("Set to `previous` to roll back."),
     },
     body: serviceSpec.schema,
     answers: { 200: { description: "Done.", json: () => objectOf({ Warnings: WARNINGS }) } },
@@ -140,40 +145,39 @@ export const OBJECT_OPERATIONS: Operations = {
   "GET /services/{id}/logs": LOGS,
   "GET /tasks/{id}/logs": LOGS,
   "GET /networks": {
-    summary: "The cluster's networks, and those of this node's engine.",
+    summary: "List swarm and local networks.",
     query: { filters: filters(NETWORK_FILTERS) },
     answers: { 200: { description: "The networks.", json: arrayOf(anyNetwork) } },
   },
   "POST /networks/create": {
-    summary: "Create a network: of the cluster with scope swarm or the driver overlay.",
+    summary: "Create a network. Scope `swarm` or driver `overlay` creates a swarm network.",
     body: networkCreateRequest.schema,
     answers: {
       201: {
-        description: "Its id.",
+        description: "Id of the new object.",
         json: () => ({ type: "object", properties: { Id: TEXT, Warning: TEXT }, required: ["Id"] }),
       },
     },
   },
   "POST /networks/prune": {
-    summary: "Remove the networks that nobody uses.",
+    summary: "Remove unused networks.",
     query: { filters: filters(["label", "until"]) },
-    answers: { 200: { description: "Those removed.", json: anyObject } },
+    answers: { 200: { description: "The removed networks.", json: anyObject } },
   },
   "GET /networks/{id*}": {
-    summary: "A network, by its id, its name or the beginning of its id.",
+    summary: "Inspect a network by id, name or id prefix.",
     query: {
-      scope: stringParameter("swarm, or local: of which, where the name is in both."),
-      verbose: booleanParameter("Of the engine's: with services and their tasks."),
+      scope: stringParameter("Limit the lookup to `swarm` or `local` networks."),
+      verbose: booleanParameter("Include services and tasks (local networks only)."),
     },
     answers: { 200: { description: "The network.", json: anyNetwork } },
   },
   "DELETE /networks/{id*}": { summary: "Remove a network.", answers: REMOVED },
   "POST /networks/{id}/check": {
-    summary:
-      "Have every node that carries the network say what it finds. Not part of Docker's API.",
+    summary: "Run diagnostics on every node that uses the network. Not part of Docker's API.",
     answers: {
       200: {
-        description: "What each found.",
+        description: "Findings per node.",
         json: () => ({
           type: "array",
           items: objectOf({ NodeID: TEXT, Findings: { type: "array", items: finding } }),

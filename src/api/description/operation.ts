@@ -52,7 +52,7 @@ export const objectVersion: JsonSchema = {
 
 export function filters(keys: readonly string[]): JsonSchema {
   return stringParameter(
-    `JSON: an object of lists, or of objects, by filter. Filters: ${keys.toSorted().join(", ")}.`,
+    `JSON object that maps each filter to an array or object of values. Filters: ${keys.toSorted().join(", ")}.`,
   );
 }
 

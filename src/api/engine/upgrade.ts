@@ -157,7 +157,7 @@ async function readBody(
   head: Buffer,
 ): Promise<{ readonly body: Buffer; readonly rest: Buffer }> {
   if (incoming.headers["transfer-encoding"] !== undefined) {
-    return badRequest("a request that upgrades its connection must state the length of its body");
+    return badRequest("a request that upgrades its connection must have a Content-Length header");
   }
   const length = Number(incoming.headers["content-length"] ?? "0");
   if (length > MAX_BODY_BYTES)
@@ -180,7 +180,7 @@ function nextChunk(client: Duplex): Promise<Buffer> {
       const chunk = client.read() as Buffer | null; // No encoding is set.
       if (chunk !== null) settle(() => resolve(chunk));
     };
-    const ended = (): void => settle(() => reject(new Error("the client went away")));
+    const ended = (): void => settle(() => reject(new Error("the client disconnected")));
     client.on("readable", readable).on("end", ended).on("close", ended);
     readable();
   });

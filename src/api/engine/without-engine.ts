@@ -20,6 +20,6 @@ export function withoutEngine(method: string, path: string): ApiResponse {
   if (empty !== undefined) return json(empty);
   throw new ApiError(
     501,
-    "This node has no Docker Engine: it runs tasks as plain processes. Ask a node that has one",
+    "This node has no Docker Engine: it runs tasks as plain processes. Use a node that has one",
   );
 }

@@ -52,7 +52,7 @@ function readEventQuery({ query }: ApiRequest, clock: Clock): EventQuery {
     if (text === "") return undefined;
     if (/^\d+(\.\d{1,9})?$/.test(text)) return Number(text) * 1000;
     // Docker also returns 500 for this client error.
-    throw new ApiError(500, `could not parse ${name}: "${text}" is no Unix time in seconds`);
+    throw new ApiError(500, `could not parse ${name}: "${text}" is not a Unix time in seconds`);
   };
   const [sinceMs, untilMs] = [readTime("since"), readTime("until")];
   if (sinceMs !== undefined && untilMs !== undefined && untilMs < sinceMs) {

@@ -21,7 +21,7 @@ export function rejectCrossSite(
   const { host, origin } = headers;
   const site = headers["sec-fetch-site"];
   if (site !== undefined && site !== "same-origin" && site !== "none") {
-    forbid("A web page of another site may not use this API");
+    forbid("Cross-site requests to this API are not allowed");
   }
   if (origin !== undefined && hostOfOrigin(origin) !== host) {
     forbid(`The web page at ${origin} may not use this API`);
@@ -30,7 +30,7 @@ export function rejectCrossSite(
   const name = host.replace(/:\d+$/, "").toLowerCase();
   if (LOOPBACK.test(name) || allowedHosts.includes(name)) return;
   forbid(
-    `The API does not answer as "${name}": use 127.0.0.1, or start skeind with --allow-host ${name}`,
+    `The API does not accept the host name "${name}": use 127.0.0.1, or start skeind with --allow-host ${name}`,
   );
 }
 

@@ -62,7 +62,7 @@ export async function listenOn(
   if (!secured && !isLoopback) {
     throw new OperationalError(
       "invalidArgument",
-      `Cannot listen on ${host} without TLS: whoever reached it would be root on this host. ` +
+      `Cannot listen on ${host} without TLS: anyone who can connect would have root access to this host. ` +
         "Use --tlsverify with --tlscacert, --tlscert and --tlskey, or an address such as 127.0.0.1",
     );
   }
@@ -89,7 +89,7 @@ async function listenOnSocket(
   if (groupId !== undefined) {
     // May fail without root privileges. The owner can still use the socket.
     await chown(path, -1, groupId).catch((error: unknown) =>
-      log.warn("the API's socket stays with this user's group", { path, error: messageOf(error) }),
+      log.warn("cannot change the group of the API socket", { path, error: messageOf(error) }),
     );
   }
   log.info("the API listens", { address: `unix://${path}` });
@@ -100,12 +100,15 @@ async function removeStale(path: string): Promise<void> {
   const found = await stat(path).catch(() => undefined);
   if (!found) return;
   if (!found.isSocket()) {
-    throw new OperationalError("failedPrecondition", `Cannot listen on ${path}: it is no socket`);
+    throw new OperationalError(
+      "failedPrecondition",
+      `Cannot listen on ${path}: it is not a socket`,
+    );
   }
   if (await isListening(path)) {
     throw new OperationalError(
       "failedPrecondition",
-      `Cannot listen on ${path}: another daemon does, stop it or choose another socket with --host`,
+      `Cannot listen on ${path}: another daemon is using it; stop it or choose another socket with --host`,
     );
   }
   await rm(path, { force: true });

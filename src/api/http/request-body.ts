@@ -33,7 +33,7 @@ export function readBody(message: IncomingMessage, maxBytes: number): Promise<Bu
     const onClose = (): void => {
       // "close" fires for every request. Creating an error each time would cost the leader 3% of
       // its CPU time.
-      if (!ended) reject(new OperationalError("cancelled", "The client went away"));
+      if (!ended) reject(new OperationalError("cancelled", "The client disconnected"));
     };
     if (message.destroyed) onClose();
     else message.once("close", onClose);

@@ -71,7 +71,7 @@ function check<T>(flag: string, path: string, kind: string, parse: () => T): T {
   try {
     return parse();
   } catch {
-    return refuse(`${flag} ${path}: there is no ${kind} in PEM in it`);
+    return refuse(`${flag} ${path}: the file contains no PEM ${kind}`);
   }
 }
 

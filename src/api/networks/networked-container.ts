@@ -60,19 +60,19 @@ function refuseUnjoinable(reference: string, { spec }: Network, endpoint: Json):
     throw new ApiError(
       403,
       `Could not attach to network ${reference}: rpc error: code = PermissionDenied desc = ${why}: ` +
-        "make it with --attachable",
+        "create it with --attachable",
     );
   }
   if (spec.internal) {
     badRequest(
-      `network ${reference} is internal, and a container of docker run keeps its way to the outside: ` +
-        "run a service on it, or make a network without --internal",
+      `network ${reference} is internal, but docker run also connects the container to the bridge network: ` +
+        "run a service on it, or create a network without --internal",
     );
   }
   const { IPv4Address = "", IPv6Address = "" } = membersOf(endpoint["IPAMConfig"]);
   if (IPv4Address !== "" || IPv6Address !== "") {
     badRequest(
-      `network ${reference}: the swarm gives addresses on its networks; leave out --ip and --ip6`,
+      `network ${reference}: the swarm assigns addresses on its networks; leave out --ip and --ip6`,
     );
   }
 }

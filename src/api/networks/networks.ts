@@ -211,7 +211,10 @@ function checkRoute(control: ControlCall, local: LocalNetworks | undefined): Api
       const input = param(request, "id");
       const { id, swarm } = await findNetwork(control, local, input, request.signal);
       if (swarm === undefined) {
-        throw new ApiError(400, `network ${input} is this host's own: no other node carries it`);
+        throw new ApiError(
+          400,
+          `network ${input} is local to this host: only swarm networks can be checked`,
+        );
       }
       const rpcRequest = makeCheckNetworkRequest({ networkId: id });
       const { nodes } = await control(OverlaysService.Check, rpcRequest, request.signal);
@@ -274,7 +277,7 @@ function isSwarmScoped({ driver, scope, configFrom, configOnly }: NetworkCreateR
 
 function refuseLocal({ name }: NetworkCreateRequest): never {
   badRequest(
-    `network ${name} would be one host's own: create it with that host's Docker Engine, or use --driver overlay`,
+    `network ${name} would be local to one host: create it with that host's Docker Engine, or use --driver overlay`,
   );
 }
 

@@ -135,7 +135,7 @@ function watchLeader({ node, clock }: Deps, channel: Channel, controller: AbortC
     if (leader === channel) seenMs = clock.monotonicMs();
     const isLost = leader === undefined && clock.monotonicMs() - seenMs > NO_LEADER_TIMEOUT_MS;
     if (isLost || (leader !== undefined && leader !== channel)) {
-      controller.abort(new OperationalError("unavailable", "another manager leads"));
+      controller.abort(new OperationalError("unavailable", "the leader changed"));
     } else {
       cancel = clock.after(CHECK_MS, check);
     }

@@ -171,7 +171,7 @@ function sinceOf(text: string): Timestamp | undefined {
   if (text === "" || text === "0") return undefined;
   const [, seconds, fraction = ""] = /^(\d{1,12})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
   if (seconds === undefined) {
-    throw new ApiError(500, `could not parse since: "${text}" is no Unix time in seconds`);
+    throw new ApiError(500, `could not parse since: "${text}" is not a Unix time in seconds`);
   }
   return { seconds: Number(seconds), nanos: Number(fraction.padEnd(9, "0")) };
 }

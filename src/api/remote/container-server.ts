@@ -71,7 +71,7 @@ export class ContainerServer {
     const controller = new AbortController();
     response.on("close", () => {
       if (response.writableFinished) return;
-      controller.abort(new OperationalError("cancelled", "The manager that asked went away"));
+      controller.abort(new OperationalError("cancelled", "The manager disconnected"));
     });
     response.on("error", () => undefined); // Handled by the "close" event that follows.
     try {
@@ -118,7 +118,7 @@ export class ContainerServer {
     const targetsContainer = route?.kind === "containers" && route.reference === call?.containerId;
     const targetsExec = route?.kind === "exec" && isEngineId(route.reference);
     if (call === undefined || route === undefined || !(targetsContainer || targetsExec)) {
-      throw new ApiError(403, "Managers may not ask this of containers on other nodes");
+      throw new ApiError(403, "This request is not allowed for containers on other nodes");
     }
     return { route, call };
   }
@@ -134,7 +134,7 @@ export class ContainerServer {
     const { value } = await callEngine(this.#engine, { method: "GET", url, signal });
     const exec = value as ExecJson;
     if (exec.ContainerID !== containerId) {
-      throw new ApiError(403, `Exec ${reference} is not in the container that was asked for`);
+      throw new ApiError(403, `Exec ${reference} does not belong to the requested container`);
     }
     const { entrypoint = "", arguments: args } = exec.ProcessConfig ?? {};
     return commandText([entrypoint, ...(args ?? [])]);
@@ -145,7 +145,7 @@ export class ContainerServer {
     { managerId, client, taskId, containerId }: PassageCall,
     command: string | undefined,
   ): void {
-    this.#audit.info("a manager asked about a container", {
+    this.#audit.info("container request from a manager", {
       peer: managerId,
       client,
       taskId,
@@ -160,7 +160,7 @@ export class ContainerServer {
     const { method, url: path, socket } = request;
     const call = this.#calls.get(socket);
     if (error instanceof ApiError || error instanceof OperationalError) {
-      this.#audit.warn("a manager's request about a container failed", {
+      this.#audit.warn("container request from a manager failed", {
         peer: call?.managerId,
         client: call?.client,
         taskId: call?.taskId,

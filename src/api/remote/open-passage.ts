@@ -46,7 +46,7 @@ export async function openPassage(
   const cancel = clock.after(OPEN_TIMEOUT_MS, () => controller.abort(timeoutError));
   const giveUp = (): void => {
     release();
-    controller.abort(new OperationalError("cancelled", "The connection is over"));
+    controller.abort(new OperationalError("cancelled", "The connection was closed"));
   };
   try {
     const openRequest = makeOpenPassageRequest(request);

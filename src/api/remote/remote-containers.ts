@@ -208,7 +208,7 @@ export class RemoteContainers {
 
   #auditRequest({ route, client, command }: ClientRequestInfo, opened: PassageOpened): void {
     const { nodeId, taskId, containerId } = opened;
-    this.#audit.info("asked another node about a container", {
+    this.#audit.info("forwarded a container request to another node", {
       client,
       nodeId,
       taskId,
@@ -220,7 +220,7 @@ export class RemoteContainers {
   }
 
   #auditFailure({ route, client, command }: ClientRequestInfo, error: unknown): void {
-    this.#audit.warn("could not ask another node about a container", {
+    this.#audit.warn("cannot forward a container request to another node", {
       client,
       method: route.method,
       path: pathForAudit(route),

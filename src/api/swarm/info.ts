@@ -16,7 +16,7 @@ type JsonObject = Readonly<Record<string, unknown>>;
 const CLUSTER_TIMEOUT_MS = 5_000;
 
 const TWO_MANAGERS =
-  "WARNING: a swarm of two managers cannot bear the loss of either: add a third, or demote one";
+  "WARNING: a swarm with two managers tolerates no manager failure: add a third, or demote one";
 
 /** Combines the engine's `/info` response with this node's swarm state. */
 export async function info(

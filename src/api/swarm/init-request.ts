@@ -119,7 +119,7 @@ function refuseUnsupported({ spec, ...fields }: InitShape): void {
     ],
     [
       fields.dataPathAddr !== "",
-      "DataPathAddr: a separate address for the traffic of containers is not supported yet",
+      "DataPathAddr: a separate address for container traffic is not supported yet",
     ],
   ];
   const found = unsupported.find(([isUsed]) => isUsed);
@@ -197,7 +197,7 @@ export function readJoin(body: unknown): JoinRequest {
   if (fields.dataPathAddr !== "") {
     throw new ApiError(
       501,
-      "DataPathAddr: a separate address for the traffic of containers is not supported yet",
+      "DataPathAddr: a separate address for container traffic is not supported yet",
     );
   }
   return {

@@ -18,7 +18,7 @@ export function cancelByReset(): void {
   // Private API; the assertion detects changes in grpc-js.
   const internals = Http2SubchannelCall.prototype as unknown as CallInternals;
   const { destroyHttp2Stream } = internals;
-  assert(typeof destroyHttp2Stream === "function", "grpc-js cancels its calls in another way");
+  assert(typeof destroyHttp2Stream === "function", "grpc-js no longer has destroyHttp2Stream");
   internals.destroyHttp2Stream = function () {
     const { http2Stream, serverEndedCall, finalStatus } = this;
     const isCancelled = !serverEndedCall && finalStatus?.code !== status.OK;

@@ -37,7 +37,7 @@ export function limitConnecting(): void {
   // Private API; the assertion detects changes in grpc-js.
   const internals = Http2SubchannelConnector.prototype as unknown as Connector;
   const { connect: connectSession, tcpConnect } = internals;
-  assert(typeof tcpConnect === "function", "grpc-js opens its connections in another way");
+  assert(typeof tcpConnect === "function", "grpc-js no longer has tcpConnect");
   internals.connect = function (address, secureConnector, options) {
     return new Promise((resolve, reject) => {
       const { destroy } = secureConnector;

@@ -39,11 +39,11 @@ const TOO_LARGE = /received message larger than max \((\d+) vs\.? (\d+)\)/i;
 
 const DESCRIPTIONS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, "connection refused; nothing listens there"],
-  [/EHOSTUNREACH|ENETUNREACH/, "there is no route to it"],
-  [/ETIMEDOUT/, "no answer in time"],
+  [/EHOSTUNREACH|ENETUNREACH/, "no route to host"],
+  [/ETIMEDOUT/, "the connection timed out"],
   [/ECONNRESET|EPIPE|socket hang up/, "the connection was reset"],
   [/^Connection dropped/, "the connection was lost"],
-  [/^Name resolution failed|ENOTFOUND|EAI_AGAIN/, "its name has no address"],
+  [/^Name resolution failed|ENOTFOUND|EAI_AGAIN/, "the host name cannot be resolved"],
   [/certificate has expired/, "its certificate has expired"],
   [/not yet valid/, "its certificate is not valid yet: compare the machines' clocks"],
   [

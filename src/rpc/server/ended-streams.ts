@@ -16,7 +16,7 @@ export function ignoreEndedStreams(server: grpc.Server): void {
   // Private API; the assertion detects changes in grpc-js.
   const internals = server as unknown as { _streamHandler: StreamHandler };
   const handle = internals._streamHandler;
-  assert(typeof handle === "function", "grpc-js handles its streams in another way");
+  assert(typeof handle === "function", "grpc-js no longer has _streamHandler");
   internals._streamHandler = function (interceptors, stream, headers) {
     stream.on("error", () => undefined); // "close" follows, and ends the call.
     if (!stream.destroyed) handle.call(this, interceptors, stream, headers);

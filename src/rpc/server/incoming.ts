@@ -69,7 +69,9 @@ export class IncomingStream<T> implements AsyncIterableIterator<T, undefined> {
     // one turn.
     const settle = async (): Promise<void> => {
       await setImmediate();
-      this.#finish(ended ? "finished" : { error: new Error("The caller's stream was broken off") });
+      this.#finish(
+        ended ? "finished" : { error: new Error("The caller's stream was interrupted") },
+      );
     };
     call.on("data", (bytes: Buffer) => this.#onMessage(bytes));
     call.once("end", () => {

@@ -92,7 +92,7 @@ export class Peers {
 
 function refusalOf(socket: TLSSocket, identity: Identity | undefined): string | undefined {
   if (socket.authorized) {
-    return identity ? undefined : "the certificate names no node of a cluster";
+    return identity ? undefined : "the certificate does not identify a cluster node";
   }
   // This is an error code string, although it is typed as Error.
   switch (String(socket.authorizationError)) {

@@ -153,7 +153,7 @@ async function inContext<T>(
   };
   const stop = (): void => controller.abort(stopping.reason as Error);
   const onCancelled = (): void =>
-    controller.abort(new OperationalError("cancelled", "The caller went away"));
+    controller.abort(new OperationalError("cancelled", "The caller disconnected"));
   // All call types emit this event, but their typings are incompatible.
   (call as EventEmitter).once("cancelled", onCancelled);
   if (call.cancelled) onCancelled();
@@ -227,5 +227,8 @@ function statusOf(error: unknown, path: string, log: Log): Partial<grpc.StatusOb
     return { code: statusOfCode(error.code), details: detailsOf(error.message), metadata };
   }
   log.error("a call failed for an unexpected reason", { method: path, error });
-  return { code: grpc.status.INTERNAL, details: "Internal error; the manager's log says more" };
+  return {
+    code: grpc.status.INTERNAL,
+    details: "Internal error; see the manager's log for details",
+  };
 }

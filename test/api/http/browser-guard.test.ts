@@ -22,10 +22,10 @@ const CASES: readonly (readonly [
   ["a client over IPv6", { host: "[::1]:2375" }, "accepted", "accepted"],
   ["a client without a Host", {}, "accepted", "accepted"],
   ["a name that the operator allowed", { host: "Proxy.internal:2375" }, "accepted", "accepted"],
-  ["a page's own DNS name for loopback", { host: "evil.test:2375" }, "rejected", "accepted"],
+  ["a DNS rebinding host name", { host: "evil.test:2375" }, "rejected", "accepted"],
   ["a name that begins like loopback", { host: "127.0.0.1.evil.test" }, "rejected", "accepted"],
   [
-    "a page of another site",
+    "a cross-site page",
     { host: "localhost:2375", origin: "https://evil.test" },
     "rejected",
     "rejected",
@@ -38,7 +38,7 @@ const CASES: readonly (readonly [
     "rejected",
   ],
   [
-    "a page of this API itself",
+    "a same-origin page",
     { host: "localhost:2375", origin: "http://localhost:2375", "sec-fetch-site": "same-origin" },
     "accepted",
     "accepted",
@@ -46,7 +46,7 @@ const CASES: readonly (readonly [
 ];
 
 for (const [title, headers, plain, secured] of CASES) {
-  test(`rejectForeignPages: ${title} is ${plain} without TLS, ${secured} with it`, (t) => {
+  test(`rejectCrossSite: ${title} is ${plain} without TLS, ${secured} with it`, (t) => {
     const outcome = (guard: typeof PLAIN): string => {
       try {
         rejectCrossSite(headers, guard);

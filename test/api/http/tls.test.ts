@@ -119,9 +119,12 @@ test("tls: errors for missing, malformed or mismatched files name the flag", asy
 
   t.is(await refused({}), "taken");
   t.regex(await refused({ ca: nothing }), /^--tlscacert .*nothing\.pem: it cannot be read/);
-  t.regex(await refused({ ca: garbage }), /^--tlscacert .*: there is no certificate in PEM in it/);
-  t.regex(await refused({ certificate: garbage }), /^--tlscert .*: there is no certificate/);
-  t.regex(await refused({ key: garbage }), /^--tlskey .*: there is no private key/);
+  t.regex(await refused({ ca: garbage }), /^--tlscacert .*: the file contains no PEM certificate/);
+  t.regex(
+    await refused({ certificate: garbage }),
+    /^--tlscert .*: the file contains no PEM certificate/,
+  );
+  t.regex(await refused({ key: garbage }), /^--tlskey .*: the file contains no PEM private key/);
   t.regex(await refused({ key: other.key }), /^--tlskey .*: it is not the key of the certificate/);
 });
 

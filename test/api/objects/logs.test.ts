@@ -116,7 +116,10 @@ test("logs: invalid requests are rejected before streaming starts", async (t) =>
     ["/services/web/logs", "Bad parameters: you must choose at least one stream"],
     [`/services/web/logs?${BOTH}&tail=x`, 'tail value must be a positive integer or "all"'],
     [`/services/web/logs?${BOTH}&tail=-1`, "negative tail values not supported"],
-    [`/services/web/logs?${BOTH}&since=x`, 'could not parse since: "x" is no Unix time in seconds'],
+    [
+      `/services/web/logs?${BOTH}&since=x`,
+      'could not parse since: "x" is not a Unix time in seconds',
+    ],
     [`/services/nobody/logs?${BOTH}`, "service nobody not found"],
     [`/tasks/nobody/logs?${BOTH}`, "task nobody not found"],
   ]);

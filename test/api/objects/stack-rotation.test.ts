@@ -51,7 +51,7 @@ for (const kind of ["secrets", "configs"] as const) {
   const names = async (scene: ApiScene): Promise<readonly string[]> =>
     ((await scene.get(`/${kind}`)).json() as readonly Stored[]).map(({ Spec }) => Spec.Name);
 
-  test(`${kind}: what a stack sends again unchanged is left alone`, async (t) => {
+  test(`${kind}: redeploying a stack with the same data creates no version`, async (t) => {
     await using scene = await ApiScene.managing();
     const first = await deploy(scene, kind, "one");
     const again = await deploy(scene, kind, "one");
@@ -60,7 +60,7 @@ for (const kind of ["secrets", "configs"] as const) {
     t.deepEqual(await names(scene), ["shop_key"]);
   });
 
-  test(`${kind}: what a stack sends with other data is made anew, and found by its name`, async (t) => {
+  test(`${kind}: new data in a stack creates a version that resolves by the base name`, async (t) => {
     await using scene = await ApiScene.managing();
     const first = await deploy(scene, kind, "one");
     const second = await deploy(scene, kind, "two");
@@ -75,7 +75,7 @@ for (const kind of ["secrets", "configs"] as const) {
     t.is((await createUser(scene, kind, second)).status, 201);
   });
 
-  test(`${kind}: going back to earlier data is a version of its own`, async (t) => {
+  test(`${kind}: reverting to earlier data creates a new version`, async (t) => {
     await using scene = await ApiScene.managing();
     const first = await deploy(scene, kind, "one");
     const second = await deploy(scene, kind, "two");
@@ -84,7 +84,7 @@ for (const kind of ["secrets", "configs"] as const) {
     t.is(new Set([first?.ID, second?.ID, third?.ID]).size, 3);
   });
 
-  test(`${kind}: the version before the last stays, those before it go unless they are used`, async (t) => {
+  test(`${kind}: unused versions are removed, except for the previous one`, async (t) => {
     await using scene = await ApiScene.managing();
     const first = await deploy(scene, kind, "one");
     await createUser(scene, kind, first);

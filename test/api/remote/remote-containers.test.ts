@@ -153,11 +153,11 @@ test("containers: access to another container's exec is denied", async (t) => {
     response.end(JSON.stringify({ ...EXEC_JSON, ContainerID: "f".repeat(64) }));
   const answer = await scene.api.get(`/exec/${TASK}.${EXEC}/json`);
   t.is(answer.status, 403);
-  t.regex(answer.text, /is not in the container that was asked for/);
+  t.regex(answer.text, /does not belong to the requested container/);
 });
 
 for (const path of [`/containers/${NAME}/attach?stream=1`, `/exec/${TASK}.${EXEC}/start`]) {
-  test(`containers: a stream in both directions, each of which ends by itself: ${path}`, async (t) => {
+  test(`containers: remote streams are bidirectional and support half-close: ${path}`, async (t) => {
     await using scene = await RemoteScene.open((request, socket, head) => {
       t.is(request.headers.upgrade, "tcp");
       socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");

@@ -60,19 +60,18 @@ const wrongContainer = (what: string, fields: object, better?: string): BadAsk =
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 // Justifications for responses that differ from Docker's.
-const SAYS_WHERE = "Ours says what a token looks like, and how to get one.";
-const SAYS_WHAT = "Ours says which parameter is wrong, and what it should be.";
-const SAYS_WHICH = "Ours says what a template may name, and nothing of Go's types.";
-const OF_ENGINE =
-  "The engine's own answer, as without a swarm: there are no volumes of the cluster.";
-const IS_4XX = "Ours has a status of the client's errors: nothing failed here.";
-const SAYS_RULE = "Ours says what a name must be.";
+const SAYS_WHERE = "Skein shows the token format and how to get a token.";
+const SAYS_WHAT = "Skein names the parameter and the expected format.";
+const SAYS_WHICH = "Skein describes the template error without Go's type names.";
+const OF_ENGINE = "The engine responds directly, because Skein has no cluster volumes.";
+const IS_4XX = "Skein returns 400 because the request is invalid.";
+const SAYS_RULE = "Skein states the naming rule.";
 
 const LISTEN = { ListenAddr: "0.0.0.0:2377" };
 
 /** Sent before the swarm is initialized. */
 export const BAD_OUTSIDE: BadAsks = {
-  title: "On a node that is in no swarm",
+  title: "Outside a swarm",
   asks: [
     ...["/swarm", "/services", "/nodes", "/tasks", "/secrets", "/configs", "/swarm/unlockkey"].map(
       (path) => get(`${path} without a swarm`, path),
@@ -80,19 +79,19 @@ export const BAD_OUTSIDE: BadAsks = {
     get("a service", "/services/x"),
     get("a task", "/tasks/x"),
     get("a service's logs", "/services/x/logs?stdout=1"),
-    post("a service that is created", CREATE, service("web")),
-    post("a secret that is created", "/secrets/create", { Name: "s", Data: base64("x") }),
-    post("an overlay network that is created", "/networks/create", {
+    post("creating a service", CREATE, service("web")),
+    post("creating a secret", "/secrets/create", { Name: "s", Data: base64("x") }),
+    post("creating an overlay network", "/networks/create", {
       Name: "o",
       Driver: "overlay",
     }),
-    remove("a node that is removed", "/nodes/x"),
-    post("a swarm that is left", "/swarm/leave", {}),
-    post("a swarm that is unlocked", "/swarm/unlock", { UnlockKey: "x" }),
-    post("a swarm that is updated", "/swarm/update?version=1", {}),
+    remove("removing a node", "/nodes/x"),
+    post("leaving the swarm", "/swarm/leave", {}),
+    post("unlocking a swarm", "/swarm/unlock", { UnlockKey: "x" }),
+    post("updating a swarm", "/swarm/update?version=1", {}),
     post("init: no address to listen on", "/swarm/init", {}),
-    post("init: an address to listen on that is none", "/swarm/init", { ListenAddr: "no address" }),
-    post("init: an address to advertise that is none", "/swarm/init", {
+    post("init: an invalid address to listen on", "/swarm/init", { ListenAddr: "no address" }),
+    post("init: an invalid address to advertise", "/swarm/init", {
       ...LISTEN,
       AdvertiseAddr: "nonsense",
     }),
@@ -104,7 +103,7 @@ export const BAD_OUTSIDE: BadAsks = {
     post("init: a spec of another name", "/swarm/init", { ...LISTEN, Spec: { Name: "other" } }),
     post("init: a low data path port", "/swarm/init", { ...LISTEN, DataPathPort: 80 }),
     post("init: a high data path port", "/swarm/init", { ...LISTEN, DataPathPort: 60000 }),
-    post("init: a pool that is none", "/swarm/init", { ...LISTEN, DefaultAddrPool: ["nonsense"] }),
+    post("init: an invalid pool", "/swarm/init", { ...LISTEN, DefaultAddrPool: ["nonsense"] }),
     post("init: a pool smaller than its subnets", "/swarm/init", {
       ...LISTEN,
       DefaultAddrPool: ["10.0.0.0/26"],
@@ -114,9 +113,9 @@ export const BAD_OUTSIDE: BadAsks = {
       DefaultAddrPool: ["10.0.0.0/8"],
       SubnetSize: 30,
     }),
-    post("join: no manager to ask", "/swarm/join", { ...LISTEN, JoinToken: "x" }),
+    post("join: no manager address", "/swarm/join", { ...LISTEN, JoinToken: "x" }),
     post(
-      "join: a token that is none",
+      "join: an invalid token",
       "/swarm/join",
       { ...LISTEN, RemoteAddrs: ["127.0.0.1:1"], JoinToken: "nonsense" },
       SAYS_WHERE,
@@ -131,16 +130,16 @@ export const BAD_OUTSIDE: BadAsks = {
 };
 
 const TRANSPORT: BadAsks = {
-  title: "Requests that are none",
+  title: "Malformed requests",
   asks: [
     get("a version too new", "/v9.99/services"),
     get("a version too old", "/v1.11/services"),
     get("an unknown path", "/nowhere"),
     get("an unknown path with a version", "/v1.41/nowhere"),
-    get("a slash too many", "/services/"),
+    get("a trailing slash", "/services/"),
     { what: "an unknown method", method: "PUT", path: "/services" },
     post("no body", CREATE),
-    { what: "half a body", method: "POST", path: CREATE, body: "{" },
+    { what: "a truncated body", method: "POST", path: CREATE, body: "{" },
     { what: "two bodies", method: "POST", path: CREATE, body: "{} {}" },
     { what: "a body of another type", ...json("[]") },
     { what: "a name that is a number", ...json('{"Name":5}') },
@@ -149,29 +148,29 @@ const TRANSPORT: BadAsks = {
       ...json('{"Mode":{"Replicated":{"Replicas":-1}}}'),
     },
     {
-      what: "a body that is not said to be JSON",
+      what: "a content type other than JSON",
       method: "POST",
       path: CREATE,
       body: "{}",
       headers: { "Content-Type": "text/plain" },
     },
-    get("filters that are no JSON", "/services?filters=nonsense"),
+    get("filters that are not JSON", "/services?filters=nonsense"),
     get("filters that are a list", "/services?filters=[]"),
-    get("a flag that is none", "/services?status=perhaps"),
+    get("an invalid flag", "/services?status=perhaps"),
     get("an unknown filter of services", filtered("/services", { colour: ["red"] })),
     get("an unknown filter of tasks", filtered("/tasks", { colour: ["red"] })),
     get("an unknown filter of nodes", filtered("/nodes", { colour: ["red"] })),
     get("an unknown filter of secrets", filtered("/secrets", { colour: ["red"] })),
     get("an unknown filter of configs", filtered("/configs", { colour: ["red"] })),
     get("an unknown filter of networks", filtered("/networks", { colour: ["red"] })),
-    get("a task of no known state", filtered("/tasks", { "desired-state": ["perhaps"] })),
-    get("tasks of a service that is not there", filtered("/tasks", { service: ["nobody"] })),
-    get("tasks of a node that is not there", filtered("/tasks", { node: ["nobody"] })),
+    get("an unknown task state", filtered("/tasks", { "desired-state": ["perhaps"] })),
+    get("tasks of a service that does not exist", filtered("/tasks", { service: ["nobody"] })),
+    get("tasks of a node that does not exist", filtered("/tasks", { node: ["nobody"] })),
     get("nodes of an unknown role", filtered("/nodes", { role: ["king"] })),
     get("nodes of an unknown membership", filtered("/nodes", { membership: ["perhaps"] })),
-    get("events since no moment", "/events?since=yesterday", SAYS_WHAT),
-    get("events until before since", "/events?since=20&until=10"),
-    get("events with filters that are none", "/events?filters=nonsense"),
+    get("events with an invalid since", "/events?since=yesterday", SAYS_WHAT),
+    get("events with until before since", "/events?since=20&until=10"),
+    get("events with invalid filters", "/events?filters=nonsense"),
   ],
 };
 
@@ -180,7 +179,7 @@ function json(body: string): BadAsk {
 }
 
 const NOBODY: BadAsks = {
-  title: "What is not there",
+  title: "Objects that do not exist",
   asks: [
     ...["service", "task", "node", "secret", "config", "network"].map((kind) =>
       get(`a ${kind}`, `/${kind}s/nobody`),
@@ -189,22 +188,22 @@ const NOBODY: BadAsks = {
     get("a network in the swarm's scope", "/networks/nobody?scope=swarm"),
     get("a network of the swarm in the host's scope", "/networks/ingress?scope=local"),
     ...["service", "node", "secret", "config", "network"].map((kind) =>
-      remove(`a ${kind} that is removed`, `/${kind}s/nobody`),
+      remove(`removing a ${kind}`, `/${kind}s/nobody`),
     ),
-    post("a service that is updated", "/services/nobody/update?version=1", service("nobody")),
-    post("a node that is updated", "/nodes/nobody/update?version=1", {
+    post("updating a service", "/services/nobody/update?version=1", service("nobody")),
+    post("updating a node", "/nodes/nobody/update?version=1", {
       Role: "worker",
       Availability: "active",
     }),
-    post("a secret that is updated", "/secrets/nobody/update?version=1", { Name: "nobody" }),
-    post("a config that is updated", "/configs/nobody/update?version=1", { Name: "nobody" }),
+    post("updating a secret", "/secrets/nobody/update?version=1", { Name: "nobody" }),
+    post("updating a config", "/configs/nobody/update?version=1", { Name: "nobody" }),
     get("a service's logs", "/services/nobody/logs?stdout=1"),
     get("a task's logs", "/tasks/nobody/logs?stdout=1"),
     get("a container", "/containers/nobody/json"),
     post("an exec", "/exec/nobody/start", { Detach: true }),
     get("an image", "/images/nobody/json"),
     get("a volume", "/volumes/nobody", OF_ENGINE),
-    remove("a network that every engine has", "/networks/host"),
+    remove("removing a predefined network", "/networks/host"),
   ],
 };
 
@@ -221,11 +220,11 @@ const SWARM: BadAsks = {
     post("leave: the last manager", "/swarm/leave", {}),
     post("unlock: not locked", "/swarm/unlock", { UnlockKey: "x" }),
     post("update: no version", "/swarm/update", {}),
-    post("update: a version that is none", "/swarm/update?version=x", {}),
-    post("update: a version that it does not have", "/swarm/update?version=999999", {}),
-    post("update: a flag that is none", "/swarm/update?version=1&rotateWorkerToken=perhaps", {}),
+    post("update: an invalid version", "/swarm/update?version=x", {}),
+    post("update: a mismatched version", "/swarm/update?version=999999", {}),
+    post("update: an invalid flag", "/swarm/update?version=1&rotateWorkerToken=perhaps", {}),
     post("update: another name", "/swarm/update?version={swarm.version}", { Name: "other" }),
-    post("update: certificates for a minute", "/swarm/update?version={swarm.version}", {
+    post("update: a certificate expiry of one minute", "/swarm/update?version={swarm.version}", {
       CAConfig: { NodeCertExpiry: 60e9 },
     }),
     post("update: a negative heartbeat", "/swarm/update?version={swarm.version}", {
@@ -237,19 +236,19 @@ const SWARM: BadAsks = {
     post("update: a CA's key without its certificate", "/swarm/update?version={swarm.version}", {
       CAConfig: { SigningCAKey: "key" },
     }),
-    post("update: a CA's certificate that is none", "/swarm/update?version={swarm.version}", {
+    post("update: an invalid CA certificate", "/swarm/update?version={swarm.version}", {
       CAConfig: { SigningCACert: "certificate", SigningCAKey: "key" },
     }),
   ],
 };
 
 const SERVICES: BadAsks = {
-  title: "Services that are created",
+  title: "Creating services",
   asks: [
     make(CREATE, service("web"), "web"),
     post("a name that is taken", CREATE, service("web")),
     post("no container", CREATE, {}),
-    wrong("a name that is none", { Name: "not valid!" }),
+    wrong("an invalid name", { Name: "not valid!" }),
     wrong("a name too long", { Name: "a".repeat(64) }),
     wrong("two modes", { Mode: { Replicated: {}, Global: {} } }),
     wrong("an empty template", { TaskTemplate: {} }),
@@ -257,56 +256,58 @@ const SERVICES: BadAsks = {
     wrong("a plugin's runtime without a plugin", { TaskTemplate: { Runtime: "plugin" } }),
     wrong("a network attachment", { TaskTemplate: { Runtime: "attachment" } }),
     wrongContainer("no image", { Image: "" }),
-    wrongContainer("an image that is no reference", { Image: "UPPER CASE" }),
-    wrongContainer("two mounts in one place", { Mounts: [{ Target: "/a" }, { Target: "/a" }] }),
+    wrongContainer("an invalid image reference", { Image: "UPPER CASE" }),
+    wrongContainer("two mounts with the same target", {
+      Mounts: [{ Target: "/a" }, { Target: "/a" }],
+    }),
     wrongContainer("a mount of an unknown type", { Mounts: [{ Type: "magic", Target: "/a" }] }),
     wrongContainer("an unknown propagation", {
       Mounts: [{ Target: "/a", BindOptions: { Propagation: "magic" } }],
     }),
-    wrongContainer("a check of health every nanosecond", { Healthcheck: { Interval: 1 } }),
-    wrongContainer("a check of health that takes no time", { Healthcheck: { Timeout: 1 } }),
+    wrongContainer("a health check interval of 1 ns", { Healthcheck: { Interval: 1 } }),
+    wrongContainer("a health check timeout of 1 ns", { Healthcheck: { Timeout: 1 } }),
     wrongContainer("a negative count of retries", { Healthcheck: { Retries: -1 } }),
     wrongContainer("a secret without a file", { Secrets: [{ SecretID: "x", SecretName: "x" }] }),
     wrongContainer("a config without a file", { Configs: [{ ConfigID: "x", ConfigName: "x" }] }),
-    wrongContainer("a secret that is not there", { Secrets: [reference("Secret", "x", "x")] }),
-    wrongContainer("secrets that are not there", {
+    wrongContainer("a secret that does not exist", { Secrets: [reference("Secret", "x", "x")] }),
+    wrongContainer("secrets that do not exist", {
       Secrets: [reference("Secret", "x", "x"), reference("Secret", "y", "y")],
     }),
-    wrongContainer("a config that is not there", { Configs: [reference("Config", "x", "x")] }),
+    wrongContainer("a config that does not exist", { Configs: [reference("Config", "x", "x")] }),
     wrongContainer("an empty credential spec", { Privileges: { CredentialSpec: {} } }),
     wrongContainer("two sources of a credential spec", {
       Privileges: { CredentialSpec: { File: "a", Registry: "b" } },
     }),
     wrongContainer("a template with an unknown field", { Env: ["A={{.Nobody.Name}}"] }, SAYS_WHICH),
-    wrongContainer("a template that does not end", { Hostname: "{{.Node" }, SAYS_WHICH),
+    wrongContainer("an unterminated template", { Hostname: "{{.Node" }, SAYS_WHICH),
     wrongTask("an unknown restart condition", { RestartPolicy: { Condition: "perhaps" } }),
     wrongTask("a negative restart delay", { RestartPolicy: { Delay: -1 } }),
     wrongTask("a negative restart window", { RestartPolicy: { Window: -1 } }),
-    wrongTask("too little processor", { Resources: { Limits: { NanoCPUs: 1 } } }),
+    wrongTask("a CPU limit that is too low", { Resources: { Limits: { NanoCPUs: 1 } } }),
     wrongTask("too little memory", { Resources: { Limits: { MemoryBytes: 1048576 } } }),
     wrongTask("too little memory reserved", { Resources: { Reservations: { MemoryBytes: 1 } } }),
     wrongTask(
-      "a constraint with another operator",
+      "an unknown constraint operator",
       {
         Placement: { Constraints: ["node.role>manager"] },
       },
       IS_4XX,
     ),
-    wrongTask("a constraint on no key", { Placement: { Constraints: ["no de==x"] } }, IS_4XX),
+    wrongTask("an invalid constraint key", { Placement: { Constraints: ["no de==x"] } }, IS_4XX),
     wrongTask(
-      "a constraint on no value",
+      "an invalid constraint value",
       { Placement: { Constraints: ["node.role==a&b"] } },
       IS_4XX,
     ),
-    wrongTask("a network that is not there", { Networks: [{ Target: "nobody" }] }, IS_4XX),
-    wrongTask("the network of published ports", { Networks: [{ Target: "ingress" }] }),
+    wrongTask("a network that does not exist", { Networks: [{ Target: "nobody" }] }, IS_4XX),
+    wrongTask("attaching to the ingress network", { Networks: [{ Target: "ingress" }] }),
     wrong("an unknown action on failure", { UpdateConfig: { FailureAction: "panic" } }),
     wrong("an unknown order of updates", { UpdateConfig: { Order: "random" } }),
     wrong("an unknown order of a rollback", { RollbackConfig: { Order: "random" } }),
     wrong("a negative delay", { UpdateConfig: { Delay: -1 } }),
-    wrong("a negative time to watch", { UpdateConfig: { Monitor: -1 } }),
+    wrong("a negative monitor period", { UpdateConfig: { Monitor: -1 } }),
     wrong("a ratio above one", { UpdateConfig: { MaxFailureRatio: 2 } }),
-    wrong("an unknown way to resolve names", { EndpointSpec: { Mode: "magic" } }),
+    wrong("an unknown endpoint mode", { EndpointSpec: { Mode: "magic" } }),
     wrong("published ports without a virtual address", {
       EndpointSpec: { Mode: "dnsrr", Ports: [{ TargetPort: 80, PublishedPort: 80 }] },
     }),
@@ -340,22 +341,18 @@ function reference(kind: "Secret" | "Config", id: string, file: string): object 
 const UPDATE = "/services/{web}/update?version={web.version}";
 
 const UPDATES: BadAsks = {
-  title: "Services that are updated and read",
+  title: "Updating and reading services",
   asks: [
     { method: "GET", path: "/services/{web}", keep: "web" },
-    get("a flag that is none", "/services/{web}?insertDefaults=perhaps"),
+    get("an invalid flag", "/services/{web}?insertDefaults=perhaps"),
     post("no version", "/services/{web}/update", service("web")),
-    post("a version that is none", "/services/{web}/update?version=x", service("web")),
-    post(
-      "a version that it does not have",
-      "/services/{web}/update?version=999999",
-      service("web"),
-    ),
+    post("an invalid version", "/services/{web}/update?version=x", service("web")),
+    post("a mismatched version", "/services/{web}/update?version=999999", service("web")),
     post("an unknown rollback", `${UPDATE}&rollback=perhaps`, service("web"), IS_4XX),
-    post("a rollback to nothing", `${UPDATE}&rollback=previous`, service("web")),
-    post("authority from nowhere", `${UPDATE}&registryAuthFrom=x`, service("web"), IS_4XX),
+    post("a rollback without a previous spec", `${UPDATE}&rollback=previous`, service("web")),
+    post("an unknown registryAuthFrom", `${UPDATE}&registryAuthFrom=x`, service("web"), IS_4XX),
     post(
-      "authority from a spec that is not there",
+      "registryAuthFrom without a previous spec",
       `${UPDATE}&registryAuthFrom=previous-spec`,
       service("web"),
       IS_4XX,
@@ -363,10 +360,10 @@ const UPDATES: BadAsks = {
     post("another name", UPDATE, service("other"), IS_4XX),
     post("another mode", UPDATE, service("web", { Mode: { Global: {} } }), IS_4XX),
     post("a port that is taken", UPDATE, service("web", { EndpointSpec: published(8099) })),
-    get("logs of no stream", "/services/{web}/logs"),
-    get("logs from an end that is none", "/services/{web}/logs?stdout=1&tail=some"),
-    get("logs from a negative end", "/services/{web}/logs?stdout=1&tail=-2"),
-    get("logs since no moment", "/services/{web}/logs?stdout=1&since=yesterday", SAYS_WHAT),
+    get("logs without stdout or stderr", "/services/{web}/logs"),
+    get("logs with an invalid tail", "/services/{web}/logs?stdout=1&tail=some"),
+    get("logs with a negative tail", "/services/{web}/logs?stdout=1&tail=-2"),
+    get("logs with an invalid since", "/services/{web}/logs?stdout=1&since=yesterday", SAYS_WHAT),
   ],
 };
 
@@ -382,14 +379,14 @@ function stored(kind: "secret" | "config", tooLarge: number): BadAsks {
       { method: "GET", path: `${path}/${kind}`, keep: kind },
       post("a name that is taken", create, { Name: kind, Data }),
       post("no name", create, { Data }),
-      post("a name that is none", create, { Name: "not valid!", Data }),
+      post("an invalid name", create, { Name: "not valid!", Data }),
       post("a name too long", create, { Name: "a".repeat(65), Data }),
       post("no data", create, { Name: "empty" }),
       post("data too large", create, { Name: "large", Data: base64("x".repeat(tooLarge)) }),
       post("data that is not encoded", create, { Name: "plain", Data: "!" }),
       post("no version", update, { Name: kind }),
-      post("a version that is none", `${update}?version=x`, { Name: kind }),
-      post("a version that it does not have", `${update}?version=999999`, {
+      post("an invalid version", `${update}?version=x`, { Name: kind }),
+      post("a mismatched version", `${update}?version=999999`, {
         Name: kind,
         Labels: { a: "b" },
       }),
@@ -399,7 +396,7 @@ function stored(kind: "secret" | "config", tooLarge: number): BadAsks {
         Data: base64("other"),
       }),
       make(CREATE, holding(kind)),
-      remove(`a ${kind} that a service holds`, `${path}/{${kind}}`),
+      remove(`removing a ${kind} in use`, `${path}/{${kind}}`),
     ],
   };
 }
@@ -428,20 +425,20 @@ const NETWORKS: BadAsks = {
     post("a name that is taken", CREATE_NETWORK, network("net")),
     post("no name", CREATE_NETWORK, network(""), SAYS_RULE),
     post("a name of spaces", CREATE_NETWORK, network("  "), SAYS_RULE),
-    post("a second network for published ports", CREATE_NETWORK, network("i", { Ingress: true })),
-    post("a network for published ports that hosts may join", CREATE_NETWORK, {
+    post("a second ingress network", CREATE_NETWORK, network("i", { Ingress: true })),
+    post("an attachable ingress network", CREATE_NETWORK, {
       ...network("i", { Ingress: true, Attachable: true }),
     }),
-    post("a subnet that is none", CREATE_NETWORK, {
+    post("an invalid subnet", CREATE_NETWORK, {
       ...network("bad", { IPAM: { Config: [{ Subnet: "nonsense" }] } }),
     }),
     post("a gateway outside its subnet", CREATE_NETWORK, {
       ...network("bad", { IPAM: { Config: [{ Subnet: "10.9.0.0/24", Gateway: "10.8.0.1" }] } }),
     }),
-    post("a subnet that begins elsewhere", CREATE_NETWORK, {
+    post("a subnet with host bits set", CREATE_NETWORK, {
       ...network("bad", { IPAM: { Config: [{ Subnet: "10.9.0.5/24" }] } }),
     }),
-    post("a range and an address that are none", CREATE_NETWORK, {
+    post("an invalid range and auxiliary address", CREATE_NETWORK, {
       ...network("bad", {
         IPAM: {
           Config: [
@@ -458,8 +455,8 @@ const NETWORKS: BadAsks = {
       CREATE,
       service("uses-net", { TaskTemplate: template({ Networks: [{ Target: "net" }] }) }),
     ),
-    remove("a network that a service is on", "/networks/net"),
-    remove("the network of published ports while a service uses it", "/networks/ingress"),
+    remove("removing a network in use", "/networks/net"),
+    remove("removing the ingress network while in use", "/networks/ingress"),
   ],
 };
 
@@ -469,11 +466,11 @@ const NODES: BadAsks = {
   asks: [
     { method: "GET", path: "/nodes/{node}", keep: "node" },
     post("no version", "/nodes/{node}/update", { Role: "manager", Availability: "active" }),
-    post("a version that is none", "/nodes/{node}/update?version=x", {
+    post("an invalid version", "/nodes/{node}/update?version=x", {
       Role: "manager",
       Availability: "active",
     }),
-    post("a version that it does not have", "/nodes/{node}/update?version=999999", {
+    post("a mismatched version", "/nodes/{node}/update?version=999999", {
       Role: "manager",
       Availability: "active",
     }),
@@ -487,12 +484,12 @@ const NODES: BadAsks = {
       Role: "manager",
       Availability: "asleep",
     }),
-    post("the last manager as a worker", "/nodes/{node}/update?version={node.version}", {
+    post("demoting the last manager", "/nodes/{node}/update?version={node.version}", {
       Role: "worker",
       Availability: "active",
     }),
-    remove("a manager that is removed", "/nodes/{node}"),
-    remove("a manager that is removed by force", "/nodes/{node}?force=1"),
+    remove("removing a manager", "/nodes/{node}"),
+    remove("removing a manager by force", "/nodes/{node}?force=1"),
   ],
 };
 

@@ -75,7 +75,8 @@ function checked(
 
 function checkParameters(key: string, { query = {} }: Operation, request: ApiRequest): void {
   for (const name of request.query.keys())
-    if (!Object.hasOwn(query, name)) fail(`${key} is asked with ${name}, which is not described`);
+    if (!Object.hasOwn(query, name))
+      fail(`${key} received the parameter ${name}, which is not described`);
 }
 
 function check(validate: ValidateFunction, value: unknown, what: string): void {

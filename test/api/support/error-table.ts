@@ -15,9 +15,10 @@ export interface Section {
 
 const HEAD = `# Errors of the HTTP API
 
-What Skein answers to bad requests, beside a Docker Engine 26.1 in swarm mode that was sent the same.
-Where the answers are the same there is one; \`<…>\` stands for what differs between any two swarms,
-and what exactly is wrong with JSON is each parser's to say.
+These tables compare how Skein and Docker Engine 26.1 in swarm mode respond to invalid requests.
+Identical responses are shown once. \`<…>\` marks values that vary between swarms.
+Details of JSON errors depend on the parser and are omitted. Some errors also carry a reason code
+in the Skein-Reason header; [errors.ts](../src/base/errors.ts) lists the codes.
 `;
 
 /** Renders docs/api-errors.md. */
@@ -25,18 +26,18 @@ export function errorTable(sections: readonly Section[]): string {
   const all = sections.flatMap(({ rows }) => rows);
   const others = all.filter(({ ours, theirs }) => ours !== theirs);
   const count =
-    `\nOf ${all.length} requests ${all.length - others.length} are answered in Docker's words, ` +
-    `${others.length} in others, for the reason that is given.\n`;
+    `\nOf ${all.length} requests ${all.length - others.length} get the same response as from Docker and ` +
+    `${others.length} differ for the stated reason.\n`;
   return HEAD + count + sections.map(section).join("") + "\n" + FOOT;
 }
 
 const FOOT = `\`test/e2e/api-errors.test.ts\` sends these requests to both and compares them with this table;
-\`SKEIN_WRITE_TABLES=1\` writes it anew.
+\`SKEIN_WRITE_TABLES=1\` regenerates it.
 `;
 
 function section({ title, rows }: Section): string {
   const lines = rows.map(row).join("\n");
-  return `\n## ${title}\n\n| what is wrong | request | answer |\n| --- | --- | --- |\n${lines}\n`;
+  return `\n## ${title}\n\n| problem | request | response |\n| --- | --- | --- |\n${lines}\n`;
 }
 
 function row({ what, request, ours, theirs, better }: Row): string {

@@ -36,7 +36,7 @@ test("connecting: a stalled TLS handshake times out and is retried", async (t) =
   const channel = dial(t, worker, address);
 
   const error = await t.throwsAsync(heartbeat(channel), { instanceOf: OperationalError });
-  t.is(error.message, `Cannot reach ${address}: no answer in time`);
+  t.is(error.message, `Cannot reach ${address}: the connection timed out`);
 
   for (const socket of open) socket.destroy();
   server.close();
@@ -73,7 +73,7 @@ test("connecting: an unanswered TCP connect times out within seconds", async (t)
   const startMs = performance.now();
 
   await t.throwsAsync(heartbeat(dial(t, worker, `127.0.0.1:${Number(port)}`)), {
-    message: /no answer in time$/,
+    message: /the connection timed out$/,
   });
 
   const tookMs = performance.now() - startMs;

@@ -66,7 +66,7 @@ test("IncomingStream: throws if the source closes before its end", async (t) => 
   const { source, incoming } = lab();
   const waiting = incoming.next();
   source.destroy();
-  await t.throwsAsync(waiting, { message: "The caller's stream was broken off" });
+  await t.throwsAsync(waiting, { message: "The caller's stream was interrupted" });
 });
 
 test("IncomingStream: fails on a decoding error and ignores later errors", async (t) => {
