@@ -67,7 +67,7 @@ export async function listenOn(
     );
   }
   await bind(server, { host: address, port: Number(port) }, host);
-  log.info("the API listens", { address: host });
+  log.info("API listening", { address: host });
 }
 
 async function listenOnSocket(
@@ -92,7 +92,7 @@ async function listenOnSocket(
       log.warn("cannot change the group of the API socket", { path, error: messageOf(error) }),
     );
   }
-  log.info("the API listens", { address: `unix://${path}` });
+  log.info("API listening", { address: `unix://${path}` });
 }
 
 /** Removes a socket file left behind by a killed daemon. */

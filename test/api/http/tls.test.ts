@@ -88,13 +88,14 @@ test("tls: upgraded streams are bidirectional and support half-close", async (t)
   const party = await ca.party("both");
   const { server, port } = await serve(party, engine.socket);
   const files = { ca: readFileSync(party.ca), cert: readFileSync(party.certificate) };
-  const client: TLSSocket = connect({
+  const options = {
     host: "127.0.0.1",
     port,
     ...files,
     key: readFileSync(party.key),
     allowHalfOpen: true,
-  });
+  };
+  const client: TLSSocket = connect(options);
   let text = "";
   client.setEncoding("utf8").on("data", (part: string) => (text += part));
   client.write(

@@ -85,12 +85,12 @@ function checkAudit(t: ExecutionContext, through: readonly Daemon[], worker: Dae
       .split("\n")
       .filter((line) => line.includes(fragment));
   const managerLines = through.map((daemon) =>
-    linesOf(daemon, "asked another node about a container"),
+    linesOf(daemon, "forwarded a container request to another node"),
   );
   t.true(
     managerLines.every((lines) => lines.some((line) => line.includes('"client":"local socket"'))),
   );
-  const workerLines = linesOf(worker, "a manager asked about a container");
+  const workerLines = linesOf(worker, "container request from a manager");
   t.true(workerLines.some((line) => line.includes("hostname")));
   t.true(workerLines.some((line) => line.includes("/archive?path=/etc/passwd")));
   const leaks = [...through, worker].flatMap((daemon) => linesOf(daemon, "verysecret"));
