@@ -1,4 +1,7 @@
-import type { ApiDeps } from "./api-deps.ts";
+import type { Clock } from "../system/clock.ts";
+import type { Entropy } from "../system/entropy.ts";
+import type { Log } from "../system/log.ts";
+import type { NodeControl } from "./node-control.ts";
 import { configRoutes } from "./objects/configs.ts";
 import { controlOf } from "./control-client.ts";
 import type { LocalEngine } from "./engine/local-engine.ts";
@@ -15,6 +18,19 @@ import { serviceRoutes } from "./objects/services.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
 import { taskRoutes } from "./objects/tasks.ts";
+
+export interface ApiDeps {
+  readonly node: NodeControl;
+  readonly clock: Clock;
+  readonly entropy: Entropy;
+  readonly log: Log;
+  /** Host names, besides loopback, that clients may use over plain TCP. */
+  readonly allowedHosts?: readonly string[] | undefined;
+  /** Name or id of the group that may use the Unix socket. Defaults to `docker` if that exists. */
+  readonly socketGroup?: string | undefined;
+  /** Resolves once the node has loaded its swarm state. Requests wait for it. */
+  readonly started?: Promise<void>;
+}
 
 /** Lists all routes. The first match wins. */
 export function apiRoutes(

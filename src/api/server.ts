@@ -8,7 +8,6 @@ import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
 import { ApiError, errorResponseOf } from "./api-error.ts";
-import type { ApiDeps } from "./api-deps.ts";
 import { requestedVersion } from "./http/api-version.ts";
 import { SETTINGS } from "./http/body-limits.ts";
 import { withoutEngine } from "./engine/without-engine.ts";
@@ -26,7 +25,7 @@ import { readJson } from "./http/request-body.ts";
 import { rejectCrossSite, type BrowserGuard } from "./http/browser-guard.ts";
 import { largestField } from "./json/codec/largest-field.ts";
 import { Router, versionOf } from "./http/router.ts";
-import { apiRoutes, isClusterPath } from "./routes.ts";
+import { apiRoutes, isClusterPath, type ApiDeps } from "./routes.ts";
 import { writeResponse, writeError, writeVersionHeaders } from "./http/write-response.ts";
 
 /** As in Docker: `service ps` of many services names all of them in the query. */
