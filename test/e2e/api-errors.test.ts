@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { format } from "prettier";
-import { BAD_MANAGING, BAD_OUTSIDE, type BadAsk, type BadAsks } from "../api/support/bad-asks.ts";
+import type { BadAsk, BadAsks } from "../api/support/error-case.ts";
+import { BAD_MANAGING, BAD_OUTSIDE } from "../api/support/bad-asks.ts";
 import { Asker } from "../api/support/compare.ts";
 import { errorTable, type Row, type Section } from "../api/support/error-table.ts";
 import { rigTests } from "./rig/guard.ts";
