@@ -1,9 +1,9 @@
 import { ApiScene } from "./support/api-scene.ts";
-import { docker, dockerTest, type Ran } from "./support/docker-cli.ts";
+import { docker, dockerTest, type DockerResult } from "./support/docker-cli.ts";
 
 dockerTest("docker: sets up a swarm, shows it, and leaves it", async (t) => {
   await using scene = await ApiScene.open();
-  const run = (...args: readonly string[]): Promise<Ran> => docker(scene, ...args);
+  const run = (...args: readonly string[]): Promise<DockerResult> => docker(scene, ...args);
 
   const before = await run("service", "ls");
   const init = await run("swarm", "init", "--advertise-addr", "10.0.0.1");
@@ -15,7 +15,7 @@ dockerTest("docker: sets up a swarm, shows it, and leaves it", async (t) => {
   );
   const unlock = await run("swarm", "unlock-key");
   const version = await run("version", "--format", "{{.Server.APIVersion}}");
-  const hasty = await run("swarm", "leave");
+  const unforced = await run("swarm", "leave");
   const left = await run("swarm", "leave", "--force");
 
   t.regex(before.err, /Error response from daemon: This node is not a swarm manager\./, before.out);
@@ -29,20 +29,20 @@ dockerTest("docker: sets up a swarm, shows it, and leaves it", async (t) => {
   t.is(limit.out, "3", limit.err);
   t.regex(unlock.err, /no unlock key is set/, unlock.out);
   t.is(version.out, "1.51", version.err);
-  t.is(hasty.code, 1);
+  t.is(unforced.code, 1);
   t.is(left.code, 0, left.err);
 });
 
 dockerTest("docker: creates, lists, inspects, scales, updates and removes a service", async (t) => {
   await using scene = await ApiScene.managing();
-  const run = (...args: readonly string[]): Promise<Ran> => docker(scene, ...args);
+  const run = (...args: readonly string[]): Promise<DockerResult> => docker(scene, ...args);
 
   const created = await run(
     ...["service", "create", "-d", "--name", "web", "--replicas", "2", "--env", "A=1"],
     ...["--label", "tier=front", "--limit-cpu", "0.5", "--constraint", "node.role==worker"],
     ...["--publish", "mode=host,target=80,published=8080", "busybox:1", "sleep", "100"],
   );
-  const taken = await run("service", "create", "-d", "--name", "web", "busybox:1");
+  const duplicate = await run("service", "create", "-d", "--name", "web", "busybox:1");
   const listed = await run("service", "ls", "--format", "{{.Name}} {{.Mode}} {{.Replicas}}");
   const filtered = await run("service", "ls", "-q", "-f", "label=tier=back");
   const scaled = await run("service", "scale", "-d", "web=5");
@@ -55,15 +55,15 @@ dockerTest("docker: creates, lists, inspects, scales, updates and removes a serv
   const envBefore = await run(
     ...["service", "inspect", "web", "--format", "{{.Spec.TaskTemplate.ContainerSpec.Env}}"],
   );
-  const nobody = await run("service", "ps", "nobody");
+  const missing = await run("service", "ps", "nobody");
   const tasks = await run("service", "ps", "web");
   const removed = await run("service", "rm", "web");
 
   t.is(created.code, 0, created.err);
   t.regex(
-    taken.err,
+    duplicate.err,
     /name conflicts with an existing object: service web already exists/,
-    taken.out,
+    duplicate.out,
   );
   t.is(listed.out, "web replicated 0/2", listed.err);
   t.is(filtered.out, "", filtered.err);
@@ -74,14 +74,14 @@ dockerTest("docker: creates, lists, inspects, scales, updates and removes a serv
   t.regex(pretty.out, /On failure:\s+pause/, pretty.err);
   t.is(rolledBack.code, 0, rolledBack.err);
   t.is(envBefore.out, "[A=1]", envBefore.err);
-  t.regex(nobody.err, /no such service: nobody/, nobody.out);
+  t.regex(missing.err, /no such service: nobody/, missing.out);
   t.is(tasks.code, 0, tasks.err);
   t.is(removed.out, "web", removed.err);
 });
 
 dockerTest("docker: lists, inspects and updates nodes", async (t) => {
   await using scene = await ApiScene.managing();
-  const run = (...args: readonly string[]): Promise<Ran> => docker(scene, ...args);
+  const run = (...args: readonly string[]): Promise<DockerResult> => docker(scene, ...args);
 
   const listed = await run(
     ...["node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}} {{.Self}}"],

@@ -9,7 +9,7 @@ import {
   makeTaskSpec,
   makeAnnotations,
 } from "../../src/model/generated/types.ts";
-import { ApiScene, type HttpAnswer } from "./support/api-scene.ts";
+import { ApiScene, type HttpResponse } from "./support/api-scene.ts";
 import { FULL_SPEC } from "./support/full-spec.ts";
 import { ROOT_PUBLIC_KEY, ROOT_SUBJECT } from "./support/root-certificate.ts";
 
@@ -23,7 +23,8 @@ const spec = (name: string, container: object = {}): object => ({
   Name: name,
   TaskTemplate: { ContainerSpec: { Image: "busybox:1", ...container } },
 });
-const reason = (answer: HttpAnswer): string => (answer.json() as { message: string }).message;
+const errorMessage = (answer: HttpResponse): string =>
+  (answer.json() as { message: string }).message;
 const filters = (value: unknown): string => `filters=${encodeURIComponent(JSON.stringify(value))}`;
 
 async function serviceOf(scene: ApiScene, name: string): Promise<ServiceJson> {
@@ -44,9 +45,14 @@ test("services: an update without registry credentials keeps the stored ones", a
   const update = async (query: string, headers: Readonly<Record<string, string>> = {}) => {
     const { ID, Version } = await serviceOf(scene, "web");
     const path = `/services/${ID}/update?version=${Version.Index ?? 0}${query}`;
-    return scene.ask({ method: "POST", path, body: spec("web"), headers });
+    return scene.request({ method: "POST", path, body: spec("web"), headers });
   };
-  await scene.ask({ method: "POST", path: "/services/create", body: spec("web"), headers: auth });
+  await scene.request({
+    method: "POST",
+    path: "/services/create",
+    body: spec("web"),
+    headers: auth,
+  });
 
   await update("");
   t.is(await registryAuth(scene, "web"), "b25l");
@@ -54,8 +60,8 @@ test("services: an update without registry credentials keeps the stored ones", a
   t.is(await registryAuth(scene, "web"), "dHdv");
   await update("&registryAuthFrom=previous-spec");
   t.is(await registryAuth(scene, "web"), "b25l");
-  t.is(reason(await update("&registryAuthFrom=x")), "unsupported registryAuthFrom value");
-  t.is(reason(await update("&rollback=perhaps")), "unrecognized rollback option perhaps");
+  t.is(errorMessage(await update("&registryAuthFrom=x")), "unsupported registryAuthFrom value");
+  t.is(errorMessage(await update("&rollback=perhaps")), "unrecognized rollback option perhaps");
   t.false((await scene.get("/services/web")).text.includes("b25l"));
 });
 
@@ -91,9 +97,9 @@ test("services: are resolved by id, name or unique id prefix", async (t) => {
   t.is(await idOf("bb?insertDefaults=true"), "bbbb1");
   const ambiguous = await scene.get("/services/aa");
   t.is(ambiguous.status, 400);
-  t.is(reason(ambiguous), "service aa is ambiguous (2 matches found)");
-  t.is(reason(await scene.get("/services/name")), "service name not found");
-  t.is(reason(await scene.get("/services/%zz")), 'invalid URL escape in "%zz"');
+  t.is(errorMessage(ambiguous), "service aa is ambiguous (2 matches found)");
+  t.is(errorMessage(await scene.get("/services/name")), "service name not found");
+  t.is(errorMessage(await scene.get("/services/%zz")), 'invalid URL escape in "%zz"');
 });
 
 test("services: fields newer than the client's API version are dropped", async (t) => {
@@ -105,7 +111,7 @@ test("services: fields newer than the client's API version are dropped", async (
     ...FULL_SPEC,
     TaskTemplate: { ...task, ContainerSpec: container, Resources: resources },
   };
-  const seen = async (version: string): Promise<readonly string[]> => {
+  const fieldsAt = async (version: string): Promise<readonly string[]> => {
     const name = `at${version.replace(".", "-")}`;
     const created = await scene.post(`/v${version}/services/create`, { ...body, Name: name });
     t.is(created.status, 201, created.text);
@@ -117,16 +123,16 @@ test("services: fields newer than the client's API version are dropped", async (
     return marks.filter((mark) => text.includes(mark));
   };
 
-  t.deepEqual(await seen("1.39"), []);
-  t.deepEqual(await seen("1.40"), ["Sysctls", "MaxReplicas"]);
-  t.deepEqual(await seen("1.43"), [
+  t.deepEqual(await fieldsAt("1.39"), []);
+  t.deepEqual(await fieldsAt("1.40"), ["Sysctls", "MaxReplicas"]);
+  t.deepEqual(await fieldsAt("1.43"), [
     ...["Sysctls", "MaxReplicas", "CapabilityAdd", "Ulimits", "Pids"],
   ]);
-  t.deepEqual(await seen("1.45"), [
+  t.deepEqual(await fieldsAt("1.45"), [
     ...["Sysctls", "MaxReplicas", "CapabilityAdd", "Ulimits", "Pids", "StartInterval"],
     ...["Seccomp", "AppArmor"],
   ]);
-  t.is((await seen("1.46")).length, 10);
+  t.is((await fieldsAt("1.46")).length, 10);
   const job = { ...spec("job"), Mode: { ReplicatedJob: {} } };
   t.is((await scene.post("/v1.40/services/create", job)).status, 201);
   t.deepEqual((await serviceOf(scene, "job")).Spec.Mode, { Replicated: { Replicas: 1 } });
@@ -142,7 +148,7 @@ test("filters: false values are ignored, and malformed filters are rejected", as
   t.is(await count({ name: { nobody: false } }), 1);
   t.is(await count({ name: ["nobody"] }), 0);
   for (const wrong of [[], 5, { name: 5 }, { name: [5] }]) {
-    t.is(reason(await scene.get(`/services?${filters(wrong)}`)), "invalid filter");
+    t.is(errorMessage(await scene.get(`/services?${filters(wrong)}`)), "invalid filter");
   }
 });
 
@@ -199,22 +205,22 @@ test("swarm: an update changes only the specified settings", async (t) => {
 
 test("swarm: init rejects unsupported options by name", async (t) => {
   await using scene = await ApiScene.open();
-  const init = (fields: object): Promise<HttpAnswer> =>
+  const init = (fields: object): Promise<HttpResponse> =>
     scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377", ...fields });
   const external = { ExternalCAs: [{ Protocol: "cfssl", URL: "https://x" }] };
-  const wrongs: readonly (readonly [object, RegExp])[] = [
+  const cases: readonly (readonly [object, RegExp])[] = [
     [{ Spec: { CAConfig: external } }, /^CAConfig.ExternalCAs: /],
     [{ Spec: { CAConfig: { SigningCACert: "x" } } }, /^CAConfig.SigningCACert: /],
     [{ DataPathAddr: "eth1" }, /^DataPathAddr: /],
   ];
 
-  for (const [fields, text] of wrongs) {
+  for (const [fields, text] of cases) {
     const answer = await init(fields);
     t.is(answer.status, 501);
-    t.regex(reason(answer), text);
+    t.regex(errorMessage(answer), text);
   }
-  const sound = await init({ Spec: { Raft: { SnapshotInterval: 7 } }, DataPathPort: 5000 });
-  t.is(sound.status, 200);
+  const valid = await init({ Spec: { Raft: { SnapshotInterval: 7 } }, DataPathPort: 5000 });
+  t.is(valid.status, 200);
   const swarm = (await scene.get("/swarm")).json() as SwarmJson & { DataPathPort: number };
   t.is(swarm.Spec.Raft["SnapshotInterval"], 7);
   t.is(swarm.Spec.Raft["ElectionTick"], 10);
@@ -245,7 +251,7 @@ test("swarm: join passes its options to the node and maps a timeout to 503", asy
     joinToken: "token",
   });
   t.is(late.status, 503);
-  t.is(reason(late), "Timeout was reached");
+  t.is(errorMessage(late), "Timeout was reached");
 });
 
 test("info: reports the swarm state with and without an engine", async (t) => {
@@ -295,22 +301,22 @@ test("version: adds Skein's component and API version to the engine's response",
   const version = async (): Promise<Version> => (await scene.get("/version")).json() as Version;
 
   const { version: own } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
-  const alone = await version();
+  const withoutEngine = await version();
   scene.node.engine = {
     "/version": { Version: "20.10.24", ApiVersion: "1.41", Components: [{ Name: "Engine" }] },
   };
-  const together = await version();
+  const withEngine = await version();
 
-  t.is(alone.Version, own);
+  t.is(withoutEngine.Version, own);
 
   t.deepEqual(
-    alone.Components.map(({ Name }) => Name),
+    withoutEngine.Components.map(({ Name }) => Name),
     ["Skein"],
   );
-  t.is(together.Version, "20.10.24");
-  t.is(together.ApiVersion, "1.51");
+  t.is(withEngine.Version, "20.10.24");
+  t.is(withEngine.ApiVersion, "1.51");
   t.deepEqual(
-    together.Components.map(({ Name }) => Name),
+    withEngine.Components.map(({ Name }) => Name),
     ["Skein", "Engine"],
   );
 });

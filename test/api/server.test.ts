@@ -32,7 +32,7 @@ test("transport: routes work with and without a version prefix", async (t) => {
 
 test("transport: an unknown path, method or trailing slash yields 404", async (t) => {
   await using scene = await ApiScene.managing();
-  const asks = [
+  const requests = [
     { path: "/nowhere" },
     { path: "/v1.41/nowhere" },
     { path: "/services/" },
@@ -41,10 +41,10 @@ test("transport: an unknown path, method or trailing slash yields 404", async (t
     { method: "HEAD", path: "/services" },
   ];
 
-  for (const ask of asks) {
-    const { status, text, headers } = await scene.ask(ask);
-    t.is(status, 404, ask.path);
-    if (ask.method !== "HEAD") t.is(text, message("page not found"));
+  for (const request of requests) {
+    const { status, text, headers } = await scene.request(request);
+    t.is(status, 404, request.path);
+    if (request.method !== "HEAD") t.is(text, message("page not found"));
     t.is(headers["api-version"], undefined);
   }
 });
@@ -85,7 +85,7 @@ test("ping: reports the node's swarm state in a header", async (t) => {
 
   const outside = await scene.get("/_ping");
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
-  const inside = await scene.ask({ method: "HEAD", path: "/_ping" });
+  const inside = await scene.request({ method: "HEAD", path: "/_ping" });
 
   t.is(outside.text, "OK");
   t.is(outside.headers["swarm"], "inactive");
@@ -112,8 +112,8 @@ test("body: rejects invalid JSON, oversized bodies and other content types", asy
     [400, /mismatched Runtime/, {}],
   ]; // prettier-ignore
 
-  for (const [status, text, ask] of cases) {
-    const answer = await scene.ask({ ...create, ...ask });
+  for (const [status, text, request] of cases) {
+    const answer = await scene.request({ ...create, ...request });
     t.is(answer.status, status, String(text));
     t.regex((answer.json() as { message: string }).message, text);
   }
@@ -188,13 +188,13 @@ test("close: waits for in-flight requests", async (t) => {
   await using scene = await ApiScene.managing();
   let release: () => void = () => undefined;
   scene.node.beforeControl = () => new Promise<void>((resolve) => (release = resolve));
-  const asked = scene.get("/services");
-  await scene.node.controlAsked;
+  const pending = scene.get("/services");
+  await scene.node.controlCalled;
 
   const closed = scene.close();
   release();
 
-  t.is((await asked).status, 200);
+  t.is((await pending).status, 200);
   await closed;
 });
 
@@ -203,7 +203,7 @@ test("server: a client disconnect aborts its request", async (t) => {
   scene.node.beforeControl = () => new Promise<void>(() => undefined);
   const socket = connect(scene.socket);
   socket.write("GET /services HTTP/1.1\r\nHost: x\r\n\r\n");
-  const signal = await scene.node.controlAsked;
+  const signal = await scene.node.controlCalled;
 
   socket.destroy();
   await once(signal, "abort");
@@ -240,7 +240,7 @@ test("listen: the socket has mode 0660 and can be reused only after it is closed
 
   await using server = await ApiServer.open(deps(), [`unix://${path}`]);
   t.is(statSync(path).mode & 0o777, 0o660);
-  const taken = await refused(`unix://${path}`);
+  const taken = await listenError(`unix://${path}`);
   await server.close();
   await using again = await ApiServer.open(deps(), [`unix://${path}`]);
   stale.close();
@@ -258,9 +258,9 @@ test("listen: rejects a regular file, an invalid address and a port in use", asy
   const address = other.address();
   const port = typeof address === "object" ? (address?.port ?? 0) : 0;
 
-  t.regex(await refused(`unix://${file}`), /it is not a socket/);
-  t.regex(await refused("http://x"), /write unix:\/\/\/path or tcp:\/\/host:port/);
-  t.regex(await refused(`tcp://127.0.0.1:${port}`), /Cannot listen on .*EADDRINUSE/);
+  t.regex(await listenError(`unix://${file}`), /it is not a socket/);
+  t.regex(await listenError("http://x"), /write unix:\/\/\/path or tcp:\/\/host:port/);
+  t.regex(await listenError(`tcp://127.0.0.1:${port}`), /Cannot listen on .*EADDRINUSE/);
   t.true(statSync(file).isFile());
   other.close();
 });
@@ -284,7 +284,7 @@ function deps(): Parameters<typeof ApiServer.open>[0] {
   return { ...base, node: new SoloNode(base) };
 }
 
-async function refused(host: string): Promise<string> {
+async function listenError(host: string): Promise<string> {
   try {
     const server = await ApiServer.open(deps(), [host]);
     await server.close();

@@ -7,7 +7,7 @@ import test from "ava";
 import { EngineClient } from "../../src/cli/client/client.ts";
 import { parseHost } from "../../src/cli/client/host.ts";
 import { clientTls, type ClientTls } from "../../src/cli/client/tls.ts";
-import { TestCa, type Party } from "../api/support/tls-files.ts";
+import { TestCa, type TlsIdentity } from "../api/support/tls-files.ts";
 
 const environmentWith = (
   env: Record<string, string>,
@@ -17,7 +17,7 @@ const environmentWith = (
 });
 
 /** Starts a daemon that requires a client certificate from its CA. */
-async function daemonOf(party: Party): Promise<{ host: string; close: () => void }> {
+async function daemonOf(party: TlsIdentity): Promise<{ host: string; close: () => void }> {
   const server = createServer(
     {
       ca: readFileSync(party.ca),
@@ -48,8 +48,8 @@ async function nameOf(host: string, tls: ClientTls | undefined): Promise<string>
 
 test("tls: connects with certificates from flags or from DOCKER_CERT_PATH", async (t) => {
   using ca = await TestCa.create();
-  const { host, close } = await daemonOf(await ca.party("daemon"));
-  const client = await ca.party("client");
+  const { host, close } = await daemonOf(await ca.issue("daemon"));
+  const client = await ca.issue("client");
   const byFlags = await clientTls(
     { tlscacert: client.ca, tlscert: client.certificate, tlskey: client.key },
     environmentWith({}),
@@ -66,8 +66,8 @@ test("tls: connects with certificates from flags or from DOCKER_CERT_PATH", asyn
 test("tls: rejects a daemon certificate from another CA with a clear error", async (t) => {
   using ca = await TestCa.create();
   using foreign = await TestCa.create();
-  const { host, close } = await daemonOf(await ca.party("daemon"));
-  const client = await foreign.party("client");
+  const { host, close } = await daemonOf(await ca.issue("daemon"));
+  const client = await foreign.issue("client");
   const tls = await clientTls(
     { tlsverify: true },
     environmentWith({ DOCKER_CERT_PATH: client.directory }),

@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Asker } from "../api/support/compare.ts";
-import { MANAGING, OF_NODES, OF_TASKS, OUTSIDE, type Ask } from "../api/support/same-asks.ts";
+import { ScriptClient } from "../api/support/compare.ts";
+import {
+  MANAGER_REQUESTS,
+  NODE_REQUESTS,
+  TASK_REQUESTS,
+  NO_SWARM_REQUESTS,
+  type ScriptedRequest,
+} from "../api/support/same-asks.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
 import { until } from "./rig/shell.ts";
@@ -12,9 +18,13 @@ const RETRIES = 20;
 const RETRY_MS = 100;
 
 /** Describes the first difference between the two servers' responses, if any. */
-async function differenceOf(request: Ask, ours: Asker, theirs: Asker): Promise<string | undefined> {
+async function differenceOf(
+  request: ScriptedRequest,
+  ours: ScriptClient,
+  theirs: ScriptClient,
+): Promise<string | undefined> {
   const answers = await Promise.all(
-    [ours, theirs].map(async (client) => client.neutral(await client.ask(request))),
+    [ours, theirs].map(async (client) => client.normalize(await client.request(request))),
   );
   const [actual, expected] = answers.map((answer, at) =>
     // Docker returns 5xx for some client errors. Skein must return 400 for them.
@@ -35,9 +45,9 @@ rigTest("api: responses match those of a Docker Engine in swarm mode byte for by
   const [host, other] = [rig.host(1), rig.host(2)];
   const daemon = new Daemon(host);
   await daemon.start();
-  const [ours, theirs] = [new Asker(daemon.socket), new Asker(other.socketPath)];
+  const [ours, theirs] = [new ScriptClient(daemon.socket), new ScriptClient(other.socketPath)];
   const differences: string[] = [];
-  const compare = async (requests: readonly Ask[]): Promise<void> => {
+  const compare = async (requests: readonly ScriptedRequest[]): Promise<void> => {
     for (const request of requests) {
       let difference = await differenceOf(request, ours, theirs);
       // Retry reads, because managers fill in some fields asynchronously.
@@ -49,30 +59,30 @@ rigTest("api: responses match those of a Docker Engine in swarm mode byte for by
     }
   };
 
-  await compare(OUTSIDE);
+  await compare(NO_SWARM_REQUESTS);
   for (const [client, address] of [
     [ours, host.address],
     [theirs, other.address],
   ] as const) {
     const body = { ListenAddr: "0.0.0.0:2377", AdvertiseAddr: `${address}:2377` };
-    const init: Ask = { method: "POST", path: "/swarm/init", body };
-    client.know("address", address);
-    client.know("node", String(JSON.parse((await client.ask(init)).body)));
+    const init: ScriptedRequest = { method: "POST", path: "/swarm/init", body };
+    client.define("address", address);
+    client.define("node", String(JSON.parse((await client.request(init)).body)));
     await until("the node is ready", async () =>
-      (await client.ask({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
+      (await client.request({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
     );
   }
-  await compare(MANAGING);
+  await compare(MANAGER_REQUESTS);
   const running = '/tasks?filters={"service":["runs"],"desired-state":["running"]}';
   for (const client of [ours, theirs]) {
-    for (const request of OF_TASKS.slice(0, 1)) await client.ask(request);
+    for (const request of TASK_REQUESTS.slice(0, 1)) await client.request(request);
     await until("the tasks run", async () => {
-      const { body } = await client.ask({ method: "GET", path: running });
+      const { body } = await client.request({ method: "GET", path: running });
       return body.split('"State":"running"').length === 3;
     });
   }
-  await compare(OF_TASKS.slice(1));
-  await compare(OF_NODES);
+  await compare(TASK_REQUESTS.slice(1));
+  await compare(NODE_REQUESTS);
 
   t.deepEqual(differences, []);
 });

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { format } from "prettier";
-import type { BadAsk, BadAsks } from "../api/support/error-case.ts";
-import { BAD_MANAGING, BAD_OUTSIDE } from "../api/support/bad-asks.ts";
-import { Asker } from "../api/support/compare.ts";
+import type { ErrorCase, ErrorCaseGroup } from "../api/support/error-case.ts";
+import { ERRORS_ON_MANAGER, ERRORS_OUTSIDE_SWARM } from "../api/support/bad-asks.ts";
+import { ScriptClient } from "../api/support/compare.ts";
 import { errorTable, type Row, type Section } from "../api/support/error-table.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
@@ -17,13 +17,13 @@ rigTest("api: errors for bad requests match those of a Docker Engine in swarm mo
   const [host, other] = [rig.host(1), rig.host(2)];
   const daemon = new Daemon(host);
   await daemon.start();
-  const [ours, theirs] = [new Asker(daemon.socket), new Asker(other.socketPath)];
+  const [ours, theirs] = [new ScriptClient(daemon.socket), new ScriptClient(other.socketPath)];
   const differences: string[] = [];
-  const answerOf = async (client: Asker, request: BadAsk): Promise<string> => {
-    const { status, body } = client.neutral(await client.ask(request));
+  const answerOf = async (client: ScriptClient, request: ErrorCase): Promise<string> => {
+    const { status, body } = client.normalize(await client.request(request));
     return `${status} ${messageIn(body).replace(/\b[0-9a-z]{25}\b/g, "<id>")}`;
   };
-  const compare = async ({ title, asks }: BadAsks): Promise<Section> => {
+  const compare = async ({ title, cases: asks }: ErrorCaseGroup): Promise<Section> => {
     const rows: Row[] = [];
     for (const request of asks) {
       const [actual, expected] = [await answerOf(ours, request), await answerOf(theirs, request)];
@@ -47,20 +47,20 @@ rigTest("api: errors for bad requests match those of a Docker Engine in swarm mo
     return { title, rows };
   };
 
-  const sections = [await compare(BAD_OUTSIDE)];
+  const sections = [await compare(ERRORS_OUTSIDE_SWARM)];
   for (const [client, address] of [
     [ours, host.address],
     [theirs, other.address],
   ] as const) {
     const body = { ListenAddr: "0.0.0.0:2377", AdvertiseAddr: `${address}:2377` };
-    const init = await client.ask({ method: "POST", path: "/swarm/init", body });
-    client.know("address", address);
-    client.know("node", String(JSON.parse(init.body)));
+    const init = await client.request({ method: "POST", path: "/swarm/init", body });
+    client.define("address", address);
+    client.define("node", String(JSON.parse(init.body)));
     await until("the node is ready", async () =>
-      (await client.ask({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
+      (await client.request({ method: "GET", path: "/nodes" })).body.includes('"ready"'),
     );
   }
-  for (const asks of BAD_MANAGING) sections.push(await compare(asks));
+  for (const asks of ERRORS_ON_MANAGER) sections.push(await compare(asks));
 
   t.deepEqual(differences, []);
   const table = await format(errorTable(sections), { parser: "markdown", printWidth: 110 });

@@ -72,8 +72,8 @@ test("connections: a root change disconnects only peers that it does not verify"
   });
   const channels = [old, renewed, crossed].map((from) => dial(t, from, address));
   const streams = await Promise.all(channels.map((channel) => openSession(channel)));
-  const stranger = dialAnonymously(address, both);
-  t.teardown(() => stranger.close());
+  const anonymous = dialAnonymously(address, both);
+  t.teardown(() => anonymous.close());
 
   const asManager = await credentials("manager1", NodeRole.MANAGER, { signer: next });
   server.setCredentials({ ...asManager, root: both });
@@ -157,13 +157,13 @@ test("connections: anonymous peers have tighter size and stream limits than memb
       ),
     ],
   });
-  const [stranger, member] = [rawSession(t, address), rawSession(t, address, worker)];
+  const [anonymous, member] = [rawSession(t, address), rawSession(t, address, worker)];
   const path = CAService.GetRootCACertificate.path;
   const large = framed(Buffer.alloc(300 * 1024));
 
-  t.is((await rawCall(stranger, path, large)).status, "8");
+  t.is((await rawCall(anonymous, path, large)).status, "8");
   t.not((await rawCall(member, path, large)).status, "8");
-  t.is(stranger.remoteSettings.maxConcurrentStreams, 16);
+  t.is(anonymous.remoteSettings.maxConcurrentStreams, 16);
   t.true((member.remoteSettings.maxConcurrentStreams ?? Infinity) > 1000);
 
   const response = await dial(t, worker, address).unary(
@@ -267,7 +267,7 @@ test("stopping: ends streams, drains unary calls and aborts stuck ones", async (
       signal: never,
     });
   const finishing = call("finishes");
-  const cut = t.throwsAsync(call("stuck"), { instanceOf: OperationalError });
+  const aborted = t.throwsAsync(call("stuck"), { instanceOf: OperationalError });
   await until(() => stuck.length === 1, "the calls");
 
   const closed = server.close();
@@ -278,7 +278,7 @@ test("stopping: ends streams, drains unary calls and aborts stuck ones", async (
   letFinish();
   t.like(await finishing, { period: { seconds: 7 } });
   t.false(stuck[0]?.signal.aborted);
-  t.is(errorCodeOf(await cut), "unavailable");
+  t.is(errorCodeOf(await aborted), "unavailable");
   await closed;
   t.true(stuck[0]?.signal.aborted);
   const again = await listen(t, { routes: [beat] }, address);

@@ -125,8 +125,8 @@ test("demotion: a demoted manager may forward only its own calls", async (t) => 
 
 test("demotion: ends manager-only streams and keeps the others", async (t) => {
   const scene = await Scene.begin(t);
-  const life = new AbortController();
-  const { signal } = life;
+  const controller = new AbortController();
+  const { signal } = controller;
   const { channel } = scene;
   const logs = channel
     .serverStream(LogsService.SubscribeLogs, makeSubscribeLogsRequest(), { signal })
@@ -144,6 +144,6 @@ test("demotion: ends manager-only streams and keeps the others", async (t) => {
     (error: unknown) => errorCodeOf(error),
   );
   t.is(await Promise.race([next, scene.beat().then(() => "open")]), "open");
-  life.abort();
+  controller.abort();
   t.is(await next, "cancelled");
 });

@@ -72,11 +72,11 @@ test("dialing: connection errors name the address and the cause", async (t) => {
     [old.address, worker, "its certificate has expired"],
   ];
 
-  for (const [address, from, words] of reasons) {
+  for (const [address, from, cause] of reasons) {
     const error = await t.throwsAsync(heartbeat(dial(t, from, address)), {
       instanceOf: OperationalError,
     });
-    t.is(error.message, `Cannot reach ${address}: ${words}`);
+    t.is(error.message, `Cannot reach ${address}: ${cause}`);
     t.is(error.code, "unavailable");
   }
 });
@@ -103,15 +103,15 @@ test("dialing: an abort cancels the call and leaks no listeners", async (t) => {
     ],
   });
   const channel = dial(t, worker, address);
-  const life = new AbortController();
-  const calling = heartbeat(channel, life.signal);
-  void realClock.sleep(50, never).then(() => life.abort(new Error("enough")));
+  const controller = new AbortController();
+  const calling = heartbeat(channel, controller.signal);
+  void realClock.sleep(50, never).then(() => controller.abort(new Error("enough")));
 
   const error = await t.throwsAsync(calling, { instanceOf: OperationalError });
   t.is(error.code, "cancelled");
   t.is((error.cause as Error).message, "enough");
-  t.is(errorCodeOf(await t.throwsAsync(heartbeat(channel, life.signal))), "cancelled");
-  t.is(getEventListeners(life.signal, "abort").length, 0);
+  t.is(errorCodeOf(await t.throwsAsync(heartbeat(channel, controller.signal))), "cancelled");
+  t.is(getEventListeners(controller.signal, "abort").length, 0);
 });
 
 test("dialing: a new channel uses the renewed certificate", async (t) => {
@@ -145,11 +145,11 @@ test("forwarding: a stream that fails at the follower also ends at the leader", 
     dial(t, worker, follower.address).clientStream(LogBrokerService.PublishLogs, {
       signal,
     });
-  const life = new AbortController();
-  const broken = stream(life.signal);
+  const controller = new AbortController();
+  const broken = stream(controller.signal);
   await broken.send(publish("a"));
   await until(() => read.length === 1, "the message at the leader");
-  life.abort();
+  controller.abort();
   await until(() => ends.length === 1, "the stream's end at the leader");
   t.deepEqual(ends, ["cancelled true"]);
 
@@ -173,7 +173,7 @@ test("forwarding: requires a manager of this cluster, and keeps anonymous caller
     isDemoted: () => false,
   });
   const foreign = await credentials("m2", NodeRole.MANAGER, { organization: "other" });
-  const speak = (from: typeof manager, names: Record<string, string>): Promise<unknown> =>
+  const forward = (from: typeof manager, names: Record<string, string>): Promise<unknown> =>
     dial(t, from, leader.address).unary(DispatcherService.Heartbeat, makeHeartbeatRequest(), {
       signal: never,
       metadata: { forwarded_cert: "true", remote_addr: "192.0.2.7:99", ...names },
@@ -184,8 +184,8 @@ test("forwarding: requires a manager of this cluster, and keeps anonymous caller
     forwarded_cert_org: org,
   });
 
-  await t.notThrowsAsync(speak(manager, names("n1", "swarm-worker", "cluster1")));
-  for (const [from, spoken, message] of [
+  await t.notThrowsAsync(forward(manager, names("n1", "swarm-worker", "cluster1")));
+  for (const [from, origin, message] of [
     [worker, names("n1", "swarm-manager", "cluster1"), /only a manager may forward/],
     [foreign, names("n1", "swarm-worker", "cluster1"), /belongs to another cluster/],
     [manager, names("n1", "swarm-worker", "other"), /belongs to another cluster/],
@@ -193,7 +193,7 @@ test("forwarding: requires a manager of this cluster, and keeps anonymous caller
     [manager, names("", "", ""), /no certificate was presented/],
     [manager, names("n1", "swarm-ca", "cluster1"), /no certificate was presented/],
   ] as const) {
-    const error = await t.throwsAsync(speak(from, spoken), { message });
+    const error = await t.throwsAsync(forward(from, origin), { message });
     t.is(errorCodeOf(error), "permissionDenied");
   }
 

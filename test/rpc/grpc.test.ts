@@ -44,12 +44,12 @@ import {
 
 const log = realLog({ level: "silent" });
 
-const seen: CallContext[] = [];
+const contexts: CallContext[] = [];
 const published: string[] = [];
 let streamed = 0;
 /** Asks a handler to fail with `message`: in JSON, because protobuf cannot carry a lone surrogate. */
 const failWith = (message: string): string => `fail ${JSON.stringify(message)}`;
-function failIfAsked(text: string): void {
+function failOnRequest(text: string): void {
   if (!text.startsWith("fail ")) return;
   throw new OperationalError("invalidArgument", JSON.parse(text.slice(5)) as string);
 }
@@ -60,23 +60,23 @@ const routes: readonly Route[] = [
   ),
   serve(ControlService.ListNodes, async () => makeListNodesResponse()),
   serve(DispatcherService.Heartbeat, async ({ sessionId }, context) => {
-    seen.push(context);
+    contexts.push(context);
     if (sessionId === "bad") throw new OperationalError("notFound", "no such session");
     if (sessionId === "bug") throw new TypeError("secret detail");
-    failIfAsked(sessionId);
+    failOnRequest(sessionId);
     return makeHeartbeatResponse({ period: { seconds: 1, nanos: 0 } });
   }),
   serve(DispatcherService.Session, async function* (_request, context) {
     yield makeSessionMessage({ sessionId: "s1" });
     await realClock.sleep(60_000, context.signal);
-    seen.push(context);
+    contexts.push(context);
   }),
   serve(LogBrokerService.ListenSubscriptions, async function* () {
     for (; streamed < 200; streamed++) yield makeSubscriptionMessage({ id: "x".repeat(100_000) });
   }),
   serve(LogBrokerService.PublishLogs, async (messages) => {
     for await (const { subscriptionId } of messages) {
-      failIfAsked(subscriptionId);
+      failOnRequest(subscriptionId);
       published.push(subscriptionId);
     }
     return makePublishLogsResponse();
@@ -105,26 +105,26 @@ const listNodes = (channel: Channel): Promise<unknown> =>
 test.serial("grpc: identifies the caller by its certificate", async (t) => {
   await heartbeat(dial(t, worker));
 
-  t.deepEqual(seen.at(-1)?.caller, {
+  t.deepEqual(contexts.at(-1)?.caller, {
     nodeId: "worker1",
     role: NodeRole.WORKER,
     organization: "cluster1",
   });
-  t.regex(seen.at(-1)?.remoteAddress ?? "", /^127\.0\.0\.1:\d+$/);
+  t.regex(contexts.at(-1)?.remoteAddress ?? "", /^127\.0\.0\.1:\d+$/);
 });
 
 test("grpc: anonymous callers may use only public methods", async (t) => {
-  const blind = dialAnonymously(address);
-  const trusting = dialAnonymously(address, root.certificate);
-  for (const channel of [blind, trusting]) t.teardown(() => channel.close());
+  const unverified = dialAnonymously(address);
+  const verified = dialAnonymously(address, root.certificate);
+  for (const channel of [unverified, verified]) t.teardown(() => channel.close());
   const fetch = (channel: Channel): Promise<{ certificate: Uint8Array }> =>
     channel.unary(CAService.GetRootCACertificate, makeGetRootCACertificateRequest(), {
       signal: never,
     });
 
-  t.is(new TextDecoder().decode((await fetch(blind)).certificate), root.certificate);
-  t.is((await fetch(trusting)).certificate.length, root.certificate.length);
-  const error = await t.throwsAsync(heartbeat(trusting), { instanceOf: OperationalError });
+  t.is(new TextDecoder().decode((await fetch(unverified)).certificate), root.certificate);
+  t.is((await fetch(verified)).certificate.length, root.certificate.length);
+  const error = await t.throwsAsync(heartbeat(verified), { instanceOf: OperationalError });
   t.is(error.code, "permissionDenied");
 });
 
@@ -212,23 +212,24 @@ test("grpc: a connection error names the address", async (t) => {
 });
 
 test.serial("grpc: a stream ends for the server when its client cancels", async (t) => {
-  const life = new AbortController();
+  const controller = new AbortController();
   const stream = dial(t, worker).serverStream(DispatcherService.Session, makeSessionRequest(), {
-    signal: life.signal,
+    signal: controller.signal,
   });
-  const before = seen.length;
+  const before = contexts.length;
 
   await t.throwsAsync(
     async () => {
       for await (const message of stream) {
         t.is(message.sessionId, "s1");
-        life.abort();
+        controller.abort();
       }
     },
     { message: /cancelled/ },
   );
-  for (let turn = 0; turn < 100 && seen.length === before; turn++) await realClock.sleep(10, never);
-  t.true(seen.at(-1)?.signal.aborted);
+  for (let turn = 0; turn < 100 && contexts.length === before; turn++)
+    await realClock.sleep(10, never);
+  t.true(contexts.at(-1)?.signal.aborted);
 });
 
 test("grpc: a slow client applies backpressure to a server stream", async (t) => {
@@ -345,17 +346,17 @@ test.serial(
     t.teardown(() => channel.close());
 
     await heartbeat(channel);
-    t.is(seen.at(-1)?.caller?.nodeId, "worker1");
+    t.is(contexts.at(-1)?.caller?.nodeId, "worker1");
     t.like(await t.throwsAsync(heartbeat(channel, "bad")), {
       code: "notFound",
       message: "no such session",
     });
-    const life = new AbortController();
+    const controller = new AbortController();
     const session = channel
-      .serverStream(DispatcherService.Session, makeSessionRequest(), { signal: life.signal })
+      .serverStream(DispatcherService.Session, makeSessionRequest(), { signal: controller.signal })
       [Symbol.asyncIterator]();
     t.is(((await session.next()).value as { sessionId: string }).sessionId, "s1");
-    life.abort();
+    controller.abort();
     await t.throwsAsync(session.next());
     const stream = channel.clientStream(LogBrokerService.PublishLogs, { signal: never });
     await stream.send(makePublishLogsMessage({ subscriptionId: "forwarded" }));

@@ -32,15 +32,15 @@ test("renewal: new calls use the new certificate, and open streams continue", as
     return makeHeartbeatResponse();
   });
   const { address } = await listen(t, { routes: [beat, session] });
-  let shown = await credentials("before", NodeRole.WORKER);
-  const channel = grpcDialer(() => shown).certified(address);
+  let current = await credentials("before", NodeRole.WORKER);
+  const channel = grpcDialer(() => current).certified(address);
   t.teardown(() => channel.close());
   await heartbeat(channel);
   const stream = await openSession(channel);
   let isOpen = true;
   const ended = stream.next().catch(() => (isOpen = false));
 
-  shown = await credentials("after", NodeRole.WORKER);
+  current = await credentials("after", NodeRole.WORKER);
   await heartbeat(channel);
   await heartbeat(channel);
   t.deepEqual(callers, ["before", "after", "after"]);
@@ -72,28 +72,32 @@ test("renewal: accepts a peer without ALPN, like a Docker Engine after renewal",
 });
 
 /** Issues credentials from a new root that is cross-signed by the current one. */
-async function crossed(nodeId: string, role: NodeRole, trusts: string): Promise<NodeCredentials> {
+async function crossSignedNode(
+  nodeId: string,
+  role: NodeRole,
+  trusts: string,
+): Promise<NodeCredentials> {
   const next = await certificates.createRoot();
   const node = await credentials(nodeId, role, { signer: next, trusts });
-  const between = await certificates.crossSign(root, next.certificate);
-  return { ...node, certificate: node.certificate + between };
+  const intermediate = await certificates.crossSign(root, next.certificate);
+  return { ...node, certificate: node.certificate + intermediate };
 }
 
 test("renewal: during root rotation, nodes of both roots can connect", async (t) => {
   const beat = serve(DispatcherService.Heartbeat, async () => makeHeartbeatResponse());
   const old = await credentials("old", NodeRole.WORKER);
-  const newManager = await crossed("new manager", NodeRole.MANAGER, root.certificate);
-  const newWorker = await crossed("new worker", NodeRole.WORKER, root.certificate);
-  const stranger = await credentials("stranger", NodeRole.WORKER, {
+  const newManager = await crossSignedNode("new manager", NodeRole.MANAGER, root.certificate);
+  const newWorker = await crossSignedNode("new worker", NodeRole.WORKER, root.certificate);
+  const foreign = await credentials("stranger", NodeRole.WORKER, {
     signer: await certificates.createRoot(),
   });
 
-  for (const shown of [manager, newManager]) {
-    const { address } = await listen(t, { routes: [beat], credentials: shown });
+  for (const current of [manager, newManager]) {
+    const { address } = await listen(t, { routes: [beat], credentials: current });
     for (const from of [old, newWorker]) {
       await t.notThrowsAsync(heartbeat(dial(t, from, address)));
     }
-    await t.throwsAsync(heartbeat(dial(t, stranger, address)), {
+    await t.throwsAsync(heartbeat(dial(t, foreign, address)), {
       message: /another root|by this cluster's root/,
     });
   }
@@ -101,14 +105,14 @@ test("renewal: during root rotation, nodes of both roots can connect", async (t)
 
 test("renewal: switching to the new root disconnects only nodes with old certificates", async (t) => {
   const next = await certificates.createRoot();
-  const between = await certificates.crossSign(root, next.certificate);
-  const ofNext = async (nodeId: string, role: NodeRole): Promise<NodeCredentials> => {
+  const intermediate = await certificates.crossSign(root, next.certificate);
+  const issueFromNext = async (nodeId: string, role: NodeRole): Promise<NodeCredentials> => {
     const node = await credentials(nodeId, role, { signer: next });
-    return { ...node, certificate: node.certificate + between };
+    return { ...node, certificate: node.certificate + intermediate };
   };
   const [server, renewed] = [
-    await ofNext("m", NodeRole.MANAGER),
-    await ofNext("renewed", NodeRole.WORKER),
+    await issueFromNext("m", NodeRole.MANAGER),
+    await issueFromNext("renewed", NodeRole.WORKER),
   ];
   const { server: rpc, address } = await listen(t, { routes: [session], credentials: server });
   const streams: { isOpen: boolean }[] = [];

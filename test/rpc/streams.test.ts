@@ -15,19 +15,19 @@ import { publish, reader } from "./routes.ts";
 test("streams: cancellation or a lost connection aborts the reader of a client stream", async (t) => {
   const { route, ends, read } = reader();
   const { address } = await listen(t, { routes: [route] });
-  const life = new AbortController();
+  const controller = new AbortController();
   const cancelled = dial(t, worker, address).clientStream(LogBrokerService.PublishLogs, {
-    signal: life.signal,
+    signal: controller.signal,
   });
   await cancelled.send(publish("a"));
   await until(() => read.length === 1, "the first message");
-  life.abort();
+  controller.abort();
   await until(() => ends.length === 1, "the end of a cancelled stream");
   t.is(errorCodeOf(await t.throwsAsync(cancelled.send(publish("b")))), "cancelled");
   t.is(errorCodeOf(await t.throwsAsync(cancelled.finish())), "cancelled");
 
-  const doomed = rawSession(t, address, worker);
-  const call = doomed.request({
+  const connection = rawSession(t, address, worker);
+  const call = connection.request({
     ":method": "POST",
     ":path": route.method.path,
     "content-type": "application/grpc",
@@ -36,7 +36,7 @@ test("streams: cancellation or a lost connection aborts the reader of a client s
   call.on("error", () => undefined);
   call.write(framed(route.method.request.encode(publish("c"))));
   await until(() => read.length === 2, "the second stream's message");
-  doomed.destroy();
+  connection.destroy();
   await until(() => ends.length === 2, "the end of a broken connection's stream");
   t.deepEqual(ends, ["cancelled true", "cancelled true"]);
 });
@@ -45,19 +45,21 @@ test("streams: a cancelled stream never appears complete to the server", async (
   const { route, ends } = reader();
   const { address } = await listen(t, { routes: [route] });
   const channel = dial(t, worker, address);
-  let begun = 0;
+  let endedCount = 0;
   for (let round = 0; round < 120; round++) {
-    const life = new AbortController();
-    const stream = channel.clientStream(LogBrokerService.PublishLogs, { signal: life.signal });
+    const controller = new AbortController();
+    const stream = channel.clientStream(LogBrokerService.PublishLogs, {
+      signal: controller.signal,
+    });
     for (let sent = 0; sent < round % 4; sent++) await stream.send(publish("x".repeat(round * 20)));
     // Cancel before, during and after delivery.
     if (round % 3 > 0) await realClock.sleep(round % 3, never);
-    life.abort();
+    controller.abort();
     await t.throwsAsync(stream.finish());
-    begun = ends.length;
+    endedCount = ends.length;
   }
 
-  t.true(begun > 20);
+  t.true(endedCount > 20);
   t.deepEqual(
     ends.filter((end) => end !== "cancelled true"),
     [],
@@ -68,12 +70,12 @@ test("streams: closing the channel after an abort does not throw", async (t) => 
   const { route, ends, read } = reader();
   const { address } = await listen(t, { routes: [route] });
   const channel = dial(t, worker, address);
-  const life = new AbortController();
-  const stream = channel.clientStream(LogBrokerService.PublishLogs, { signal: life.signal });
+  const controller = new AbortController();
+  const stream = channel.clientStream(LogBrokerService.PublishLogs, { signal: controller.signal });
   await stream.send(publish("a"));
   await until(() => read.length === 1, "the first message");
 
-  life.abort();
+  controller.abort();
   t.notThrows(() => channel.close());
 
   await t.throwsAsync(stream.finish());
@@ -85,10 +87,10 @@ test("streams: the server may respond before a client stream ends", async (t) =>
   const { route } = reader();
   const { address } = await listen(t, { routes: [route] });
   const channel = dial(t, worker, address);
-  const life = new AbortController();
+  const controller = new AbortController();
   const open = (): ReturnType<typeof channel.clientStream<unknown, unknown>> =>
     channel.clientStream(route.method as typeof LogBrokerService.PublishLogs, {
-      signal: life.signal,
+      signal: controller.signal,
     });
 
   const answered = open();
@@ -106,7 +108,7 @@ test("streams: the server may respond before a client stream ends", async (t) =>
   );
   t.is(error.code, "notFound");
   await t.throwsAsync(refused.finish(), { message: "no such subscription" });
-  t.is(getEventListeners(life.signal, "abort").length, 0);
+  t.is(getEventListeners(controller.signal, "abort").length, 0);
 });
 
 test("streams: a slow server applies backpressure to a client stream", async (t) => {
@@ -149,12 +151,12 @@ test("streams: leaving a server stream early aborts its handler", async (t) => {
     },
   );
   const { address } = await listen(t, { routes: [endless] });
-  const life = new AbortController();
+  const controller = new AbortController();
 
   for await (const { id } of dial(t, worker, address).serverStream(
     LogBrokerService.ListenSubscriptions,
     makeListenSubscriptionsRequest(),
-    { signal: life.signal },
+    { signal: controller.signal },
   )) {
     t.is(id, "x");
     break;
@@ -162,7 +164,7 @@ test("streams: leaving a server stream early aborts its handler", async (t) => {
 
   await until(() => ended.length === 1, "the handler's end");
   t.deepEqual(ended, ["true"]);
-  t.is(getEventListeners(life.signal, "abort").length, 0);
+  t.is(getEventListeners(controller.signal, "abort").length, 0);
 });
 
 test("streams: a handler's error arrives after its earlier messages", async (t) => {

@@ -100,7 +100,7 @@ test("certificates: uses the CSR's key and ignores its subject", async (t) => {
   for (const curve of ["prime256v1", "secp384r1"]) {
     const keyFile = join(folder, `${curve}.key`);
     openssl("ecparam", "-name", curve, "-genkey", "-noout", "-out", keyFile);
-    const made = openssl(
+    const request = openssl(
       "req",
       "-new",
       "-key",
@@ -109,7 +109,7 @@ test("certificates: uses the CSR's key and ignores its subject", async (t) => {
       "/O=liar/OU=swarm-manager/CN=other",
     );
     const worker = { ...subject, role: NodeRole.WORKER };
-    const pem = await certificates.sign(root, Buffer.from(made), worker, HOUR);
+    const pem = await certificates.sign(root, Buffer.from(request), worker, HOUR);
 
     t.true(keyMatches(pem, readFileSync(keyFile, "utf8")));
     t.like(await certificates.inspect(pem, root.certificate), worker);
@@ -206,8 +206,8 @@ test("certificates: a cross-signed chain verifies against either root", async (t
   }
   const both = `${root.certificate}${next.certificate}`;
   t.like(await certificates.inspect(pem, both), subject);
-  const strange = await certificates.createRoot();
-  await t.throwsAsync(certificates.inspect(pem, strange.certificate), {
+  const foreign = await certificates.createRoot();
+  await t.throwsAsync(certificates.inspect(pem, foreign.certificate), {
     message: /its issuer was not certified by this cluster's root/,
   });
 });
@@ -215,8 +215,8 @@ test("certificates: a cross-signed chain verifies against either root", async (t
 test("certificates: an intermediate must be an unexpired CA certificate", async (t) => {
   const next = await certificates.createRoot();
   const leaf = await certificates.sign(next, csr, subject, HOUR);
-  const refused = async (between: string, message: RegExp): Promise<unknown> =>
-    t.throwsAsync(certificates.inspect(leaf + between, root.certificate), { message });
+  const refused = async (intermediate: string, message: RegExp): Promise<unknown> =>
+    t.throwsAsync(certificates.inspect(leaf + intermediate, root.certificate), { message });
 
   await refused(crossSign(t, next, root, "CA:FALSE", "30"), /another root/);
   await refused(crossSign(t, next, root, "CA:TRUE", "-1"), /issuer's certificate expired/);
@@ -239,14 +239,14 @@ test("certificates: a node's subject requires CN, OU and O", (t) => {
     identityOfSubject({ CN: "n1", OU: ["swarm-worker", "swarm-manager"], O: "c1" })?.role,
     NodeRole.WORKER,
   );
-  for (const lacking of [
+  for (const incomplete of [
     { CN: "n1", O: "c1" },
     { CN: "n1", OU: "swarm-worker" },
     { OU: "swarm-worker", O: "c1" },
     { CN: "", OU: "swarm-worker", O: "c1" },
     { CN: "n1", OU: "swarm-ca", O: "c1" },
   ]) {
-    t.is(identityOfSubject(lacking), undefined);
+    t.is(identityOfSubject(incomplete), undefined);
   }
 });
 

@@ -35,10 +35,10 @@ async function textOf(socket: Socket): Promise<string> {
 test("pass-through: non-swarm requests reach the engine unchanged", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
-  engine.answer = (_, response) =>
+  engine.handler = (_, response) =>
     response.writeHead(418, "Its Own Words", { "X-Of-The-Engine": "yes" }).end("body");
 
-  const answer = await scene.ask({
+  const answer = await scene.request({
     method: "POST",
     path: "/v1.44/containers/a%2Fb/start?x=%20y",
     headers: { "X-Registry-Auth": "secret" },
@@ -47,10 +47,10 @@ test("pass-through: non-swarm requests reach the engine unchanged", async (t) =>
   t.is(answer.status, 418);
   t.is(answer.text, "body");
   t.is(answer.headers["x-of-the-engine"], "yes");
-  const [asked] = engine.asked;
-  t.is(asked?.url, "/v1.44/containers/a%2Fb/start?x=%20y");
-  t.is(asked?.headers["x-registry-auth"], "secret");
-  t.is(asked?.headers["content-length"], "0");
+  const [incoming] = engine.requests;
+  t.is(incoming?.url, "/v1.44/containers/a%2Fb/start?x=%20y");
+  t.is(incoming?.headers["x-registry-auth"], "secret");
+  t.is(incoming?.headers["content-length"], "0");
 });
 
 test("pass-through: requests and pings use an older engine's API version", async (t) => {
@@ -65,7 +65,7 @@ test("pass-through: requests and pings use an older engine's API version", async
   t.is(ping.headers["api-version"], "1.41");
   t.is(ping.headers["builder-version"], "2");
   t.deepEqual(
-    engine.asked.map(({ url }) => url),
+    engine.requests.map(({ url }) => url),
     ["/v1.41/containers/json", "/v1.40/containers/json"],
   );
   t.is(tooNew.status, 400);
@@ -74,10 +74,10 @@ test("pass-through: requests and pings use an older engine's API version", async
 test("pass-through: streams the response and aborts it when the client disconnects", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
-  let go = (): void => undefined;
-  const gone = new Promise<void>((resolve) => (go = resolve));
-  engine.answer = (_, response) => {
-    response.on("close", go);
+  let onClose = (): void => undefined;
+  const closed = new Promise<void>((resolve) => (onClose = resolve));
+  engine.handler = (_, response) => {
+    response.on("close", onClose);
     response.flushHeaders();
   };
 
@@ -85,18 +85,18 @@ test("pass-through: streams the response and aborts it when the client disconnec
   const head = await response;
   t.is(head.statusCode, 200); // The headers arrive before any body.
   call.destroy();
-  await gone;
+  await closed;
 });
 
 test("pass-through: a slow engine applies backpressure to the request body", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
-  let taken = 0;
+  let received = 0;
   const arrived = new Promise<() => void>((resolve) => {
-    engine.answer = (asked, response) => {
+    engine.handler = (incoming, response) => {
       resolve(() => {
-        asked.on("data", (part: Buffer) => (taken += part.length));
-        asked.on("end", () => response.end("done"));
+        incoming.on("data", (part: Buffer) => (received += part.length));
+        incoming.on("end", () => response.end("done"));
       });
     };
   });
@@ -120,13 +120,13 @@ test("pass-through: a slow engine applies backpressure to the request body", asy
   for (; sent < size; sent += part.length) if (!call.write(part)) await once(call, "drain");
   call.end();
   (await response).resume();
-  t.is(taken, size);
+  t.is(received, size);
 });
 
 test("pass-through: a truncated response resets the client's connection", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
-  engine.answer = (_, response) => {
+  engine.handler = (_, response) => {
     response.writeHead(200, { "Content-Length": "100" });
     response.write("part", () => response.destroy());
   };
@@ -154,13 +154,13 @@ test("pass-through: swarm paths are never forwarded to the engine", async (t) =>
   for (const path of ["/services/a/b/c", "/v1.44/swarm/nothing", "/nodes/x/y"]) {
     t.is((await scene.get(path)).status, 404);
   }
-  t.is(engine.asked.length, 0);
+  t.is(engine.requests.length, 0);
 });
 
 test("upgrade: relays both directions and supports half-close", async (t) => {
-  let heard = "";
-  await using engine = await StandInEngine.open("1.41", (asked, socket, head) => {
-    heard = `${asked.method} ${asked.url} ${asked.headers.upgrade} ${asked.headers["content-length"]} `;
+  let requestLine = "";
+  await using engine = await StandInEngine.open("1.41", (incoming, socket, head) => {
+    requestLine = `${incoming.method} ${incoming.url} ${incoming.headers.upgrade} ${incoming.headers["content-length"]} `;
     socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\nearly ");
     const parts = [head];
     socket.on("data", (part: Buffer) => parts.push(part));
@@ -169,7 +169,7 @@ test("upgrade: relays both directions and supports half-close", async (t) => {
   });
   await using scene = await ApiScene.open(engine.socket);
   const client = connect({ path: scene.socket, allowHalfOpen: true });
-  const said = textOf(client);
+  const output = textOf(client);
   client.write(
     "POST /v1.51/exec/x/start HTTP/1.1\r\nHost: d\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n" +
       'Content-Type: application/json\r\nContent-Length: 13\r\n\r\n{"Tty":',
@@ -178,8 +178,8 @@ test("upgrade: relays both directions and supports half-close", async (t) => {
   client.write("two");
   client.end();
 
-  const text = await said;
-  t.is(heard, "POST /v1.41/exec/x/start tcp 13 ");
+  const text = await output;
+  t.is(requestLine, "POST /v1.41/exec/x/start tcp 13 ");
   t.regex(text, /^HTTP\/1\.1 101 UPGRADED\r\n(.+\r\n)*Upgrade: tcp\r\n(.+\r\n)*\r\nearly heard /);
   t.true(text.endsWith('{"Tty":false}one two'));
 });
@@ -187,8 +187,8 @@ test("upgrade: relays both directions and supports half-close", async (t) => {
 test("upgrade: a slow client applies backpressure and receives all data", async (t) => {
   const size = 48 * PART.length;
   let socket: Socket | undefined;
-  await using engine = await StandInEngine.open("1.51", (_, taken) => {
-    socket = taken;
+  await using engine = await StandInEngine.open("1.51", (_, received) => {
+    socket = received;
     socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
     for (let at = 0; at < size; at += PART.length) socket.write(PART);
     socket.end();
@@ -210,10 +210,10 @@ test("upgrade: a slow client applies backpressure and receives all data", async 
   await once(client, "end");
   client.destroy();
   const all = Buffer.concat(parts);
-  const came = all.subarray(all.indexOf("\r\n\r\n") + 4);
-  t.is(came.length, size);
+  const payload = all.subarray(all.indexOf("\r\n\r\n") + 4);
+  t.is(payload.length, size);
   for (let at = 0; at < size; at += PART.length)
-    t.is(Buffer.compare(came.subarray(at, at + PART.length), PART), 0, `from byte ${at}`);
+    t.is(Buffer.compare(payload.subarray(at, at + PART.length), PART), 0, `from byte ${at}`);
 });
 
 test("upgrade: forwards the engine's error and closes the connection", async (t) => {
@@ -223,11 +223,11 @@ test("upgrade: forwards the engine's error and closes the connection", async (t)
   });
   await using scene = await ApiScene.open(engine.socket);
   const client = connect({ path: scene.socket, allowHalfOpen: true });
-  const said = textOf(client);
+  const output = textOf(client);
   client.write(
     "POST /containers/x/attach HTTP/1.1\r\nHost: d\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n",
   );
-  const text = await said;
+  const text = await output;
   client.destroy();
   t.regex(text, /^HTTP\/1\.1 404 Not Found\r\n/);
   t.regex(text, /Connection: close/);
@@ -238,11 +238,14 @@ test("upgrade: swarm routes ignore an h2c offer and respond over HTTP/1.1", asyn
   await using engine = await StandInEngine.open("1.51");
   await using scene = await ApiScene.open(engine.socket);
   const client = connect({ path: scene.socket, allowHalfOpen: true });
-  const said = textOf(client);
+  const output = textOf(client);
   client.write(
     "GET /services HTTP/1.1\r\nHost: d\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n\r\n",
   );
-  t.regex(await said, /^HTTP\/1\.1 503 .*\r\n\r\n\{"message":"This node is not a swarm manager\./s);
+  t.regex(
+    await output,
+    /^HTTP\/1\.1 503 .*\r\n\r\n\{"message":"This node is not a swarm manager\./s,
+  );
   client.destroy();
 });
 

@@ -33,12 +33,12 @@ async function* readEvents(response: IncomingMessage): AsyncGenerator<Event> {
 const filters = (value: unknown): string => `filters=${encodeURIComponent(JSON.stringify(value))}`;
 
 async function take(events: AsyncGenerator<Event>, count: number): Promise<readonly Event[]> {
-  const taken: Event[] = [];
+  const results: Event[] = [];
   for await (const event of events) {
-    taken.push(event);
-    if (taken.length === count) break;
+    results.push(event);
+    if (results.length === count) break;
   }
-  return taken;
+  return results;
 }
 
 const brief = ({ Type, Action, Actor }: Event): string =>
@@ -50,7 +50,7 @@ const spec = (image: string, replicas: number): object => ({
   Mode: { Replicated: { Replicas: replicas } },
 });
 
-async function live(scene: ApiScene): Promise<void> {
+async function runLifecycle(scene: ApiScene): Promise<void> {
   await scene.post("/services/create", spec("app:1", 1));
   const index = (): Promise<number> =>
     scene
@@ -58,11 +58,11 @@ async function live(scene: ApiScene): Promise<void> {
       .then((answer) => (answer.json() as { Version: { Index: number } }).Version.Index);
   await scene.post(`/services/web/update?version=${await index()}`, spec("app:2", 3));
   await scene.post("/secrets/create", { Name: "word", Data: "eA==" });
-  await scene.ask({ method: "DELETE", path: "/secrets/word" });
-  await scene.ask({ method: "DELETE", path: "/services/web" });
+  await scene.request({ method: "DELETE", path: "/secrets/word" });
+  await scene.request({ method: "DELETE", path: "/services/web" });
 }
 
-const LIVED = [
+const LIFECYCLE_EVENTS = [
   'service create {"name":"web"}',
   'service update {"image.new":"app:2","image.old":"app:1","name":"web","replicas.new":"3","replicas.old":"1"}',
   'secret create {"name":"word"}',
@@ -73,28 +73,31 @@ const LIVED = [
 test("events: streams service and secret changes live", async (t) => {
   await using scene = await ApiScene.managing();
   const events = await openEvents(scene, `?${filters({ type: ["service", "secret"] })}`);
-  await live(scene);
+  await runLifecycle(scene);
 
-  const heard = await take(events, LIVED.length);
-  t.deepEqual(heard.map(brief), LIVED);
-  t.true(heard.every(({ scope, Actor }) => scope === "swarm" && Actor.ID.length === 25));
+  const received = await take(events, LIFECYCLE_EVENTS.length);
+  t.deepEqual(received.map(brief), LIFECYCLE_EVENTS);
+  t.true(received.every(({ scope, Actor }) => scope === "swarm" && Actor.ID.length === 25));
 });
 
 test("events: since replays filtered history, and until ends the stream", async (t) => {
   await using scene = await ApiScene.managing();
-  await live(scene);
+  await runLifecycle(scene);
   const until = Math.floor(Date.now() / 1000) + 1;
-  const past = async (wanted: unknown): Promise<readonly string[]> => {
+  const past = async (filter: unknown): Promise<readonly string[]> => {
     const events: string[] = [];
-    const query = `?since=1&until=${until}&${filters(wanted)}`;
+    const query = `?since=1&until=${until}&${filters(filter)}`;
     for await (const event of await openEvents(scene, query)) events.push(brief(event));
     return events;
   };
 
-  t.deepEqual(await past({ type: { service: true, secret: true } }), LIVED);
-  t.deepEqual(await past({ event: ["remove"] }), LIVED.slice(3));
-  t.deepEqual(await past({ service: ["we"] }), [...LIVED.slice(0, 2), LIVED[4]]);
-  t.deepEqual(await past({ label: ["replicas.new=3"] }), [LIVED[1]]);
+  t.deepEqual(await past({ type: { service: true, secret: true } }), LIFECYCLE_EVENTS);
+  t.deepEqual(await past({ event: ["remove"] }), LIFECYCLE_EVENTS.slice(3));
+  t.deepEqual(await past({ service: ["we"] }), [
+    ...LIFECYCLE_EVENTS.slice(0, 2),
+    LIFECYCLE_EVENTS[4],
+  ]);
+  t.deepEqual(await past({ label: ["replicas.new=3"] }), [LIFECYCLE_EVENTS[1]]);
   t.deepEqual(await past({ scope: ["local"] }), []);
   t.deepEqual(await past({ container: ["web"] }), []);
 });
@@ -104,7 +107,7 @@ test("events: merges engine events without splitting lines", async (t) => {
   await using scene = await ApiScene.open(engine.socket);
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
   let write = (_: string): void => undefined;
-  engine.answer = (_, response) => {
+  engine.handler = (_, response) => {
     response.flushHeaders();
     write = (text) => response.write(text);
   };
@@ -118,9 +121,9 @@ test("events: merges engine events without splitting lines", async (t) => {
 
   t.deepEqual(
     [first, second].map(({ value }) => brief(value as Event)),
-    [LIVED[0], "container start {}"],
+    [LIFECYCLE_EVENTS[0], "container start {}"],
   );
-  t.regex(engine.asked[0]?.url ?? "", /^\/v1\.41\/events\?filters=/);
+  t.regex(engine.requests[0]?.url ?? "", /^\/v1\.41\/events\?filters=/);
 });
 
 test("events: rejects invalid times, time ranges and filters", async (t) => {

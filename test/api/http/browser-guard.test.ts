@@ -60,7 +60,7 @@ for (const [title, headers, plain, secured] of CASES) {
 }
 
 /** Starts the API on a free TCP port, outside any swarm. */
-async function listening(): Promise<{ readonly api: ApiServer; readonly port: number }> {
+async function startApi(): Promise<{ readonly api: ApiServer; readonly port: number }> {
   const free = createServer().listen(0, "127.0.0.1");
   await once(free, "listening");
   const { port } = free.address() as { port: number };
@@ -72,10 +72,10 @@ async function listening(): Promise<{ readonly api: ApiServer; readonly port: nu
 }
 
 test("API over TCP: rejects cross-site leave and upgrade requests", async (t) => {
-  const { api, port } = await listening();
+  const { api, port } = await startApi();
   t.teardown(() => api.close());
 
-  const ask = async (path: string, headers: Record<string, string>): Promise<number> => {
+  const post = async (path: string, headers: Record<string, string>): Promise<number> => {
     const call = request({ host: "127.0.0.1", port, method: "POST", path, headers, agent: false });
     call.end();
     const [answer] = (await once(call, "response")) as [{ statusCode: number; resume(): void }];
@@ -83,9 +83,9 @@ test("API over TCP: rejects cross-site leave and upgrade requests", async (t) =>
     return answer.statusCode;
   };
   const foreign = { Origin: "https://evil.test" };
-  t.is(await ask("/swarm/leave?force=1", foreign), 403);
-  t.is(await ask("/swarm/leave?force=1", { Host: "evil.test" }), 403);
+  t.is(await post("/swarm/leave?force=1", foreign), 403);
+  t.is(await post("/swarm/leave?force=1", { Host: "evil.test" }), 403);
   const upgrade = { Connection: "Upgrade", Upgrade: "tcp" };
-  t.is(await ask("/exec/x/start", { ...foreign, ...upgrade }), 403);
-  t.is(await ask("/swarm/leave?force=1", {}), 503, "a client on this machine gets an answer");
+  t.is(await post("/exec/x/start", { ...foreign, ...upgrade }), 403);
+  t.is(await post("/swarm/leave?force=1", {}), 503, "a client on this machine gets an answer");
 });

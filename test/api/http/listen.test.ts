@@ -34,8 +34,8 @@ test("listen: tcp://localhost is served on every loopback address of this machin
   t.truthy(api);
 
   for (const address of addressesOf([host])) {
-    const asked = request(`${address.replace("tcp:", "http:")}/_ping`, { agent: false }).end();
-    const [answer] = (await once(asked, "response")) as [{ statusCode: number; resume(): void }];
+    const call = request(`${address.replace("tcp:", "http:")}/_ping`, { agent: false }).end();
+    const [answer] = (await once(call, "response")) as [{ statusCode: number; resume(): void }];
     answer.resume();
     t.is(answer.statusCode, 200, address);
   }

@@ -1,5 +1,5 @@
 import test from "ava";
-import { ApiScene, type HttpAnswer } from "../support/api-scene.ts";
+import { ApiScene, type HttpResponse } from "../support/api-scene.ts";
 
 test("request body: lone surrogates become U+FFFD, and escaped backslashes are preserved", async (t) => {
   await using scene = await ApiScene.managing();
@@ -7,7 +7,7 @@ test("request body: lone surrogates become U+FFFD, and escaped backslashes are p
     "a":"\ud800x","b":"\udc00\uD83D\uDE00","c":"\\ud800","\ud800":"key","__proto__":"d","constructor":"e"
   }}`;
 
-  const { status } = await scene.ask({ method: "POST", path: "/secrets/create", body });
+  const { status } = await scene.request({ method: "POST", path: "/secrets/create", body });
 
   t.is(status, 201);
   const { Spec } = (await scene.get("/secrets/odd")).json() as { Spec: { Labels: object } };
@@ -38,7 +38,7 @@ test("request body: 64-bit integers are exact, and range errors name the field",
   const create = { method: "POST", path: "/services/create" };
   const [int64, uint64] = ["9223372036854775807", "18446744073709551615"];
 
-  const created = await scene.ask({ ...create, body: spec(int64, uint64, int64) });
+  const created = await scene.request({ ...create, body: spec(int64, uint64, int64) });
   t.is(created.status, 201, created.text);
   const { text } = await scene.get("/services/exact");
   for (const field of [`"MemoryBytes":${int64}`, `"Soft":${int64}`, `"Delay":${int64}`]) {
@@ -52,13 +52,13 @@ test("request body: 64-bit integers are exact, and range errors name the field",
     [spec("0", "-9007199254740993", "0"), "RestartPolicy.MaxAttempts of type uint64"],
     [spec("0", "0", uint64), "RestartPolicy.Delay of type time.Duration"],
   ] as const) {
-    const refused = await scene.ask({ ...create, body });
+    const refused = await scene.request({ ...create, body });
     t.is(refused.status, 400);
     t.true(refused.text.includes(field), refused.text);
   }
   const many = { Name: "many", TaskTemplate: { ContainerSpec: { Image: "busybox" } } };
   const body = JSON.stringify({ ...many, Mode: { Replicated: { Replicas: 1 } } });
-  const refused = await scene.ask({ ...create, body: body.replace(":1}", `:${uint64}}`) });
+  const refused = await scene.request({ ...create, body: body.replace(":1}", `:${uint64}}`) });
   t.is(refused.status, 400);
   t.regex(refused.text, /must be at most 100000, and 18446744073709551615 were requested/);
 });
@@ -89,7 +89,7 @@ test("request body: is accepted at the route's limits and rejected above them", 
     ["/secrets/create", wide(600_000), /invalid JSON: it has more than 100000 objects and lists/],
   ];
   for (const [path, body, answer] of cases) {
-    const { status, text } = await scene.ask({ method: "POST", path, body, headers: TEXT });
+    const { status, text } = await scene.request({ method: "POST", path, body, headers: TEXT });
     t.is(status, 400, String(answer));
     t.regex(text, answer);
   }
@@ -115,7 +115,7 @@ test("request body: exceeding the transaction limit yields a 400 that names the 
 
 test("request body: the service size limit covers the current and the previous spec", async (t) => {
   await using scene = await ApiScene.managing();
-  const update = async (bytes: number): Promise<HttpAnswer> => {
+  const update = async (bytes: number): Promise<HttpResponse> => {
     const { Version } = (await scene.get("/services/large")).json() as {
       Version: { Index: number };
     };

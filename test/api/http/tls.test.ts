@@ -15,7 +15,7 @@ import { SimEntropy } from "../../sim/entropy.ts";
 import { dockerTest } from "../support/docker-cli.ts";
 import { SoloNode } from "../support/solo-node.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
-import { TestCa, type Party } from "../support/tls-files.ts";
+import { TestCa, type TlsIdentity } from "../support/tls-files.ts";
 
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
@@ -28,14 +28,14 @@ async function freePort(): Promise<number> {
 
 /** Starts the API with TLS on a free port. */
 async function serve(
-  party: Party,
+  identity: TlsIdentity,
   engineSocket?: string,
 ): Promise<{ readonly server: ApiServer; readonly port: number }> {
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const node = new SoloNode(deps);
   node.socket = engineSocket;
   const port = await freePort();
-  const tls = await mutualTls(party);
+  const tls = await mutualTls(identity);
   return {
     server: await ApiServer.open({ ...deps, node }, [`tcp://127.0.0.1:${port}`], tls),
     port,
@@ -43,14 +43,14 @@ async function serve(
 }
 
 /** Returns the response body or the error message. */
-async function ping(port: number, ca: string, party?: Party): Promise<string> {
+async function ping(port: number, ca: string, identity?: TlsIdentity): Promise<string> {
   const call = request({
     host: "127.0.0.1",
     port,
     path: "/_ping",
     ca: readFileSync(ca),
     agent: false,
-    ...(party && { cert: readFileSync(party.certificate), key: readFileSync(party.key) }),
+    ...(identity && { cert: readFileSync(identity.certificate), key: readFileSync(identity.key) }),
   });
   call.end();
   try {
@@ -66,33 +66,33 @@ async function ping(port: number, ca: string, party?: Party): Promise<string> {
 test("tls: accepts only client certificates signed by the CA", async (t) => {
   using ca = await TestCa.create();
   using foreign = await TestCa.create();
-  const daemon = await ca.party("daemon");
+  const daemon = await ca.issue("daemon");
   const { server, port } = await serve(daemon);
 
-  t.is(await ping(port, daemon.ca, await ca.party("client")), "OK");
+  t.is(await ping(port, daemon.ca, await ca.issue("client")), "OK");
   t.regex(await ping(port, daemon.ca), /alert|ECONNRESET|socket/);
-  t.regex(await ping(port, daemon.ca, await foreign.party("client")), /alert|ECONNRESET|socket/);
-  t.regex(await ping(port, (await foreign.party("client")).ca), /signature|issuer|certificate/);
+  t.regex(await ping(port, daemon.ca, await foreign.issue("client")), /alert|ECONNRESET|socket/);
+  t.regex(await ping(port, (await foreign.issue("client")).ca), /signature|issuer|certificate/);
   await server.close();
 });
 
 test("tls: upgraded streams are bidirectional and support half-close", async (t) => {
-  const heard: string[] = [];
+  const chunks: string[] = [];
   await using engine = await StandInEngine.open("1.51", (_, socket: Socket) => {
     socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
-    socket.on("data", (part: Buffer) => heard.push(part.toString()));
+    socket.on("data", (part: Buffer) => chunks.push(part.toString()));
     // The engine replies only after the client's half-close.
-    socket.on("end", () => socket.end(`heard ${heard.join("")}`));
+    socket.on("end", () => socket.end(`heard ${chunks.join("")}`));
   });
   using ca = await TestCa.create();
-  const party = await ca.party("both");
-  const { server, port } = await serve(party, engine.socket);
-  const files = { ca: readFileSync(party.ca), cert: readFileSync(party.certificate) };
+  const identity = await ca.issue("both");
+  const { server, port } = await serve(identity, engine.socket);
+  const files = { ca: readFileSync(identity.ca), cert: readFileSync(identity.certificate) };
   const options = {
     host: "127.0.0.1",
     port,
     ...files,
-    key: readFileSync(party.key),
+    key: readFileSync(identity.key),
     allowHalfOpen: true,
   };
   const client: TLSSocket = connect(options);
@@ -111,11 +111,11 @@ test("tls: upgraded streams are bidirectional and support half-close", async (t)
 
 test("tls: errors for missing, malformed or mismatched files name the flag", async (t) => {
   using ca = await TestCa.create();
-  const [one, other] = [await ca.party("one"), await ca.party("other")];
+  const [one, other] = [await ca.issue("one"), await ca.issue("other")];
   const nothing = `${one.directory}/nothing.pem`;
   const garbage = `${one.directory}/garbage.pem`;
   writeFileSync(garbage, "garbage");
-  const refused = (files: Partial<Party>): Promise<string> =>
+  const refused = (files: Partial<TlsIdentity>): Promise<string> =>
     mutualTls({ ...one, ...files }).then(() => "taken", messageOf);
 
   t.is(await refused({}), "taken");
@@ -132,7 +132,7 @@ test("tls: errors for missing, malformed or mismatched files name the flag", asy
 test("tls: trusts every certificate in a CA bundle, regardless of line endings", async (t) => {
   using ca = await TestCa.create();
   using other = await TestCa.create("other-ca");
-  const [daemon, client] = [await ca.party("daemon"), await other.party("client")];
+  const [daemon, client] = [await ca.issue("daemon"), await other.issue("client")];
   const [first, second] = [readFileSync(daemon.ca, "utf8"), readFileSync(client.ca, "utf8")];
   const bundle = `${daemon.directory}/bundle.pem`;
 
@@ -172,26 +172,33 @@ test("tls: plain TCP is allowed only on loopback addresses", async (t) => {
 dockerTest("docker: --tlsverify works only with certificates from the daemon's CA", async (t) => {
   using ca = await TestCa.create();
   using foreign = await TestCa.create();
-  const daemon = await ca.party("daemon");
+  const daemon = await ca.issue("daemon");
   const { server, port } = await serve(daemon);
-  const docker = (party: Party, trusted: string): Promise<string> =>
+  const docker = (identity: TlsIdentity, trusted: string): Promise<string> =>
     new Promise((resolve) => {
-      const files = ["--tlscacert", trusted, "--tlscert", party.certificate, "--tlskey", party.key];
-      const ask = ["info", "--format", "{{.Swarm.LocalNodeState}}"];
+      const files = [
+        "--tlscacert",
+        trusted,
+        "--tlscert",
+        identity.certificate,
+        "--tlskey",
+        identity.key,
+      ];
+      const args = ["info", "--format", "{{.Swarm.LocalNodeState}}"];
       execFile(
         "docker",
-        ["-H", `tcp://127.0.0.1:${port}`, "--tlsverify", ...files, ...ask],
+        ["-H", `tcp://127.0.0.1:${port}`, "--tlsverify", ...files, ...args],
         { timeout: 30_000, env: { PATH: process.env["PATH"], HOME: "/nonexistent" } },
         (_, out, err) => resolve(`${out}${err}`),
       );
     });
 
-  t.regex(await docker(await ca.party("client"), daemon.ca), /^inactive/);
+  t.regex(await docker(await ca.issue("client"), daemon.ca), /^inactive/);
   t.regex(
-    await docker(await foreign.party("client"), daemon.ca),
+    await docker(await foreign.issue("client"), daemon.ca),
     /EOF|tls: |bad certificate|reset/,
   );
-  const other = await foreign.party("client");
+  const other = await foreign.issue("client");
   t.regex(await docker(other, other.ca), /certificate signed by unknown authority|x509/);
   await server.close();
 });

@@ -16,21 +16,22 @@ function recorded(name: string): readonly Record<string, unknown>[] {
   return JSON.parse(readFileSync(fileURLToPath(url), "utf8")) as Record<string, unknown>[];
 }
 
-function again<T>(form: JsonCodec<T>, value: unknown): string {
-  return JSON.stringify(form.write(form.read(value, "")));
+function roundTrip<T>(codec: JsonCodec<T>, value: unknown): string {
+  return JSON.stringify(codec.write(codec.read(value, "")));
 }
 
 test("services: recorded Docker responses round-trip byte for byte", (t) => {
-  for (const value of recorded("services")) t.is(again(serviceView, value), JSON.stringify(value));
+  for (const value of recorded("services"))
+    t.is(roundTrip(serviceView, value), JSON.stringify(value));
 });
 
 test("nodes: recorded Docker responses round-trip byte for byte", (t) => {
-  for (const value of recorded("nodes")) t.is(again(node, value), JSON.stringify(value));
+  for (const value of recorded("nodes")) t.is(roundTrip(node, value), JSON.stringify(value));
 });
 
 test("tasks: recorded Docker responses round-trip, with the newer Volumes field added", (t) => {
   for (const value of recorded("tasks")) {
-    t.is(again(task, value), JSON.stringify({ ...value, Volumes: null }));
+    t.is(roundTrip(task, value), JSON.stringify({ ...value, Volumes: null }));
   }
 });
 

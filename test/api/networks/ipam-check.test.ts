@@ -2,9 +2,9 @@ import test from "ava";
 import { checkAddresses } from "../../../src/api/networks/ipam-check.ts";
 import { makeIPAMConfig, type IPAMConfig } from "../../../src/model/generated/types.ts";
 
-const refused = (given: Partial<IPAMConfig>): string | undefined => {
+const errorFor = (config: Partial<IPAMConfig>): string | undefined => {
   try {
-    checkAddresses([makeIPAMConfig(given)]);
+    checkAddresses([makeIPAMConfig(config)]);
     return undefined;
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
@@ -13,14 +13,17 @@ const refused = (given: Partial<IPAMConfig>): string | undefined => {
 const subnet = "10.9.0.0/24";
 
 test("ipam: accepts consistent and empty configs", (t) => {
-  t.is(refused({}), undefined);
-  t.is(refused({ subnet, range: "10.9.0.128/25", gateway: "10.9.0.1" }), undefined);
-  t.is(refused({ subnet: "fd00::/64", gateway: "fd00::1", reserved: { a: "fd00::2" } }), undefined);
+  t.is(errorFor({}), undefined);
+  t.is(errorFor({ subnet, range: "10.9.0.128/25", gateway: "10.9.0.1" }), undefined);
+  t.is(
+    errorFor({ subnet: "fd00::/64", gateway: "fd00::1", reserved: { a: "fd00::2" } }),
+    undefined,
+  );
 });
 
 test("ipam: rejects invalid configs with Docker's messages", (t) => {
   const head = "invalid network config:\n";
-  for (const [given, text] of [
+  for (const [config, text] of [
     [{ subnet: "nonsense" }, "invalid subnet nonsense: invalid CIDR block notation"],
     [{ subnet: "10.9.0.5/24" }, "invalid subnet 10.9.0.5/24: it should be 10.9.0.0/24"],
     [{ subnet, range: "x" }, "invalid ip-range x: invalid CIDR block notation"],
@@ -37,13 +40,13 @@ test("ipam: rejects invalid configs with Docker's messages", (t) => {
     [{ subnet, gateway: "fd00::1" }, "invalid gateway fd00::1: parent subnet is an IPv4 block"],
     [{ subnet, reserved: { a: "x" } }, "invalid auxiliary address a: invalid address"],
   ] as const) {
-    t.is(refused(given), head + text);
+    t.is(errorFor(config), head + text);
   }
 });
 
 test("ipam: reports all problems in one error", (t) => {
   t.is(
-    refused({ subnet, gateway: "x", reserved: { a: "y" } }),
+    errorFor({ subnet, gateway: "x", reserved: { a: "y" } }),
     "invalid network config:\n* invalid gateway x: invalid address\n" +
       "* invalid auxiliary address a: invalid address",
   );

@@ -5,12 +5,12 @@ import { StandInEngine } from "../support/stand-in-engine.ts";
 
 /** Starts a manager with two overlay networks: `back` is attachable, `closed` is not. */
 async function sceneWith(engine: StandInEngine): Promise<ApiScene> {
-  engine.answer = (_, response) => response.end("[]");
+  engine.handler = (_, response) => response.end("[]");
   const scene = await ApiScene.open(engine.socket);
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
-  const made = { Name: "back", Driver: "overlay", Attachable: true };
-  await scene.post("/networks/create", made);
-  await scene.post("/networks/create", { ...made, Name: "closed", Attachable: false });
+  const spec = { Name: "back", Driver: "overlay", Attachable: true };
+  await scene.post("/networks/create", spec);
+  await scene.post("/networks/create", { ...spec, Name: "closed", Attachable: false });
   return scene;
 }
 
@@ -21,9 +21,9 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
 }
 
 /** Makes the engine record create requests and list one local network, `mine`. */
-function creating(engine: StandInEngine): string[] {
+function recordCreates(engine: StandInEngine): string[] {
   const created: string[] = [];
-  engine.answer = (request, response) => {
+  engine.handler = (request, response) => {
     if (request.method !== "POST") {
       response.end(JSON.stringify([{ Id: "m1", Name: "mine", Scope: "local", Labels: {} }]));
       return;
@@ -39,20 +39,20 @@ function creating(engine: StandInEngine): string[] {
 test("docker run: swarm networks become a label, and other requests are forwarded unchanged", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await sceneWith(engine);
-  const created = creating(engine);
-  const create = (body: string): ReturnType<ApiScene["ask"]> =>
-    scene.ask({ method: "POST", path: "/v1.47/containers/create?name=tool", body });
+  const created = recordCreates(engine);
+  const create = (body: string): ReturnType<ApiScene["request"]> =>
+    scene.request({ method: "POST", path: "/v1.47/containers/create?name=tool", body });
 
   const untouched = '{"HostConfig": {"NetworkMode":"mine", "Memory":12345678901234567890}}';
   t.is((await create(untouched)).status, 201);
   t.is((await create('{"HostConfig":{"NetworkMode":"nowhere"}}')).status, 201);
   t.is((await create("no JSON")).status, 201);
   const endpoints = { back: { Aliases: ["db"] } };
-  const asked = {
+  const config = {
     HostConfig: { NetworkMode: "back" },
     NetworkingConfig: { EndpointsConfig: endpoints },
   };
-  const answer = await create(JSON.stringify(asked));
+  const answer = await create(JSON.stringify(config));
 
   t.is(answer.text, '{"Id":"c1"}');
   t.deepEqual(created.slice(0, 3), [
@@ -73,13 +73,13 @@ test("docker run: swarm networks become a label, and other requests are forwarde
 test("docker start: responds once the container is attached to its networks", async (t) => {
   await using engine = await StandInEngine.open("1.51");
   await using scene = await sceneWith(engine);
-  let looks = 0;
+  let inspectCount = 0;
   let running = true;
-  engine.answer = (request, response) => {
+  engine.handler = (request, response) => {
     if (request.method === "POST") response.writeHead(204).end();
     else {
-      looks++;
-      const networks = { bridge: {}, ...(looks > 2 && { back: {} }) };
+      inspectCount++;
+      const networks = { bridge: {}, ...(inspectCount > 2 && { back: {} }) };
       response.end(
         JSON.stringify({
           State: { Running: running },
@@ -90,13 +90,13 @@ test("docker start: responds once the container is attached to its networks", as
     }
   };
 
-  const started = await scene.ask({ method: "POST", path: "/v1.47/containers/tool/start" });
+  const started = await scene.request({ method: "POST", path: "/v1.47/containers/tool/start" });
   t.is(started.status, 204);
-  t.is(looks, 3);
-  t.true(engine.asked.some(({ url }) => url === "/v1.47/containers/tool/json"));
+  t.is(inspectCount, 3);
+  t.true(engine.requests.some(({ url }) => url === "/v1.47/containers/tool/json"));
 
-  looks = 0;
+  inspectCount = 0;
   running = false;
-  await scene.ask({ method: "POST", path: "/containers/tool/start" });
-  t.is(looks, 1, "it has ended: there is nothing to wait for");
+  await scene.request({ method: "POST", path: "/containers/tool/start" });
+  t.is(inspectCount, 1, "it has ended: there is nothing to wait for");
 });

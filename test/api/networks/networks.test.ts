@@ -1,5 +1,5 @@
 import test from "ava";
-import { ApiScene, type HttpAnswer } from "../support/api-scene.ts";
+import { ApiScene, type HttpResponse } from "../support/api-scene.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 
 interface NetworkJson {
@@ -7,8 +7,9 @@ interface NetworkJson {
   readonly Name: string;
 }
 
-const reason = (answer: HttpAnswer): string => (answer.json() as { message: string }).message;
-const names = (answer: HttpAnswer): readonly string[] =>
+const errorMessage = (answer: HttpResponse): string =>
+  (answer.json() as { message: string }).message;
+const names = (answer: HttpResponse): readonly string[] =>
   (answer.json() as readonly NetworkJson[]).map(({ Name }) => Name).sort();
 const filters = (value: unknown): string => `filters=${encodeURIComponent(JSON.stringify(value))}`;
 
@@ -30,12 +31,12 @@ test("networks: are created, listed, found and removed as docker expects", async
     TaskTemplate: { ContainerSpec: { Image: "busybox:1" }, Networks: [{ Target: "back" }] },
     EndpointSpec: { Ports: [{ TargetPort: 80 }] },
   });
-  const busy = await scene.ask({ method: "DELETE", path: "/networks/back" });
+  const busy = await scene.request({ method: "DELETE", path: "/networks/back" });
 
   t.is(created.status, 201, created.text);
   t.deepEqual(created.json(), { Id, Warning: "" });
   t.is(again.status, 409);
-  t.regex(reason(again), /network with name back already exists$/);
+  t.regex(errorMessage(again), /network with name back already exists$/);
   t.like(got.json(), {
     Name: "back",
     Id,
@@ -58,10 +59,10 @@ test("networks: are created, listed, found and removed as docker expects", async
   });
   t.is(service.status, 201, service.text);
   t.is(busy.status, 400);
-  t.regex(reason(busy), /network \w+ is in use by service \w+$/);
-  await scene.ask({ method: "DELETE", path: "/services/web" });
-  t.is((await scene.ask({ method: "DELETE", path: "/networks/back" })).status, 204);
-  t.is(reason(await scene.get("/networks/back")), "network back not found");
+  t.regex(errorMessage(busy), /network \w+ is in use by service \w+$/);
+  await scene.request({ method: "DELETE", path: "/services/web" });
+  t.is((await scene.request({ method: "DELETE", path: "/networks/back" })).status, 204);
+  t.is(errorMessage(await scene.get("/networks/back")), "network back not found");
 });
 
 test("networks: a new cluster lists ingress and hides predefined networks", async (t) => {
@@ -73,14 +74,14 @@ test("networks: a new cluster lists ingress and hides predefined networks", asyn
   t.deepEqual(names(await scene.get(`/networks?${filters({ name: ["ress"] })}`)), ["ingress"]);
   t.deepEqual(names(await scene.get(`/networks?${filters({ scope: ["local"] })}`)), []);
   t.is((await scene.get(`/networks?${filters({ colour: ["red"] })}`)).status, 400);
-  const host = await scene.ask({ method: "DELETE", path: "/networks/host" });
+  const host = await scene.request({ method: "DELETE", path: "/networks/host" });
   t.is(host.status, 403);
-  t.is(reason(host), "host is a pre-defined network and cannot be removed");
+  t.is(errorMessage(host), "host is a pre-defined network and cannot be removed");
   const local = await scene.post("/networks/create", { Name: "mine", Driver: "bridge" });
   t.is(local.status, 400);
 });
 
-const own = (Name: string, Id: string, more: object = {}): object => ({
+const localNetwork = (Name: string, Id: string, more: object = {}): object => ({
   Name,
   Id,
   Scope: "local",
@@ -92,14 +93,18 @@ const own = (Name: string, Id: string, more: object = {}): object => ({
 test("networks: lists and resolves both local and swarm networks", async (t) => {
   await using engine = await StandInEngine.open("1.45");
   await using scene = await ApiScene.open(engine.socket);
-  const held = [own("bridge", "aa01"), own("mine", "ab01"), own("twice", "ac01")];
-  engine.answer = (request, response) => {
+  const localNetworks = [
+    localNetwork("bridge", "aa01"),
+    localNetwork("mine", "ab01"),
+    localNetwork("twice", "ac01"),
+  ];
+  engine.handler = (request, response) => {
     const [path = ""] = (request.url ?? "").replace(/^\/v[\d.]+/, "").split("?");
-    const one = held.find((each) => path === `/networks/${(each as NetworkJson).Id}`);
+    const one = localNetworks.find((each) => path === `/networks/${(each as NetworkJson).Id}`);
     response.setHeader("Content-Type", "application/json");
     if (request.method === "DELETE") response.writeHead(204).end();
     else if (request.method === "POST") response.writeHead(201).end('{"Id":"ad01","Warning":""}');
-    else response.end(JSON.stringify(one ?? held));
+    else response.end(JSON.stringify(one ?? localNetworks));
   };
   t.deepEqual(names(await scene.get("/networks")), ["bridge", "mine", "twice"], "without a swarm");
 
@@ -108,8 +113,10 @@ test("networks: lists and resolves both local and swarm networks", async (t) => 
     await scene.post("/networks/create", { Name, Driver: "overlay" });
   const { Id } = (await scene.get("/networks/ov")).json() as NetworkJson;
   // Add the network that backs "ov", with one container, and a network of a different swarm.
-  held.push(own("ov", "ae01", { Labels: { "io.skein.network": Id }, Containers: { c: {} } }));
-  held.push(own("foreign", "af01", { Scope: "swarm", Driver: "overlay" }));
+  localNetworks.push(
+    localNetwork("ov", "ae01", { Labels: { "io.skein.network": Id }, Containers: { c: {} } }),
+  );
+  localNetworks.push(localNetwork("foreign", "af01", { Scope: "swarm", Driver: "overlay" }));
 
   t.deepEqual(names(await scene.get("/networks")), [
     ...["bridge", "ingress", "mine", "ov", "twice", "twice"],
@@ -121,14 +128,14 @@ test("networks: lists and resolves both local and swarm networks", async (t) => 
   t.like((await scene.get("/networks/ab?scope=local")).json(), { Id: "ab01" });
   t.is((await scene.get("/networks/ov?scope=local")).status, 404);
   t.is(
-    reason(await scene.get("/networks/twice")),
+    errorMessage(await scene.get("/networks/twice")),
     "2 matches found based on name: network twice is ambiguous",
   );
   t.is((await scene.post("/networks/create", { Name: "ov", Driver: "bridge" })).status, 409);
-  const made = await scene.post("/networks/create", { Name: "new", Driver: "bridge" });
-  t.deepEqual([made.status, made.json()], [201, { Id: "ad01", Warning: "" }]);
-  t.is((await scene.ask({ method: "DELETE", path: "/networks/mine" })).status, 204);
-  t.is(engine.asked.at(-1)?.url, "/networks/ab01");
+  const response = await scene.post("/networks/create", { Name: "new", Driver: "bridge" });
+  t.deepEqual([response.status, response.json()], [201, { Id: "ad01", Warning: "" }]);
+  t.is((await scene.request({ method: "DELETE", path: "/networks/mine" })).status, 204);
+  t.is(engine.requests.at(-1)?.url, "/networks/ab01");
 });
 
 test("networks: swarm networks remain available while the engine is down", async (t) => {
@@ -142,8 +149,8 @@ test("networks: swarm networks remain available while the engine is down", async
 
 test("services: network names are resolved to ids", async (t) => {
   await using scene = await ApiScene.managing();
-  const made = await scene.post("/networks/create", { Name: "ov", Driver: "overlay" });
-  const { Id } = made.json() as NetworkJson;
+  const response = await scene.post("/networks/create", { Name: "ov", Driver: "overlay" });
+  const { Id } = response.json() as NetworkJson;
   const template = { ContainerSpec: { Image: "busybox:1" } };
   const on = (Target: string): object => ({
     Name: `on-${Target}`,
@@ -154,8 +161,11 @@ test("services: network names are resolved to ids", async (t) => {
   t.like(service.json(), { Spec: { TaskTemplate: { Networks: [{ Target: Id }] } } });
   const nowhere = await scene.post("/services/create", on("none-such"));
   t.is(nowhere.status, 400);
-  t.is(reason(nowhere), "network none-such not found");
+  t.is(errorMessage(nowhere), "network none-such not found");
   const explicit = await scene.post("/services/create", on("ingress"));
   t.is(explicit.status, 400);
-  t.regex(reason(explicit), /cannot be explicitly attached to the ingress network "ingress"$/);
+  t.regex(
+    errorMessage(explicit),
+    /cannot be explicitly attached to the ingress network "ingress"$/,
+  );
 });

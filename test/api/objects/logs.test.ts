@@ -16,12 +16,13 @@ import {
   type LogMessage,
 } from "../../../src/model/generated/types.ts";
 import { InstantClock, skein, type Outcome } from "../../cli/run-in-process.ts";
-import { ApiScene, openStream, type HttpAnswer } from "../support/api-scene.ts";
+import { ApiScene, openStream, type HttpResponse } from "../support/api-scene.ts";
 import { docker, dockerTest } from "../support/docker-cli.ts";
 
 const TASK = "taskid1234567890";
 const BOTH = "stdout=1&stderr=1";
-const reason = (answer: HttpAnswer): string => (answer.json() as { message: string }).message;
+const errorMessage = (answer: HttpResponse): string =>
+  (answer.json() as { message: string }).message;
 
 function line(seconds: number, text: string, fields: Partial<LogMessage> = {}): LogMessage {
   return makeLogMessage({
@@ -49,7 +50,7 @@ async function sceneWithTask(options: { readonly tty?: boolean } = {}): Promise<
   return scene;
 }
 
-function sends(scene: ApiScene, ...parts: readonly (readonly (LogMessage | Error)[])[]): void {
+function stubLogs(scene: ApiScene, ...parts: readonly (readonly (LogMessage | Error)[])[]): void {
   scene.node.logs = parts.map(
     (messages) =>
       async function* () {
@@ -68,7 +69,7 @@ test("logs: frames lines and adds timestamps and details on request", async (t) 
   await using scene = await sceneWithTask();
   const attrs = [makeLogAttr({ key: "a b", value: "c,d" })];
   const error = line(2, "oh\n", { stream: LogStream.LOG_STREAM_STDERR });
-  sends(scene, [line(1, "hi\n", { attrs }), error]);
+  stubLogs(scene, [line(1, "hi\n", { attrs }), error]);
 
   const plain = await scene.get(`/services/web/logs?${BOTH}`);
   const full = await scene.get(`/tasks/${TASK}/logs?${BOTH}&timestamps=1&details=1`);
@@ -83,7 +84,7 @@ test("logs: frames lines and adds timestamps and details on request", async (t) 
 
 test("logs: TTY output is not framed", async (t) => {
   await using scene = await sceneWithTask({ tty: true });
-  sends(scene, [line(1, "hi\r\n")]);
+  stubLogs(scene, [line(1, "hi\r\n")]);
 
   const { text, headers } = await scene.get(`/services/web/logs?${BOTH}`);
 
@@ -93,7 +94,7 @@ test("logs: TTY output is not framed", async (t) => {
 
 test("logs: query parameters map to subscription options", async (t) => {
   await using scene = await sceneWithTask();
-  sends(scene, []);
+  stubLogs(scene, []);
 
   await scene.get("/services/web/logs?stderr=1&tail=10&since=12.5&follow=1");
   await scene.get(`/tasks/taskid/logs?${BOTH}&tail=all`);
@@ -124,14 +125,14 @@ test("logs: invalid requests are rejected before streaming starts", async (t) =>
     [`/tasks/nobody/logs?${BOTH}`, "task nobody not found"],
   ]);
 
-  for (const [path, text] of refusals) t.is(reason(await scene.get(path)), text);
+  for (const [path, text] of refusals) t.is(errorMessage(await scene.get(path)), text);
 });
 
 test("logs: a leader change neither loses nor duplicates lines", async (t) => {
   await using scene = await sceneWithTask();
-  const gone = new OperationalError("unavailable", "This manager does not lead the cluster");
+  const notLeader = new OperationalError("unavailable", "This manager does not lead the cluster");
   const [one, two, three] = [line(1, "1\n"), line(2, "2\n"), line(3, "3\n")];
-  sends(scene, [one, two, gone], [gone], [two, line(2, "2 too\n"), three]);
+  stubLogs(scene, [one, two, notLeader], [notLeader], [two, line(2, "2 too\n"), three]);
 
   const { text } = await scene.get(`/services/web/logs?${BOTH}&tail=5`);
 
@@ -150,13 +151,15 @@ test("logs: incomplete logs are reported in the stream", async (t) => {
     stream: LogStream.LOG_STREAM_UNKNOWN,
     context: makeLogContext({ nodeId: "n1" }),
   });
-  sends(scene, [line(1, "hi\n"), notice, missing]);
+  stubLogs(scene, [line(1, "hi\n"), notice, missing]);
 
-  const apart = await scene.get(`/services/web/logs?${BOTH}&notices=1`);
+  const asNotices = await scene.get(`/services/web/logs?${BOTH}&notices=1`);
   const asLines = await scene.get(`/services/web/logs?${BOTH}&details=1`);
   const { code, stdout, stderr } = await run(scene, "service", "logs", "--raw", "web");
 
-  t.true(apart.text.includes("\u0003\0\0\0\0\0\0\u0030warning: incomplete log stream: node n1"));
+  t.true(
+    asNotices.text.includes("\u0003\0\0\0\0\0\0\u0030warning: incomplete log stream: node n1"),
+  );
   t.true(asLines.text.includes(`task.id=${TASK} warning: incomplete log stream: node n1 is away`));
   t.true(
     asLines.text.endsWith(
@@ -198,7 +201,7 @@ dockerTest("logs: skein's output matches docker's", async (t) => {
   await using scene = await sceneWithTask();
   const attrs = [makeLogAttr({ key: "tag", value: "x=1" })];
   const error = line(2, "oh no\n", { stream: LogStream.LOG_STREAM_STDERR });
-  sends(scene, [line(1, "hi there\n", { attrs }), error]);
+  stubLogs(scene, [line(1, "hi there\n", { attrs }), error]);
   const lines = [
     ["web"],
     [TASK],

@@ -1,5 +1,5 @@
 import test from "ava";
-import { ApiScene, type HttpAnswer } from "../support/api-scene.ts";
+import { ApiScene, type HttpResponse } from "../support/api-scene.ts";
 
 interface Stored {
   readonly ID: string;
@@ -7,7 +7,7 @@ interface Stored {
   readonly Spec: { readonly Name: string; readonly Labels: Readonly<Record<string, string>> };
 }
 
-const OF_STACK = { "com.docker.stack.namespace": "shop" };
+const STACK_LABELS = { "com.docker.stack.namespace": "shop" };
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 /** Replays the requests that `docker stack deploy` sends for one secret or config. */
@@ -15,7 +15,7 @@ async function deploy(
   scene: ApiScene,
   kind: "secrets" | "configs",
   data: string,
-  Labels: object = OF_STACK,
+  Labels: object = STACK_LABELS,
 ): Promise<Stored | undefined> {
   const spec = { Name: "shop_key", Labels, Data: base64(data) };
   const found = await scene.get(`/${kind}/shop_key`);
@@ -30,11 +30,11 @@ async function deploy(
   return listed.find(({ Spec }) => Spec.Name === "shop_key");
 }
 
-function createUser(
+function createServiceUsing(
   scene: ApiScene,
   kind: "secrets" | "configs",
   stored: Stored | undefined,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   const id = stored?.ID ?? "";
   const File = { Name: "key", UID: "0", GID: "0", Mode: 292 };
   const container =
@@ -72,7 +72,7 @@ for (const kind of ["secrets", "configs"] as const) {
     t.regex(real.Spec.Name, /^shop_key-[0-9a-f]{8}$/);
     t.is(real.Spec.Labels["skein.stack.base"], "shop_key");
     t.is(real.Spec.Labels["com.docker.stack.namespace"], "shop");
-    t.is((await createUser(scene, kind, second)).status, 201);
+    t.is((await createServiceUsing(scene, kind, second)).status, 201);
   });
 
   test(`${kind}: reverting to earlier data creates a new version`, async (t) => {
@@ -87,7 +87,7 @@ for (const kind of ["secrets", "configs"] as const) {
   test(`${kind}: unused versions are removed, except for the previous one`, async (t) => {
     await using scene = await ApiScene.managing();
     const first = await deploy(scene, kind, "one");
-    await createUser(scene, kind, first);
+    await createServiceUsing(scene, kind, first);
     await deploy(scene, kind, "two");
     await deploy(scene, kind, "three");
     await deploy(scene, kind, "four");

@@ -1,8 +1,8 @@
 import test from "ava";
 import { makeAnnotations, makeSecret, makeSecretSpec } from "../../../src/model/generated/types.ts";
 import { InstantClock, skein } from "../../cli/run-in-process.ts";
-import { ApiScene, type HttpAnswer } from "../support/api-scene.ts";
-import { docker, dockerTest, type Ran } from "../support/docker-cli.ts";
+import { ApiScene, type HttpResponse } from "../support/api-scene.ts";
+import { docker, dockerTest, type DockerResult } from "../support/docker-cli.ts";
 
 interface DataJson {
   readonly ID: string;
@@ -11,8 +11,9 @@ interface DataJson {
 }
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
-const reason = (answer: HttpAnswer): string => (answer.json() as { message: string }).message;
-const names = (answer: HttpAnswer): readonly string[] =>
+const errorMessage = (answer: HttpResponse): string =>
+  (answer.json() as { message: string }).message;
+const names = (answer: HttpResponse): readonly string[] =>
   (answer.json() as readonly DataJson[]).map(({ Spec }) => Spec.Name).sort();
 const filters = (value: unknown): string => `filters=${encodeURIComponent(JSON.stringify(value))}`;
 
@@ -35,23 +36,23 @@ test("secrets: are created, listed, found and removed, and never show their data
       },
     },
   });
-  const busy = await scene.ask({ method: "DELETE", path: "/secrets/key" });
-  await scene.ask({ method: "DELETE", path: "/services/web" });
-  const removed = await scene.ask({ method: "DELETE", path: "/secrets/key" });
+  const busy = await scene.request({ method: "DELETE", path: "/secrets/key" });
+  await scene.request({ method: "DELETE", path: "/services/web" });
+  const removed = await scene.request({ method: "DELETE", path: "/secrets/key" });
 
   t.is(created.status, 201);
   t.is(again.status, 409);
-  t.is(reason(again), "rpc error: code = AlreadyExists desc = secret key already exists");
+  t.is(errorMessage(again), "rpc error: code = AlreadyExists desc = secret key already exists");
   t.like(got.json(), { ID, Spec: { Name: "key", Labels: { a: "1" } } });
   t.deepEqual(Object.keys((got.json() as DataJson).Spec), ["Name", "Labels"]);
   t.deepEqual(names(listed), ["key", "other"]);
   t.false(listed.text.includes(base64("hush")));
   t.is(service.status, 201, service.text);
   t.is(busy.status, 400);
-  t.regex(reason(busy), /secret 'key' is in use by the following service: web$/);
+  t.regex(errorMessage(busy), /secret 'key' is in use by the following service: web$/);
   t.is(removed.status, 204);
   t.is(removed.text, "");
-  t.is(reason(await scene.get("/secrets/key")), "secret key not found");
+  t.is(errorMessage(await scene.get("/secrets/key")), "secret key not found");
 });
 
 test("secrets and configs: lists support Docker's filters", async (t) => {
@@ -61,14 +62,17 @@ test("secrets and configs: lists support Docker's filters", async (t) => {
       const Labels = Name === "db" ? { tier: "back" } : {};
       await scene.post(`/${kind}/create`, { Name, Labels, Data: base64("x") });
     }
-    const find = async (wanted: object) => names(await scene.get(`/${kind}?${filters(wanted)}`));
+    const find = async (filter: object) => names(await scene.get(`/${kind}?${filters(filter)}`));
 
     t.deepEqual(await find({ name: ["web"] }), ["web-cert", "web-key"]);
     t.deepEqual(await find({ label: { "tier=back": true } }), ["db"]);
     t.deepEqual(await find({ id: ["0".repeat(25)] }), []);
   }
   t.deepEqual(names(await scene.get(`/secrets?${filters({ names: ["web", "db"] })}`)), ["db"]);
-  t.is(reason(await scene.get(`/configs?${filters({ names: ["db"] })}`)), "invalid filter 'names'");
+  t.is(
+    errorMessage(await scene.get(`/configs?${filters({ names: ["db"] })}`)),
+    "invalid filter 'names'",
+  );
 });
 
 test("configs: show their data, and only their labels can change", async (t) => {
@@ -81,14 +85,14 @@ test("configs: show their data, and only their labels can change", async (t) => 
     scene.post(`/configs/${ID}/update?version=${version}`, spec);
 
   t.is(Spec.Data, Data);
-  t.regex(reason(await update(Spec, "x")), /^invalid config version$/);
+  t.regex(errorMessage(await update(Spec, "x")), /^invalid config version$/);
   t.regex(
-    reason(await update({ ...Spec, Data: base64("y") })),
+    errorMessage(await update({ ...Spec, Data: base64("y") })),
     /only updates to Labels are allowed/,
   );
   t.is((await update({ ...Spec, Labels: { a: "1" } })).status, 200);
   t.deepEqual((await read()).Spec, { Name: "site", Labels: { a: "1" }, Data });
-  t.regex(reason(await update(Spec)), /update out of sequence/);
+  t.regex(errorMessage(await update(Spec)), /update out of sequence/);
 });
 
 test("secrets and configs: templating requires API version 1.37", async (t) => {
@@ -97,7 +101,7 @@ test("secrets and configs: templating requires API version 1.37", async (t) => {
 
   for (const kind of ["secret", "config"]) {
     t.is(
-      reason(await scene.post(`/v1.36/${kind}s/create`, body)),
+      errorMessage(await scene.post(`/v1.36/${kind}s/create`, body)),
       `${kind} templating is not supported on the specified API version: 1.36`,
     );
     t.is((await scene.post(`/v1.37/${kind}s/create`, body)).status, 201);
@@ -115,15 +119,18 @@ test("secrets: an ambiguous id prefix is rejected", async (t) => {
     }
   });
 
-  t.is(reason(await scene.get("/secrets/aaaa")), "secret aaaa is ambiguous (2 matches found)");
+  t.is(
+    errorMessage(await scene.get("/secrets/aaaa")),
+    "secret aaaa is ambiguous (2 matches found)",
+  );
 });
 
 dockerTest("docker: manages secrets and configs and attaches them to services", async (t) => {
   await using scene = await ApiScene.managing();
-  const run = (...args: readonly string[]): Promise<Ran> => docker(scene, ...args);
+  const run = (...args: readonly string[]): Promise<DockerResult> => docker(scene, ...args);
 
   for (const kind of ["secret", "config"]) {
-    const made = await run(
+    const result = await run(
       kind,
       "create",
       "-l",
@@ -133,7 +140,7 @@ dockerTest("docker: manages secrets and configs and attaches them to services", 
       "a",
       "package.json",
     );
-    const taken = await run(kind, "create", "a", "package.json");
+    const duplicate = await run(kind, "create", "a", "package.json");
     const listed = await run(
       kind,
       "ls",
@@ -142,11 +149,11 @@ dockerTest("docker: manages secrets and configs and attaches them to services", 
       "--format",
       "{{.Name}} {{.Labels}}",
     );
-    const nobody = await run(kind, "inspect", "nobody");
-    t.is(made.code, 0, made.err);
-    t.regex(taken.err, new RegExp(`${kind} a already exists`));
+    const missing = await run(kind, "inspect", "nobody");
+    t.is(result.code, 0, result.err);
+    t.regex(duplicate.err, new RegExp(`${kind} a already exists`));
     t.is(listed.out, "a tier=front", listed.err);
-    t.regex(nobody.err, new RegExp(`${kind} nobody not found`));
+    t.regex(missing.err, new RegExp(`${kind} nobody not found`));
   }
   const created = await run(
     ...["service", "create", "-d", "--name", "web", "--secret", "source=a,target=b,mode=0400"],

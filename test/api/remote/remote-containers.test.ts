@@ -18,7 +18,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
 
 test("containers: requests for a remote container are forwarded to its node", async (t) => {
   await using scene = await RemoteScene.open();
-  scene.far.answer = (_, response) =>
+  scene.far.handler = (_, response) =>
     response.writeHead(200, { "X-Of-The-Engine": "far" }).end('{"Id":"it"}');
 
   for (const reference of [NAME, CONTAINER, CONTAINER.slice(0, 12), `%2F${NAME}`]) {
@@ -28,15 +28,15 @@ test("containers: requests for a remote container are forwarded to its node", as
     t.is(answer.text, '{"Id":"it"}');
   }
   // The request uses the remote engine's API version and the full container id.
-  t.is(scene.far.asked[0]?.url, `/v1.47/containers/${CONTAINER}/json?size=1`);
-  t.is(scene.far.asked.length, 4);
+  t.is(scene.far.requests[0]?.url, `/v1.47/containers/${CONTAINER}/json?size=1`);
+  t.is(scene.far.requests.length, 4);
 });
 
 test("containers: requests for a local container stay local", async (t) => {
   await using scene = await RemoteScene.open();
-  scene.near.answer = (_, response) => response.writeHead(200).end("near");
+  scene.near.handler = (_, response) => response.writeHead(200).end("near");
   t.is((await scene.api.get(`/containers/${NAME}/json`)).text, "near");
-  t.is(scene.far.asked.length, 0);
+  t.is(scene.far.requests.length, 0);
 });
 
 test("containers: an unknown container yields the local engine's 404", async (t) => {
@@ -53,70 +53,70 @@ test("containers: lifecycle actions are never forwarded to another node", async 
   for (const action of ["start", "stop", "kill", "restart", "pause", "rename", "update"]) {
     t.is((await scene.api.post(`/containers/${NAME}/${action}`)).status, 404, action);
   }
-  t.is((await scene.api.ask({ method: "DELETE", path: `/containers/${NAME}` })).status, 404);
-  t.is(scene.far.asked.length, 0);
+  t.is((await scene.api.request({ method: "DELETE", path: `/containers/${NAME}` })).status, 404);
+  t.is(scene.far.requests.length, 0);
 });
 
 test("containers: the request body is resent to the remote engine", async (t) => {
   await using scene = await RemoteScene.open();
-  scene.far.answer = (request, response) => {
+  scene.far.handler = (request, response) => {
     void bodyOf(request).then((body) => response.end(`${request.method} ${body}`));
   };
   for (const body of [undefined, { of: "some length" }]) {
     const path = `/containers/${NAME}/wait?condition=next-exit`;
-    const answer = await scene.api.ask({ method: "POST", path, ...(body && { body }) });
+    const answer = await scene.api.request({ method: "POST", path, ...(body && { body }) });
     t.is(answer.text, `POST ${body ? JSON.stringify(body) : ""}`);
   }
 });
 
 test("containers: remote logs stream until the client disconnects", async (t) => {
   await using scene = await RemoteScene.open();
-  let say = (_text: string): void => undefined;
-  let go = (): void => undefined;
-  const gone = new Promise<void>((resolve) => (go = resolve));
-  scene.far.answer = (_, response) => {
-    response.on("close", go);
+  let write = (_text: string): void => undefined;
+  let onClose = (): void => undefined;
+  const closed = new Promise<void>((resolve) => (onClose = resolve));
+  scene.far.handler = (_, response) => {
+    response.on("close", onClose);
     response.flushHeaders();
-    say = (text) => response.write(text);
+    write = (text) => response.write(text);
   };
   const socket = connect(scene.api.socket);
   socket.write(`GET /containers/${NAME}/logs?follow=1&stdout=1 HTTP/1.1\r\nHost: x\r\n\r\n`);
   let text = "";
-  const heard = async (wanted: string): Promise<void> => {
-    while (!text.includes(wanted)) text += String(((await once(socket, "data")) as [Buffer])[0]);
+  const waitFor = async (expected: string): Promise<void> => {
+    while (!text.includes(expected)) text += String(((await once(socket, "data")) as [Buffer])[0]);
   };
-  await heard("200 OK");
-  say("first");
-  await heard("first");
-  say("second");
-  await heard("second");
+  await waitFor("200 OK");
+  write("first");
+  await waitFor("first");
+  write("second");
+  await waitFor("second");
   socket.destroy();
-  await gone;
+  await closed;
   t.pass();
 });
 
 test("containers: a large archive is uploaded to the remote container", async (t) => {
   await using scene = await RemoteScene.open();
   const size = 8 * 1024 * 1024;
-  let taken = 0;
-  scene.far.answer = (request, response) => {
-    request.on("data", (part: Buffer) => (taken += part.length));
+  let receivedBytes = 0;
+  scene.far.handler = (request, response) => {
+    request.on("data", (part: Buffer) => (receivedBytes += part.length));
     request.on("end", () => response.end());
   };
-  const answer = await scene.api.ask({
+  const answer = await scene.api.request({
     method: "PUT",
     path: `/containers/${NAME}/archive?path=/tmp`,
     body: "x".repeat(size),
     headers: { "Content-Type": "application/x-tar" },
   });
   t.is(answer.status, 200);
-  t.is(taken, size);
+  t.is(receivedBytes, size);
   t.is(scene.managerLog.lines[0]?.fields.path, `/containers/${NAME}/archive?path=/tmp`);
 });
 
 test("containers: exec ids include the task, and both nodes audit the command", async (t) => {
   await using scene = await RemoteScene.open();
-  scene.far.answer = (request, response) => {
+  scene.far.handler = (request, response) => {
     if (request.url === `/containers/${CONTAINER}/exec`) {
       void bodyOf(request).then((body) => {
         t.like(JSON.parse(body), { Env: ["PASSWORD=secret"] });
@@ -125,31 +125,36 @@ test("containers: exec ids include the task, and both nodes audit the command", 
       });
     } else response.end(JSON.stringify(EXEC_JSON));
   };
-  const made = await scene.api.post(`/containers/${NAME}/exec`, {
+  const response = await scene.api.post(`/containers/${NAME}/exec`, {
     Cmd: ["sh", "-c", "id"],
     Env: ["PASSWORD=secret"],
     AttachStdout: true,
   });
-  t.is(made.status, 201);
-  const { Id } = made.json() as { Id: string };
+  t.is(response.status, 201);
+  const { Id } = response.json() as { Id: string };
   t.is(Id, `${TASK}.${EXEC}`);
   t.is((await scene.api.get(`/exec/${Id}/json`)).status, 200);
-  t.is(scene.far.asked.at(-1)?.url, `/exec/${EXEC}/json`);
+  t.is(scene.far.requests.at(-1)?.url, `/exec/${EXEC}/json`);
 
-  const [asked] = scene.managerLog.lines;
-  t.like(asked?.fields, { nodeId: "far", taskId: TASK, containerId: CONTAINER, method: "POST" });
-  t.like(asked?.fields, { client: "local socket", command: '["sh","-c","id"]' });
-  const answered = scene.workerLog.lines.map(({ fields }) => fields);
-  t.like(answered[0], { client: "local socket", taskId: TASK, command: '["sh","-c","id"]' });
-  t.is(answered[0]?.peer, scene.api.node.status().nodeId);
-  t.like(answered[1], { path: `/exec/${EXEC}/json`, command: '["sh","-c","id"]' });
+  const [managerEntry] = scene.managerLog.lines;
+  t.like(managerEntry?.fields, {
+    nodeId: "far",
+    taskId: TASK,
+    containerId: CONTAINER,
+    method: "POST",
+  });
+  t.like(managerEntry?.fields, { client: "local socket", command: '["sh","-c","id"]' });
+  const workerEntries = scene.workerLog.lines.map(({ fields }) => fields);
+  t.like(workerEntries[0], { client: "local socket", taskId: TASK, command: '["sh","-c","id"]' });
+  t.is(workerEntries[0]?.peer, scene.api.node.status().nodeId);
+  t.like(workerEntries[1], { path: `/exec/${EXEC}/json`, command: '["sh","-c","id"]' });
   const all = JSON.stringify([scene.managerLog.lines, scene.workerLog.lines]);
   t.false(all.includes("secret"));
 });
 
 test("containers: access to another container's exec is denied", async (t) => {
   await using scene = await RemoteScene.open();
-  scene.far.answer = (_, response) =>
+  scene.far.handler = (_, response) =>
     response.end(JSON.stringify({ ...EXEC_JSON, ContainerID: "f".repeat(64) }));
   const answer = await scene.api.get(`/exec/${TASK}.${EXEC}/json`);
   t.is(answer.status, 403);
@@ -165,7 +170,7 @@ for (const path of [`/containers/${NAME}/attach?stream=1`, `/exec/${TASK}.${EXEC
       socket.on("data", (part: Buffer) => (text += part.toString()));
       socket.on("end", () => socket.end(`heard ${text}`));
     });
-    scene.far.answer = (_, response) => response.end(JSON.stringify(EXEC_JSON));
+    scene.far.handler = (_, response) => response.end(JSON.stringify(EXEC_JSON));
     const socket = connect({ path: scene.api.socket, allowHalfOpen: true });
     const body = '{"Detach":false}';
     socket.write(
@@ -197,5 +202,5 @@ test("containers: disabled remote access yields 403 and an audit entry", async (
   t.is(answer.status, 403);
   t.regex(answer.text, /this swarm forbids it/);
   t.regex(scene.managerLog.lines.at(-1)?.fields.reason ?? "", /forbids/);
-  t.is(scene.far.asked.length, 0);
+  t.is(scene.far.requests.length, 0);
 });

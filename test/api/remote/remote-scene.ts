@@ -52,14 +52,14 @@ export class RemoteScene implements AsyncDisposable {
   readonly far: StandInEngine;
   readonly managerLog: AuditLog;
   readonly workerLog: AuditLog;
-  readonly #life: AbortController;
+  readonly #controller: AbortController;
   readonly #agent: Promise<void>;
-  readonly #door: LocalEngine;
+  readonly #engine: LocalEngine;
 
   private constructor(
     parts: Pick<RemoteScene, "api" | "near" | "far" | "managerLog" | "workerLog">,
-    door: LocalEngine,
-    life: AbortController,
+    engine: LocalEngine,
+    controller: AbortController,
     agent: Promise<void>,
   ) {
     ({
@@ -69,8 +69,8 @@ export class RemoteScene implements AsyncDisposable {
       managerLog: this.managerLog,
       workerLog: this.workerLog,
     } = parts);
-    this.#door = door;
-    this.#life = life;
+    this.#engine = engine;
+    this.#controller = controller;
     this.#agent = agent;
   }
 
@@ -83,7 +83,7 @@ export class RemoteScene implements AsyncDisposable {
     };
     const near = await StandInEngine.open("1.51", refuse);
     const far = await StandInEngine.open("1.47", onUpgrade);
-    near.answer = (request, response) => {
+    near.handler = (request, response) => {
       request.resume();
       response.writeHead(404, { "Content-Type": "application/json" });
       response.end('{"message":"No such container: it"}\n');
@@ -91,14 +91,14 @@ export class RemoteScene implements AsyncDisposable {
     const [managerLog, workerLog] = [new AuditLog(), new AuditLog()];
     const api = await ApiScene.open(near.socket, managerLog);
     await api.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
-    const life = new AbortController();
+    const controller = new AbortController();
     const { store } = api.node;
     const passages = createPassages({ store, clock: realClock, entropy: realEntropy });
-    void passages.run(life.signal);
-    api.node.more = passages.openerRoutes;
+    void passages.run(controller.signal);
+    api.node.extraRoutes = passages.openerRoutes;
     const task = await putTask(api);
-    const door = new LocalEngine(far.socket, realClock);
-    const server = new ContainerServer({ engine: door, log: workerLog });
+    const engine = new LocalEngine(far.socket, realClock);
+    const server = new ContainerServer({ engine: engine, log: workerLog });
     const answers = new PassageAnswers({
       server,
       clock: realClock,
@@ -106,15 +106,15 @@ export class RemoteScene implements AsyncDisposable {
       tasks: { tasks: [task] },
     });
     const worker = { nodeId: "far", role: NodeRole.WORKER, organization: "cluster" };
-    const agent = answers.run(localChannel(passages.agentRoutes, worker), life.signal);
-    return new RemoteScene({ api, near, far, managerLog, workerLog }, door, life, agent);
+    const agent = answers.run(localChannel(passages.agentRoutes, worker), controller.signal);
+    return new RemoteScene({ api, near, far, managerLog, workerLog }, engine, controller, agent);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#life.abort(new Error("the test is over"));
+    this.#controller.abort(new Error("the test is over"));
     await this.#agent;
     await this.api[Symbol.asyncDispose]();
-    this.#door.close();
+    this.#engine.close();
     await this.near[Symbol.asyncDispose]();
     await this.far[Symbol.asyncDispose]();
   }

@@ -12,14 +12,14 @@ import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { checkedRoutes } from "./checked-routes.ts";
 import { SoloNode } from "./solo-node.ts";
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly text: string;
   readonly json: () => unknown;
 }
 
-export interface HttpAsk {
+export interface HttpRequest {
   readonly method?: string;
   readonly path: string;
   /** Strings are sent verbatim, other values as JSON. */
@@ -67,16 +67,16 @@ export class ApiScene implements AsyncDisposable {
     return join(this.#folder, "daemon.sock");
   }
 
-  get(path: string): Promise<HttpAnswer> {
-    return this.ask({ path });
+  get(path: string): Promise<HttpResponse> {
+    return this.request({ path });
   }
 
-  post(path: string, body: unknown = {}): Promise<HttpAnswer> {
-    return this.ask({ method: "POST", path, body });
+  post(path: string, body: unknown = {}): Promise<HttpResponse> {
+    return this.request({ method: "POST", path, body });
   }
 
-  ask({ method = "GET", path, body, headers = {} }: HttpAsk): Promise<HttpAnswer> {
-    const sent =
+  request({ method = "GET", path, body, headers = {} }: HttpRequest): Promise<HttpResponse> {
+    const payload =
       body === undefined ? undefined : typeof body === "string" ? body : JSON.stringify(body);
     return new Promise((resolve, reject) => {
       const call = request(
@@ -85,7 +85,7 @@ export class ApiScene implements AsyncDisposable {
           method,
           path,
           headers: {
-            ...(sent !== undefined && { "Content-Type": "application/json" }),
+            ...(payload !== undefined && { "Content-Type": "application/json" }),
             ...headers,
           },
         },
@@ -106,7 +106,7 @@ export class ApiScene implements AsyncDisposable {
         },
       );
       call.on("error", reject);
-      call.end(sent);
+      call.end(payload);
     });
   }
 
@@ -127,9 +127,9 @@ export async function openStream(
 ): Promise<{ readonly response: IncomingMessage; readonly ended: Promise<unknown> }> {
   const call = request({ socketPath, path });
   call.on("error", () => undefined); // A reset is expected; "close" follows.
-  const answered = once(call, "response");
+  const pending = once(call, "response");
   call.end();
-  const [response] = (await answered) as [IncomingMessage];
+  const [response] = (await pending) as [IncomingMessage];
   response.resume();
   return { response, ended: once(response, "close") };
 }

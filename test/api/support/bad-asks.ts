@@ -3,27 +3,27 @@ import {
   get,
   post,
   remove,
-  make,
+  setUp,
   filtered,
   template,
   service,
   CREATE,
   base64,
-  SAYS_WHERE,
-  SAYS_WHAT,
-  OF_ENGINE,
-  SAYS_RULE,
-  type BadAsk,
-  type BadAsks,
+  SHOWS_TOKEN_FORMAT,
+  NAMES_PARAMETER,
+  FROM_ENGINE,
+  STATES_NAME_RULE,
+  type ErrorCase,
+  type ErrorCaseGroup,
 } from "./error-case.ts";
 import { SERVICES, UPDATES } from "./service-error-cases.ts";
 
 const LISTEN = { ListenAddr: "0.0.0.0:2377" };
 
 /** Sent before the swarm is initialized. */
-export const BAD_OUTSIDE: BadAsks = {
+export const ERRORS_OUTSIDE_SWARM: ErrorCaseGroup = {
   title: "Outside a swarm",
-  asks: [
+  cases: [
     ...["/swarm", "/services", "/nodes", "/tasks", "/secrets", "/configs", "/swarm/unlockkey"].map(
       (path) => get(`${path} without a swarm`, path),
     ),
@@ -69,7 +69,7 @@ export const BAD_OUTSIDE: BadAsks = {
       "join: an invalid token",
       "/swarm/join",
       { ...LISTEN, RemoteAddrs: ["127.0.0.1:1"], JoinToken: "nonsense" },
-      SAYS_WHERE,
+      SHOWS_TOKEN_FORMAT,
     ),
     post("join: an unknown availability", "/swarm/join", {
       ...LISTEN,
@@ -80,9 +80,9 @@ export const BAD_OUTSIDE: BadAsks = {
   ],
 };
 
-const TRANSPORT: BadAsks = {
+const TRANSPORT: ErrorCaseGroup = {
   title: "Malformed requests",
-  asks: [
+  cases: [
     get("a version too new", "/v9.99/services"),
     get("a version too old", "/v1.11/services"),
     get("an unknown path", "/nowhere"),
@@ -119,19 +119,19 @@ const TRANSPORT: BadAsks = {
     get("tasks of a node that does not exist", filtered("/tasks", { node: ["nobody"] })),
     get("nodes of an unknown role", filtered("/nodes", { role: ["king"] })),
     get("nodes of an unknown membership", filtered("/nodes", { membership: ["perhaps"] })),
-    get("events with an invalid since", "/events?since=yesterday", SAYS_WHAT),
+    get("events with an invalid since", "/events?since=yesterday", NAMES_PARAMETER),
     get("events with until before since", "/events?since=20&until=10"),
     get("events with invalid filters", "/events?filters=nonsense"),
   ],
 };
 
-function json(body: string): BadAsk {
+function json(body: string): ErrorCase {
   return { method: "POST", path: CREATE, body, headers: JSON_TYPE };
 }
 
-const NOBODY: BadAsks = {
+const NOT_FOUND: ErrorCaseGroup = {
   title: "Objects that do not exist",
-  asks: [
+  cases: [
     ...["service", "task", "node", "secret", "config", "network"].map((kind) =>
       get(`a ${kind}`, `/${kind}s/nobody`),
     ),
@@ -153,14 +153,14 @@ const NOBODY: BadAsks = {
     get("a container", "/containers/nobody/json"),
     post("an exec", "/exec/nobody/start", { Detach: true }),
     get("an image", "/images/nobody/json"),
-    get("a volume", "/volumes/nobody", OF_ENGINE),
+    get("a volume", "/volumes/nobody", FROM_ENGINE),
     remove("removing a predefined network", "/networks/host"),
   ],
 };
 
-const SWARM: BadAsks = {
+const SWARM: ErrorCaseGroup = {
   title: "The swarm",
-  asks: [
+  cases: [
     { method: "GET", path: "/swarm", keep: "swarm" },
     post("init: in a swarm already", "/swarm/init", LISTEN),
     post("join: in a swarm already", "/swarm/join", {
@@ -193,15 +193,15 @@ const SWARM: BadAsks = {
   ],
 };
 
-function stored(kind: "secret" | "config", tooLarge: number): BadAsks {
+function stored(kind: "secret" | "config", tooLarge: number): ErrorCaseGroup {
   const path = `/${kind}s`;
   const create = `${path}/create`;
   const update = `${path}/{${kind}}/update`;
   const Data = base64("data");
   return {
     title: kind === "secret" ? "Secrets" : "Configs",
-    asks: [
-      make(create, { Name: kind, Data }, kind),
+    cases: [
+      setUp(create, { Name: kind, Data }, kind),
       { method: "GET", path: `${path}/${kind}`, keep: kind },
       post("a name that is taken", create, { Name: kind, Data }),
       post("no name", create, { Data }),
@@ -221,20 +221,20 @@ function stored(kind: "secret" | "config", tooLarge: number): BadAsks {
         Name: kind,
         Data: base64("other"),
       }),
-      make(CREATE, holding(kind)),
+      setUp(CREATE, serviceUsing(kind)),
       remove(`removing a ${kind} in use`, `${path}/{${kind}}`),
     ],
   };
 }
 
-function holding(kind: "secret" | "config"): object {
+function serviceUsing(kind: "secret" | "config"): object {
   const [field, name] = kind === "secret" ? ["Secrets", "Secret"] : ["Configs", "Config"];
-  const held = {
+  const reference = {
     [`${name}ID`]: `{${kind}}`,
     [`${name}Name`]: kind,
     File: { Name: "file", UID: "0", GID: "0", Mode: 292 },
   };
-  return service(`holds-${kind}`, { TaskTemplate: template({}, { [field ?? ""]: [held] }) });
+  return service(`holds-${kind}`, { TaskTemplate: template({}, { [field ?? ""]: [reference] }) });
 }
 
 const CREATE_NETWORK = "/networks/create";
@@ -244,13 +244,13 @@ const network = (name: string, fields: object = {}): object => ({
   ...fields,
 });
 
-const NETWORKS: BadAsks = {
+const NETWORKS: ErrorCaseGroup = {
   title: "Networks",
-  asks: [
-    make(CREATE_NETWORK, network("net")),
+  cases: [
+    setUp(CREATE_NETWORK, network("net")),
     post("a name that is taken", CREATE_NETWORK, network("net")),
-    post("no name", CREATE_NETWORK, network(""), SAYS_RULE),
-    post("a name of spaces", CREATE_NETWORK, network("  "), SAYS_RULE),
+    post("no name", CREATE_NETWORK, network(""), STATES_NAME_RULE),
+    post("a name of spaces", CREATE_NETWORK, network("  "), STATES_NAME_RULE),
     post("a second ingress network", CREATE_NETWORK, network("i", { Ingress: true })),
     post("an attachable ingress network", CREATE_NETWORK, {
       ...network("i", { Ingress: true, Attachable: true }),
@@ -277,7 +277,7 @@ const NETWORKS: BadAsks = {
         },
       }),
     }),
-    make(
+    setUp(
       CREATE,
       service("uses-net", { TaskTemplate: template({ Networks: [{ Target: "net" }] }) }),
     ),
@@ -287,9 +287,9 @@ const NETWORKS: BadAsks = {
 };
 
 /** Sent to the only manager. `{node}` is its id. */
-const NODES: BadAsks = {
+const NODES: ErrorCaseGroup = {
   title: "Nodes",
-  asks: [
+  cases: [
     { method: "GET", path: "/nodes/{node}", keep: "node" },
     post("no version", "/nodes/{node}/update", { Role: "manager", Availability: "active" }),
     post("an invalid version", "/nodes/{node}/update?version=x", {
@@ -320,9 +320,9 @@ const NODES: BadAsks = {
 };
 
 /** Sent to a manager, in this order. */
-export const BAD_MANAGING: readonly BadAsks[] = [
+export const ERRORS_ON_MANAGER: readonly ErrorCaseGroup[] = [
   TRANSPORT,
-  NOBODY,
+  NOT_FOUND,
   SWARM,
   SERVICES,
   UPDATES,

@@ -24,7 +24,7 @@ const REQUESTS = validators((properties) => ({
   properties: mapValues(properties, (each) => ({ anyOf: [each, { type: "null" }] })),
 }));
 /** Responses must not contain undocumented fields. */
-const ANSWERS = validators((properties) => ({ properties, additionalProperties: false }));
+const RESPONSES = validators((properties) => ({ properties, additionalProperties: false }));
 
 /** Wraps the API routes so that they fail if they deviate from the OpenAPI document. */
 export function checkedRoutes(...args: Parameters<typeof apiRoutes>): readonly ApiRoute[] {
@@ -33,8 +33,8 @@ export function checkedRoutes(...args: Parameters<typeof apiRoutes>): readonly A
     handle: async (request) => {
       let body: unknown;
       const json = async (): Promise<unknown> => (body = await request.json());
-      const answer = await route.handle({ ...request, json });
-      return checked(route, request, body, answer);
+      const response = await route.handle({ ...request, json });
+      return checked(route, request, body, response);
     },
   }));
 }
@@ -48,7 +48,7 @@ function checked(
   route: ApiRoute,
   request: ApiRequest,
   body: unknown,
-  answer: ApiResponse,
+  response: ApiResponse,
 ): ApiResponse {
   const key = keyOf(route);
   const operation = OPERATIONS[key] ?? fail(`${key} is not described`);
@@ -59,18 +59,19 @@ function checked(
     const plain: unknown = JSON.parse(stringifyJson(body));
     check(REQUESTS(key, "requestBody"), plain, `${key}, the request`);
   }
-  const status = "status" in answer ? answer.status : 200;
+  const status = "status" in response ? response.status : 200;
   const described = operation.answers[status] ?? fail(`${key} answers ${status}: not described`);
-  if (answer.kind === "json" || answer.kind === "list") {
+  if (response.kind === "json" || response.kind === "list") {
     if (!described.json) fail(`${key} answers JSON that is not described`);
-    const texts = answer.kind === "list" ? [...answer.texts] : [stringifyJson(answer.value)];
-    const text = answer.kind === "list" ? `[${texts.join()}]` : texts.join();
-    check(ANSWERS(key, "responses", String(status)), JSON.parse(text), `${key}, the answer`);
-    return answer.kind === "list" ? { ...answer, texts } : answer;
+    const texts = response.kind === "list" ? [...response.texts] : [stringifyJson(response.value)];
+    const text = response.kind === "list" ? `[${texts.join()}]` : texts.join();
+    check(RESPONSES(key, "responses", String(status)), JSON.parse(text), `${key}, the answer`);
+    return response.kind === "list" ? { ...response, texts } : response;
   }
-  const said = answer.kind === "bytes" || answer.kind === "text";
-  if (said !== (described.type !== undefined)) fail(`${key} answers ${answer.kind}: not described`);
-  return answer;
+  const isRaw = response.kind === "bytes" || response.kind === "text";
+  if (isRaw !== (described.type !== undefined))
+    fail(`${key} answers ${response.kind}: not described`);
+  return response;
 }
 
 function checkParameters(key: string, { query = {} }: Operation, request: ApiRequest): void {
@@ -98,26 +99,26 @@ function validators(
   change: (properties: Readonly<Record<string, JsonSchema>>) => object,
 ): (key: string, ...path: readonly string[]) => ValidateFunction {
   const ajv = new Ajv2020({ strict: false, allErrors: true, formats: FORMATS });
-  ajv.addSchema(changed(apiDocument(), change) as Json, "api");
-  const known = new Map<string, ValidateFunction>();
+  ajv.addSchema(transformSchemas(apiDocument(), change) as Json, "api");
+  const cache = new Map<string, ValidateFunction>();
   return (key, ...path) => {
     const [method = "", route = ""] = key.split(" ");
     const parts = ["paths", route.replace("*}", "}"), method.toLowerCase(), ...path];
     const all = [...parts, "content", "application/json", "schema"];
     const $ref = `api#/${all.map((part) => encodeURIComponent(part.replaceAll("/", "~1"))).join("/")}`;
-    const validate = known.get($ref) ?? ajv.compile({ $ref });
-    known.set($ref, validate);
+    const validate = cache.get($ref) ?? ajv.compile({ $ref });
+    cache.set($ref, validate);
     return validate;
   };
 }
 
-function changed(
+function transformSchemas(
   value: unknown,
   change: (properties: Readonly<Record<string, JsonSchema>>) => object,
 ): unknown {
-  if (Array.isArray(value)) return value.map((each) => changed(each, change));
+  if (Array.isArray(value)) return value.map((each) => transformSchemas(each, change));
   if (typeof value !== "object" || value === null) return value;
-  const all = mapValues(value as Json, (each) => changed(each, change));
+  const all = mapValues(value as Json, (each) => transformSchemas(each, change));
   const { properties, additionalProperties } = all;
   if (typeof properties !== "object" || additionalProperties !== undefined) return all;
   return { ...all, ...change(properties as Readonly<Record<string, JsonSchema>>) };

@@ -1,58 +1,67 @@
 import { request } from "node:http";
-import type { Ask } from "./same-asks.ts";
+import type { ScriptedRequest } from "./same-asks.ts";
 
-export interface Heard {
+export interface ScriptResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, unknown>>;
   readonly body: string;
 }
 
 /** Sends scripted requests to one server and remembers the ids it returns. */
-export class Asker {
+export class ScriptClient {
   readonly #socket: string;
-  readonly #known = new Map<string, string>();
+  readonly #placeholders = new Map<string, string>();
 
   constructor(socket: string) {
     this.#socket = socket;
   }
 
-  know(name: string, value: string): void {
-    this.#known.set(name, value);
+  define(name: string, value: string): void {
+    this.#placeholders.set(name, value);
   }
 
-  async ask({ method, path, body, headers = {}, keep }: Ask): Promise<Heard> {
-    const filled = path.replace(/\{([\w.]+)\}/g, (_, name: string) => this.#known.get(name) ?? "");
+  async request({
+    method,
+    path,
+    body,
+    headers = {},
+    keep,
+  }: ScriptedRequest): Promise<ScriptResponse> {
+    const filled = path.replace(
+      /\{([\w.]+)\}/g,
+      (_, name: string) => this.#placeholders.get(name) ?? "",
+    );
     const text = typeof body === "string" ? body : JSON.stringify(body);
     // Bodies may contain placeholders too.
     const sent =
       body === undefined
         ? undefined
-        : text.replace(/\{([\w.]+)\}/g, (all, name: string) => this.#known.get(name) ?? all);
-    const heard = await this.#send(method, filled, sent, headers);
-    if (keep !== undefined && heard.status < 300) this.#remember(keep, heard.body);
-    return heard;
+        : text.replace(/\{([\w.]+)\}/g, (all, name: string) => this.#placeholders.get(name) ?? all);
+    const response = await this.#send(method, filled, sent, headers);
+    if (keep !== undefined && response.status < 300) this.#remember(keep, response.body);
+    return response;
   }
 
   /** Masks values that differ between any two servers. */
-  neutral(heard: Heard): Heard {
-    const { "content-type": type, ostype, "docker-experimental": experimental } = heard.headers;
-    const versioned = heard.headers["api-version"] === undefined ? "no" : "yes";
+  normalize(response: ScriptResponse): ScriptResponse {
+    const { "content-type": type, ostype, "docker-experimental": experimental } = response.headers;
+    const versioned = response.headers["api-version"] === undefined ? "no" : "yes";
     return {
-      status: heard.status,
+      status: response.status,
       headers: { type, ostype, experimental, versioned },
-      body: this.#neutralText(heard.body),
+      body: this.#normalizeText(response.body),
     };
   }
 
   #remember(name: string, body: string): void {
     const { ID, Version } = JSON.parse(body) as { ID?: string; Version?: { Index?: number } };
-    if (ID !== undefined) this.#known.set(name, ID);
-    if (Version) this.#known.set(`${name}.version`, String(Version.Index ?? 0));
+    if (ID !== undefined) this.#placeholders.set(name, ID);
+    if (Version) this.#placeholders.set(`${name}.version`, String(Version.Index ?? 0));
   }
 
-  #neutralText(text: string): string {
+  #normalizeText(text: string): string {
     let neutral = text;
-    for (const [name, value] of this.#known) {
+    for (const [name, value] of this.#placeholders) {
       if (!name.includes(".")) neutral = neutral.replaceAll(value, `<${name}>`);
     }
     // Lists are ordered by random ids, so sort tasks by slot.
@@ -85,7 +94,7 @@ export class Asker {
     path: string,
     body: string | undefined,
     headers: Readonly<Record<string, string>>,
-  ): Promise<Heard> {
+  ): Promise<ScriptResponse> {
     return new Promise((resolve, reject) => {
       const type = body === undefined ? {} : { "Content-Type": "application/json" };
       const call = request(

@@ -2,7 +2,7 @@ import { execFile, spawnSync } from "node:child_process";
 import test, { type ExecutionContext } from "ava";
 import type { ApiScene } from "./api-scene.ts";
 
-export interface Ran {
+export interface DockerResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
@@ -19,7 +19,7 @@ export function dockerTest(title: string, body: (t: ExecutionContext) => Promise
 }
 
 /** Runs the docker command line against the scene's daemon. */
-export function docker(scene: ApiScene, ...args: readonly string[]): Promise<Ran> {
+export function docker(scene: ApiScene, ...args: readonly string[]): Promise<DockerResult> {
   return new Promise((resolve) => {
     execFile(
       "docker",

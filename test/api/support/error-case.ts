@@ -1,35 +1,35 @@
-import type { Ask } from "./same-asks.ts";
+import type { ScriptedRequest } from "./same-asks.ts";
 
 /** A request that must fail, or a setup step if `what` is missing. */
-export interface BadAsk extends Ask {
+export interface ErrorCase extends ScriptedRequest {
   /** Description for the table in docs/api-errors.md. */
   readonly what?: string;
   /** Justifies a response that differs from Docker's. */
   readonly better?: string;
 }
 
-export interface BadAsks {
+export interface ErrorCaseGroup {
   readonly title: string;
-  readonly asks: readonly BadAsk[];
+  readonly cases: readonly ErrorCase[];
 }
 
 const IMAGE = "skein/busybox:1";
 export const JSON_TYPE = { "Content-Type": "application/json" };
 
-export function get(what: string, path: string, better?: string): BadAsk {
+export function get(what: string, path: string, better?: string): ErrorCase {
   return { what, method: "GET", path, ...(better !== undefined && { better }) };
 }
 
-export function post(what: string, path: string, body?: unknown, better?: string): BadAsk {
+export function post(what: string, path: string, body?: unknown, better?: string): ErrorCase {
   return { what, method: "POST", path, body, ...(better !== undefined && { better }) };
 }
 
-export function remove(what: string, path: string): BadAsk {
+export function remove(what: string, path: string): ErrorCase {
   return { what, method: "DELETE", path };
 }
 
 /** Setup step. Later requests refer to the created object by the name in `keep`. */
-export function make(path: string, body: unknown, keep?: string): BadAsk {
+export function setUp(path: string, body: unknown, keep?: string): ErrorCase {
   return { method: "POST", path, body, ...(keep !== undefined && { keep }) };
 }
 
@@ -51,18 +51,18 @@ export function service(name: string, fields: object = {}): object {
 }
 
 export const CREATE = "/services/create";
-export const wrong = (what: string, fields: object, better?: string): BadAsk =>
+export const invalidService = (what: string, fields: object, better?: string): ErrorCase =>
   post(what, CREATE, service("wrong", fields), better);
-export const wrongTask = (what: string, fields: object, better?: string): BadAsk =>
-  wrong(what, { TaskTemplate: template(fields) }, better);
-export const wrongContainer = (what: string, fields: object, better?: string): BadAsk =>
-  wrong(what, { TaskTemplate: template({}, fields) }, better);
+export const invalidTask = (what: string, fields: object, better?: string): ErrorCase =>
+  invalidService(what, { TaskTemplate: template(fields) }, better);
+export const invalidContainer = (what: string, fields: object, better?: string): ErrorCase =>
+  invalidService(what, { TaskTemplate: template({}, fields) }, better);
 export const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 // Justifications for responses that differ from Docker's.
-export const SAYS_WHERE = "Skein shows the token format and how to get a token.";
-export const SAYS_WHAT = "Skein names the parameter and the expected format.";
-export const SAYS_WHICH = "Skein describes the template error without Go's type names.";
-export const OF_ENGINE = "The engine responds directly, because Skein has no cluster volumes.";
+export const SHOWS_TOKEN_FORMAT = "Skein shows the token format and how to get a token.";
+export const NAMES_PARAMETER = "Skein names the parameter and the expected format.";
+export const NO_GO_TYPES = "Skein describes the template error without Go's type names.";
+export const FROM_ENGINE = "The engine responds directly, because Skein has no cluster volumes.";
 export const IS_4XX = "Skein returns 400 because the request is invalid.";
-export const SAYS_RULE = "Skein states the naming rule.";
+export const STATES_NAME_RULE = "Skein states the naming rule.";

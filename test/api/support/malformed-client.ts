@@ -1,7 +1,7 @@
 import { request } from "node:http";
 import type { MalformedRequest } from "./malformed-requests.ts";
 
-export interface MalformedAnswer {
+export interface TimedResponse {
   readonly status: number;
   readonly body: string;
   readonly tookMs: number;
@@ -18,7 +18,7 @@ const MAX_MS = 2_000;
 /** Describes a failure and how to reproduce it. Returns undefined for a timely 2xx or 4xx. */
 export function faultOf(
   { seed, number, method, path, fault }: MalformedRequest,
-  { status, body, tookMs }: MalformedAnswer,
+  { status, body, tookMs }: TimedResponse,
 ): string | undefined {
   if (status >= 200 && status < 500 && tookMs < MAX_MS) return undefined;
   return (
@@ -51,13 +51,13 @@ export class MalformedClient {
     await this.#create("configs", { Name, Data: "YQ==" });
   }
 
-  async send({ method, path, body }: MalformedRequest): Promise<MalformedAnswer> {
-    const sent = body.replaceAll("{name}", this.#name);
-    if (!path.endsWith("/update")) return this.ask(method, path, sent);
+  async send({ method, path, body }: MalformedRequest): Promise<TimedResponse> {
+    const payload = body.replaceAll("{name}", this.#name);
+    if (!path.endsWith("/update")) return this.ask(method, path, payload);
     for (;;) {
       const { ID, Version } = await this.#find(path);
       const url = `${path.replace("{id}", ID)}?version=${Version.Index}`;
-      const answer = await this.ask(method, url, sent);
+      const answer = await this.ask(method, url, payload);
       // Retry after a concurrent update.
       if (!answer.body.includes("update out of sequence")) return answer;
     }
@@ -83,7 +83,7 @@ export class MalformedClient {
     return JSON.parse(body) as T;
   }
 
-  ask(method: string, path: string, body?: string): Promise<MalformedAnswer> {
+  ask(method: string, path: string, body?: string): Promise<TimedResponse> {
     const startMs = performance.now();
     return new Promise((resolve) => {
       const done = (status: number, text: string): void =>

@@ -4,7 +4,7 @@ import { FULL_SPEC } from "./full-spec.ts";
  * Request sent to both Skein and Docker. Placeholders such as `{web}` are replaced with each
  * server's ids.
  */
-export interface Ask {
+export interface ScriptedRequest {
   readonly method: "GET" | "POST" | "DELETE" | "HEAD" | "PUT";
   readonly path: string;
   readonly body?: unknown;
@@ -15,15 +15,15 @@ export interface Ask {
   readonly isMistake?: true;
 }
 
-const get = (path: string, keep?: string): Ask =>
+const get = (path: string, keep?: string): ScriptedRequest =>
   keep === undefined ? { method: "GET", path } : { method: "GET", path, keep };
-const post = (path: string, body: unknown, keep?: string): Ask => ({
+const post = (path: string, body: unknown, keep?: string): ScriptedRequest => ({
   method: "POST",
   path,
   body,
   ...(keep !== undefined && { keep }),
 });
-const remove = (path: string): Ask => ({ method: "DELETE", path });
+const remove = (path: string): ScriptedRequest => ({ method: "DELETE", path });
 
 const IMAGE = "skein/busybox:1";
 const template = (fields: object = {}, container: object = {}): object => ({
@@ -36,15 +36,21 @@ const service = (name: string, fields: object = {}, container: object = {}): obj
   TaskTemplate: template({}, container),
   ...fields,
 });
-const mistake = (ask: Ask): Ask => ({ ...ask, isMistake: true });
-const wrong = (fields: object): Ask => post("/services/create", service("wrong", fields));
-const wrongTask = (fields: object): Ask => wrong({ TaskTemplate: template(fields) });
-const wrongContainer = (fields: object): Ask => wrong({ TaskTemplate: template({}, fields) });
+const clientError = (request: ScriptedRequest): ScriptedRequest => ({
+  ...request,
+  isMistake: true,
+});
+const invalidService = (fields: object): ScriptedRequest =>
+  post("/services/create", service("wrong", fields));
+const invalidTask = (fields: object): ScriptedRequest =>
+  invalidService({ TaskTemplate: template(fields) });
+const invalidContainer = (fields: object): ScriptedRequest =>
+  invalidService({ TaskTemplate: template({}, fields) });
 const filters = (value: unknown): string => `filters=${encodeURIComponent(JSON.stringify(value))}`;
 const { ContainerSpec: full } = FULL_SPEC.TaskTemplate;
 
 /** Sent before the swarm is initialized. */
-export const OUTSIDE: readonly Ask[] = [
+export const NO_SWARM_REQUESTS: readonly ScriptedRequest[] = [
   ...["/swarm", "/services", "/nodes", "/tasks", "/services/x", "/swarm/unlockkey"].map((path) =>
     get(path),
   ),
@@ -65,7 +71,7 @@ export const OUTSIDE: readonly Ask[] = [
 ];
 
 /** Sent to a manager, in this order. */
-export const MANAGING: readonly Ask[] = [
+export const MANAGER_REQUESTS: readonly ScriptedRequest[] = [
   // Transport.
   get("/_ping"),
   { method: "HEAD", path: "/_ping" },
@@ -176,39 +182,41 @@ export const MANAGING: readonly Ask[] = [
   get("/services/{everywhere}"),
   // Invalid services.
   post("/services/create", {}),
-  wrong({ Name: "not valid!" }),
-  wrong({ Name: "a".repeat(64) }),
-  wrong({ Mode: { Replicated: {}, Global: {} } }),
-  wrong({ TaskTemplate: {} }),
-  wrong({ TaskTemplate: { Runtime: "magic" } }),
-  wrong({ TaskTemplate: { Runtime: "plugin" } }),
-  wrong({ TaskTemplate: { Runtime: "attachment" } }),
-  wrongContainer({ Image: "" }),
-  wrongContainer({ Image: "UPPER CASE" }),
-  wrongContainer({ Mounts: [{ Target: "/a" }, { Target: "/a" }] }),
-  wrongContainer({ Mounts: [{ Type: "magic", Target: "/a" }] }),
-  wrongContainer({ Mounts: [{ Target: "/a", BindOptions: { Propagation: "magic" } }] }),
-  wrongContainer({ Healthcheck: { Interval: 1 } }),
-  wrongContainer({ Healthcheck: { Retries: -1 } }),
-  wrongContainer({ Configs: [{ ConfigID: "x", ConfigName: "x" }] }),
-  wrongContainer({ Privileges: { CredentialSpec: {} } }),
-  wrongContainer({ Privileges: { CredentialSpec: { File: "a", Registry: "b" } } }),
-  wrongTask({ RestartPolicy: { Condition: "perhaps" } }),
-  wrongTask({ RestartPolicy: { Delay: -1 } }),
-  wrongTask({ RestartPolicy: { Window: -1 } }),
-  wrongTask({ Resources: { Limits: { NanoCPUs: 1 } } }),
-  wrongTask({ Resources: { Limits: { MemoryBytes: 1048576 } } }),
-  mistake(wrongTask({ Placement: { Constraints: ["node.role>manager"] } })),
-  mistake(wrongTask({ Placement: { Constraints: ["no de==x"] } })),
-  mistake(wrongTask({ Placement: { Constraints: ["node.role==a&b"] } })),
-  wrong({ UpdateConfig: { FailureAction: "panic" } }),
-  wrong({ UpdateConfig: { Order: "random" } }),
-  wrong({ UpdateConfig: { Delay: -1 } }),
-  wrong({ UpdateConfig: { Monitor: -1 } }),
-  wrong({ UpdateConfig: { MaxFailureRatio: 2 } }),
-  wrong({ EndpointSpec: { Mode: "magic" } }),
-  wrong({ EndpointSpec: { Mode: "dnsrr", Ports: [{ TargetPort: 80, PublishedPort: 80 }] } }),
-  wrong({
+  invalidService({ Name: "not valid!" }),
+  invalidService({ Name: "a".repeat(64) }),
+  invalidService({ Mode: { Replicated: {}, Global: {} } }),
+  invalidService({ TaskTemplate: {} }),
+  invalidService({ TaskTemplate: { Runtime: "magic" } }),
+  invalidService({ TaskTemplate: { Runtime: "plugin" } }),
+  invalidService({ TaskTemplate: { Runtime: "attachment" } }),
+  invalidContainer({ Image: "" }),
+  invalidContainer({ Image: "UPPER CASE" }),
+  invalidContainer({ Mounts: [{ Target: "/a" }, { Target: "/a" }] }),
+  invalidContainer({ Mounts: [{ Type: "magic", Target: "/a" }] }),
+  invalidContainer({ Mounts: [{ Target: "/a", BindOptions: { Propagation: "magic" } }] }),
+  invalidContainer({ Healthcheck: { Interval: 1 } }),
+  invalidContainer({ Healthcheck: { Retries: -1 } }),
+  invalidContainer({ Configs: [{ ConfigID: "x", ConfigName: "x" }] }),
+  invalidContainer({ Privileges: { CredentialSpec: {} } }),
+  invalidContainer({ Privileges: { CredentialSpec: { File: "a", Registry: "b" } } }),
+  invalidTask({ RestartPolicy: { Condition: "perhaps" } }),
+  invalidTask({ RestartPolicy: { Delay: -1 } }),
+  invalidTask({ RestartPolicy: { Window: -1 } }),
+  invalidTask({ Resources: { Limits: { NanoCPUs: 1 } } }),
+  invalidTask({ Resources: { Limits: { MemoryBytes: 1048576 } } }),
+  clientError(invalidTask({ Placement: { Constraints: ["node.role>manager"] } })),
+  clientError(invalidTask({ Placement: { Constraints: ["no de==x"] } })),
+  clientError(invalidTask({ Placement: { Constraints: ["node.role==a&b"] } })),
+  invalidService({ UpdateConfig: { FailureAction: "panic" } }),
+  invalidService({ UpdateConfig: { Order: "random" } }),
+  invalidService({ UpdateConfig: { Delay: -1 } }),
+  invalidService({ UpdateConfig: { Monitor: -1 } }),
+  invalidService({ UpdateConfig: { MaxFailureRatio: 2 } }),
+  invalidService({ EndpointSpec: { Mode: "magic" } }),
+  invalidService({
+    EndpointSpec: { Mode: "dnsrr", Ports: [{ TargetPort: 80, PublishedPort: 80 }] },
+  }),
+  invalidService({
     EndpointSpec: {
       Ports: [80, 80].map((PublishedPort) => ({
         TargetPort: 80,
@@ -221,17 +229,21 @@ export const MANAGING: readonly Ask[] = [
   post("/services/{web}/update", service("web")),
   post("/services/{web}/update?version=x", service("web")),
   post("/services/{web}/update?version=999999", service("web")),
-  mistake(post("/services/{web}/update?version={web.version}&rollback=perhaps", service("web"))),
+  clientError(
+    post("/services/{web}/update?version={web.version}&rollback=perhaps", service("web")),
+  ),
   post("/services/{web}/update?version={web.version}&rollback=previous", service("web")),
-  mistake(post("/services/{web}/update?version={web.version}&registryAuthFrom=x", service("web"))),
-  mistake(
+  clientError(
+    post("/services/{web}/update?version={web.version}&registryAuthFrom=x", service("web")),
+  ),
+  clientError(
     post(
       "/services/{web}/update?version={web.version}&registryAuthFrom=previous-spec",
       service("web"),
     ),
   ),
-  mistake(post("/services/{web}/update?version={web.version}", service("other"))),
-  mistake(
+  clientError(post("/services/{web}/update?version={web.version}", service("other"))),
+  clientError(
     post("/services/{web}/update?version={web.version}", service("web", { Mode: { Global: {} } })),
   ),
   post("/services/nobody/update?version=1", service("web")),
@@ -274,7 +286,7 @@ export const MANAGING: readonly Ask[] = [
 ];
 
 /** The first request creates two tasks, which must be running before the rest are sent. */
-export const OF_TASKS: readonly Ask[] = [
+export const TASK_REQUESTS: readonly ScriptedRequest[] = [
   post("/services/create", {
     ...service("runs", { Mode: { Replicated: { Replicas: 2 } }, Labels: { tier: "back" } }),
     EndpointSpec: { Ports: [] },
@@ -289,7 +301,7 @@ export const OF_TASKS: readonly Ask[] = [
 ];
 
 /** Sent to the only manager. `{node}` is its id. */
-export const OF_NODES: readonly Ask[] = [
+export const NODE_REQUESTS: readonly ScriptedRequest[] = [
   get("/nodes/{node}", "node"),
   post("/nodes/{node}/update", { Role: "manager", Availability: "active" }),
   post("/nodes/{node}/update?version={node.version}", {}),

@@ -45,7 +45,7 @@ import { ROOT_PEM } from "./root-certificate.ts";
 
 const NO_SWARM =
   'This node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again.';
-const ALREADY =
+const ALREADY_IN_SWARM =
   'This node is already part of a swarm. Use "docker swarm leave" to leave this swarm and join another one.';
 
 interface Deps {
@@ -68,8 +68,8 @@ export class SoloNode implements NodeControl {
   /** Awaited before each Control call. */
   beforeControl: (() => Promise<void>) | undefined;
   /** Resolves with the signal of the first Control call. */
-  readonly controlAsked: Promise<AbortSignal>;
-  #noteAsked: (signal: AbortSignal) => void = () => undefined;
+  readonly controlCalled: Promise<AbortSignal>;
+  #onControlCall: (signal: AbortSignal) => void = () => undefined;
   /** Fake log broker: one source per subscription. The last source is reused. */
   logs: ((request: SubscribeLogsRequest, signal: AbortSignal) => AsyncIterable<LogMessage>)[] = [];
   readonly subscriptions: SubscribeLogsRequest[] = [];
@@ -78,7 +78,7 @@ export class SoloNode implements NodeControl {
   /** Engine socket for forwarded requests. */
   socket: string | undefined;
   /** Routes served in addition to Control and Logs. */
-  more: readonly Route[] = [];
+  extraRoutes: readonly Route[] = [];
   readonly #deps: Deps;
   readonly #changes = new ChangeFeed();
   #nodeId = "";
@@ -88,7 +88,7 @@ export class SoloNode implements NodeControl {
 
   constructor(deps: Deps) {
     this.#deps = deps;
-    this.controlAsked = new Promise((resolve) => (this.#noteAsked = resolve));
+    this.controlCalled = new Promise((resolve) => (this.#onControlCall = resolve));
   }
 
   status(): NodeStatus {
@@ -118,7 +118,7 @@ export class SoloNode implements NodeControl {
 
   async init(request: InitRequest): Promise<string> {
     if (this.#store) {
-      throw new OperationalError("unavailable", ALREADY);
+      throw new OperationalError("unavailable", ALREADY_IN_SWARM);
     }
     const { clock, entropy, log } = this.#deps;
     const store = new ReplicatedStore({ clock, entropy, log });
@@ -169,7 +169,7 @@ export class SoloNode implements NodeControl {
   }
 
   async join(request: JoinRequest): Promise<void> {
-    if (this.#store) throw new OperationalError("unavailable", ALREADY);
+    if (this.#store) throw new OperationalError("unavailable", ALREADY_IN_SWARM);
     this.joins.push(request);
     if (this.joinError) throw this.joinError;
   }
@@ -209,11 +209,11 @@ export class SoloNode implements NodeControl {
     const subscribe = serve(LogsService.SubscribeLogs, (request, { signal }) =>
       this.#readLogs(request, signal),
     );
-    const channel = localChannel([...routes, subscribe, ...this.more], caller);
+    const channel = localChannel([...routes, subscribe, ...this.extraRoutes], caller);
     this.#channel ??= {
       ...channel,
       unary: async (method, request, options) => {
-        this.#noteAsked(options.signal);
+        this.#onControlCall(options.signal);
         if (this.controlError) throw this.controlError;
         await this.beforeControl?.();
         return channel.unary(method, request, options);

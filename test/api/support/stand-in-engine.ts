@@ -5,14 +5,14 @@ import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 type Upgrade = (request: IncomingMessage, socket: Socket, head: Buffer) => void;
 
 /** Fake Docker Engine whose responses are set by the test. */
 export class StandInEngine implements AsyncDisposable {
   readonly socket: string;
-  readonly asked: IncomingMessage[] = [];
-  answer: Answer = (_, response) => response.end();
+  readonly requests: IncomingMessage[] = [];
+  handler: Handler = (_, response) => response.end();
   readonly #folder: string;
   readonly #server: Server;
 
@@ -31,8 +31,8 @@ export class StandInEngine implements AsyncDisposable {
         response.writeHead(200, { "Api-Version": apiVersion, "Builder-Version": "2" }).end();
         return;
       }
-      engine.asked.push(request);
-      engine.answer(request, response);
+      engine.requests.push(request);
+      engine.handler(request, response);
     });
     server.on("upgrade", upgrade);
     const engine = new StandInEngine(mkdtempSync(join(tmpdir(), "engine-")), server);

@@ -8,7 +8,7 @@ import { x509 } from "../../../src/security/x509.ts";
 const DAY_MS = 86_400_000;
 
 /** TLS files of a client or server, named as the Docker CLI expects. */
-export interface Party {
+export interface TlsIdentity {
   /** Contains `ca.pem`, `cert.pem` and `key.pem`. */
   readonly directory: string;
   readonly ca: string;
@@ -42,7 +42,7 @@ export class TestCa implements Disposable {
     return new TestCa(name, keys, ca.toString("pem"));
   }
 
-  async party(name: string): Promise<Party> {
+  async issue(name: string): Promise<TlsIdentity> {
     const { X509CertificateGenerator, SubjectAlternativeNameExtension } = await x509();
     const keys = await generateKeys();
     const signed = await X509CertificateGenerator.create({

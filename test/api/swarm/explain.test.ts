@@ -39,24 +39,24 @@ test("explain: resolves a service by name, and a task by id or slot", async (t) 
 
   const service = await scene.get("/v1.51/skein/explain/web");
   const task = await scene.get("/skein/explain/old1");
-  const place = await scene.get("/skein/explain/web.1");
-  const nobody = await scene.get("/skein/explain/nobody");
+  const bySlot = await scene.get("/skein/explain/web.1");
+  const missing = await scene.get("/skein/explain/nobody");
 
   t.like(service.json(), { Kind: "service", Name: "web" });
   t.regex(service.text, /web runs 0 of 1 replicas\./);
   t.like(task.json(), { Kind: "task", ID: "old1", Name: "web.1" });
   t.regex(task.text, /has waited for a node for .*: no suitable node/);
-  t.like(place.json(), { Kind: "task", Name: "web.1" });
-  t.is(nobody.status, 404);
-  t.like(nobody.json(), { message: "no such task or service: nobody" });
+  t.like(bySlot.json(), { Kind: "task", Name: "web.1" });
+  t.is(missing.status, 404);
+  t.like(missing.json(), { message: "no such task or service: nobody" });
 });
 
 test("explain: the command prints text or JSON and reports unknown objects", async (t) => {
   await using scene = await pendingScene();
-  const given = { host: `unix://${scene.socket}`, clock: new InstantClock() };
+  const options = { host: `unix://${scene.socket}`, clock: new InstantClock() };
 
-  const table = await skein(["explain", "web", "nobody"], given);
-  const json = await skein(["explain", "--format", "json", "old1"], given);
+  const table = await skein(["explain", "web", "nobody"], options);
+  const json = await skein(["explain", "--format", "json", "old1"], options);
 
   t.is(table.code, 1);
   t.regex(table.stdout, /^service web \(\w+\)\n {2}web runs 0 of 1 replicas\.\n/);

@@ -6,21 +6,21 @@ import { IncomingStream } from "../../../src/rpc/server/incoming.ts";
 
 // A plain Readable replaces the grpc-js call.
 
-interface Lab {
+interface Fixture {
   readonly source: Readable;
   readonly incoming: IncomingStream<string>;
-  readonly life: AbortController;
+  readonly controller: AbortController;
 }
 
-function lab(): Lab {
+function setUp(): Fixture {
   const source = new Readable({ objectMode: true, read: () => undefined });
-  const life = new AbortController();
+  const controller = new AbortController();
   const decode = (bytes: Buffer): string => {
     if (bytes.length === 0) throw new RangeError("nothing in it");
     return bytes.toString();
   };
   const call = source as grpc.ServerReadableStream<Buffer, Buffer>;
-  return { source, life, incoming: new IncomingStream(call, decode, life.signal) };
+  return { source, controller, incoming: new IncomingStream(call, decode, controller.signal) };
 }
 
 const pushAll = (source: Readable, count: number): void => {
@@ -28,7 +28,7 @@ const pushAll = (source: Readable, count: number): void => {
 };
 
 test("IncomingStream: pauses the source after four buffered messages", async (t) => {
-  const { source, incoming } = lab();
+  const { source, incoming } = setUp();
   const first = incoming.next();
   pushAll(source, 30);
   t.deepEqual(await first, { done: false, value: "0" });
@@ -45,32 +45,32 @@ test("IncomingStream: pauses the source after four buffered messages", async (t)
 });
 
 test("IncomingStream: buffered messages survive a clean end but not an abort", async (t) => {
-  const peaceful = lab();
-  const first = peaceful.incoming.next();
-  pushAll(peaceful.source, 3);
-  peaceful.source.push(null);
+  const clean = setUp();
+  const first = clean.incoming.next();
+  pushAll(clean.source, 3);
+  clean.source.push(null);
   await first;
   await setImmediate();
-  t.deepEqual(await peaceful.incoming.next(), { done: false, value: "1" });
+  t.deepEqual(await clean.incoming.next(), { done: false, value: "1" });
 
-  const cut = lab();
-  const begun = cut.incoming.next();
-  pushAll(cut.source, 3);
-  await begun;
-  cut.life.abort(new Error("the server stops"));
-  await t.throwsAsync(cut.incoming.next(), { message: "the server stops" });
-  t.true(cut.source.destroyed);
+  const aborted = setUp();
+  const firstRead = aborted.incoming.next();
+  pushAll(aborted.source, 3);
+  await firstRead;
+  aborted.controller.abort(new Error("the server stops"));
+  await t.throwsAsync(aborted.incoming.next(), { message: "the server stops" });
+  t.true(aborted.source.destroyed);
 });
 
 test("IncomingStream: throws if the source closes before its end", async (t) => {
-  const { source, incoming } = lab();
+  const { source, incoming } = setUp();
   const waiting = incoming.next();
   source.destroy();
   await t.throwsAsync(waiting, { message: "The caller's stream was interrupted" });
 });
 
 test("IncomingStream: fails on a decoding error and ignores later errors", async (t) => {
-  const { source, incoming } = lab();
+  const { source, incoming } = setUp();
   const waiting = incoming.next();
   source.push(Buffer.alloc(0));
   await t.throwsAsync(waiting, { instanceOf: RangeError });
@@ -81,7 +81,7 @@ test("IncomingStream: fails on a decoding error and ignores later errors", async
 });
 
 test("IncomingStream: return() destroys the source and resolves a pending read", async (t) => {
-  const { source, incoming } = lab();
+  const { source, incoming } = setUp();
   const waiting = incoming.next();
   await incoming.return();
   t.deepEqual(await waiting, { done: true, value: undefined });

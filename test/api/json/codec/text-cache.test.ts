@@ -7,7 +7,7 @@ interface Thing {
 }
 
 /** Creates a codec that records its writes. */
-function counted(): { readonly form: JsonCodec<Thing>; readonly written: string[] } {
+function recordingCodec(): { readonly form: JsonCodec<Thing>; readonly written: string[] } {
   const written: string[] = [];
   const form: JsonCodec<Thing> = {
     read: (value) => value as Thing,
@@ -22,7 +22,7 @@ function counted(): { readonly form: JsonCodec<Thing>; readonly written: string[
 }
 
 test("TextCache: caches by object identity", (t) => {
-  const { form, written } = counted();
+  const { form, written } = recordingCodec();
   const cache = new TextCache(form);
   const a = { name: "a" };
 
@@ -34,18 +34,18 @@ test("TextCache: caches by object identity", (t) => {
 });
 
 test("TextCache: evicts only entries that were not used recently", (t) => {
-  const { form, written } = counted();
+  const { form, written } = recordingCodec();
   // Two entries fill a generation.
   const cache = new TextCache(form, 24);
   const [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map((name) => ({ name }));
-  const ask = (...things: readonly (Thing | undefined)[]): void => {
+  const read = (...things: readonly (Thing | undefined)[]): void => {
     for (const each of things) if (each) cache.textOf(each);
   };
 
-  ask(a, b, c, a);
+  read(a, b, c, a);
   t.deepEqual(written, ["a", "b", "c"], "a was of the older generation");
-  ask(d, e);
+  read(d, e);
   t.deepEqual(written, ["a", "b", "c", "d", "e"]);
-  ask(c, a, b);
+  read(c, a, b);
   t.deepEqual(written, ["a", "b", "c", "d", "e", "c", "a", "b"], "e filled a generation with d");
 });
