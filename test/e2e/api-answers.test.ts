@@ -6,7 +6,7 @@ import {
   TASK_REQUESTS,
   NO_SWARM_REQUESTS,
   type ScriptedRequest,
-} from "../api/support/same-asks.ts";
+} from "../api/support/scripted-requests.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
 import { until } from "./rig/shell.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { format } from "prettier";
 import type { ErrorCase, ErrorCaseGroup } from "../api/support/error-case.ts";
-import { ERRORS_ON_MANAGER, ERRORS_OUTSIDE_SWARM } from "../api/support/bad-asks.ts";
+import { ERRORS_ON_MANAGER, ERRORS_OUTSIDE_SWARM } from "../api/support/error-cases.ts";
 import { ScriptClient } from "../api/support/compare.ts";
 import { errorTable, type Row, type Section } from "../api/support/error-table.ts";
 import { rigTests } from "./rig/guard.ts";

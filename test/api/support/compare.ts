@@ -1,5 +1,5 @@
 import { request } from "node:http";
-import type { ScriptedRequest } from "./same-asks.ts";
+import type { ScriptedRequest } from "./scripted-requests.ts";
 
 export interface ScriptResponse {
   readonly status: number;

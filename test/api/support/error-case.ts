@@ -1,4 +1,4 @@
-import type { ScriptedRequest } from "./same-asks.ts";
+import type { ScriptedRequest } from "./scripted-requests.ts";
 
 /** A request that must fail, or a setup step if `what` is missing. */
 export interface ErrorCase extends ScriptedRequest {
