@@ -18,9 +18,6 @@ test("reasons: reach the CLI's client regardless of the message", async (t) => {
   const client = new EngineClient(address.value, new AbortController().signal);
   for (const reason of ["outdated", "noLeader", "tooLarge"] as const) {
     scene.node.controlError = new OperationalError("unknown", "any text", { reason });
-    t.is(
-      reasonOf(await t.throwsAsync(client.post("/secrets/create", { body: { Name: "a" } }))),
-      reason,
-    );
+    t.is(reasonOf(await t.throwsAsync(client.post("/secrets/create", { Name: "a" }))), reason);
   }
 });

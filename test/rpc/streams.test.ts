@@ -1,5 +1,5 @@
 import { getEventListeners } from "node:events";
-import test, { type ExecutionContext } from "ava";
+import test from "ava";
 import { OperationalError, errorCodeOf } from "../../src/base/errors.ts";
 import {
   makeListenSubscriptionsRequest,

@@ -2,7 +2,6 @@ import {
   get,
   post,
   setUp,
-  template,
   service,
   CREATE,
   invalidService,
