@@ -5,7 +5,6 @@ import type { Clock } from "../system/clock.ts";
 import { childController } from "../system/async/deadline.ts";
 import type { Route } from "../system/rpc.ts";
 import { encodeMembershipChange } from "./wire/membership-codec.ts";
-import { isVoter } from "./core/membership.ts";
 import type { Inspection } from "./core/inspection.ts";
 import type { JointChange, MembershipChange } from "./core/reconfiguration.ts";
 import type { EpochOrder } from "./core/epoch.ts";
@@ -18,10 +17,11 @@ import { LogStore, type InitialLog } from "./disk/log-store.ts";
 import { MemberRegistry } from "./driver/member-registry.ts";
 import { memberFromWire, memberToWire } from "./wire/member-wire.ts";
 import { DEFAULT_LIMITS, FAST_TIMING, type RaftNodeOptions } from "./options.ts";
-import { Proposals, type ChangeCheck } from "./driver/proposals.ts";
+import { Proposals } from "./driver/proposals.ts";
+import { StatusTracker } from "./driver/status-tracker.ts";
+import { MembershipChanges } from "./membership-changes.ts";
 import { raftRoutes } from "./peers/raft-service.ts";
 import { runRemovalInquiry } from "./peers/removal-inquiry.ts";
-import { explainUnsafeRemoval } from "./removal.ts";
 import type { Member, Membership } from "./state-machine.ts";
 import type { RaftStatus } from "./status.ts";
 import { Watchers } from "./watchers.ts";
@@ -35,7 +35,8 @@ export class RaftNode {
   readonly #managers: () => readonly string[];
   readonly #maxEntryBytes: number;
   readonly #watchers = new Watchers<RaftStatus>();
-  readonly #lastContactMs = new Map<RaftId, number>();
+  readonly #tracker: StatusTracker;
+  readonly #changes: MembershipChanges;
 
   private constructor(
     options: RaftNodeOptions,
@@ -58,7 +59,15 @@ export class RaftNode {
       proposals: this.#proposals,
       timing,
       limits,
-      onTurn: () => this.#watchers.notify(this.#statusKey(), () => this.status()),
+      onTurn: () => this.#watchers.notify(this.#tracker.statusKey(), () => this.status()),
+    });
+    this.#tracker = new StatusTracker(this.#driver, registry, options.clock);
+    this.#changes = new MembershipChanges({
+      registry,
+      proposals: this.#proposals,
+      status: () => this.status(),
+      checkLeader: () => this.checkLeader(),
+      wake: () => this.#driver.wake(),
     });
   }
 
@@ -146,7 +155,7 @@ export class RaftNode {
         this.#driver.run(signal).finally(() => controller.abort()),
         runRemovalInquiry(
           this.#clock,
-          (withinMs) => this.#hasLeaderContact(withinMs),
+          (withinMs) => this.#tracker.hasLeaderContact(withinMs),
           () => this.#driver.peers.askIfRemoved(this.#managers()),
           controller.signal,
         ),
@@ -159,30 +168,12 @@ export class RaftNode {
       this.#proposals.failAll(stopped, "The raft member has stopped");
       this.#driver.reads.end(stopped);
       this.#watchers.end(stopped);
-      this.#watchers.notify(this.#statusKey(), () => this.status());
+      this.#watchers.notify(this.#tracker.statusKey(), () => this.status());
     }
   }
 
   status(): RaftStatus {
-    const { role, term, leader, commitIndex, appliedIndex, configuration } =
-      this.#driver.raft.view();
-    return {
-      raftId: this.raftId,
-      role,
-      term,
-      leaderId: leader,
-      leading: this.leading,
-      commitIndex,
-      appliedIndex,
-      members: this.#registry.membership().members.map((member) => ({
-        ...member,
-        leader: member.raftId === leader,
-        reachable: this.#isReachable(member.raftId),
-        learner: !isVoter(configuration, member.raftId),
-        matchIndex: this.#matchIndexOf(member.raftId),
-      })),
-      removed: this.#driver.removed,
-    };
+    return this.#tracker.status();
   }
 
   /** Returns internal state for debugging. Its shape may change in any release. */
@@ -225,64 +216,36 @@ export class RaftNode {
   }
 
   /** Adds a voter. Like all membership changes: leader only, and resolves once applied locally. */
-  async addMember(member: Member, signal: AbortSignal): Promise<void> {
-    const change = { kind: "addVoter", raftId: member.raftId } as const;
-    await this.#change(change, [member], signal, () => this.#whyNotNew([member]));
+  addMember(member: Member, signal: AbortSignal): Promise<void> {
+    return this.#changes.addMember(member, signal);
   }
 
   /** Adds a learner, or demotes a voter to a learner. */
-  async addLearner(member: Member, signal: AbortSignal): Promise<void> {
-    const change = { kind: "addLearner", raftId: member.raftId } as const;
-    await this.#change(change, [member], signal, () => this.#whyNotNew([member]));
+  addLearner(member: Member, signal: AbortSignal): Promise<void> {
+    return this.#changes.addLearner(member, signal);
   }
 
   /** Promote only a learner that has caught up, or the cluster may lose its quorum. */
-  async promoteLearner(raftId: RaftId, signal: AbortSignal): Promise<void> {
-    const member = this.#registry.members.get(raftId);
-    // A removal may be queued ahead of this change, and a removed member would never vote.
-    const whyNot = (): OperationalError | undefined =>
-      this.#registry.members.has(raftId)
-        ? undefined
-        : new OperationalError("notFound", `Cannot promote member ${raftId}: there is none`);
-    await this.#change({ kind: "addVoter", raftId }, member ? [member] : [], signal, whyNot);
+  promoteLearner(raftId: RaftId, signal: AbortSignal): Promise<void> {
+    return this.#changes.promoteLearner(raftId, signal);
   }
 
   /**
    * Changes several members through joint consensus, which Docker's managers do not support.
    * `members` lists the new ones. Resolves once the joint configuration is applied.
    */
-  async reconfigure(
-    change: JointChange,
-    members: readonly Member[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    await this.#change(change, members, signal, () => this.#whyNotNew(members));
-  }
-
-  #whyNotNew(members: readonly Member[]): OperationalError | undefined {
-    const gone = members.find(({ raftId }) => this.#registry.isRemoved(raftId));
-    if (gone === undefined) return undefined;
-    return new OperationalError(
-      "failedPrecondition",
-      `Cannot add member ${gone.raftId}: it was removed, and an id is never used again`,
-    );
+  reconfigure(change: JointChange, members: readonly Member[], signal: AbortSignal): Promise<void> {
+    return this.#changes.reconfigure(change, members, signal);
   }
 
   /** Changes a member's address. */
-  async updateMember(member: Member, signal: AbortSignal): Promise<void> {
-    await this.#change({ kind: "update", raftId: member.raftId }, [member], signal);
+  updateMember(member: Member, signal: AbortSignal): Promise<void> {
+    return this.#changes.updateMember(member, signal);
   }
 
   /** Fails if the quorum would be lost. A leader can remove itself, but should transfer first. */
-  async removeMember(raftId: RaftId, signal: AbortSignal): Promise<void> {
-    await this.#change({ kind: "remove", raftId }, [], signal, () => {
-      const unsafe = explainUnsafeRemoval(this.status().members, raftId);
-      if (unsafe === undefined) return undefined;
-      return new OperationalError(
-        "failedPrecondition",
-        `Cannot remove member ${raftId}: ${unsafe}`,
-      );
-    });
+  removeMember(raftId: RaftId, signal: AbortSignal): Promise<void> {
+    return this.#changes.removeMember(raftId, signal);
   }
 
   /**
@@ -292,7 +255,7 @@ export class RaftNode {
   async transferLeadership(signal: AbortSignal, to?: RaftId): Promise<void> {
     this.checkLeader();
     const { raft } = this.#driver;
-    const successor = to ?? this.#bestFollower();
+    const successor = to ?? this.#tracker.bestFollower();
     if (successor === undefined || !raft.view().configuration.voters.has(successor)) {
       throw new OperationalError(
         "failedPrecondition",
@@ -338,7 +301,7 @@ export class RaftNode {
 
   /** Queues a message from a peer, or drops it if the inbox is full. */
   step(message: Message): void {
-    this.#lastContactMs.set(message.from, this.#clock.monotonicMs());
+    this.#tracker.recordContact(message.from);
     this.#driver.enqueue(message);
   }
 
@@ -367,7 +330,7 @@ export class RaftNode {
 
   /** Same as `status().leading`, but cheaper. */
   get leading(): boolean {
-    return this.#driver.running && this.#driver.raft.leading;
+    return this.#tracker.leading;
   }
 
   /** True if this member became leader through a leadership transfer. */
@@ -397,21 +360,6 @@ export class RaftNode {
     return [...raftRoutes(this), this.#driver.epochs.route()];
   }
 
-  async #change(
-    change: MembershipChange | JointChange,
-    members: readonly Member[],
-    signal: AbortSignal,
-    whyNot: ChangeCheck = (): undefined => undefined,
-  ): Promise<void> {
-    this.checkLeader();
-    const refusal = whyNot();
-    if (refusal !== undefined) throw refusal;
-    const { data } = encodeMembershipChange(change, members.map(memberToWire));
-    const outcome = this.#proposals.change(change, data, signal, whyNot);
-    this.#driver.wake();
-    await outcome;
-  }
-
   /** Throws `unavailable`, naming the leader if it is known, unless this member is the leader. */
   checkLeader(): void {
     const { role, leader } = this.#driver.raft.view();
@@ -424,43 +372,6 @@ export class RaftNode {
         : "The swarm has no leader at the moment, as seen from this manager",
       { reason: member ? "notLeader" : undefined },
     );
-  }
-
-  #bestFollower(): RaftId | undefined {
-    const { voters } = this.#driver.raft.view().configuration;
-    const candidates = [...this.#driver.raft.followers]
-      .filter(([raftId]) => voters.has(raftId) && this.#isReachable(raftId))
-      .sort(([, a], [, b]) => b.match - a.match);
-    return candidates[0]?.[0];
-  }
-
-  #matchIndexOf(raftId: RaftId): LogIndex | undefined {
-    const { raft } = this.#driver;
-    if (raft.view().role !== "leader") return undefined;
-    return raftId === this.raftId ? raft.log.stableIndex : raft.followers.get(raftId)?.match;
-  }
-
-  #isReachable(raftId: RaftId): boolean {
-    if (raftId === this.raftId) return true;
-    if (this.#driver.raft.view().role !== "leader") return this.#driver.peers.isReachable(raftId);
-    const lastContactMs = this.#lastContactMs.get(raftId);
-    const timeoutMs = 2 * this.#driver.ticker.electionMs;
-    return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < timeoutMs;
-  }
-
-  #hasLeaderContact(withinMs: number): boolean {
-    const { role, leader } = this.#driver.raft.view();
-    if (role === "leader") return true;
-    const lastContactMs = leader === undefined ? undefined : this.#lastContactMs.get(leader);
-    return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < withinMs;
-  }
-
-  /** Observers are notified when this key changes. */
-  #statusKey(): string {
-    const { role, leader } = this.#driver.raft.view();
-    const { raft, running, removed } = this.#driver;
-    const parts = [role, leader, raft.leading, running, removed, this.#registry.version];
-    return parts.map(String).join();
   }
 }
 

@@ -8,11 +8,9 @@ import type { RaftLog } from "./log.ts";
 import { confStateOf, type Configuration } from "./membership.ts";
 import {
   isOlder,
-  payloadBytes,
   type ConfState,
   type Entry,
   type EntryType,
-  type HardState,
   type LogIndex,
   type Message,
   type PreVoteRequest,
@@ -22,7 +20,7 @@ import {
   type VoteRequest,
 } from "./messages.ts";
 import type { Progress } from "./progress.ts";
-import type { Ready, Write } from "./ready.ts";
+import { ReadyTracker, type Ready, type Write } from "./ready.ts";
 import { nextConfiguration, type JointChange, type MembershipChange } from "./reconfiguration.ts";
 import {
   isFromLeader,
@@ -55,8 +53,8 @@ export interface RaftView {
 export class Raft {
   readonly #options: RaftOptions;
   readonly #ctx: RoleContext;
+  readonly #ready: ReadyTracker;
   #role: RoleBehaviour;
-  #handedHardState: HardState;
 
   constructor(options: RaftOptions, stored: StoredState) {
     const { electionTicks, heartbeatTicks, id } = options;
@@ -73,7 +71,7 @@ export class Raft {
       elect: (reason) => this.#elect(reason),
       becomeLeader: (reason) => this.#becomeLeader(reason),
     });
-    this.#handedHardState = this.#hardState();
+    this.#ready = new ReadyTracker(this.#ctx, () => this.#role);
     this.#role = new Follower(this.#ctx, undefined, { restarted: true });
   }
 
@@ -165,7 +163,11 @@ export class Raft {
       this.#answerStaleTerm(message);
       return;
     }
-    this.#dispatch(message);
+    if (message.type === "voteRequest" || message.type === "preVoteRequest") {
+      this.#onVoteRequest(message);
+    } else {
+      this.#role.step(message);
+    }
   }
 
   propose(payloads: readonly Uint8Array[]): Result<Accepted, Refusal> {
@@ -244,16 +246,7 @@ export class Raft {
   }
 
   get hasReady(): boolean {
-    const { messages: requests, messagesAfterWrite: promises, reads, log } = this.#ctx;
-    return (
-      (this.#role instanceof Leader && (this.#role.replicator.hasDue || this.#role.hasDueReads)) ||
-      requests.length > 0 ||
-      reads.length > 0 ||
-      promises.length > 0 ||
-      log.hasNextUnstable ||
-      log.hasCommitted ||
-      !sameHardState(this.#hardState(), this.#handedHardState)
-    );
+    return this.#ready.hasReady;
   }
 
   get hasCommitted(): boolean {
@@ -261,38 +254,16 @@ export class Raft {
   }
 
   ready(): Ready {
-    if (this.#role instanceof Leader) {
-      this.#role.flush();
-      this.#role.flushReads();
-    }
-    const ctx = this.#ctx;
-    const { messages: messages, reads } = ctx;
-    ctx.messages = [];
-    ctx.reads = [];
-    return {
-      reads,
-      messages,
-      write: this.#takeWrite(),
-      committed: ctx.log.nextCommitted(this.#options.maxApplyBytes),
-    };
+    return this.#ready.next();
   }
 
   /** Reports that `write` is durable and its snapshot restored. Report writes in order. */
   written(write: Write): void {
-    const { log } = this.#ctx;
-    if (write.snapshot) log.restored(write.snapshot);
-    // Ignore writes from earlier terms: their entries may have been overwritten by a pending write
-    // and then appended again. The next write covers them. Source: etcd raft, rawnode.go (ABA).
-    if (write.term === this.#ctx.term) {
-      log.stableTo(write.last);
-      if (this.#role instanceof Leader) this.#role.onStable();
-    }
-    for (const vote of write.ownVotes) if (this.#isCurrent(vote)) this.#role.step(vote);
+    this.#ready.written(write);
   }
 
   applied(index: LogIndex, entries: readonly Entry[]): void {
-    this.#ctx.log.appliedTo(index);
-    if (this.#role instanceof Leader) this.#role.onApplied(payloadBytes(entries));
+    this.#ready.applied(index, entries);
   }
 
   /**
@@ -315,45 +286,6 @@ export class Raft {
   /** Records a durable local snapshot and drops the entries up to `compactTo`. */
   compact(snapshot: SnapshotMeta, compactTo: LogIndex): void {
     this.#ctx.log.compact(snapshot, compactTo);
-  }
-
-  #hardState(): HardState {
-    const { term, vote, log } = this.#ctx;
-    return { term, vote, commitIndex: log.commitIndex };
-  }
-
-  #takeWrite(): Write | undefined {
-    const ctx = this.#ctx;
-    const { entries, snapshot } = ctx.log.nextUnstable();
-    const hardState = this.#hardState();
-    const handed = this.#handedHardState;
-    const changed = !sameHardState(hardState, handed);
-    const promises = ctx.messagesAfterWrite;
-    if (!changed && entries.length === 0 && !snapshot && promises.length === 0) return undefined;
-    ctx.messagesAfterWrite = [];
-    this.#handedHardState = hardState;
-    const votedAnew = hardState.term !== handed.term || hardState.vote !== handed.vote;
-    return {
-      hardState: changed ? hardState : undefined,
-      entries,
-      snapshot,
-      // Also sync the commit of a membership change. Otherwise, after a crash, this member could
-      // wait indefinitely for a removed member's vote.
-      mustSync:
-        entries.length > 0 ||
-        snapshot !== undefined ||
-        votedAnew ||
-        ctx.log.hasMembershipChangeAfter(handed.commitIndex),
-      promises: promises.filter(({ to }) => to !== this.id),
-      ownVotes: promises.filter(({ to }) => to === this.id),
-      term: ctx.term,
-      last: ctx.log.last,
-    };
-  }
-
-  #isCurrent(vote: Message): boolean {
-    // A pre-vote carries the next term.
-    return vote.term === this.#ctx.term + (vote.type === "preVoteResponse" ? 1 : 0);
   }
 
   /** Handles a higher term. Returns false if the message must be ignored. */
@@ -384,14 +316,6 @@ export class Raft {
     } else if (message.type === "preVoteRequest") {
       // In a mixed cluster, the pre-candidate may be waiting for this rejection.
       ctx.sendAfterWrite({ ...ctx.envelope(from), type: "preVoteResponse", granted: false });
-    }
-  }
-
-  #dispatch(message: Message): void {
-    if (message.type === "voteRequest" || message.type === "preVoteRequest") {
-      this.#onVoteRequest(message);
-    } else {
-      this.#role.step(message);
     }
   }
 
@@ -467,8 +391,4 @@ export class Raft {
     });
     return role;
   }
-}
-
-function sameHardState(a: HardState, b: HardState): boolean {
-  return a.term === b.term && a.vote === b.vote && a.commitIndex === b.commitIndex;
 }

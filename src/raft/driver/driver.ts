@@ -2,30 +2,20 @@ import { assert } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
-import { decodeMembershipChange, type EncodedChange } from "../wire/membership-codec.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { Compaction } from "../disk/compaction.ts";
+import { Applier } from "./applier.ts";
 import { coreOptions } from "./core-options.ts";
-import {
-  NO_ENTRY,
-  type Entry,
-  type LogIndex,
-  type Message,
-  type Outgoing,
-  type RaftId,
-  type SnapshotMeta,
-  type StoredChunks,
-} from "../core/messages.ts";
-import { isInConf, membersOf, votersOf } from "../core/membership.ts";
+import type { Message, Outgoing, RaftId, StoredChunks } from "../core/messages.ts";
+import { isInConf, votersOf } from "../core/membership.ts";
 import { Raft } from "../core/raft.ts";
 import type { Ready, Write } from "../core/ready.ts";
-import { DiskQueue, type LocalSnapshot } from "../disk/disk-queue.ts";
+import { DiskQueue } from "../disk/disk-queue.ts";
 import { EpochWatch } from "../peers/epoch-watch.ts";
 import { ProposalBatcher } from "./proposal-batcher.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
 import type { LogStore } from "../disk/log-store.ts";
 import type { MemberRegistry } from "./member-registry.ts";
-import { memberFromWire } from "../wire/member-wire.ts";
 import type { RaftLimits, RaftNodeOptions, RaftTiming } from "../options.ts";
 import { Ticker, type Tick } from "./ticker.ts";
 import type { PeerReports } from "../peers/peer.ts";
@@ -33,7 +23,6 @@ import { Peers } from "../peers/peers.ts";
 import type { Proposals } from "./proposals.ts";
 import { ReadBarriers } from "./read-barriers.ts";
 import { SnapshotTraffic } from "./snapshot-traffic.ts";
-import type { Membership, StateMachine } from "../state-machine.ts";
 import { Tracer } from "./tracer.ts";
 
 /** Reason a run ended. "replaced" means that a newer cluster was forced. */
@@ -73,11 +62,10 @@ export class Driver {
   readonly ticker: Ticker;
   readonly reads: ReadBarriers;
   readonly epochs: EpochWatch;
+  readonly compaction: Compaction;
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #stateMachine: StateMachine;
-  readonly compaction: Compaction;
-  readonly #store: LogStore;
+  readonly #applier: Applier;
   readonly #registry: MemberRegistry;
   readonly #disk: DiskQueue;
   readonly #proposals: Proposals;
@@ -95,9 +83,6 @@ export class Driver {
   #reports: (() => void)[] = [];
   #pendingTick: Tick | undefined;
   #removalReported = false;
-  #snapshotWanted = false;
-  #snapshotting = false;
-  #restored: Membership | undefined;
   #leaving = false;
   #cancelLeave: () => void = () => undefined;
   #cancelFlush: (() => void) | undefined;
@@ -108,9 +93,7 @@ export class Driver {
     const log = options.log.child("raft", { raftId: String(raftId) });
     this.#clock = clock;
     this.#log = log;
-    this.#stateMachine = options.stateMachine;
     this.compaction = new Compaction(limits);
-    this.#store = store;
     this.#registry = options.book;
     this.#proposals = options.proposals;
     this.#onTurn = options.onTurn;
@@ -125,12 +108,15 @@ export class Driver {
     });
     this.#batcher = new ProposalBatcher(clock, () => this.wake());
     this.#disk = new DiskQueue(store, clock, {
-      replaced: (snapshot) => this.#restore(snapshot),
+      replaced: (snapshot) => this.#applier.restore(snapshot),
       written: (writes, tookMs) => this.#onWritten(writes, tookMs),
-      compacted: (own, isNewest) => this.#onCompacted(own, isNewest),
+      compacted: (local, isNewest) => this.#applier.onCompacted(local, isNewest),
     });
     this.#snapshots = new SnapshotTraffic({
-      ...{ store, clock, compaction: this.compaction, jobs: this.#background },
+      store,
+      clock,
+      compaction: this.compaction,
+      jobs: this.#background,
       peers: () => this.peers,
       disk: () => this.#disk,
       fail: (error) => this.#fail(error),
@@ -146,10 +132,27 @@ export class Driver {
     const reports = this.#peerReports();
     const prng = entropy.prng();
     this.peers = new Peers({ self: raftId, dialer, clock, log, prng, reports, maxMessageBytes });
+    this.#applier = this.#createApplier(options);
     this.epochs = new EpochWatch({
-      ...{ dialer, clock, log, term: store.hardState.term },
+      dialer,
+      clock,
+      log,
+      term: store.hardState.term,
       epochs: options.epochs ?? {},
       onReplaced: () => this.#onReplaced(),
+    });
+  }
+
+  #createApplier(options: DriverOptions): Applier {
+    return new Applier({
+      ...options,
+      raft: this.raft,
+      registry: this.#registry,
+      compaction: this.compaction,
+      snapshots: this.#snapshots,
+      peers: this.peers,
+      log: this.#log,
+      wake: () => this.wake(),
     });
   }
 
@@ -255,13 +258,14 @@ export class Driver {
 
   /** First half of a turn: steps the core and sends its requests. */
   #turn(): Ready {
-    for (const report of drain(this.#reports)) report();
-    const inbox = drain(this.#inbox);
+    for (const report of this.#reports.splice(0)) report();
+    const inbox = this.#inbox.splice(0);
     for (const message of inbox) this.raft.step(message);
-    for (const write of drain(this.#completedWrites)) this.#finishWrite(write);
+    for (const write of this.#completedWrites.splice(0)) this.#finishWrite(write);
     // Tick after stepping, so that queued heartbeats reset the election timer first.
     this.#tick();
-    this.#appendRequests();
+    // While the disk is busy, proposals accumulate to share one message and one sync.
+    if (!this.#disk.busy) this.#proposals.appendTo(this.raft, this.#batcher);
     this.reads.flush();
     const ready = this.raft.ready();
     const { messages, write } = ready;
@@ -293,7 +297,7 @@ export class Driver {
   }
 
   #finishTurn({ committed, reads }: Ready): void {
-    this.#applyAll(committed);
+    this.#applier.applyAll(committed);
     this.reads.confirm(reads);
     this.reads.applied(this.raft.view().appliedIndex);
     this.#afterApply();
@@ -309,29 +313,6 @@ export class Driver {
     else this.raft.tickHeartbeat();
   }
 
-  /**
-   * Appends queued proposals. While the disk is busy they accumulate, to share one message and one
-   * sync. Temporarily rejected proposals (during a transfer, for example) stay queued.
-   */
-  #appendRequests(): void {
-    const { role, commitIndex } = this.raft.view();
-    if (this.#disk.busy || role !== "leader") return;
-    const payloads = this.#proposals.queuedPayloads();
-    if (payloads.length > 0 && !this.#batcher.shouldWait(payloads.length, commitIndex)) {
-      const outcome = this.raft.propose(payloads.map(({ data }) => data));
-      if (outcome.ok) this.#batcher.appended(this.#proposals.payloadsAppended(outcome.value));
-    }
-    const request = this.#proposals.queuedChange();
-    if (!request?.change) return;
-    const type = "kind" in request.change ? "confChange" : "confChangeV2";
-    const outcome = this.raft.proposeChange(request.change, type, request.data);
-    if (outcome.ok) this.#proposals.changeAppended(outcome.value);
-    else if (outcome.error.code === "invalidChange") {
-      const text = `Cannot change the membership: ${outcome.error.reason}`;
-      this.#proposals.refuseChange(new OperationalError("failedPrecondition", text));
-    }
-  }
-
   #send(message: Outgoing): void {
     if (message.type !== "snapshotOrder") {
       this.peers.send(message);
@@ -339,67 +320,15 @@ export class Driver {
       this.#snapshots.send(message);
     } else {
       // The follower would reject a snapshot from before it joined. Create a new one and retry.
-      this.#snapshotWanted = true;
+      this.#applier.requestSnapshot();
       this.#reports.push(() => this.raft.reportSnapshot(message.to, "failed"));
     }
   }
 
-  /** Restores the state machine from a leader's durable snapshot. Applying is paused until then. */
-  async #restore({ index }: SnapshotMeta): Promise<void> {
-    const found = this.#store.openSnapshot();
-    assert(found, "A snapshot was stored and is gone");
-    try {
-      this.#restored = await this.#stateMachine.restore(index, found.reader);
-    } finally {
-      await found.reader.close();
-    }
-    this.#log.info("state restored from a snapshot", { index });
-  }
-
   #finishWrite(write: Write): void {
-    const restored = this.#restored;
-    this.#restored = undefined;
-    if (restored) {
-      this.#registry.restore(restored);
-      this.peers.setMembers(this.#registry.members.values());
-    }
+    this.#applier.finishRestore();
     this.raft.written(write);
     for (const message of write.promises) this.peers.send(message);
-  }
-
-  #applyAll(entries: readonly Entry[]): void {
-    for (const entry of entries) this.#apply(entry);
-    const last = entries.at(-1);
-    if (!last) return;
-    this.raft.applied(last.index, entries);
-    this.compaction.applied(entries);
-  }
-
-  #apply(entry: Entry): void {
-    const request = this.#proposals.take(entry);
-    if (entry.type === "normal") {
-      // Skip a new leader's no-op entry.
-      if (entry.data.length > 0) this.#stateMachine.apply(entry.index, entry.data, request?.local);
-    } else {
-      this.#applyChange(entry.index, { type: entry.type, data: entry.data });
-    }
-    request?.resolve(entry.index);
-  }
-
-  #applyChange(index: LogIndex, encoded: EncodedChange): void {
-    const { change, members } = decodeMembershipChange(encoded);
-    if (!this.raft.applyMembershipChange(index, change)) return;
-    const takingPart = new Set(membersOf(this.raft.view().configuration));
-    const takesPart = (raftId: RaftId): boolean => takingPart.has(raftId);
-    this.#registry.apply(change, members.map(memberFromWire), takesPart);
-    this.peers.setMembers(this.#registry.members.values());
-    this.wake(); // The next change may have waited for this one.
-    this.#log.info("membership changed", {
-      index,
-      peer: "kind" in change ? String(change.raftId) : undefined,
-      reason: "kind" in change ? change.kind : change.transition,
-      address: members[0]?.addr,
-    });
   }
 
   #afterApply(): void {
@@ -410,7 +339,7 @@ export class Driver {
     const isOnlyVoter = voter === this.raft.id && otherVoters.length === 0;
     if (role === "follower" && isOnlyVoter) this.raft.campaign();
     if (this.removed && role !== "leader") this.#leave();
-    this.#snapshotIfDue();
+    this.#applier.snapshotIfDue(this.#controller.signal);
     this.#onTurn();
   }
 
@@ -428,39 +357,10 @@ export class Driver {
     this.#cancelLeave = this.#clock.after(lingerMs, () => this.#controller.abort());
   }
 
-  #snapshotIfDue(): void {
-    const { raft } = this;
-    const { appliedIndex: index } = raft.view();
-    const newest = raft.log.snapshot?.index ?? 0;
-    if (!this.compaction.isDue(newest, index) && !(this.#snapshotWanted && index > newest)) return;
-    if (raft.restoring || this.#snapshotting) return;
-    this.#snapshotWanted = false;
-    const term = raft.log.termAt(index);
-    assert(term !== undefined, "The applied entry is gone");
-    const compactIndex = Math.max(raft.log.firstIndex - 1, this.compaction.dropUpTo(index));
-    const compactTerm = raft.log.termAt(compactIndex);
-    const compactTo =
-      compactTerm === undefined ? NO_ENTRY : { term: compactTerm, index: compactIndex };
-    const parts = this.#stateMachine.snapshot(this.#registry.membership());
-    this.#snapshotting = true;
-    this.compaction.snapshotStarted();
-    const meta = { term, index, conf: raft.conf };
-    this.#snapshots.create(meta, parts, compactTo, this.#controller.signal);
-  }
-
   #onWritten(writes: readonly Write[], tookMs: number): void {
     this.#completedWrites.push(...writes);
     this.ticker.noteStall("disk", tookMs);
     this.wake();
-  }
-
-  #onCompacted({ snapshot, compactTo }: LocalSnapshot, isNewest: boolean): void {
-    this.#snapshotting = false;
-    if (!isNewest) return;
-    const { term, index, conf, stored } = snapshot;
-    this.raft.compact({ term, index, conf }, compactTo.index);
-    this.compaction.snapshotStored(stored?.bytes ?? 0);
-    this.#log.info("log compacted", { index, count: stored?.bytes });
   }
 
   /** Reports are queued for the next turn, because they can arrive in the middle of sending. */
@@ -489,8 +389,4 @@ export class Driver {
       if (raftId !== this.raft.id) this.#background.start(this.epochs.announceNewer(address));
     }
   }
-}
-
-function drain<T>(list: T[]): T[] {
-  return list.splice(0);
 }

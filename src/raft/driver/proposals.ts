@@ -2,6 +2,8 @@ import { OperationalError } from "../../base/errors.ts";
 import type { Accepted } from "../core/roles/leader.ts";
 import type { JointChange, MembershipChange } from "../core/reconfiguration.ts";
 import type { Entry, LogIndex, Term } from "../core/messages.ts";
+import type { Raft } from "../core/raft.ts";
+import type { ProposalBatcher } from "./proposal-batcher.ts";
 import { Request } from "./request.ts";
 
 /** Returns an error if a membership change is not allowed in the current state. */
@@ -71,6 +73,26 @@ export class Proposals {
     for (const request of this.#fromPreviousTick) request.listenForAbort();
     this.#fromPreviousTick = this.#sinceLastTick;
     this.#sinceLastTick = [];
+  }
+
+  /** Appends queued requests. Those rejected temporarily, as in a transfer, stay queued. */
+  appendTo(raft: Raft, batcher: ProposalBatcher): void {
+    const { role, commitIndex } = raft.view();
+    if (role !== "leader") return;
+    const payloads = this.queuedPayloads();
+    if (payloads.length > 0 && !batcher.shouldWait(payloads.length, commitIndex)) {
+      const outcome = raft.propose(payloads.map(({ data }) => data));
+      if (outcome.ok) batcher.appended(this.payloadsAppended(outcome.value));
+    }
+    const request = this.queuedChange();
+    if (!request?.change) return;
+    const type = "kind" in request.change ? "confChange" : "confChangeV2";
+    const outcome = raft.proposeChange(request.change, type, request.data);
+    if (outcome.ok) this.changeAppended(outcome.value);
+    else if (outcome.error.code === "invalidChange") {
+      const text = `Cannot change the membership: ${outcome.error.reason}`;
+      this.refuseChange(new OperationalError("failedPrecondition", text));
+    }
   }
 
   /** Drops cancelled requests and returns the rest in order. */

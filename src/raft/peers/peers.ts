@@ -110,8 +110,10 @@ export class Peers {
     const old = this.#peers.get(raftId);
     if (old?.address === address) return;
     old?.close();
-    const { jobs, deps } = { jobs: this.#background, deps: this.#options };
-    this.#peers.set(raftId, new Peer(raftId, address, { ...deps, jobs }));
+    this.#peers.set(
+      raftId,
+      new Peer(raftId, address, { ...this.#options, jobs: this.#background }),
+    );
   }
 
   #closeLater(raftId: RaftId): void {

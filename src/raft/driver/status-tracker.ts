@@ -1,0 +1,89 @@
+import type { Clock } from "../../system/clock.ts";
+import { isVoter } from "../core/membership.ts";
+import type { LogIndex, RaftId } from "../core/messages.ts";
+import type { Driver } from "./driver.ts";
+import type { MemberRegistry } from "./member-registry.ts";
+import type { RaftStatus } from "../status.ts";
+
+/** Derives a member's status from the driver and the time of each peer's last message. */
+export class StatusTracker {
+  readonly #driver: Driver;
+  readonly #registry: MemberRegistry;
+  readonly #clock: Clock;
+  readonly #lastContactMs = new Map<RaftId, number>();
+
+  constructor(driver: Driver, registry: MemberRegistry, clock: Clock) {
+    this.#driver = driver;
+    this.#registry = registry;
+    this.#clock = clock;
+  }
+
+  recordContact(peer: RaftId): void {
+    this.#lastContactMs.set(peer, this.#clock.monotonicMs());
+  }
+
+  status(): RaftStatus {
+    const { role, term, leader, commitIndex, appliedIndex, configuration } =
+      this.#driver.raft.view();
+    return {
+      raftId: this.#driver.raft.id,
+      role,
+      term,
+      leaderId: leader,
+      leading: this.leading,
+      commitIndex,
+      appliedIndex,
+      members: this.#registry.membership().members.map((member) => ({
+        ...member,
+        leader: member.raftId === leader,
+        reachable: this.#isReachable(member.raftId),
+        learner: !isVoter(configuration, member.raftId),
+        matchIndex: this.#matchIndexOf(member.raftId),
+      })),
+      removed: this.#driver.removed,
+    };
+  }
+
+  get leading(): boolean {
+    return this.#driver.running && this.#driver.raft.leading;
+  }
+
+  /** Observers are notified when this key changes. */
+  statusKey(): string {
+    const { role, leader } = this.#driver.raft.view();
+    const { raft, running, removed } = this.#driver;
+    const parts = [role, leader, raft.leading, running, removed, this.#registry.version];
+    return parts.map(String).join();
+  }
+
+  hasLeaderContact(withinMs: number): boolean {
+    const { role, leader } = this.#driver.raft.view();
+    if (role === "leader") return true;
+    const lastContactMs = leader === undefined ? undefined : this.#lastContactMs.get(leader);
+    return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < withinMs;
+  }
+
+  bestFollower(): RaftId | undefined {
+    const { voters } = this.#driver.raft.view().configuration;
+    const candidates = [...this.#driver.raft.followers]
+      .filter(([raftId]) => voters.has(raftId) && this.#isReachable(raftId))
+      .sort(([, a], [, b]) => b.match - a.match);
+    return candidates[0]?.[0];
+  }
+
+  #matchIndexOf(raftId: RaftId): LogIndex | undefined {
+    const { raft } = this.#driver;
+    if (raft.view().role !== "leader") return undefined;
+    return raftId === this.#driver.raft.id
+      ? raft.log.stableIndex
+      : raft.followers.get(raftId)?.match;
+  }
+
+  #isReachable(raftId: RaftId): boolean {
+    if (raftId === this.#driver.raft.id) return true;
+    if (this.#driver.raft.view().role !== "leader") return this.#driver.peers.isReachable(raftId);
+    const lastContactMs = this.#lastContactMs.get(raftId);
+    const timeoutMs = 2 * this.#driver.ticker.electionMs;
+    return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < timeoutMs;
+  }
+}

@@ -1,0 +1,96 @@
+import { OperationalError } from "../base/errors.ts";
+import { encodeMembershipChange } from "./wire/membership-codec.ts";
+import type { JointChange, MembershipChange } from "./core/reconfiguration.ts";
+import type { RaftId } from "./core/messages.ts";
+import type { MemberRegistry } from "./driver/member-registry.ts";
+import { memberToWire } from "./wire/member-wire.ts";
+import type { Proposals, ChangeCheck } from "./driver/proposals.ts";
+import { explainUnsafeRemoval } from "./removal.ts";
+import type { Member } from "./state-machine.ts";
+import type { RaftStatus } from "./status.ts";
+
+export interface MembershipChangesDeps {
+  readonly registry: MemberRegistry;
+  readonly proposals: Proposals;
+  readonly status: () => RaftStatus;
+  /** Throws unless this member is the leader. */
+  readonly checkLeader: () => void;
+  /** Schedules a driver turn. */
+  readonly wake: () => void;
+}
+
+/** Validates and proposes membership changes. Each call resolves once its change is applied. */
+export class MembershipChanges {
+  readonly #deps: MembershipChangesDeps;
+
+  constructor(deps: MembershipChangesDeps) {
+    this.#deps = deps;
+  }
+
+  async addMember(member: Member, signal: AbortSignal): Promise<void> {
+    const change = { kind: "addVoter", raftId: member.raftId } as const;
+    await this.#propose(change, [member], signal, () => this.#checkNotRemoved([member]));
+  }
+
+  async addLearner(member: Member, signal: AbortSignal): Promise<void> {
+    const change = { kind: "addLearner", raftId: member.raftId } as const;
+    await this.#propose(change, [member], signal, () => this.#checkNotRemoved([member]));
+  }
+
+  async promoteLearner(raftId: RaftId, signal: AbortSignal): Promise<void> {
+    const member = this.#deps.registry.members.get(raftId);
+    // A removal may be queued ahead of this change, and a removed member would never vote.
+    const check = (): OperationalError | undefined =>
+      this.#deps.registry.members.has(raftId)
+        ? undefined
+        : new OperationalError("notFound", `Cannot promote member ${raftId}: there is none`);
+    await this.#propose({ kind: "addVoter", raftId }, member ? [member] : [], signal, check);
+  }
+
+  async reconfigure(
+    change: JointChange,
+    members: readonly Member[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    await this.#propose(change, members, signal, () => this.#checkNotRemoved(members));
+  }
+
+  async updateMember(member: Member, signal: AbortSignal): Promise<void> {
+    await this.#propose({ kind: "update", raftId: member.raftId }, [member], signal);
+  }
+
+  async removeMember(raftId: RaftId, signal: AbortSignal): Promise<void> {
+    await this.#propose({ kind: "remove", raftId }, [], signal, () => {
+      const unsafe = explainUnsafeRemoval(this.#deps.status().members, raftId);
+      if (unsafe === undefined) return undefined;
+      return new OperationalError(
+        "failedPrecondition",
+        `Cannot remove member ${raftId}: ${unsafe}`,
+      );
+    });
+  }
+
+  #checkNotRemoved(members: readonly Member[]): OperationalError | undefined {
+    const removed = members.find(({ raftId }) => this.#deps.registry.isRemoved(raftId));
+    if (removed === undefined) return undefined;
+    return new OperationalError(
+      "failedPrecondition",
+      `Cannot add member ${removed.raftId}: it was removed, and an id is never used again`,
+    );
+  }
+
+  async #propose(
+    change: MembershipChange | JointChange,
+    members: readonly Member[],
+    signal: AbortSignal,
+    check: ChangeCheck = (): undefined => undefined,
+  ): Promise<void> {
+    this.#deps.checkLeader();
+    const refusal = check();
+    if (refusal !== undefined) throw refusal;
+    const { data } = encodeMembershipChange(change, members.map(memberToWire));
+    const outcome = this.#deps.proposals.change(change, data, signal, check);
+    this.#deps.wake();
+    await outcome;
+  }
+}
