@@ -10,7 +10,7 @@ import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 const outcomesOf = (hosts: readonly RaftHost[]): readonly unknown[] =>
   hosts.map(({ outcome }) => outcome);
 
-/** Forces a new cluster on `host`, as the daemon does: by its own disk, with those it gives up. */
+/** Forces a new cluster on `host`, with all other hosts as former managers. */
 async function force(cluster: RaftCluster, host: RaftHost): Promise<void> {
   const others = cluster.hosts.filter((other) => other !== host);
   cluster.kill(host);
@@ -53,31 +53,34 @@ test.serial(
   },
 );
 
-test.serial("epochs: a forced cluster finds managers by the nodes that it has lost", async (t) => {
-  const sim = new Simulation(3);
-  const cluster = new RaftCluster(sim);
-  await cluster.form(3);
-  const survivor = cluster.followers()[0]!;
-  const older = others(cluster, survivor);
-  cluster.isolate(survivor);
-  await sim.runUntil(() => older.some(leads), 5000, "the others to have a leader");
-  const leader = older.find(leads)!;
-  await sim.finish(leader.running.removeMember(survivor.raftId, cluster.signal));
-  cluster.kill(survivor);
-  // More than are called at once; the last ones answer.
-  const down = Array.from({ length: 20 }, (_, index) => `down${index}:2377`);
-  const lostNodes = (): readonly string[] => [...down, ...older.map(({ address }) => address)];
-  await sim.finish(
-    cluster.start(survivor, "force", { epochs: { lostNodes, address: survivor.address } }),
-  );
-  await sim.advance(1000);
-  cluster.network.links.heal();
+test.serial(
+  "epochs: a forced cluster finds former managers by polling unreachable nodes",
+  async (t) => {
+    const sim = new Simulation(3);
+    const cluster = new RaftCluster(sim);
+    await cluster.form(3);
+    const survivor = cluster.followers()[0]!;
+    const older = others(cluster, survivor);
+    cluster.isolate(survivor);
+    await sim.runUntil(() => older.some(leads), 5000, "the others to have a leader");
+    const leader = older.find(leads)!;
+    await sim.finish(leader.running.removeMember(survivor.raftId, cluster.signal));
+    cluster.kill(survivor);
+    // More addresses than one poll covers. Only the last ones respond.
+    const down = Array.from({ length: 20 }, (_, index) => `down${index}:2377`);
+    const lostNodes = (): readonly string[] => [...down, ...older.map(({ address }) => address)];
+    await sim.finish(
+      cluster.start(survivor, "force", { epochs: { lostNodes, address: survivor.address } }),
+    );
+    await sim.advance(1000);
+    cluster.network.links.heal();
 
-  await sim.runUntil(() => older.every(({ outcome }) => outcome), 20_000, "both to stop");
+    await sim.runUntil(() => older.every(({ outcome }) => outcome), 20_000, "both to stop");
 
-  t.deepEqual(outcomesOf(older), ["replaced", "replaced"]);
-  t.is(survivor.outcome, undefined);
-});
+    t.deepEqual(outcomesOf(older), ["replaced", "replaced"]);
+    t.is(survivor.outcome, undefined);
+  },
+);
 
 test.serial(
   "epochs: a manager that joined a forced cluster finds its former managers",
@@ -114,7 +117,7 @@ test.serial(
   },
 );
 
-/** Cuts all members from each other, lets one or two force a cluster, and reconnects pair after pair. */
+/** Partitions all members, forces a cluster on one or two, then reconnects them pair by pair. */
 async function reconnect(seed: number): Promise<void> {
   const sim = new Simulation(seed);
   const prng: Prng = sim.fork("epochs");
@@ -124,7 +127,7 @@ async function reconnect(seed: number): Promise<void> {
   const forcing = prng.shuffle([...cluster.hosts]).slice(0, prng.between(1, 2));
   for (const host of forcing) cluster.isolate(host);
   await sim.advance(1000);
-  // The others may have removed the one that is away: then neither calls the other as a member.
+  // If the others remove the isolated member, neither side sends raft messages to the other.
   if (forcing.length === 1 && prng.chance(0.5)) {
     const [away] = forcing as [RaftHost];
     await sim.runUntil(
@@ -169,7 +172,7 @@ test.serial("epochs: one cluster remains, in whatever order managers reconnect",
   await forSeeds(t, 60, reconnect);
 });
 
-test.serial("epochs: a worker's or a stranger's word ends no manager", async (t) => {
+test.serial("epochs: a worker or a node of another cluster cannot stop a manager", async (t) => {
   const sim = new Simulation(1);
   const cluster = new RaftCluster(sim, { epochs: { organization: "swarm", address: "m1:2377" } });
   await cluster.form(1);
@@ -191,28 +194,25 @@ test.serial("epochs: a worker's or a stranger's word ends no manager", async (t)
   t.is(only.outcome, "replaced");
 });
 
-test.serial(
-  "epochs: members of the first release tell an ordinary removal as before",
-  async (t) => {
-    const sim = new Simulation(1);
-    const cluster = new RaftCluster(sim);
-    cluster.isOfFirstRelease = true;
-    await cluster.form(3);
-    const gone = cluster.followers()[0]!;
-    cluster.isolate(gone);
-    await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
-    await sim.advance(10_000); // Nobody calls it any more.
-    cluster.network.links.heal();
+test.serial("epochs: a removal is still detected if peers do not support epochs", async (t) => {
+  const sim = new Simulation(1);
+  const cluster = new RaftCluster(sim);
+  cluster.isOfFirstRelease = true;
+  await cluster.form(3);
+  const gone = cluster.followers()[0]!;
+  cluster.isolate(gone);
+  await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
+  await sim.advance(10_000); // Wait until its peers stop sending to it.
+  cluster.network.links.heal();
 
-    await sim.runUntil(() => gone.outcome !== undefined, 10_000, "the removed member to stop");
+  await sim.runUntil(() => gone.outcome !== undefined, 10_000, "the removed member to stop");
 
-    t.is(gone.outcome, "removed");
-    t.is(epochOf(cluster.leader().running.status().term), 0);
-  },
-);
+  t.is(gone.outcome, "removed");
+  t.is(epochOf(cluster.leader().running.status().term), 0);
+});
 
 test.serial(
-  "epochs: a new member of a forced cluster takes its terms, and restarts with them",
+  "epochs: a new member adopts the forced cluster's epoch and keeps it across a restart",
   async (t) => {
     const sim = new Simulation(2);
     const cluster = new RaftCluster(sim);

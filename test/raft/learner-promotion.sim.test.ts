@@ -3,7 +3,7 @@ import { runLearnerPromotion } from "../../src/raft/learner-promotion.ts";
 import { Simulation } from "../sim/simulation.ts";
 import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 
-/** Runs the promotion on the host that leads, for as long as the simulation lasts. */
+/** Runs the promotion loop on `host` until the simulation ends. */
 function promoteOn(
   host: RaftHost,
   refusal: (nodeId: string) => string | undefined = (): undefined => undefined,
@@ -26,32 +26,29 @@ async function admitUnseen(cluster: RaftCluster, raftId: number): Promise<RaftHo
   return host;
 }
 
-test.serial(
-  "learner: the second manager does not cost the first its lead, however late it comes",
-  async (t) => {
-    const sim = new Simulation(1);
-    const cluster = new RaftCluster(sim);
-    await cluster.form(1);
-    const first = cluster.leader();
-    promoteOn(first);
-    const { term } = first.running.status();
+test.serial("learner: a slow-starting second manager does not depose the leader", async (t) => {
+  const sim = new Simulation(1);
+  const cluster = new RaftCluster(sim);
+  await cluster.form(1);
+  const first = cluster.leader();
+  promoteOn(first);
+  const { term } = first.running.status();
 
-    const second = await admitUnseen(cluster, 2);
-    for (let at = 0; at < 20; at++) {
-      await sim.finish(cluster.propose(first, `while it starts ${at}`));
-      await sim.advance(500);
-    }
-    t.false(votes(first, second));
-    await sim.finish(cluster.start(second, "join"));
-    await sim.runUntil(() => votes(first, second), 3000, "the second manager's vote");
+  const second = await admitUnseen(cluster, 2);
+  for (let at = 0; at < 20; at++) {
+    await sim.finish(cluster.propose(first, `while it starts ${at}`));
+    await sim.advance(500);
+  }
+  t.false(votes(first, second));
+  await sim.finish(cluster.start(second, "join"));
+  await sim.runUntil(() => votes(first, second), 3000, "the second manager's vote");
 
-    await cluster.converge();
-    t.is(first.running.status().term, term, "nobody else has led");
-    t.deepEqual(second.ledger.lines, first.ledger.lines);
-  },
-);
+  await cluster.converge();
+  t.is(first.running.status().term, term, "nobody else has led");
+  t.deepEqual(second.ledger.lines, first.ledger.lines);
+});
 
-test.serial("learner: gets no vote while the larger majority could not be reached", async (t) => {
+test.serial("learner: is not promoted while the larger quorum is unreachable", async (t) => {
   const sim = new Simulation(2);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
@@ -60,7 +57,7 @@ test.serial("learner: gets no vote while the larger majority could not be reache
   const [lost] = cluster.followers();
   cluster.kill(lost!);
 
-  // Two of three: a fourth that is there makes three of four, a fifth that is not would not do.
+  // Two of three are up. A running fourth member is promoted, but an offline fifth is not.
   const fourth = await admitUnseen(cluster, 4);
   await sim.finish(cluster.start(fourth, "join"));
   await sim.runUntil(() => votes(leader, fourth), 10_000, "the fourth manager's vote");
@@ -71,7 +68,7 @@ test.serial("learner: gets no vote while the larger majority could not be reache
   await sim.finish(cluster.propose(leader, "still leading"));
 });
 
-test.serial("learner: one that stays behind waits; it votes once it has caught up", async (t) => {
+test.serial("learner: is promoted only after it has caught up", async (t) => {
   const sim = new Simulation(3);
   const cluster = new RaftCluster(sim);
   await cluster.form(1);
@@ -89,7 +86,7 @@ test.serial("learner: one that stays behind waits; it votes once it has caught u
   t.true(votes(first, second));
 });
 
-test.serial("learner: a node that was demoted after its admission gets no vote", async (t) => {
+test.serial("learner: is not promoted if its node was demoted after joining", async (t) => {
   const sim = new Simulation(3);
   const cluster = new RaftCluster(sim);
   await cluster.form(1);

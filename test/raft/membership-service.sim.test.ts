@@ -10,7 +10,7 @@ import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 
 const { SERVING, NOT_SERVING } = HealthCheckResponse_ServingStatus;
 
-/** Answers health checks for these parts of a manager. */
+/** Reports the given health services as serving. */
 function healthOf(parts: readonly string[]): Route {
   return serve(HealthService.Check, async ({ service }) => ({
     status: parts.includes(service) ? SERVING : NOT_SERVING,
@@ -18,12 +18,12 @@ function healthOf(parts: readonly string[]): Route {
 }
 
 interface Cast {
-  /** Members that are Docker's. */
+  /** Names of the members that act as Docker managers. */
   readonly docker?: readonly string[];
   readonly refusal?: (nodeId: string) => string | undefined;
 }
 
-/** Members that also admit and remove others. */
+/** Forms a cluster whose members also serve Join and Leave. */
 async function formCluster(
   sim: Simulation,
   size: number,
@@ -44,7 +44,7 @@ async function formCluster(
   return cluster;
 }
 
-/** A manager that wants to join: it answers health checks, and calls. */
+/** A joining manager that serves health checks and calls Join and Leave. */
 class Newcomer {
   readonly process: SimProcess;
   readonly #channel: (address: string) => Channel;
@@ -86,7 +86,7 @@ class Newcomer {
 const membersOf = (host: RaftHost): readonly string[] =>
   host.running.status().members.map(({ nodeId, address }) => `${nodeId} ${address}`);
 
-test.serial("Join: a manager that answers at its address becomes a member", async (t) => {
+test.serial("Join: a reachable manager becomes a member", async (t) => {
   const sim = new Simulation(1);
   const cluster = await formCluster(sim, 1);
   const newcomer = new Newcomer(cluster, "fresh");
@@ -98,7 +98,7 @@ test.serial("Join: a manager that answers at its address becomes a member", asyn
 });
 
 test.serial(
-  "Join: a node that may not be a manager is told why, whatever its certificate says",
+  "Join: a demoted node is rejected with the reason, despite its manager certificate",
   async (t) => {
     const sim = new Simulation(1);
     const refusal = (nodeId: string): string | undefined =>
@@ -119,7 +119,7 @@ const learnersOf = (host: RaftHost): readonly string[] =>
   host.running.status().members.flatMap(({ nodeId, learner }) => (learner ? nodeId : []));
 
 test.serial(
-  "Join: begins as a learner where all know what that is; one of Docker's votes at once",
+  "Join: a Skein manager joins as a learner and a Docker manager as a voter",
   async (t) => {
     const sim = new Simulation(1);
     const cluster = await formCluster(sim, 1);
@@ -134,22 +134,19 @@ test.serial(
   },
 );
 
-test.serial(
-  "Join: none begins as a learner where one of Docker's managers is a member",
-  async (t) => {
-    const sim = new Simulation(1);
-    const cluster = await formCluster(sim, 3, { docker: ["m2"] });
-    const leader = cluster.leader();
+test.serial("Join: a manager joins as a voter if the cluster has a Docker manager", async (t) => {
+  const sim = new Simulation(1);
+  const cluster = await formCluster(sim, 3, { docker: ["m2"] });
+  const leader = cluster.leader();
 
-    const ours = new Newcomer(cluster, "ours", { learns: true });
-    await sim.finish(ours.join(leader, "ours:2377"));
+  const ours = new Newcomer(cluster, "ours", { learns: true });
+  await sim.finish(ours.join(leader, "ours:2377"));
 
-    t.true(membersOf(leader).includes("node-ours ours:2377"));
-    t.deepEqual(learnersOf(leader), []);
-  },
-);
+  t.true(membersOf(leader).includes("node-ours ours:2377"));
+  t.deepEqual(learnersOf(leader), []);
+});
 
-test.serial("Join: an unspecified address becomes the one the call came from", async (t) => {
+test.serial("Join: a wildcard address is replaced by the caller's source address", async (t) => {
   const sim = new Simulation(2);
   const cluster = await formCluster(sim, 1);
   const newcomer = new Newcomer(cluster, "fresh");
@@ -176,7 +173,7 @@ for (const [why, name, addr] of [
   });
 }
 
-test.serial("Join: a node that asks twice at once is one member", async (t) => {
+test.serial("Join: two concurrent requests from one node create one member", async (t) => {
   const sim = new Simulation(4);
   const cluster = await formCluster(sim, 1);
   const newcomer = new Newcomer(cluster, "fresh");
@@ -212,7 +209,7 @@ test.serial("Join: a follower refuses and names the leader", async (t) => {
   t.regex(messageOf(error), /node-1 at m1:2377/);
 });
 
-test.serial("Leave: removes the member, and asking again is no error", async (t) => {
+test.serial("Leave: removes the member and is idempotent", async (t) => {
   const sim = new Simulation(7);
   const cluster = await formCluster(sim, 3);
   const caller = new Newcomer(cluster, "caller");
@@ -224,7 +221,7 @@ test.serial("Leave: removes the member, and asking again is no error", async (t)
   t.true(cluster.leader().running.isRemoved(3n));
 });
 
-test.serial("Leave: is refused when the rest would be without a majority", async (t) => {
+test.serial("Leave: is rejected if it would break the quorum", async (t) => {
   const sim = new Simulation(8);
   const cluster = await formCluster(sim, 3);
   const leader = cluster.leader();

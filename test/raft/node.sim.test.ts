@@ -5,7 +5,7 @@ import { forSeeds } from "../support/seeds.ts";
 import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 
 test.serial(
-  "RaftNode: the first member leads at once and applies what it is asked to",
+  "RaftNode: the first member becomes leader immediately and applies proposals",
   async (t) => {
     const sim = new Simulation(1);
     const cluster = new RaftCluster(sim);
@@ -22,7 +22,7 @@ test.serial(
 );
 
 test.serial(
-  "RaftNode: three members apply the same, and only the proposer gets its local value",
+  "RaftNode: all members apply the same entries, and only the proposer sees the local value",
   async (t) => {
     const sim = new Simulation(2);
     const cluster = new RaftCluster(sim);
@@ -67,7 +67,7 @@ test.serial(
   },
 );
 
-test.serial("RaftNode: a follower refuses proposals and says who leads", async (t) => {
+test.serial("RaftNode: a follower rejects proposals and names the leader", async (t) => {
   const sim = new Simulation(3);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
@@ -80,7 +80,7 @@ test.serial("RaftNode: a follower refuses proposals and says who leads", async (
 });
 
 test.serial(
-  "RaftNode: who waits on a leader that is cut off is told that the outcome is unknown",
+  "RaftNode: a proposal on a partitioned leader fails with an unknown outcome",
   async (t) => {
     const sim = new Simulation(4);
     const cluster = new RaftCluster(sim);
@@ -120,7 +120,7 @@ test.serial(
   },
 );
 
-test.serial("RaftNode: a member that joins late gets a snapshot and follows", async (t) => {
+test.serial("RaftNode: a member that joins late catches up from a snapshot", async (t) => {
   const sim = new Simulation(6);
   const cluster = new RaftCluster(sim, { limits: { snapshotInterval: 10, keptEntries: 3 } });
   await cluster.form(2);
@@ -137,7 +137,7 @@ test.serial("RaftNode: a member that joins late gets a snapshot and follows", as
 });
 
 test.serial(
-  "RaftNode: a snapshot of many pieces is streamed from disk to disk, through crashes and newer ones",
+  "RaftNode: a multi-chunk snapshot transfer recovers from a crash and from newer snapshots",
   async (t) => {
     await forSeeds(t, 6, async (seed) => {
       const sim = new Simulation(seed);
@@ -150,7 +150,7 @@ test.serial(
       };
       await load(25);
       const late = await cluster.admit(3);
-      // It dies while pieces come in, and the leader makes newer ones meanwhile.
+      // The follower crashes mid-transfer while the leader creates newer snapshots.
       late.disk.options = { accessMs: 5, syncMs: 40, stallProbability: 0.05 };
       await sim.advance(300);
       cluster.kill(late);
@@ -174,7 +174,7 @@ test.serial(
   },
 );
 
-test.serial("RaftNode: a removed member ends its run, and the rest goes on", async (t) => {
+test.serial("RaftNode: a removed member stops and the cluster keeps working", async (t) => {
   const sim = new Simulation(7);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
@@ -195,21 +195,24 @@ test.serial("RaftNode: a removed member ends its run, and the rest goes on", asy
   );
 });
 
-test.serial("RaftNode: a leader of two removes itself, and the other leads on", async (t) => {
-  const sim = new Simulation(8);
-  const cluster = new RaftCluster(sim);
-  await cluster.form(2);
-  const leader = cluster.leader();
-  const other = cluster.followers()[0]!;
+test.serial(
+  "RaftNode: if the leader of two members removes itself, the other takes over",
+  async (t) => {
+    const sim = new Simulation(8);
+    const cluster = new RaftCluster(sim);
+    await cluster.form(2);
+    const leader = cluster.leader();
+    const other = cluster.followers()[0]!;
 
-  await sim.finish(leader.running.removeMember(leader.raftId, cluster.signal));
-  await sim.runUntil(() => leader.outcome !== undefined, 5000, "the end of the removed leader");
-  await sim.runUntil(() => other.running.status().leading, 2000, "the other to lead");
+    await sim.finish(leader.running.removeMember(leader.raftId, cluster.signal));
+    await sim.runUntil(() => leader.outcome !== undefined, 5000, "the end of the removed leader");
+    await sim.runUntil(() => other.running.status().leading, 2000, "the other to lead");
 
-  t.is(leader.outcome, "removed");
-  await sim.finish(cluster.propose(other, "alone"));
-  t.pass();
-});
+    t.is(leader.outcome, "removed");
+    await sim.finish(cluster.propose(other, "alone"));
+    t.pass();
+  },
+);
 
 test.serial(
   "RaftNode: leadership is handed over on request, without an election timeout",
@@ -227,7 +230,7 @@ test.serial(
   },
 );
 
-test.serial("RaftNode: a proposal that fits in no message is refused", async (t) => {
+test.serial("RaftNode: an oversized proposal is rejected", async (t) => {
   const sim = new Simulation(22);
   const cluster = new RaftCluster(sim, { limits: { maxEntryBytes: 100 } });
   await cluster.form(1);
@@ -254,24 +257,27 @@ test.serial("RaftNode: too many waiting proposals are refused", async (t) => {
   t.is(host.ledger.lines.length, 2);
 });
 
-test.serial("RaftNode: a removed member lingers, as others may need its answers", async (t) => {
-  const sim = new Simulation(13);
-  const cluster = new RaftCluster(sim);
-  await cluster.form(3);
-  const gone = cluster.followers()[0]!;
+test.serial(
+  "RaftNode: a removed member keeps running briefly to respond to its peers",
+  async (t) => {
+    const sim = new Simulation(13);
+    const cluster = new RaftCluster(sim);
+    await cluster.form(3);
+    const gone = cluster.followers()[0]!;
 
-  await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
-  await sim.advance(300);
-  t.true(gone.running.status().removed);
-  t.is(gone.outcome, undefined);
-  gone.life.abort();
-  await sim.finish(Promise.resolve());
-  for (const host of cluster.hosts) host.life.abort();
-  await sim.advance(9000);
-  t.is(sim.pendingCount, 0);
-});
+    await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
+    await sim.advance(300);
+    t.true(gone.running.status().removed);
+    t.is(gone.outcome, undefined);
+    gone.life.abort();
+    await sim.finish(Promise.resolve());
+    for (const host of cluster.hosts) host.life.abort();
+    await sim.advance(9000);
+    t.is(sim.pendingCount, 0);
+  },
+);
 
-test.serial("RaftNode: a member that was away while it was removed is told so", async (t) => {
+test.serial("RaftNode: a voter removed while offline stops after its restart", async (t) => {
   const sim = new Simulation(14);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
@@ -287,7 +293,7 @@ test.serial("RaftNode: a member that was away while it was removed is told so", 
   t.is(gone.outcome, "removed");
 });
 
-test.serial("RaftNode: a learner that was away while it was removed is told so", async (t) => {
+test.serial("RaftNode: a learner removed while offline stops after its restart", async (t) => {
   for (const knowsLog of [true, false]) {
     const sim = new Simulation(14);
     const cluster = new RaftCluster(sim);
@@ -309,7 +315,7 @@ test.serial("RaftNode: a learner that was away while it was removed is told so",
   }
 });
 
-test.serial("RaftNode: a learner that is being removed gets no vote", async (t) => {
+test.serial("RaftNode: a learner with a pending removal cannot be promoted", async (t) => {
   const sim = new Simulation(18);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
@@ -329,7 +335,7 @@ test.serial("RaftNode: a learner that is being removed gets no vote", async (t) 
   t.is(leader.status().members.length, 3);
 });
 
-test.serial("RaftNode: two removals at a time do not cost the majority either", async (t) => {
+test.serial("RaftNode: concurrent removals cannot break the quorum", async (t) => {
   const sim = new Simulation(19);
   const cluster = new RaftCluster(sim);
   await cluster.form(4);
@@ -348,22 +354,25 @@ test.serial("RaftNode: two removals at a time do not cost the majority either", 
   await sim.finish(leader.removeMember(other!.raftId, cluster.signal));
 });
 
-test.serial("RaftNode: a member that the others do not know yet waits for them", async (t) => {
-  const sim = new Simulation(17);
-  const cluster = new RaftCluster(sim);
-  await cluster.form(3);
-  const early = cluster.add(4);
-  await sim.finish(cluster.start(early, "join"));
-  await sim.advance(20_000);
-  t.is(early.outcome, undefined);
+test.serial(
+  "RaftNode: a member that is not admitted yet keeps running until it is added",
+  async (t) => {
+    const sim = new Simulation(17);
+    const cluster = new RaftCluster(sim);
+    await cluster.form(3);
+    const early = cluster.add(4);
+    await sim.finish(cluster.start(early, "join"));
+    await sim.advance(20_000);
+    t.is(early.outcome, undefined);
 
-  await sim.finish(cluster.leader().running.addMember(early.member, cluster.signal));
-  await cluster.converge();
-  t.is(early.outcome, undefined);
-});
+    await sim.finish(cluster.leader().running.addMember(early.member, cluster.signal));
+    await cluster.converge();
+    t.is(early.outcome, undefined);
+  },
+);
 
 test.serial(
-  "RaftNode: a leader that slept and finds nobody stops calling itself one",
+  "RaftNode: a paused leader steps down if it is partitioned when it resumes",
   async (t) => {
     const sim = new Simulation(15);
     const cluster = new RaftCluster(sim);
@@ -375,13 +384,13 @@ test.serial(
     t.true(sleeper.running.status().leading);
     cluster.isolate(sleeper);
     sleeper.process?.resume();
-    await sim.advance(1300); // Patient, as its machine stalls.
+    await sim.advance(1300); // The stall has raised the election timeout.
 
     t.false(sleeper.running.status().leading);
   },
 );
 
-test.serial("RaftNode: one snapshot at a time, however slow the disk", async (t) => {
+test.serial("RaftNode: snapshots do not overlap on a slow disk", async (t) => {
   const sim = new Simulation(16);
   const cluster = new RaftCluster(sim, { limits: { snapshotInterval: 10, keptEntries: 0 } });
   await cluster.form(1);
@@ -392,7 +401,7 @@ test.serial("RaftNode: one snapshot at a time, however slow the disk", async (t)
   const { snapshots } = host.ledger;
   t.is(snapshots, 1);
   for (let turn = 0; turn < 5; turn++) {
-    host.running.campaign(); // A turn for nothing.
+    host.running.campaign(); // Only triggers a turn.
     await sim.advance(0);
   }
   t.is(host.ledger.snapshots, snapshots);
@@ -415,7 +424,7 @@ test.serial("RaftNode: a disk that fails ends the run with its error", async (t)
 });
 
 test.serial(
-  "RaftNode: is restarted only from a store that was initialised, and begun only once",
+  "RaftNode: restart needs an initialised store, and bootstrap needs an empty one",
   async (t) => {
     const sim = new Simulation(18);
     const cluster = new RaftCluster(sim);
@@ -431,7 +440,7 @@ test.serial(
 );
 
 test.serial(
-  "RaftNode: listeners hear of every change of role and membership, and no more",
+  "RaftNode: observers are notified of role and membership changes but not of proposals",
   async (t) => {
     const sim = new Simulation(19);
     const cluster = new RaftCluster(sim);
@@ -470,25 +479,28 @@ test.serial("RaftNode: a member that moved is reached at its new address", async
   t.is(cluster.leader().running.memberOf(mover.raftId)?.address, "m2:4000");
 });
 
-test.serial("RaftNode: a joiner finds a leader that it was never told of", async (t) => {
-  const sim = new Simulation(21);
-  const cluster = new RaftCluster(sim);
-  await cluster.form(2);
-  const old = cluster.leader();
-  const late = cluster.add(4);
-  await sim.finish(cluster.start(late, "join")); // It is told of members 1 and 2.
-  const unknown = await cluster.admit(3);
-  await cluster.converge();
-  await sim.finish(old.running.transferLeadership(cluster.signal, unknown.raftId));
-  await sim.runUntil(() => unknown.running.status().leading, 2000, "member 3 to lead");
+test.serial(
+  "RaftNode: a new member resolves the address of a leader missing from its join response",
+  async (t) => {
+    const sim = new Simulation(21);
+    const cluster = new RaftCluster(sim);
+    await cluster.form(2);
+    const old = cluster.leader();
+    const late = cluster.add(4);
+    await sim.finish(cluster.start(late, "join")); // The join response lists only members 1 and 2.
+    const unknown = await cluster.admit(3);
+    await cluster.converge();
+    await sim.finish(old.running.transferLeadership(cluster.signal, unknown.raftId));
+    await sim.runUntil(() => unknown.running.status().leading, 2000, "member 3 to lead");
 
-  await sim.finish(unknown.running.addMember(late.member, cluster.signal));
-  await cluster.converge();
+    await sim.finish(unknown.running.addMember(late.member, cluster.signal));
+    await cluster.converge();
 
-  t.is(late.running.status().members.length, 4);
-});
+    t.is(late.running.status().members.length, 4);
+  },
+);
 
-test.serial("RaftNode: one member goes on alone when the others are lost for ever", async (t) => {
+test.serial("RaftNode: forceNewCluster keeps the data and removes all other members", async (t) => {
   for (const snapshotInterval of [5, 10_000]) {
     const sim = new Simulation(23);
     const cluster = new RaftCluster(sim, { limits: { snapshotInterval, keptEntries: 2 } });
@@ -517,7 +529,7 @@ test.serial("RaftNode: one member goes on alone when the others are lost for eve
   }
 });
 
-test.serial("RaftNode: who was removed cannot go on alone", async (t) => {
+test.serial("RaftNode: forceNewCluster fails on a removed member", async (t) => {
   const sim = new Simulation(24);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
@@ -531,7 +543,7 @@ test.serial("RaftNode: who was removed cannot go on alone", async (t) => {
   t.is(errorCodeOf(error), "failedPrecondition");
 });
 
-test.serial("RaftNode: stopping it leaves nothing behind", async (t) => {
+test.serial("RaftNode: stopping leaves no pending timers", async (t) => {
   const sim = new Simulation(11);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);

@@ -4,7 +4,7 @@ import { forSeeds } from "../support/seeds.ts";
 import { NodeSim } from "./support/node-sim.ts";
 
 test.serial(
-  "raft: promises hold under any faults, and the members settle once they stop",
+  "raft: acknowledged writes survive faults, and members converge afterwards",
   async (t) => {
     await forSeeds(t, 12, async (seed) => {
       await new NodeSim(seed).run(new SimRun({ seed }));
@@ -12,7 +12,7 @@ test.serial(
   },
 );
 
-test.serial("raft: the same seed gives the same run", async (t) => {
+test.serial("raft: the same seed produces the same run", async (t) => {
   const run = async (seed: number): Promise<string> => {
     const world = new NodeSim(seed);
     await world.run(new SimRun({ seed, steps: 300 }));

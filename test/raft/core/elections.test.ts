@@ -7,7 +7,7 @@ const term = (lab: Lab, id: number): number => lab.member(id).raft.view().term;
 const NOTHING = new Uint8Array(0);
 const types = (messages: readonly Message[]): string[] => messages.map(({ type }) => type);
 
-test("election: a follower that hears no leader campaigns after its timeout and is elected", (t) => {
+test("election: a follower without a leader campaigns after its timeout and wins", (t) => {
   const lab = new Lab(3);
   lab.tick(1, 20);
   lab.settle();
@@ -18,7 +18,7 @@ test("election: a follower that hears no leader campaigns after its timeout and 
   );
 });
 
-test("election: a new leader leads once it has applied what its predecessors committed", (t) => {
+test("election: `leading` becomes true only after entries of earlier terms are applied", (t) => {
   const lab = new Lab(3);
   const { raft } = lab.member(1);
   raft.campaign();
@@ -47,10 +47,10 @@ test("election: the timeout is drawn from [electionTicks, 2 × electionTicks)", 
   t.true(lengths.size > 2);
 });
 
-test("election: a vote is written with a sync, though no entry comes with it", (t) => {
+test("election: a vote is synced even if the write has no entries", (t) => {
   const lab = new Lab(3);
   const last = { term: 1, index: 1 };
-  // The term is known and on the disk: the vote alone is news.
+  // Persist the term first, so that only the vote changes.
   lab
     .member(3)
     .raft.step({ type: "heartbeatResponse", from: 2n, to: 3n, term: 2, context: NOTHING });
@@ -68,7 +68,7 @@ test("election: a vote is written with a sync, though no entry comes with it", (
   t.like(lab.member(3).writes.at(-1), { mustSync: true, entries: [], hardState: { vote: 1n } });
 });
 
-test("election: a vote goes to one candidate a term, and to the same one again", (t) => {
+test("election: a member votes for one candidate per term and repeats that vote on request", (t) => {
   const lab = new Lab(3);
   const last = { term: 1, index: 1 };
   const ask = (from: bigint): Message => ({
@@ -111,13 +111,13 @@ test("election: a granted vote postpones the voter's own campaign", (t) => {
   t.is(role(lab, 2), "candidate");
 });
 
-test("election: a vote is not given to a candidate whose log is older", (t) => {
+test("election: a candidate with an older log is rejected", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.propose(1, "a");
   lab.settle();
   const late = lab.member(3).raft;
-  lab.tick(3, 30); // Its lease has run out.
+  lab.tick(3, 30); // Expire the lease.
   late.step({
     type: "voteRequest",
     from: 2n,
@@ -157,7 +157,7 @@ test("election: a follower that knows the leader of the term does not vote in it
   );
 });
 
-test("election: nobody votes before its promise is durable, nor counts its own vote", (t) => {
+test("election: a candidate counts its own vote only once it is durable", (t) => {
   const lab = new Lab(1);
   const member = lab.member(1);
   member.raft.campaign();
@@ -167,7 +167,7 @@ test("election: nobody votes before its promise is durable, nor counts its own v
   t.is(member.raft.view().role, "leader");
 });
 
-test("election: the first answer of each voter counts", (t) => {
+test("election: only each voter's first response counts", (t) => {
   const lab = new Lab(5);
   const { raft } = lab.member(1);
   raft.campaign();
@@ -187,7 +187,7 @@ test("election: the first answer of each voter counts", (t) => {
   t.is(raft.view().role, "leader");
 });
 
-test("election: a higher term makes anybody a follower, of its sender only when that is a leader", (t) => {
+test("election: a higher term deposes the leader, and only leader messages set the new leader", (t) => {
   const lab = new Lab(3);
   const { raft } = lab.elect(1);
   raft.step({ type: "appendResponse", from: 2n, to: 1n, term: 7, index: 0 });
@@ -203,7 +203,7 @@ test("election: a higher term makes anybody a follower, of its sender only when 
   t.like(raft.view(), { role: "follower", term: 8, leader: 3n });
 });
 
-test("election: who does not know the membership, or is not in it, does not campaign", (t) => {
+test("election: a member outside the configuration does not campaign", (t) => {
   const lab = new Lab(3);
   const stranger = lab.join(9n);
   lab.tick(9, 50);
@@ -211,7 +211,7 @@ test("election: who does not know the membership, or is not in it, does not camp
   t.is(role(lab, 9), "follower");
 });
 
-test("election: one who may not know yet that it is a voter votes when asked", (t) => {
+test("election: a member votes before it knows that it is a voter", (t) => {
   const lab = new Lab(3);
   lab.join(9n);
   lab.member(9).raft.step({
@@ -226,7 +226,7 @@ test("election: one who may not know yet that it is a voter votes when asked", (
   t.like(lab.mail[0], { type: "voteResponse", granted: true });
 });
 
-test("election: nobody campaigns while a committed membership change is not applied", (t) => {
+test("election: an unapplied committed membership change prevents campaigning", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.change(1, { kind: "addVoter", raftId: 4n });
@@ -235,7 +235,7 @@ test("election: nobody campaigns while a committed membership change is not appl
   lab.deliver();
   lab.collect(2);
   lab.deliver();
-  lab.collect(1); // Commits, and says so.
+  lab.collect(1); // Commits and sends the new commit index.
   lab.deliver();
   t.is(follower.raft.view().commitIndex, 3);
   follower.raft.campaign();
@@ -245,7 +245,7 @@ test("election: nobody campaigns while a committed membership change is not appl
   t.is(role(lab, 2), "candidate");
 });
 
-test("pre-vote: a member that was cut off does not disturb the others on its return", (t) => {
+test("pre-vote: a partitioned member does not disrupt the leader when it reconnects", (t) => {
   const lab = new Lab(3, { preVote: true });
   lab.elect(1);
   lab.isolate(3);
@@ -259,7 +259,7 @@ test("pre-vote: a member that was cut off does not disturb the others on its ret
   t.is(term(lab, 1), 2);
 });
 
-test("pre-vote: neither asking nor granting changes term or vote, nor postpones a campaign", (t) => {
+test("pre-vote: granting leaves the term, the vote and the election timer unchanged", (t) => {
   const lab = new Lab(3, { preVote: true });
   const voter = lab.member(2).raft;
   lab.tick(2, 9);
@@ -272,7 +272,7 @@ test("pre-vote: neither asking nor granting changes term or vote, nor postpones 
   t.is(role(lab, 2), "preCandidate");
 });
 
-test("pre-vote: a refusal carries the refuser's own term, which the asker takes on", (t) => {
+test("pre-vote: a pre-candidate adopts the higher term of a rejection", (t) => {
   const lab = new Lab(3, { preVote: true, checkQuorum: false });
   lab.member(2).raft.step({
     type: "heartbeatRequest",
@@ -287,7 +287,7 @@ test("pre-vote: a refusal carries the refuser's own term, which the asker takes 
   t.like(lab.member(1).raft.view(), { role: "follower", term: 6 });
 });
 
-test("pre-vote: a grant for an earlier question does not count", (t) => {
+test("pre-vote: a grant from an earlier campaign does not count", (t) => {
   const lab = new Lab(3, { preVote: true });
   const { raft } = lab.member(1);
   raft.step({
@@ -307,7 +307,7 @@ test("pre-vote: a grant for an earlier question does not count", (t) => {
   t.is(raft.view().role, "candidate");
 });
 
-test("lease: a candidate is ignored, term and all, while the leader is heard", (t) => {
+test("lease: a candidate and its term are ignored while the leader is alive", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(3);
@@ -321,7 +321,7 @@ test("lease: a candidate is ignored, term and all, while the leader is heard", (
   t.is(term(lab, 2), 2);
 });
 
-test("lease: it runs out with the leader's silence, also for one who may not campaign", (t) => {
+test("lease: expires without heartbeats, even on a member that cannot campaign", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   const joiner = lab.join(9n).raft;
@@ -348,7 +348,7 @@ test("lease: it runs out with the leader's silence, also for one who may not cam
   t.is(term(lab, 9), 3);
 });
 
-test("lease: a member stuck with a higher term answers a leader's message, and the leader moves on", (t) => {
+test("lease: a member with a higher term makes the leader adopt that term", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(3);
@@ -364,7 +364,7 @@ test("lease: a member stuck with a higher term answers a leader's message, and t
   t.is([1, 2, 3].filter((id) => role(lab, id) === "leader").length, 1);
 });
 
-test("late pre-vote: is refused with the own term, not ignored", (t) => {
+test("pre-vote: a stale request is rejected with the current term", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab
@@ -374,7 +374,7 @@ test("late pre-vote: is refused with the own term, not ignored", (t) => {
   t.like(lab.mail[0], { type: "preVoteResponse", granted: false, term: 2 });
 });
 
-test("check quorum: a leader that hears no majority for an election timeout steps down", (t) => {
+test("check quorum: a leader steps down after an election timeout without a majority", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(1);
@@ -385,7 +385,7 @@ test("check quorum: a leader that hears no majority for an election timeout step
   t.like(lab.member(1).raft.view(), { role: "follower", leader: undefined, term: 2 });
 });
 
-test("check quorum: one answering follower of two is enough", (t) => {
+test("check quorum: one responsive follower out of two is enough", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(3);
@@ -396,7 +396,7 @@ test("check quorum: one answering follower of two is enough", (t) => {
   t.is(role(lab, 1), "leader");
 });
 
-test("check quorum: a member just added has had no time to answer, and counts as heard", (t) => {
+test("check quorum: a newly added member counts as active", (t) => {
   const lab = new Lab(1);
   lab.elect(1);
   lab.tick(1, 9);
@@ -406,10 +406,10 @@ test("check quorum: a member just added has had no time to answer, and counts as
   t.is(role(lab, 1), "leader");
 });
 
-test("check quorum: for a leader that overslept only who answers from now on counts", (t) => {
+test("check quorum: after missed ticks, only new responses count", (t) => {
   for (const cutOff of [false, true]) {
     const lab = new Lab(3);
-    lab.elect(1); // The others have just been heard.
+    lab.elect(1); // Both followers are now recently active.
     if (cutOff) lab.isolate(1);
     lab.member(1).raft.ticksMissed();
     for (let ticks = 0; ticks < 5; ticks++) {
@@ -421,7 +421,7 @@ test("check quorum: for a leader that overslept only who answers from now on cou
   }
 });
 
-test("transfer: the successor is elected at once, through lease and pre-vote", (t) => {
+test("transfer: the successor is elected immediately, bypassing lease and pre-vote", (t) => {
   const lab = new Lab(3, { preVote: true });
   lab.elect(1);
   lab.member(1).raft.transferLeadership(2n);
@@ -434,7 +434,7 @@ test("transfer: the successor is elected at once, through lease and pre-vote", (
   t.false(types(lab.log.slice(-6)).includes("preVoteRequest"));
 });
 
-test("transfer: waits until the successor's log is complete; proposals are refused meanwhile", (t) => {
+test("transfer: proposals are rejected while the successor catches up", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(2);
@@ -450,7 +450,7 @@ test("transfer: waits until the successor's log is complete; proposals are refus
   t.deepEqual(lab.member(2).applied.slice(-2), ["a", ""]);
 });
 
-test("transfer: is given up after an election timeout", (t) => {
+test("transfer: is aborted after an election timeout", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(2);
@@ -463,14 +463,14 @@ test("transfer: is given up after an election timeout", (t) => {
   t.true(lab.propose(1, "b").ok);
 });
 
-test("transfer: to a member that is none, or to itself, is ignored", (t) => {
+test("transfer: is ignored if the target is unknown or already the leader", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   for (const id of [1n, 9n]) lab.member(1).raft.transferLeadership(id);
   t.is(lab.member(1).raft.transferee, undefined);
 });
 
-test("transfer: a request at a follower reaches the leader", (t) => {
+test("transfer: a follower forwards the request to the leader", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.member(2).raft.step({ type: "transferRequest", from: 3n, to: 2n, term: 2 });
@@ -478,7 +478,7 @@ test("transfer: a request at a follower reaches the leader", (t) => {
   t.is(role(lab, 3), "leader");
 });
 
-test("transfer: the successor is told only once its log is complete", (t) => {
+test("transfer: timeoutNow is sent only after the successor has caught up", (t) => {
   const lab = new Lab(3);
   lab.tick(1, 20);
   lab.settle();

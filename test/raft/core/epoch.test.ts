@@ -25,7 +25,7 @@ test("epoch: terms of ordinary elections stay in their epoch", (t) => {
   );
 });
 
-test("epoch: two managers that force a cluster at the same time seldom get the same one", (t) => {
+test("epoch: independently forced clusters rarely get the same epoch", (t) => {
   const epochs = Array.from({ length: 200 }, (_, seed) =>
     epochOf(firstTermAfter(7, new Prng(seed)) ?? 0),
   );
@@ -34,8 +34,8 @@ test("epoch: two managers that force a cluster at the same time seldom get the s
   t.true(new Set(epochs).size > 190);
 });
 
-test("epoch: more than 2,000 clusters can be forced one after the other, then it is refused", (t) => {
-  // The worst case: every draw skips as many as it may.
+test("epoch: more than 2,000 clusters can be forced before the epochs run out", (t) => {
+  // Worst case: every draw skips the maximum.
   const greedy = new Prng(1);
   greedy.below = (limit) => limit - 1;
   let count = 0;
@@ -52,7 +52,7 @@ test("epoch: more than 2,000 clusters can be forced one after the other, then it
   t.true(count > 2000, String(count));
 });
 
-test("epoch: the disk and the wire keep the highest term", (t) => {
+test("epoch: the highest term round-trips through the disk and wire formats", (t) => {
   const term = Number.MAX_SAFE_INTEGER;
   const hardState: HardState = { term, vote: 3n, commitIndex: 8 };
   const entry = { term, index: 9, type: "normal", data: new Uint8Array([1]) } as const;

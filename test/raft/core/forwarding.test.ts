@@ -5,7 +5,7 @@ import { text } from "../support/lab-member.ts";
 const forward = (lab: Lab, id: number, payload: string): boolean =>
   lab.member(id).raft.forward([text(payload)]).ok;
 
-test("forwarding: is refused unless it is allowed, and by whoever knows no leader", (t) => {
+test("forwarding: fails if it is disabled or no leader is known", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   t.false(forward(lab, 2, "x"));
@@ -13,7 +13,7 @@ test("forwarding: is refused unless it is allowed, and by whoever knows no leade
   t.false(forward(new Lab(3, { forwardProposals: true }), 2, "x"));
 });
 
-test("forwarding: a leader that does not allow it takes none", (t) => {
+test("forwarding: a leader with forwarding disabled drops forwarded proposals", (t) => {
   const lab = new Lab(1);
   lab.elect(1);
   const joined = lab.join(2n, { forwardProposals: true });
@@ -24,7 +24,7 @@ test("forwarding: a leader that does not allow it takes none", (t) => {
   t.false(joined.applied.includes("refused"));
 });
 
-test("forwarding: only members may, and a leader in a transfer takes none", (t) => {
+test("forwarding: proposals from non-members or during a transfer are dropped", (t) => {
   const lab = new Lab(3, { forwardProposals: true });
   const leader = lab.elect(1);
   const { lastIndex } = leader.raft.view();
@@ -37,7 +37,7 @@ test("forwarding: only members may, and a leader in a transfer takes none", (t) 
   t.is(leader.raft.view().lastIndex, lastIndex);
 });
 
-test("inspection: shows what a person who looks for a fault wants to know", (t) => {
+test("inspect: reports the role, log, membership and follower progress", (t) => {
   const lab = new Lab(2);
   lab.elect(1);
   lab.join(3n);

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { Inflights } from "../../../src/raft/core/inflights.ts";
 import { holds } from "../../support/properties.ts";
 
-test("Inflights: counts as a plain list would", (t) => {
+test("Inflights: matches an array-based model", (t) => {
   const steps = fc.array(
     fc.record({ add: fc.boolean(), bytes: fc.nat({ max: 50 }), free: fc.nat({ max: 40 }) }),
     { maxLength: 60 },
@@ -33,7 +33,7 @@ test("Inflights: counts as a plain list would", (t) => {
   );
 });
 
-test("Inflights: one message may exceed the limit of bytes", (t) => {
+test("Inflights: a single message may exceed the byte limit", (t) => {
   const ring = new Inflights({ maxMessages: 4, maxBytes: 10 });
   ring.add(1, 1000);
   t.true(ring.full);

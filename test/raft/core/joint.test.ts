@@ -6,7 +6,7 @@ import { Lab } from "../support/lab.ts";
 const role = (lab: Lab, id: number): string => lab.member(id).raft.view().role;
 const conf = (lab: Lab, id: number): unknown => lab.member(id).raft.conf;
 
-/** From {1, 2, 3} to {3, 4, 5}: a majority of one may be none of the other. */
+/** Changes {1, 2, 3} to {3, 4, 5}, whose majorities can be disjoint. */
 const SWAP = (transition: JointChange["transition"]): JointChange => ({
   transition,
   changes: [
@@ -27,7 +27,7 @@ function swapping(transition: JointChange["transition"]): Lab {
   return lab;
 }
 
-test("joint: what is committed is held by a majority of both sets", (t) => {
+test("joint: a commit needs a majority of both voter sets", (t) => {
   for (const missing of [
     [2, 3],
     [4, 5],
@@ -44,7 +44,7 @@ test("joint: what is committed is held by a majority of both sets", (t) => {
   }
 });
 
-test("joint: whoever is elected has a majority of both sets", (t) => {
+test("joint: an election needs a majority of both voter sets", (t) => {
   const lab = swapping("explicit");
   lab.isolate(1, 2);
   const { term } = lab.member(3).raft.view();
@@ -52,13 +52,13 @@ test("joint: whoever is elected has a majority of both sets", (t) => {
   lab.settle();
   t.is(role(lab, 3), "candidate", "three of the new set, and only one of the old");
   lab.isolate(1);
-  lab.tick(2, 10); // Its lease runs out.
+  lab.tick(2, 10); // Expire the lease.
   lab.member(3).raft.campaign();
   lab.settle();
   t.is(role(lab, 3), "leader");
 });
 
-test("joint: a leader that hears a majority of one set only steps down", (t) => {
+test("joint: a leader that reaches a majority of only one set steps down", (t) => {
   const lab = swapping("explicit");
   lab.isolate(4, 5);
   for (let at = 0; at < 20; at++) {
@@ -68,7 +68,7 @@ test("joint: a leader that hears a majority of one set only steps down", (t) => 
   t.is(role(lab, 1), "follower");
 });
 
-test("joint: ends by itself, and the leader that is no longer a member leaves", (t) => {
+test("joint: auto-leave ends the joint state, and the removed leader steps down", (t) => {
   for (const transition of ["auto", "implicit"] as const) {
     const lab = swapping(transition);
     for (const id of [3, 4, 5]) t.deepEqual(conf(lab, id), { voters: [3n, 4n, 5n] });
@@ -77,7 +77,7 @@ test("joint: ends by itself, and the leader that is no longer a member leaves", 
   }
 });
 
-test("joint: an explicit one waits until it is told to end", (t) => {
+test("joint: an explicit transition waits for LEAVE_JOINT", (t) => {
   const lab = swapping("explicit");
   lab.propose(1, "meanwhile");
   lab.settle();
@@ -88,7 +88,7 @@ test("joint: an explicit one waits until it is told to end", (t) => {
   t.deepEqual(conf(lab, 5), { voters: [3n, 4n, 5n] });
 });
 
-test("joint: a transfer that came to nothing does not keep it from ending", (t) => {
+test("joint: auto-leave resumes after a failed leadership transfer", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.join(4n);
@@ -106,13 +106,13 @@ test("joint: a transfer that came to nothing does not keep it from ending", (t) 
   t.deepEqual(conf(lab, 3), { voters: [3n, 4n, 5n] });
 });
 
-test("joint: if its leader is gone, the next one ends it", (t) => {
+test("joint: a new leader completes the auto-leave", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.join(4n);
   lab.join(5n);
   lab.change(1, SWAP("auto"));
-  // All hold the change; the leader is cut off before anybody else knows that it is committed.
+  // Replicate the change, then isolate the leader before followers learn of the commit.
   lab.collect(1);
   lab.deliver();
   lab.isolate(1);
@@ -124,7 +124,7 @@ test("joint: if its leader is gone, the next one ends it", (t) => {
   t.deepEqual(conf(lab, 3), { voters: [3n, 4n, 5n] });
 });
 
-test("joint: a member restarted in the middle of it goes on from its disk", (t) => {
+test("joint: the joint configuration survives a restart", (t) => {
   const lab = swapping("explicit");
   for (const id of [1, 2, 3, 4, 5]) {
     lab.member(id).compact(0);
@@ -137,7 +137,7 @@ test("joint: a member restarted in the middle of it goes on from its disk", (t) 
   t.deepEqual(conf(lab, 4), { voters: [3n, 4n, 5n] });
 });
 
-test("joint: a change that cannot be is without effect on those who apply it", (t) => {
+test("joint: applying an invalid change has no effect", (t) => {
   const lab = new Lab(1);
   lab.elect(1);
   t.false(lab.member(1).raft.applyMembershipChange(99, LEAVE_JOINT));

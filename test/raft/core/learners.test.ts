@@ -3,7 +3,7 @@ import { Lab } from "../support/lab.ts";
 
 const role = (lab: Lab, id: number): string => lab.member(id).raft.view().role;
 
-/** Members 1 to `voters` vote; the one after them learns. */
+/** Builds a cluster of `voters` voters plus one learner. */
 function withLearner(voters: number): { lab: Lab; learner: number } {
   const lab = new Lab(voters);
   const learner = voters + 1;
@@ -14,7 +14,7 @@ function withLearner(voters: number): { lab: Lab; learner: number } {
   return { lab, learner };
 }
 
-test("learner: gets the whole log, and a snapshot where that is compacted", (t) => {
+test("learner: catches up from the log, or from a snapshot after compaction", (t) => {
   for (const compactFirst of [false, true]) {
     const lab = new Lab(2);
     lab.elect(1);
@@ -29,7 +29,7 @@ test("learner: gets the whole log, and a snapshot where that is compacted", (t) 
   }
 });
 
-test("learner: has no say in what is committed", (t) => {
+test("learner: does not count towards a commit", (t) => {
   const { lab } = withLearner(2);
   lab.isolate(2);
   lab.propose(1, "held by one voter and a learner");
@@ -41,7 +41,7 @@ test("learner: has no say in what is committed", (t) => {
   t.is(lab.member(3).applied.at(-1), "held by one voter and a learner");
 });
 
-test("learner: its answers do not keep a leader in office", (t) => {
+test("learner: does not count towards the quorum check", (t) => {
   const { lab } = withLearner(3);
   lab.isolate(2, 3);
   for (let at = 0; at < 20; at++) {
@@ -51,7 +51,7 @@ test("learner: its answers do not keep a leader in office", (t) => {
   t.is(role(lab, 1), "follower");
 });
 
-test("learner: never campaigns, not even when it is told to", (t) => {
+test("learner: never campaigns, even after timeoutNow", (t) => {
   const { lab, learner } = withLearner(2);
   lab.isolate(learner);
   lab.tick(learner, 100);
@@ -62,15 +62,15 @@ test("learner: never campaigns, not even when it is told to", (t) => {
   t.is(role(lab, learner), "follower");
 });
 
-test("learner: leadership is not handed to it", (t) => {
+test("learner: cannot be the target of a leadership transfer", (t) => {
   const { lab, learner } = withLearner(2);
   lab.member(1).raft.transferLeadership(BigInt(learner));
   t.is(lab.member(1).raft.transferee, undefined);
 });
 
-test("learner: votes when asked, as it may have been promoted without knowing", (t) => {
+test("learner: grants votes, since it may not have applied its promotion yet", (t) => {
   const { lab, learner } = withLearner(2);
-  lab.tick(learner, 10); // Its lease runs out.
+  lab.tick(learner, 10); // Expire the lease.
   const { term, lastIndex } = lab.member(learner).raft.view();
   const last = { index: lastIndex, term };
   lab.member(learner).raft.step({
@@ -81,7 +81,7 @@ test("learner: votes when asked, as it may have been promoted without knowing", 
   t.like(lab.mail.at(-1), { type: "voteResponse", granted: true });
 });
 
-test("learner: once promoted it counts", (t) => {
+test("learner: counts towards the quorum after promotion", (t) => {
   const { lab, learner } = withLearner(2);
   lab.change(1, { kind: "addVoter", raftId: BigInt(learner) });
   lab.settle();
@@ -91,7 +91,7 @@ test("learner: once promoted it counts", (t) => {
   t.is(lab.member(1).applied.at(-1), "needs the promoted one");
 });
 
-test("learner: a leader that takes its own vote away stays until the others can do without it", (t) => {
+test("learner: a leader that demotes itself hands over to a voter", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.change(1, { kind: "addLearner", raftId: 1n });
@@ -101,9 +101,9 @@ test("learner: a leader that takes its own vote away stays until the others can 
   t.deepEqual([...lab.member(1).raft.view().configuration.learners], [1n]);
 });
 
-test("learner: a leader that leaves hands over to a voter, however much a learner knows", (t) => {
+test("learner: is never chosen as the successor of a removed leader", (t) => {
   const { lab, learner } = withLearner(3);
-  // The learner is the first to know of the removal.
+  // The learner acknowledges the removal first.
   lab.passes = ({ type, from }) => type !== "heartbeatResponse" || from === BigInt(learner);
   lab.change(1, { kind: "remove", raftId: 1n });
   lab.settle();
@@ -115,7 +115,7 @@ test("learner: a leader that leaves hands over to a voter, however much a learne
   t.false(sent.some(({ to }) => to === BigInt(learner)));
 });
 
-test("learner: removed, it is fed no more", (t) => {
+test("learner: replication stops after its removal", (t) => {
   const { lab, learner } = withLearner(2);
   lab.change(1, { kind: "remove", raftId: BigInt(learner) });
   lab.settle();

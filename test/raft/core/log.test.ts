@@ -11,7 +11,7 @@ const entry = (index: number, term: number, size = 1): Entry => ({
   data: new Uint8Array(size),
 });
 
-/** A log whose entries from 1 on have these terms; all of it durable. */
+/** Builds a durable log with one entry per given term, starting at index 1. */
 function logOf(...terms: number[]): RaftLog {
   const entries = terms.map((term, at) => entry(at + 1, term));
   return new RaftLog({ ...EMPTY_LOG, entries });
@@ -27,26 +27,26 @@ const snapshotAt = (index: number, term: number): Snapshot => ({
   data: new Uint8Array(0),
 });
 
-test("takeAppend: refuses entries that do not follow what is stored", (t) => {
+test("maybeAppend: rejects entries if the previous entry does not match", (t) => {
   const log = logOf(1, 1);
   t.is(log.maybeAppend({ index: 2, term: 2 }, [entry(3, 2)]), undefined);
   t.is(log.maybeAppend({ index: 5, term: 1 }, [entry(6, 2)]), undefined);
   t.deepEqual(terms(log), [1, 1]);
 });
 
-test("takeAppend: truncates only from the first conflict on", (t) => {
+test("maybeAppend: truncates at the first conflict", (t) => {
   const log = logOf(1, 1, 2, 2);
   t.is(log.maybeAppend({ index: 1, term: 1 }, [entry(2, 1), entry(3, 3)]), 3);
   t.deepEqual(terms(log), [1, 1, 3]);
 });
 
-test("takeAppend: a late duplicate of a prefix does not shorten the log", (t) => {
+test("maybeAppend: a late duplicate of a prefix does not shorten the log", (t) => {
   const log = logOf(1, 1, 2, 2);
   t.is(log.maybeAppend({ index: 1, term: 1 }, [entry(2, 1)]), 2);
   t.deepEqual(terms(log), [1, 1, 2, 2]);
 });
 
-test("takeAppend: a conflict below the commit index is corruption", (t) => {
+test("maybeAppend: a conflict with a committed entry throws", (t) => {
   const log = logOf(1, 1);
   log.commitTo(2);
   t.throws(() => log.maybeAppend({ index: 0, term: 0 }, [entry(1, 1), entry(2, 2)]), {
@@ -54,7 +54,7 @@ test("takeAppend: a conflict below the commit index is corruption", (t) => {
   });
 });
 
-test("takeAppend: keeps logs of different leaders apart as a plain list would", (t) => {
+test("maybeAppend: matches an array-based model across leader changes", (t) => {
   const script = fc.array(
     fc.record({ at: fc.nat({ max: 6 }), terms: fc.array(fc.nat({ max: 2 }), { maxLength: 4 }) }),
     { maxLength: 20 },
@@ -65,7 +65,7 @@ test("takeAppend: keeps logs of different leaders apart as a plain list would", 
       const log = logOf();
       let list: number[] = [];
       for (const { at, terms: added } of steps) {
-        // Terms in a log never fall; each leader appends after what it agrees upon.
+        // Terms never decrease, and each leader appends after a matching entry.
         const index = Math.min(at, list.length);
         const previous = { index, term: index === 0 ? 0 : (list[index - 1] ?? 0) };
         const fresh = added.map((term) => previous.term + term + 1).sort((a, b) => a - b);
@@ -82,7 +82,7 @@ test("takeAppend: keeps logs of different leaders apart as a plain list would", 
   );
 });
 
-test("commitTo: never goes back, and never beyond what is stored", (t) => {
+test("commitTo: ignores a lower index and throws beyond the last entry", (t) => {
   const log = logOf(1, 1, 1);
   log.commitTo(2);
   log.commitTo(1);
@@ -90,7 +90,7 @@ test("commitTo: never goes back, and never beyond what is stored", (t) => {
   t.throws(() => log.commitTo(4), { message: /lost entries that it had acknowledged/ });
 });
 
-test("takeCommitted: hands out each entry once, and only durable ones", (t) => {
+test("nextCommitted: returns only durable entries, each once", (t) => {
   const log = logOf(1);
   log.append([entry(2, 1), entry(3, 1)]);
   log.commitTo(3);
@@ -108,7 +108,7 @@ test("takeCommitted: hands out each entry once, and only durable ones", (t) => {
   );
 });
 
-test("takeCommitted: respects its limit and always gives one entry", (t) => {
+test("nextCommitted: respects the byte limit but returns at least one entry", (t) => {
   const log = new RaftLog({
     ...EMPTY_LOG,
     entries: [entry(1, 1, 100), entry(2, 1, 100), entry(3, 1, 100)],
@@ -118,7 +118,7 @@ test("takeCommitted: respects its limit and always gives one entry", (t) => {
   t.is(log.nextCommitted(250).length, 2);
 });
 
-test("stableTo: entries that were overwritten meanwhile stay unstable", (t) => {
+test("stableTo: entries overwritten during a write stay unstable", (t) => {
   const log = logOf(1);
   log.maybeAppend({ index: 1, term: 1 }, [entry(2, 2), entry(3, 2)]);
   log.nextUnstable();
@@ -135,7 +135,7 @@ test("stableTo: entries that were overwritten meanwhile stay unstable", (t) => {
   t.is(log.stableIndex, 2);
 });
 
-test("takeAppend: what replaces durable entries is not durable", (t) => {
+test("maybeAppend: overwriting durable entries lowers the stable index", (t) => {
   const log = logOf(1, 1, 1);
   log.maybeAppend({ index: 1, term: 1 }, [entry(2, 2), entry(3, 2)]);
   t.is(log.stableIndex, 1);
@@ -147,7 +147,7 @@ test("takeAppend: what replaces durable entries is not durable", (t) => {
   t.false(log.hasCommitted);
 });
 
-test("lastPossibleMatch: skips whole terms, and a compacted entry may match anything", (t) => {
+test("findConflictByTerm: skips whole terms and returns term 0 for compacted entries", (t) => {
   const log = logOf(1, 1, 3, 3, 3);
   t.deepEqual(log.findConflictByTerm(5, 2), { index: 2, term: 1 });
   t.deepEqual(log.findConflictByTerm(5, 3), { index: 5, term: 3 });
@@ -159,7 +159,7 @@ test("lastPossibleMatch: skips whole terms, and a compacted entry may match anyt
   t.deepEqual(log.findConflictByTerm(5, 2), { index: 2, term: 0 });
 });
 
-test("restore: replaces the log, and nothing is handed out until it is restored", (t) => {
+test("restore: replaces the log and pauses applying until the snapshot is restored", (t) => {
   const log = logOf(1, 1);
   log.restore(snapshotAt(10, 4));
   log.append([entry(11, 4)]);
@@ -203,7 +203,7 @@ test("compact: keeps the term of the last dropped entry for comparisons", (t) =>
   t.is(log.snapshot?.index, 4);
 });
 
-test("RaftLog: a commit index beyond the log is refused, one below the snapshot is raised", (t) => {
+test("RaftLog: rejects a commit index beyond the log and raises one below the snapshot", (t) => {
   t.throws(() => new RaftLog({ ...EMPTY_LOG, commitIndex: 3 }), { message: /beyond the last/ });
   const log = new RaftLog({
     snapshot: snapshotAt(7, 2),

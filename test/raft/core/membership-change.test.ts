@@ -5,7 +5,7 @@ const voters = (lab: Lab, id: number): number[] =>
   [...lab.member(id).raft.view().configuration.voters].map(Number);
 const role = (lab: Lab, id: number): string => lab.member(id).raft.view().role;
 
-test("membership: an added member gets what it lacks, compacted or not, and then counts", (t) => {
+test("membership: a new voter catches up by log or snapshot and counts towards the quorum", (t) => {
   for (const compactFirst of [false, true]) {
     const lab = new Lab(1);
     lab.elect(1);
@@ -33,7 +33,7 @@ test("membership: takes effect when applied, not when appended", (t) => {
   t.deepEqual(voters(lab, 1), [1, 2, 3, 4]);
 });
 
-test("membership: one change at a time; the next waits until the first is applied", (t) => {
+test("membership: a second change is rejected until the first is applied", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   t.true(lab.change(1, { kind: "addVoter", raftId: 4n }).ok);
@@ -46,7 +46,7 @@ test("membership: one change at a time; the next waits until the first is applie
   t.true(lab.change(1, { kind: "remove", raftId: 4n }).ok);
 });
 
-test("membership: a new leader takes no change before it has applied what it found", (t) => {
+test("membership: a new leader rejects changes until earlier entries are applied", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.propose(1, "may be a membership change for all the next one knows");
@@ -55,7 +55,7 @@ test("membership: a new leader takes no change before it has applied what it fou
   const next = lab.member(2).raft;
   lab.isolate(1);
   lab.mail = [];
-  lab.tick(3, 10); // Its lease runs out.
+  lab.tick(3, 10); // Expire the lease.
   next.campaign();
   lab.collect(2);
   lab.deliver();
@@ -77,14 +77,14 @@ test("membership: a change that cannot be applied is not proposed", (t) => {
   });
 });
 
-test("membership: fewer voters may commit at once what more could not", (t) => {
+test("membership: removing a voter can immediately commit pending entries", (t) => {
   const lab = new Lab(4);
   const leader = lab.elect(1);
   const change = { kind: "remove", raftId: 4n } as const;
   lab.change(1, change);
   lab.propose(1, "waits");
   lab.passes = ({ from, to }) => (from === 1n && to === 2n ? true : from === 2n);
-  // Three of four hold the removal; only 1 and 2 hold what follows it.
+  // Three of four members have the removal. Only 1 and 2 have the next entry.
   const { term } = leader.raft.view();
   lab.collect(1);
   leader.raft.step({ type: "appendResponse", from: 2n, to: 1n, term, index: 4 });
@@ -94,7 +94,7 @@ test("membership: fewer voters may commit at once what more could not", (t) => {
   t.is(leader.raft.view().commitIndex, 4);
 });
 
-test("membership: a transfer to a removed member is given up", (t) => {
+test("membership: a transfer to a removed member is aborted", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(3);
@@ -104,7 +104,7 @@ test("membership: a transfer to a removed member is given up", (t) => {
   t.is(lab.member(1).raft.transferee, undefined);
 });
 
-test("membership: two members, and the leader removes itself: the other is not left waiting", (t) => {
+test("membership: if the leader of two members removes itself, the other takes over", (t) => {
   const lab = new Lab(2);
   lab.elect(1);
   lab.change(1, { kind: "remove", raftId: 1n });
@@ -114,10 +114,10 @@ test("membership: two members, and the leader removes itself: the other is not l
   t.deepEqual(voters(lab, 2), [2]);
 });
 
-test("membership: a removed leader stays until a majority knows, and takes no proposals", (t) => {
+test("membership: a removed leader rejects proposals and stays until a majority acknowledges", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
-  // The others hold the removal, and hear nothing after it.
+  // The followers receive the removal but not its commit.
   lab.passes = (message) =>
     !(message.type === "heartbeatRequest") &&
     !(message.type === "appendRequest" && message.commitIndex > 2);
@@ -135,7 +135,7 @@ test("membership: a removed leader stays until a majority knows, and takes no pr
   t.is([2, 3].filter((id) => role(lab, id) === "leader").length, 1);
 });
 
-test("membership: only who holds the removal counts as knowing of it", (t) => {
+test("membership: a follower without the removal entry does not count as acknowledging it", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.passes = ({ type, to }) => type !== "appendRequest" || to !== 3n;
@@ -164,7 +164,7 @@ test("membership: a removed member no longer campaigns", (t) => {
   t.is(role(lab, 3), "follower");
 });
 
-test("membership: a committed change is synced, that a removal is not forgotten", (t) => {
+test("membership: the commit of a change is synced", (t) => {
   const lab = new Lab(1);
   lab.elect(1);
   lab.change(1, { kind: "addVoter", raftId: 2n });

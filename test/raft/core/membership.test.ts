@@ -14,7 +14,7 @@ const changes: fc.Arbitrary<MembershipChange> = fc.record({
   raftId: fc.bigInt({ min: 0n, max: 7n }),
 });
 
-test("nextConfiguration: every majority before shares a voter with every majority after", (t) => {
+test("nextConfiguration: majorities before and after a single change always overlap", (t) => {
   holds(
     t,
     fc.property(ids, changes, (voters, change) => {
@@ -47,7 +47,7 @@ test("nextConfiguration: removing an absent member and changing member 0 change 
   }
 });
 
-test("confStateOf: does not depend on the order in which members came", (t) => {
+test("confStateOf: sorts members by id", (t) => {
   t.deepEqual(confStateOf(configurationOf({ voters: [3n, 1n, 10n, 2n] })), {
     voters: [1n, 2n, 3n, 10n],
   });

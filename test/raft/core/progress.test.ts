@@ -6,7 +6,7 @@ import { holds } from "../../support/properties.ts";
 const LIMITS = { maxMessages: 2, maxBytes: 1000 };
 const follower = (next: number): Progress => new Progress(next, LIMITS, { recentlyActive: true });
 
-test("Progress: next stays beyond match whatever arrives in whatever order", (t) => {
+test("Progress: next stays above match for any sequence of events", (t) => {
   const steps = fc.array(
     fc.tuple(
       fc.constantFrom("send", "ack", "reject", "probe", "snapshot", "sent", "failed", "unpause"),
@@ -42,7 +42,7 @@ function drive(progress: Progress, what: string, a: number, b: number): void {
   else if (what === "unpause") progress.unpause();
 }
 
-test("Progress: a probe with entries pauses until an answer, an empty one does not", (t) => {
+test("Progress: only a probe with entries pauses replication", (t) => {
   const progress = follower(5);
   progress.onAppendSent(0, 0, 1);
   t.false(progress.paused);
@@ -65,7 +65,7 @@ test("Progress: replication is optimistic up to the window", (t) => {
   t.false(progress.paused);
 });
 
-test("Progress: a refusal older than what is acknowledged changes nothing", (t) => {
+test("Progress: a rejection at or below the match index is ignored", (t) => {
   const progress = follower(5);
   progress.acknowledge(4);
   progress.becomeReplicate();
@@ -74,7 +74,7 @@ test("Progress: a refusal older than what is acknowledged changes nothing", (t) 
   t.is(progress.next, 5);
 });
 
-test("Progress: while probing only the refusal of the outstanding probe counts", (t) => {
+test("Progress: in probe mode, only a rejection of the current probe counts", (t) => {
   const progress = follower(9);
   t.false(progress.reject(5, 3));
   t.is(progress.next, 9);
@@ -82,7 +82,7 @@ test("Progress: while probing only the refusal of the outstanding probe counts",
   t.is(progress.next, 4);
 });
 
-test("Progress: after a snapshot was sent probing starts behind it, and waits for a sign of life", (t) => {
+test("Progress: a sent snapshot leads to a paused probe after the snapshot index", (t) => {
   const progress = follower(3);
   progress.becomeSnapshot(10);
   t.true(progress.paused);
@@ -92,14 +92,14 @@ test("Progress: after a snapshot was sent probing starts behind it, and waits fo
   t.true(progress.paused);
 });
 
-test("Progress: a lost snapshot proves nothing", (t) => {
+test("Progress: a failed snapshot resets next to just after match", (t) => {
   const progress = follower(3);
   progress.becomeSnapshot(10);
   progress.snapshotDone("failed");
   t.is(progress.next, 1);
 });
 
-test("Progress: a snapshot whose fate is never reported counts as lost in the end", (t) => {
+test("Progress: an unreported snapshot fails after the timeout", (t) => {
   const progress = follower(3);
   progress.becomeSnapshot(10);
   for (let tick = 0; tick < 4; tick++) progress.tickSnapshot(5);
@@ -109,7 +109,7 @@ test("Progress: a snapshot whose fate is never reported counts as lost in the en
   t.is(progress.next, 1);
 });
 
-test("Progress: going back makes a commit index worth sending again", (t) => {
+test("Progress: the commit index is resent after falling back to probing", (t) => {
   const progress = follower(9);
   progress.acknowledge(2);
   progress.becomeReplicate();

@@ -16,7 +16,7 @@ const matches = fc.array(fc.nat({ max: 9 }), { minLength: 1, maxLength: 9 });
 const votersOf = (list: readonly unknown[]): Set<bigint> =>
   new Set(Array.from(list.keys(), (at) => BigInt(at)));
 
-/** The definition, slowly: the highest index that more than half of the voters have reached. */
+/** Naive reference: the highest index that more than half of the voters have reached. */
 function majorityIndexByDefinition(match: readonly number[]): number {
   const held = (index: number): boolean =>
     match.filter((own) => own >= index).length > match.length / 2;
@@ -33,14 +33,14 @@ test("majorityIndex: agrees with its definition", (t) => {
   );
 });
 
-test("majorityIndex: nobody has committed anything without voters", (t) => {
+test("majorityIndex: returns 0 without voters", (t) => {
   t.is(
     majorityIndex(new Set(), () => 7),
     0,
   );
 });
 
-test("majorityOf: any two majorities share a voter, and one voter fewer would not do", (t) => {
+test("majorityOf: returns the smallest size at which any two sets overlap", (t) => {
   for (let voters = 1; voters <= 9; voters++) {
     t.true(2 * majorityOf(voters) > voters);
     t.true(2 * (majorityOf(voters) - 1) <= voters);
@@ -67,7 +67,7 @@ test("tallyVotes: is decided exactly when no further vote can change it", (t) =>
   );
 });
 
-test("tallyVotes: votes of members without a vote do not count", (t) => {
+test("tallyVotes: ignores votes from non-voters", (t) => {
   const votes = new Map([
     [1n, true],
     [8n, true],
@@ -76,7 +76,7 @@ test("tallyVotes: votes of members without a vote do not count", (t) => {
   t.is(tallyVotes(new Set([1n, 2n, 3n]), votes), "pending");
 });
 
-test("tallyVotes, isQuorum: nobody wins without voters", (t) => {
+test("tallyVotes, isQuorum: an empty voter set has no majority", (t) => {
   t.is(tallyVotes(new Set(), new Map([[1n, true]])), "lost");
   t.false(isQuorum(new Set(), () => true));
 });
@@ -89,7 +89,7 @@ function subsets(count: number): Set<bigint>[] {
   });
 }
 
-/** All ways to give each of `count` members one of `values`. */
+/** Yields every assignment of `values` to `count` members. */
 function* patterns<T>(count: number, values: readonly T[]): Generator<readonly T[]> {
   for (let code = 0; code < values.length ** count; code++) {
     yield Array.from(
@@ -102,7 +102,7 @@ function* patterns<T>(count: number, values: readonly T[]): Generator<readonly T
 const majorityHolds = (set: ReadonlySet<bigint>, holds: (id: bigint) => boolean): boolean =>
   [...set].filter(holds).length * 2 > set.size;
 
-test("joint quorums: exhaustively, for all pairs of up to four voters and all patterns", (t) => {
+test("joint quorums: match the naive definition for all sets of up to four voters", (t) => {
   let cases = 0;
   for (const voters of subsets(4)) {
     if (voters.size === 0) continue;
@@ -125,7 +125,7 @@ test("joint quorums: exhaustively, for all pairs of up to four voters and all pa
   t.is(cases, 15 * 16 * 81);
 });
 
-test("joint elections: exhaustively, decided exactly when no further vote can change it", (t) => {
+test("joint elections: are decided exactly when no further vote can change the result", (t) => {
   for (const voters of subsets(4)) {
     if (voters.size === 0) continue;
     for (const outgoing of subsets(4)) {
@@ -144,7 +144,7 @@ test("joint elections: exhaustively, decided exactly when no further vote can ch
   t.pass();
 });
 
-test("joint quorums: two equal sets decide as one, in any number", (t) => {
+test("joint quorums: two equal sets behave like a single set", (t) => {
   holds(
     t,
     fc.property(matches, (match) => {

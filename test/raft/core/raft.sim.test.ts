@@ -2,11 +2,11 @@ import test from "ava";
 import { CoreSim } from "../support/core-sim.ts";
 import { forSeeds } from "../../support/seeds.ts";
 
-test("raft core: safe under any faults, and live again once they stop", async (t) => {
+test("raft core: stays safe under faults and makes progress once they stop", async (t) => {
   await forSeeds(t, 60, (seed) => new CoreSim(seed).run(1500, 6000));
 });
 
-test("raft core: the same seed gives the same run", (t) => {
+test("raft core: the same seed produces the same run", (t) => {
   const run = (seed: number): string => {
     const sim = new CoreSim(seed);
     sim.run(1000, 6000);

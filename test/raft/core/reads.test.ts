@@ -3,14 +3,14 @@ import type { LabMember } from "../support/lab-member.ts";
 import { text } from "../support/lab-member.ts";
 import { Lab } from "../support/lab.ts";
 
-/** Asks; the answer is among `answers` once it is there. */
+/** Starts a read. `answers` returns the result once it is confirmed. */
 const read = (member: LabMember, name: string): boolean => member.raft.readIndex(text(name)).ok;
 const answers = (member: LabMember): string[] =>
   member.reads
     .splice(0)
     .map(({ context, index }) => `${new TextDecoder().decode(context)}@${index}`);
 
-test("read: is answered with the commit index once a majority has answered a heartbeat", (t) => {
+test("read: returns the commit index once a majority acknowledges a heartbeat", (t) => {
   const lab = new Lab(3);
   const leader = lab.elect(1);
   lab.propose(1, "x");
@@ -22,7 +22,7 @@ test("read: is answered with the commit index once a majority has answered a hea
   t.deepEqual(answers(leader), ["r@3"]);
 });
 
-test("read: a leader that was replaced unseen answers none", (t) => {
+test("read: a deposed, partitioned leader serves no reads", (t) => {
   const lab = new Lab(3, { checkQuorum: false });
   const old = lab.elect(1);
   lab.isolate(1);
@@ -34,12 +34,12 @@ test("read: a leader that was replaced unseen answers none", (t) => {
   t.deepEqual(answers(old), []);
 });
 
-test("read: answers to heartbeats sent before it came prove nothing for it", (t) => {
+test("read: responses to earlier heartbeats do not confirm a read", (t) => {
   const lab = new Lab(3);
   const leader = lab.elect(1);
   lab.tick(1, 1);
   lab.collect(1);
-  lab.deliver(); // The heartbeats have arrived; their answers have not.
+  lab.deliver(); // Deliver the heartbeats but not their responses.
   for (const id of [2, 3]) lab.collect(id);
   const early = lab.mail.filter(({ type }) => type === "heartbeatResponse");
   t.is(early.length, 2);
@@ -52,7 +52,7 @@ test("read: answers to heartbeats sent before it came prove nothing for it", (t)
   t.deepEqual(answers(leader), []);
 });
 
-test("read: all reads of a turn share one round, and a repeated answer confirms no later one", (t) => {
+test("read: reads of one turn share a round, and duplicate responses confirm no later read", (t) => {
   const lab = new Lab(3);
   const leader = lab.elect(1);
   lab.log.length = 0;
@@ -70,7 +70,7 @@ test("read: all reads of a turn share one round, and a repeated answer confirms 
   t.deepEqual(answers(leader), []);
 });
 
-test("read: waits until the leader has committed an entry of its own term, alone too", (t) => {
+test("read: waits for the first commit of the term, even with a single voter", (t) => {
   const lab = new Lab(3);
   const leader = lab.member(1);
   leader.raft.campaign();
@@ -92,13 +92,13 @@ test("read: waits until the leader has committed an entry of its own term, alone
   while (alone.writes.length > 0) alone.completeWrite();
   t.is(alone.raft.view().role, "leader");
   t.true(read(alone, "r"));
-  alone.turn(); // Its first entry is on the way to the disk.
+  alone.turn(); // The first entry is not durable yet.
   t.deepEqual(answers(alone), []);
   single.settle();
   t.deepEqual(answers(alone), ["r@2"]);
 });
 
-test("read: a follower asks the leader, and nobody when there is none", (t) => {
+test("read: a follower forwards to the leader, and fails without a leader", (t) => {
   const lab = new Lab(3);
   t.false(read(lab.member(2), "nobody leads"));
   lab.elect(1);
@@ -108,7 +108,7 @@ test("read: a follower asks the leader, and nobody when there is none", (t) => {
   t.deepEqual(answers(lab.member(1)), []);
 });
 
-test("read: learners confirm nothing, and may ask", (t) => {
+test("read: learners can request reads but cannot confirm them", (t) => {
   const lab = new Lab(2);
   const leader = lab.elect(1);
   lab.join(3n);
@@ -146,14 +146,14 @@ test("read: in a joint state both sets must confirm", (t) => {
   t.deepEqual(answers(leader), ["r@3"]);
 });
 
-/** Just started, members who rely on leases vote for nobody: they may have forgotten one. */
+/** Elects member 1 after expiring the lease that members honour at startup. */
 function electRestarted(lab: Lab): LabMember {
   for (const id of [2, 3]) lab.tick(id, 10);
   lab.mail = [];
   return lab.elect(1);
 }
 
-test("lease reads: are answered at once while the promise of a majority lasts", (t) => {
+test("lease reads: are served immediately until the lease expires", (t) => {
   const lab = new Lab(3, { leaseReads: true });
   const leader = electRestarted(lab);
   lab.tick(1, 1);
@@ -169,7 +169,7 @@ test("lease reads: are answered at once while the promise of a majority lasts", 
   t.deepEqual(answers(leader), []);
 });
 
-test("lease reads: not after the driver overslept, nor once a successor was told to campaign", (t) => {
+test("lease reads: missed ticks and leadership transfers invalidate the lease", (t) => {
   const lab = new Lab(3, { leaseReads: true });
   const leader = electRestarted(lab);
   lab.tick(1, 1);
@@ -191,7 +191,7 @@ test("lease reads: not after the driver overslept, nor once a successor was told
   t.deepEqual(answers(leader), []);
 });
 
-test("lease reads: a restarted member keeps the promise that it has forgotten", (t) => {
+test("lease reads: a restarted member honours a lease that it may have granted", (t) => {
   for (const leaseReads of [true, false]) {
     const lab = new Lab(3, { leaseReads });
     electRestarted(lab);
@@ -206,7 +206,7 @@ test("lease reads: a restarted member keeps the promise that it has forgotten", 
   }
 });
 
-test("lease reads: are refused without check quorum, which the lease is", (t) => {
+test("lease reads: require checkQuorum", (t) => {
   t.throws(() => new Lab(1, { leaseReads: true, checkQuorum: false }), {
     message: /Lease reads need check quorum/,
   });

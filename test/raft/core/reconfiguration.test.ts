@@ -37,7 +37,7 @@ const after = (
     return next.value;
   }, configurationOf(conf));
 
-/** Whether some set of members is a quorum of `a`, and the rest one of `b`. */
+/** True if `a` and `b` have disjoint quorums. */
 function canDecideApart(a: Voters, b: Voters): boolean {
   for (let bits = 0; bits < 2 ** IDS.length; bits++) {
     const inside = (id: bigint): boolean => (bits >> (Number(id) - 1)) % 2 === 1;
@@ -46,7 +46,7 @@ function canDecideApart(a: Voters, b: Voters): boolean {
   return false;
 }
 
-test("nextConfiguration: no step lets the members before and those after decide apart", (t) => {
+test("nextConfiguration: consecutive configurations never have disjoint quorums", (t) => {
   holds(
     t,
     fc.property(changes, (steps) => {
@@ -63,7 +63,7 @@ test("nextConfiguration: no step lets the members before and those after decide 
   );
 });
 
-test("nextConfiguration: nobody is two things at once, and somebody always votes", (t) => {
+test("nextConfiguration: no member is both voter and learner, and one voter always remains", (t) => {
   holds(
     t,
     fc.property(changes, (steps) => {
@@ -87,7 +87,7 @@ test("nextConfiguration: nobody is two things at once, and somebody always votes
   );
 });
 
-test("nextConfiguration: what a snapshot keeps of a configuration goes on in the same way", (t) => {
+test("nextConfiguration: a configuration restored from a snapshot behaves like the original", (t) => {
   holds(
     t,
     fc.property(changes, (steps) => {
@@ -105,7 +105,7 @@ test("nextConfiguration: what a snapshot keeps of a configuration goes on in the
   );
 });
 
-test("nextConfiguration: several voters are changed by way of a joint state", (t) => {
+test("nextConfiguration: changing several voters enters a joint state", (t) => {
   const swap: JointChange = {
     transition: "auto",
     changes: [
@@ -123,7 +123,7 @@ test("nextConfiguration: several voters are changed by way of a joint state", (t
   t.deepEqual(confStateOf(after(confStateOf(between), LEAVE_JOINT)), { voters: [2n, 3n, 4n] });
 });
 
-test("nextConfiguration: a voter becomes a learner only when its old set no longer decides", (t) => {
+test("nextConfiguration: a demoted voter becomes a learner only after the joint state ends", (t) => {
   const demote: JointChange = {
     transition: "explicit",
     changes: [{ kind: "addLearner", raftId: 3n }],
@@ -140,7 +140,7 @@ test("nextConfiguration: a voter becomes a learner only when its old set no long
   });
 });
 
-test("nextConfiguration: what cannot be is refused with the reason", (t) => {
+test("nextConfiguration: rejects invalid changes with a reason", (t) => {
   const simple = configurationOf({ voters: [1n] });
   const jointly = configurationOf({ voters: [1n], outgoing: [1n, 2n] });
   const unfinished = "an earlier change is not finished: the membership is joint";

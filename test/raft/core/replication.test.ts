@@ -25,7 +25,7 @@ const isAppend = (message: Message): message is AppendRequest => message.type ==
 const appendsTo = (lab: Lab, to: bigint): AppendRequest[] =>
   lab.mail.filter(isAppend).filter((message) => message.to === to);
 
-test("leader: appends an empty entry at once, which no limit refuses", (t) => {
+test("leader: appends a no-op entry on election, regardless of limits", (t) => {
   const lab = new Lab(3, { maxUncommittedBytes: 1 });
   const leader = lab.elect(1);
   t.deepEqual(leader.appliedIds.at(-1), { term: 2, index: 2 });
@@ -43,7 +43,7 @@ test("commit: entries of earlier terms are not committed by counting", (t) => {
   lab.isolate(3);
   lab.member(2).raft.transferLeadership(2n);
   lab.tick(2, 40);
-  lab.settle(); // Member 1 gives 2 no vote: its log is longer.
+  lab.settle(); // Member 1 has the longer log and rejects member 2.
   const leader = lab.member(1);
   lab.passes = () => false;
   leader.crash(leader.writes.length);
@@ -61,7 +61,7 @@ test("commit: entries of earlier terms are not committed by counting", (t) => {
   t.is(leader.raft.view().commitIndex, old + 1);
 });
 
-test("commit: a follower commits only what the message proved", (t) => {
+test("commit: a follower commits only up to the last entry that the append matched", (t) => {
   const lab = new Lab(3);
   const { raft } = lab.member(2);
   raft.step(append(2, START, [entry(2, 2), entry(3, 2)]));
@@ -69,7 +69,7 @@ test("commit: a follower commits only what the message proved", (t) => {
   t.is(raft.view().commitIndex, 2, "entry 3 is another leader's, for all we know");
 });
 
-test("commit: a heartbeat never tells a follower to commit beyond what it holds", (t) => {
+test("commit: a heartbeat's commit index is capped at the follower's match index", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   lab.passes = ({ to, type }) => to !== 3n || type !== "appendRequest";
@@ -83,7 +83,7 @@ test("commit: a heartbeat never tells a follower to commit beyond what it holds"
   t.is(lab.member(3).raft.view().commitIndex, 2);
 });
 
-test("append: one that starts below the commit index is answered with it, without comparing", (t) => {
+test("append: a request below the commit index is acknowledged with the commit index", (t) => {
   const lab = new Lab(3);
   const { raft } = lab.member(2);
   raft.step(append(2, START, [entry(2, 2), entry(3, 2)], 3));
@@ -104,7 +104,7 @@ test("append: a late duplicate does not shorten the log", (t) => {
   t.is(raft.view().lastIndex, 3);
 });
 
-test("append: is acknowledged only when durable, and requests do not wait", (t) => {
+test("append: the acknowledgement waits for the write, but a heartbeat response does not", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   member.raft.step(append(2, START, [entry(2, 2)]));
@@ -126,7 +126,7 @@ test("append: is acknowledged only when durable, and requests do not wait", (t) 
   t.like(later, [{ type: "appendResponse", index: 2 }]);
 });
 
-test("append: an answer waits for the writes before it, though it writes nothing itself", (t) => {
+test("append: acknowledging a duplicate waits for earlier writes", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   member.raft.step(append(2, START, [entry(2, 2)]));
@@ -164,7 +164,7 @@ test("leader: proposals of one turn share one message to each follower", (t) => 
   );
 });
 
-test("leader: a message respects its limit, and always carries one entry", (t) => {
+test("leader: appends respect the size limit but carry at least one entry", (t) => {
   const lab = new Lab(3, { maxMessageBytes: 100 });
   lab.elect(1);
   lab.propose(1, "x".repeat(500), "y".repeat(30), "z".repeat(30));
@@ -175,10 +175,10 @@ test("leader: a message respects its limit, and always carries one entry", (t) =
   );
 });
 
-test("leader: probes a follower that refuses with one message a term, not one an entry", (t) => {
+test("leader: probes a divergent follower once per term instead of once per entry", (t) => {
   const lab = new Lab(3);
   const follower = lab.member(2);
-  // Member 2 has 40 entries of a leader that nobody else heard of.
+  // Member 2 has 40 entries that no other member received.
   follower.raft.step(
     append(
       2,
@@ -189,12 +189,12 @@ test("leader: probes a follower that refuses with one message a term, not one an
   lab.collect(2);
   lab.mail = [];
   lab.isolate(2);
-  // A term in between, or two leaders would share one.
+  // Skip a term, so that the two leaders have different terms.
   lab.member(1).raft.step({ type: "appendResponse", from: 3n, to: 1n, term: 3, index: 0 });
   lab.elect(1);
   lab.propose(1, ...Array.from({ length: 60 }, () => "x"));
   lab.settle();
-  // Elected again, it starts at its own end, and all entries there are of later terms.
+  // After re-election, probing starts at the end of the log, where all terms are newer.
   lab.member(1).raft.step({ type: "appendResponse", from: 3n, to: 1n, term: 9, index: 0 });
   lab.tick(3, 10);
   lab.elect(1);
@@ -210,7 +210,7 @@ test("leader: probes a follower that refuses with one message a term, not one an
   t.deepEqual(follower.applied, lab.member(1).applied);
 });
 
-test("leader: a follower whose whole window was lost is reached again by empty appends", (t) => {
+test("leader: empty appends resume replication after a whole window is lost", (t) => {
   const lab = new Lab(3, { inflight: { maxMessages: 2, maxBytes: 1 << 20 }, maxMessageBytes: 1 });
   lab.elect(1);
   lab.passes = ({ to, type }) => to !== 3n || type !== "appendRequest";
@@ -224,7 +224,7 @@ test("leader: a follower whose whole window was lost is reached again by empty a
   t.deepEqual(lab.member(3).applied, lab.member(1).applied);
 });
 
-test("leader: an unreachable follower is probed instead of streamed to", (t) => {
+test("leader: an unreachable follower switches to probe mode", (t) => {
   const lab = new Lab(3);
   const leader = lab.elect(1);
   t.is(leader.raft.followers.get(3n)?.mode, "replicate");
@@ -232,7 +232,7 @@ test("leader: an unreachable follower is probed instead of streamed to", (t) => 
   t.is(leader.raft.followers.get(3n)?.mode, "probe");
 });
 
-test("limits: too much uncommitted is refused, one proposal never, and commits make room", (t) => {
+test("limits: proposals after the first are rejected over the byte limit until entries commit", (t) => {
   const lab = new Lab(3, { maxUncommittedBytes: 10 });
   lab.elect(1);
   t.true(lab.propose(1, "x".repeat(50)).ok);
@@ -241,7 +241,7 @@ test("limits: too much uncommitted is refused, one proposal never, and commits m
   t.true(lab.propose(1, "y").ok);
 });
 
-test("limits: applying what earlier leaders appended makes no extra room", (t) => {
+test("limits: applying entries of earlier terms frees no extra quota", (t) => {
   const lab = new Lab(3, { maxUncommittedBytes: 10 });
   lab.elect(1);
   lab.propose(1, "x".repeat(100));
@@ -256,12 +256,12 @@ test("limits: applying what earlier leaders appended makes no extra room", (t) =
   t.false(lab.propose(2, "z".repeat(10)).ok);
 });
 
-test("proposals: are refused by all but the leader", (t) => {
+test("proposals: a follower rejects them with notLeader", (t) => {
   const lab = new Lab(3);
   t.deepEqual(lab.propose(1, "x"), { ok: false, error: { code: "notLeader" } });
 });
 
-test("stability: a write of an earlier term does not vouch for entries put back since (ABA)", (t) => {
+test("stability: a write from an earlier term does not mark re-appended entries stable (ABA)", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   const { raft } = member;
@@ -281,7 +281,7 @@ test("stability: a write of an earlier term does not vouch for entries put back 
   t.is(raft.log.stableIndex, 2);
 });
 
-test("stability: a write without entries vouches for what older writes left uncertain", (t) => {
+test("stability: an empty write in the current term marks earlier entries stable", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   member.raft.step(append(2, START, [entry(2, 2)]));

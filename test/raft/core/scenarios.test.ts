@@ -3,7 +3,7 @@ import test from "ava";
 import { runScenario, type Difference } from "../support/scenario.ts";
 import { ScenarioLab } from "../support/scenario-lab.ts";
 
-/** The texts are not compiled: they are read where they are written. */
+/** Scenario files are not copied to build/, so read them from the source tree. */
 const folder = new URL("../../../../test/raft/core/scenarios/", import.meta.url);
 const update = process.env["UPDATE"] !== undefined;
 

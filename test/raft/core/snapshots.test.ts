@@ -3,7 +3,7 @@ import type { Message, Snapshot } from "../../../src/raft/core/messages.ts";
 import { Lab } from "../support/lab.ts";
 import { text } from "../support/lab-member.ts";
 
-/** A leader that has compacted what member 3 lacks. */
+/** Builds a cluster whose leader has compacted entries that member 3 still needs. */
 function behind(): Lab {
   const lab = new Lab(3);
   lab.elect(1);
@@ -16,7 +16,7 @@ function behind(): Lab {
 
 const isSnapshot = ({ type }: Message): boolean => type === "snapshotRequest";
 
-test("snapshot: a follower whose next entry is compacted is caught up by one", (t) => {
+test("snapshot: is sent to a follower whose next entry is compacted", (t) => {
   const lab = behind();
   lab.heal();
   lab.tick(1, 1);
@@ -29,7 +29,7 @@ test("snapshot: a follower whose next entry is compacted is caught up by one", (
   t.is(lab.member(3).applied.at(-1), "d");
 });
 
-test("snapshot: is not sent to a follower that has been silent", (t) => {
+test("snapshot: is not sent to an unresponsive follower", (t) => {
   const lab = behind();
   for (let tick = 0; tick < 25; tick++) {
     lab.tick(1, 1);
@@ -46,7 +46,7 @@ test("snapshot: is not sent to a follower that has been silent", (t) => {
   t.true(lab.log.some(isSnapshot));
 });
 
-test("snapshot: nothing is sent to its receiver until its fate is known", (t) => {
+test("snapshot: replication pauses until the outcome is reported", (t) => {
   const lab = behind();
   lab.passes = (message) => !isSnapshot(message);
   lab.tick(1, 1);
@@ -66,7 +66,7 @@ test("snapshot: nothing is sent to its receiver until its fate is known", (t) =>
   t.deepEqual(lab.member(3).applied, lab.member(1).applied);
 });
 
-test("snapshot: one whose fate nobody reports counts as lost in the end", (t) => {
+test("snapshot: is resent after the timeout if no outcome is reported", (t) => {
   const lab = behind();
   lab.passes = (message) => !isSnapshot(message);
   lab.tick(1, 1);
@@ -79,7 +79,7 @@ test("snapshot: one whose fate nobody reports counts as lost in the end", (t) =>
   t.deepEqual(lab.member(3).applied, lab.member(1).applied);
 });
 
-test("snapshot: a receiver that catches up another way is fed again, whatever became of it", (t) => {
+test("snapshot: replication resumes if the follower catches up another way", (t) => {
   const lab = behind();
   lab.passes = (message) => !isSnapshot(message);
   lab.tick(1, 1);
@@ -104,7 +104,7 @@ const send = (snapshot: Snapshot, term = 5): Message => ({
   snapshot,
 });
 
-test("snapshot: its receiver takes its membership at once, and answers when it is durable", (t) => {
+test("snapshot: the follower adopts the membership immediately and acknowledges once durable", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   member.raft.step(send(snapshotAt(9, 4, [1n, 2n, 7n])));
@@ -115,7 +115,7 @@ test("snapshot: its receiver takes its membership at once, and answers when it i
   t.is(member.raft.view().appliedIndex, 9);
 });
 
-test("snapshot: one that is not newer than the commit index is answered with that", (t) => {
+test("snapshot: a stale snapshot is acknowledged with the commit index", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   member.raft.step(send(snapshotAt(1, 1)));
@@ -124,7 +124,7 @@ test("snapshot: one that is not newer than the commit index is answered with tha
   t.false(member.raft.restoring);
 });
 
-test("snapshot: a log that holds its last entry is kept, and only commits", (t) => {
+test("snapshot: only advances the commit index if the log already has its last entry", (t) => {
   const lab = new Lab(3);
   const { raft } = lab.member(2);
   const entries = [2, 3].map(
@@ -144,14 +144,14 @@ test("snapshot: a log that holds its last entry is kept, and only commits", (t) 
   t.false(raft.restoring);
 });
 
-test("snapshot: one that leaves its receiver out is refused", (t) => {
+test("snapshot: is rejected if its membership excludes the receiver", (t) => {
   const lab = new Lab(3);
   const { raft } = lab.member(2);
   raft.step(send(snapshotAt(9, 4, [1n, 3n])));
   t.is(raft.view().lastIndex, 1);
 });
 
-test("snapshot: the acknowledgement does not vouch for entries behind it", (t) => {
+test("snapshot: the acknowledgement does not cover later entries", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   member.raft.step(send(snapshotAt(9, 4)));
@@ -171,7 +171,7 @@ test("snapshot: the acknowledgement does not vouch for entries behind it", (t) =
   t.like(last, { type: "appendResponse", term: 6, index: 9 });
 });
 
-test("snapshot: nobody campaigns while one waits to be restored", (t) => {
+test("snapshot: a member does not campaign while restoring", (t) => {
   const lab = new Lab(3);
   const member = lab.member(2);
   member.raft.step(send(snapshotAt(9, 4)));

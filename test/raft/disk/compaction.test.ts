@@ -9,7 +9,7 @@ const LIMITS: CompactionLimits = {
   keptBytes: 100_000,
 };
 
-/** Entries `from` to `to` with so many bytes each, header and all. */
+/** Builds entries `from` to `to`, each of size `bytes` including the header. */
 const entries = (from: number, to: number, bytes = 100): Entry[] =>
   Array.from({ length: to - from + 1 }, (_, at) => ({
     index: from + at,
@@ -22,7 +22,7 @@ function applyEach(compaction: Compaction, list: readonly Entry[]): void {
   for (const entry of list) compaction.applied([entry]);
 }
 
-test("compaction: a snapshot is due after so many entries, and a tail of them stays", (t) => {
+test("compaction: snapshotInterval triggers a snapshot, and keptEntries are retained", (t) => {
   const compaction = new Compaction(LIMITS);
   applyEach(compaction, entries(1, 100));
   t.false(compaction.isDue(0, 99));
@@ -31,7 +31,7 @@ test("compaction: a snapshot is due after so many entries, and a tail of them st
   t.is(compaction.dropUpTo(100), 80);
 });
 
-test("compaction: a snapshot is due after so many bytes, however few entries they are", (t) => {
+test("compaction: snapshotBytes triggers a snapshot regardless of the entry count", (t) => {
   const compaction = new Compaction({ ...LIMITS, snapshotBytes: 50_000 });
   applyEach(compaction, entries(1, 4, 10_000));
   t.false(compaction.isDue(0, 4));
@@ -48,7 +48,7 @@ test("compaction: the tail for slow followers is bounded by bytes too", (t) => {
   t.is(compaction.dropUpTo(50), 45, "five entries are 100,000 bytes");
 });
 
-test("compaction: an interval of 0 leaves it to the bytes", (t) => {
+test("compaction: with an interval of 0, only the byte threshold applies", (t) => {
   const compaction = new Compaction({ ...LIMITS, snapshotInterval: 0, snapshotBytes: 5000 });
   applyEach(compaction, entries(1, 49));
   t.false(compaction.isDue(0, 49));
@@ -56,7 +56,7 @@ test("compaction: an interval of 0 leaves it to the bytes", (t) => {
   t.true(compaction.isDue(0, 50));
 });
 
-test("compaction: a large snapshot waits until as much was appended", (t) => {
+test("compaction: a large snapshot is rewritten only after the log has grown by its size", (t) => {
   const compaction = new Compaction(LIMITS);
   compaction.snapshotStored(2_000_000);
   applyEach(compaction, entries(1, 199, 10_000));
@@ -65,7 +65,7 @@ test("compaction: a large snapshot waits until as much was appended", (t) => {
   t.true(compaction.isDue(0, 200));
 });
 
-test("compaction: what a follower with a snapshot needs next is kept, within bounds", (t) => {
+test("compaction: pinned entries are retained up to a byte limit", (t) => {
   const compaction = new Compaction(LIMITS);
   applyEach(compaction, entries(1, 1000));
   const release = compaction.pin(300);
@@ -79,7 +79,7 @@ test("compaction: what a follower with a snapshot needs next is kept, within bou
   t.is(compaction.dropUpTo(6000), 5980);
 });
 
-test("compaction: limits change while it runs", (t) => {
+test("compaction: limits can change at runtime", (t) => {
   const compaction = new Compaction(LIMITS);
   applyEach(compaction, entries(1, 50));
   t.false(compaction.isDue(0, 50));
@@ -88,7 +88,7 @@ test("compaction: limits change while it runs", (t) => {
   t.is(compaction.dropUpTo(50), 47);
 });
 
-test("compaction: forgets old marks without losing its measure", (t) => {
+test("compaction: byte accounting stays accurate when checkpoints are thinned out", (t) => {
   const compaction = new Compaction({ ...LIMITS, keptEntries: 1_000_000 });
   applyEach(compaction, entries(1, 50_000));
   const drop = compaction.dropUpTo(50_000);

@@ -40,7 +40,7 @@ async function bench(): Promise<{
   return { sim, disk, storage, queue, batches };
 }
 
-test.serial("DiskQueue: what comes during a write leaves together in the next", async (t) => {
+test.serial("DiskQueue: writes that arrive during a write form the next batch", async (t) => {
   const { sim, queue, batches } = await bench();
   const life = new AbortController();
   const run = queue.run(life.signal);
@@ -55,7 +55,7 @@ test.serial("DiskQueue: what comes during a write leaves together in the next", 
   await sim.finish(run);
 });
 
-test.serial("DiskQueue: a snapshot goes after the writes before it", async (t) => {
+test.serial("DiskQueue: a snapshot is stored after earlier writes", async (t) => {
   const { sim, queue, batches } = await bench();
   const life = new AbortController();
   const run = queue.run(life.signal);
@@ -68,7 +68,7 @@ test.serial("DiskQueue: a snapshot goes after the writes before it", async (t) =
   await sim.finish(run);
 });
 
-test.serial("DiskQueue: a commit index alone is stored with the next write, or soon", async (t) => {
+test.serial("DiskQueue: a deferred commit index is flushed after a second", async (t) => {
   const { sim, storage, queue } = await bench();
   const life = new AbortController();
   const run = queue.run(life.signal);
@@ -86,34 +86,34 @@ test.serial("DiskQueue: a commit index alone is stored with the next write, or s
   await sim.finish(run);
 });
 
-test.serial("DiskQueue: a leader's snapshot is restored before it is called written", async (t) => {
-  const { sim, queue, batches } = await bench();
-  const life = new AbortController();
-  const run = queue.run(life.signal);
-  const snapshot = { term: 1, index: 5, conf: { voters: [1n] }, data: new Uint8Array(1) };
-  queue.push({ ...write(6), snapshot });
-  queue.push(write(7));
-  await sim.advance(100);
-  t.deepEqual(batches, [[-5], [6, 7]]);
-  life.abort();
-  await sim.finish(run);
-});
-
 test.serial(
-  "DiskQueue: a disk that fails ends the run, and nothing is called durable",
+  "DiskQueue: a leader's snapshot is restored before the write is reported",
   async (t) => {
-    const { sim, disk, queue, batches } = await bench();
-    disk.fail();
-    const run = queue.run(new AbortController().signal);
-    queue.push(write(1));
-    const error = await t.throwsAsync(sim.finish(run));
-    t.is(errorCodeOf(error), "unavailable");
-    t.deepEqual(batches, []);
+    const { sim, queue, batches } = await bench();
+    const life = new AbortController();
+    const run = queue.run(life.signal);
+    const snapshot = { term: 1, index: 5, conf: { voters: [1n] }, data: new Uint8Array(1) };
+    queue.push({ ...write(6), snapshot });
+    queue.push(write(7));
+    await sim.advance(100);
+    t.deepEqual(batches, [[-5], [6, 7]]);
+    life.abort();
+    await sim.finish(run);
   },
 );
 
+test.serial("DiskQueue: a disk failure rejects the run and reports no write", async (t) => {
+  const { sim, disk, queue, batches } = await bench();
+  disk.fail();
+  const run = queue.run(new AbortController().signal);
+  queue.push(write(1));
+  const error = await t.throwsAsync(sim.finish(run));
+  t.is(errorCodeOf(error), "unavailable");
+  t.deepEqual(batches, []);
+});
+
 test.serial(
-  "DiskQueue: a commit index alone waits for the next write, but not for ever",
+  "DiskQueue: a commit index joins the next write, or is written immediately when idle",
   async (t) => {
     const { sim, storage, queue, batches } = await bench();
     const life = new AbortController();

@@ -43,7 +43,7 @@ const snapshotAt = (index: number, term: number): Snapshot => ({
   data: text(`state at ${index}`),
 });
 
-/** A store on a simulated disk, and a way to reopen it as after a crash. */
+/** A log store on a simulated disk that can be reopened after a crash. */
 class Bench {
   readonly sim: Simulation;
   readonly disk: SimDisk;
@@ -67,14 +67,14 @@ class Bench {
     return this.sim.finish(work);
   }
 
-  /** Power fails, and what survived is opened. */
+  /** Simulates a power failure and reopens the store. */
   async open(): Promise<void> {
     for (const process of this.sim.processes) process.kill();
     this.disk.losePower();
     await this.reopen();
   }
 
-  /** Another process opens what the one before has left. */
+  /** Reopens the store in a new process, without a power failure. */
   async reopen(): Promise<void> {
     for (const process of this.sim.processes) process.kill();
     const process = this.sim.process(`opener ${this.#count++}`);
@@ -86,7 +86,6 @@ class Bench {
     await this.do(this.store.write(writes));
   }
 
-  /** The newest snapshot, read back. */
   async snapshot(): Promise<Snapshot | undefined> {
     const found = this.store.openSnapshot();
     if (!found) return undefined;
@@ -113,7 +112,7 @@ async function readAll(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   return Uint8Array.from(parts);
 }
 
-test.serial("LogStore: what was synced is there after a loss of power", async (t) => {
+test.serial("LogStore: synced writes survive a power failure", async (t) => {
   const bench = await Bench.fresh();
   await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 1) }));
   await bench.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 3) }));
@@ -126,30 +125,27 @@ test.serial("LogStore: what was synced is there after a loss of power", async (t
   t.deepEqual(entries, [entry(1, 1), entry(2, 1), entry(3, 2)]);
 });
 
-test.serial(
-  "LogStore: what a restarted member has read is there after a loss of power",
-  async (t) => {
-    let found = 0;
-    for (let seed = 1; seed <= 20; seed++) {
-      const bench = await Bench.fresh(seed);
-      bench.disk.options = { ...CALM_DISK, syncsOnOpen: false };
-      await bench.write(write({ entries: [entry(1, 1)], hardState: hardState(1, 1) }));
-      bench.disk.fill();
-      const written = bench.write(write({ entries: [entry(2, 1)] }));
-      await t.throwsAsync(written);
-      await t.throwsAsync(bench.reopen(), undefined, "opened on a full disk");
-      bench.disk.repair();
-      await bench.reopen();
-      const { terms } = bench;
-      if (terms.includes("2@1")) found++;
-      await bench.open();
-      t.is(bench.terms, terms, `seed ${seed}`);
-    }
-    t.true(found > 0 && found < 20, `${found}`);
-  },
-);
+test.serial("LogStore: entries recovered on open survive a later power failure", async (t) => {
+  let found = 0;
+  for (let seed = 1; seed <= 20; seed++) {
+    const bench = await Bench.fresh(seed);
+    bench.disk.options = { ...CALM_DISK, syncsOnOpen: false };
+    await bench.write(write({ entries: [entry(1, 1)], hardState: hardState(1, 1) }));
+    bench.disk.fill();
+    const written = bench.write(write({ entries: [entry(2, 1)] }));
+    await t.throwsAsync(written);
+    await t.throwsAsync(bench.reopen(), undefined, "opened on a full disk");
+    bench.disk.repair();
+    await bench.reopen();
+    const { terms } = bench;
+    if (terms.includes("2@1")) found++;
+    await bench.open();
+    t.is(bench.terms, terms, `seed ${seed}`);
+  }
+  t.true(found > 0 && found < 20, `${found}`);
+});
 
-test.serial("LogStore: entries from a conflict on are replaced", async (t) => {
+test.serial("LogStore: a conflicting entry replaces the tail of the log", async (t) => {
   const bench = await Bench.fresh();
   const terms = [1, 2, 3, 4, 5].map((index) => entry(index, 1));
   await bench.write(write({ entries: terms, hardState: hardState(1, 0) }));
@@ -159,24 +155,21 @@ test.serial("LogStore: entries from a conflict on are replaced", async (t) => {
   t.is(bench.terms, "1@1 2@1 3@2");
 });
 
-test.serial(
-  "LogStore: several writes become one batch that leaves what the last one left",
-  async (t) => {
-    const bench = await Bench.fresh();
-    const before = bench.sim.nowMs;
-    await bench.write(
-      write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 0) }),
-      write({ entries: [entry(2, 2), entry(3, 2)], hardState: hardState(2, 0) }),
-      write({ entries: [entry(3, 3)], hardState: hardState(3, 1), mustSync: false }),
-    );
-    t.true(bench.sim.nowMs - before <= bench.disk.options.syncMs);
-    await bench.open();
-    t.is(bench.terms, "1@1 2@2 3@3");
-    t.is(bench.store.hardState.term, 3);
-  },
-);
+test.serial("LogStore: several writes are merged into one equivalent batch", async (t) => {
+  const bench = await Bench.fresh();
+  const before = bench.sim.nowMs;
+  await bench.write(
+    write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 0) }),
+    write({ entries: [entry(2, 2), entry(3, 2)], hardState: hardState(2, 0) }),
+    write({ entries: [entry(3, 3)], hardState: hardState(3, 1), mustSync: false }),
+  );
+  t.true(bench.sim.nowMs - before <= bench.disk.options.syncMs);
+  await bench.open();
+  t.is(bench.terms, "1@1 2@2 3@3");
+  t.is(bench.store.hardState.term, 3);
+});
 
-test.serial("LogStore: a snapshot of its own drops all but a tail", async (t) => {
+test.serial("LogStore: saving a snapshot drops the entries up to compactTo", async (t) => {
   const bench = await Bench.fresh();
   for (let index = 1; index <= 10; index++) {
     await bench.write(write({ entries: [entry(index, 1)], hardState: hardState(1, index) }));
@@ -196,34 +189,28 @@ test.serial("LogStore: a snapshot of its own drops all but a tail", async (t) =>
   t.false([...bench.disk.contents.keys()].some((key) => key.includes("0000000000000006")));
 });
 
-test.serial(
-  "LogStore: a snapshot makes what it covers committed, though that was not synced",
-  async (t) => {
-    const bench = await Bench.fresh();
-    await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 0) }));
-    await bench.do(bench.store.saveSnapshot(snapshotAt(2, 1), { term: 1, index: 1 }));
-    await bench.open();
-    t.is(bench.store.hardState.commitIndex, 2);
-  },
-);
+test.serial("LogStore: saving a snapshot raises the stored commit index", async (t) => {
+  const bench = await Bench.fresh();
+  await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 0) }));
+  await bench.do(bench.store.saveSnapshot(snapshotAt(2, 1), { term: 1, index: 1 }));
+  await bench.open();
+  t.is(bench.store.hardState.commitIndex, 2);
+});
 
-test.serial(
-  "LogStore: a leader's snapshot replaces everything, and older ones are not kept",
-  async (t) => {
-    const bench = await Bench.fresh();
-    const entries = Array.from({ length: 30 }, (_, at) => entry(at + 1, 1));
-    await bench.write(write({ entries, hardState: hardState(1, 0) }));
-    await bench.do(bench.store.saveSnapshot(snapshotAt(1, 1), { term: 1, index: 1 }));
-    await bench.write(write({ snapshot: snapshotAt(20, 3), hardState: hardState(3, 20) }));
-    await bench.do(bench.store.saveSnapshot(snapshotAt(15, 3), { term: 3, index: 14 }));
-    await bench.open();
-    t.is(bench.terms, "", "entries 21 to 30 were an older leader's");
-    t.deepEqual(await bench.snapshot(), snapshotAt(20, 3));
-    t.is(bench.pieceKeys.length, 1);
-  },
-);
+test.serial("LogStore: a leader's snapshot replaces the log and older snapshots", async (t) => {
+  const bench = await Bench.fresh();
+  const entries = Array.from({ length: 30 }, (_, at) => entry(at + 1, 1));
+  await bench.write(write({ entries, hardState: hardState(1, 0) }));
+  await bench.do(bench.store.saveSnapshot(snapshotAt(1, 1), { term: 1, index: 1 }));
+  await bench.write(write({ snapshot: snapshotAt(20, 3), hardState: hardState(3, 20) }));
+  await bench.do(bench.store.saveSnapshot(snapshotAt(15, 3), { term: 3, index: 14 }));
+  await bench.open();
+  t.is(bench.terms, "", "entries 21 to 30 were an older leader's");
+  t.deepEqual(await bench.snapshot(), snapshotAt(20, 3));
+  t.is(bench.pieceKeys.length, 1);
+});
 
-test.serial("LogStore: belongs to one member", async (t) => {
+test.serial("LogStore: cannot be initialised twice", async (t) => {
   const bench = await Bench.fresh();
   const error = await t.throwsAsync(
     bench.do(bench.store.initialise({ identity: { raftId: 8n, introduced: [] } })),
@@ -252,7 +239,7 @@ for (const [key, problem] of FULL_KEYS) {
   });
 }
 
-test.serial("LogStore: damage of a snapshot's bytes is found when it is read", async (t) => {
+test.serial("LogStore: a corrupt snapshot chunk is detected on read", async (t) => {
   const bench = await Bench.fresh();
   await fill(bench);
   const [key = ""] = bench.pieceKeys;
@@ -262,7 +249,7 @@ test.serial("LogStore: damage of a snapshot's bytes is found when it is read", a
   t.regex(messageOf(error), /piece 1 of 1 of the snapshot: its checksum/);
 });
 
-test.serial("LogStore: a missing batch is found", async (t) => {
+test.serial("LogStore: a missing batch is detected", async (t) => {
   const bench = await Bench.fresh();
   await fill(bench);
   const key = "raft/log/0000000000000005";
@@ -270,7 +257,7 @@ test.serial("LogStore: a missing batch is found", async (t) => {
   await refuses(t, bench, /entries 5 to 5: they are missing/);
 });
 
-test.serial("LogStore: committed entries missing at the end are found", async (t) => {
+test.serial("LogStore: missing committed entries at the end are detected", async (t) => {
   const bench = await Bench.fresh();
   await fill(bench);
   const key = "raft/log/0000000000000006";
@@ -278,7 +265,7 @@ test.serial("LogStore: committed entries missing at the end are found", async (t
   await refuses(t, bench, /entries 6 to 6: they were committed and are missing/);
 });
 
-/** Snapshot at 3, entries 4 to 6, each in a batch of its own. */
+/** Stores a snapshot at index 3 and entries 4 to 6, one per batch. */
 async function fill(bench: Bench): Promise<void> {
   for (let index = 1; index <= 6; index++) {
     await bench.write(write({ entries: [entry(index, 1)], hardState: hardState(1, index) }));
@@ -293,7 +280,7 @@ async function refuses(t: ExecutionContext, bench: Bench, problem: RegExp): Prom
   t.regex(messageOf(error), /join anew/);
 }
 
-test.serial("LogStore: any sequence of writes reads back as a plain list would", async (t) => {
+test.serial("LogStore: matches an array-based model for any sequence of writes", async (t) => {
   await holdsLater(
     t,
     fc.asyncProperty(scripts(12), async (script) => {
@@ -358,7 +345,7 @@ async function replay(bench: Bench, script: readonly Step[]): Promise<string> {
 }
 
 test.serial(
-  "LogStore: a damaged record is refused or made no difference, whatever was written",
+  "LogStore: corrupting any record either throws dataLoss or changes nothing",
   async (t) => {
     await holdsLater(
       t,
@@ -392,7 +379,7 @@ async function stateOf(bench: Bench): Promise<unknown> {
   return [hardState, identity, bench.store.peekLog(), await bench.snapshot()];
 }
 
-/** A snapshot of `size` bytes at `index`, put on the disk piece by piece. */
+/** Stages a snapshot of `size` bytes at `index`. */
 async function stage(bench: Bench, index: number, size: number): Promise<Snapshot> {
   const writer = bench.store.stage();
   const data = Uint8Array.from({ length: size }, (_, at) => (at * index) & 0xff);
@@ -404,38 +391,35 @@ async function stage(bench: Bench, index: number, size: number): Promise<Snapsho
   return { index, term: 1, conf, data: new Uint8Array(0), stored };
 }
 
-test.serial(
-  "LogStore: a snapshot in many pieces survives the power from when it is stored",
-  async (t) => {
-    const bench = await Bench.fresh();
-    await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 2) }));
-    const own = await stage(bench, 2, 650_000);
-    t.true(await bench.do(bench.store.saveSnapshot(own, { term: 1, index: 2 })));
-    await bench.open();
-    t.is((await bench.snapshot())?.data.length, 650_000);
-    t.is((await bench.snapshot())?.data[3], 6);
+test.serial("LogStore: a saved multi-chunk snapshot survives a power failure", async (t) => {
+  const bench = await Bench.fresh();
+  await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 2) }));
+  const own = await stage(bench, 2, 650_000);
+  t.true(await bench.do(bench.store.saveSnapshot(own, { term: 1, index: 2 })));
+  await bench.open();
+  t.is((await bench.snapshot())?.data.length, 650_000);
+  t.is((await bench.snapshot())?.data[3], 6);
 
-    const leaders = await stage(bench, 9, 300_000);
-    await bench.write(write({ snapshot: leaders, hardState: hardState(1, 9) }));
-    await bench.open();
-    t.is((await bench.snapshot())?.data.length, 300_000);
-    t.is(bench.pieceKeys.length, leaders.stored?.count ?? 0);
-  },
-);
+  const leaders = await stage(bench, 9, 300_000);
+  await bench.write(write({ snapshot: leaders, hardState: hardState(1, 9) }));
+  await bench.open();
+  t.is((await bench.snapshot())?.data.length, 300_000);
+  t.is(bench.pieceKeys.length, leaders.stored?.count ?? 0);
+});
 
-test.serial("LogStore: pieces that nobody took up are gone", async (t) => {
+test.serial("LogStore: unused staged chunks are deleted", async (t) => {
   const bench = await Bench.fresh();
   await fill(bench);
-  // In the middle of it the power fails.
+  // The power fails before the snapshot is saved.
   await stage(bench, 6, 300_000);
   t.true(bench.pieceKeys.length > 1);
   await bench.open();
   t.is(bench.pieceKeys.length, 1);
-  // The leader's was newer.
+  // The stored snapshot is newer.
   const old = await stage(bench, 2, 300_000);
   t.false(await bench.do(bench.store.saveSnapshot(old, { term: 1, index: 2 })));
   t.is(bench.pieceKeys.length, 1);
-  // Two came before the first was stored.
+  // A second snapshot arrives before the first is stored.
   const [first, second] = [await stage(bench, 20, 300_000), await stage(bench, 30, 300_000)];
   await bench.write(write({ snapshot: first }), write({ snapshot: second }));
   t.is(bench.pieceKeys.length, second.stored?.count ?? 0);
@@ -443,7 +427,7 @@ test.serial("LogStore: pieces that nobody took up are gone", async (t) => {
 });
 
 test.serial(
-  "LogStore: a snapshot that is being read stays until its last reader leaves",
+  "LogStore: a superseded snapshot is retained until its last reader closes",
   async (t) => {
     const bench = await Bench.fresh();
     await fill(bench);
@@ -460,32 +444,29 @@ test.serial(
   },
 );
 
-test.serial(
-  "LogStore: a missing piece, and one in another's place, are refused by name",
-  async (t) => {
-    for (const harm of ["missing", "another"] as const) {
-      const bench = await Bench.fresh();
-      await fill(bench);
-      const newer = await stage(bench, 5, 600_000);
-      await bench.do(bench.store.saveSnapshot(newer, { term: 1, index: 5 }));
-      const [one = "", other = ""] = bench.pieceKeys;
-      const value = bench.disk.contents.get(other) ?? new Uint8Array(0);
-      const change =
-        harm === "missing"
-          ? ({ type: "del", key: one } as const)
-          : ({ type: "put", key: one, value } as const);
-      await bench.do(bench.storage.batch([change], { sync: true }));
-      const error = await t.throwsAsync(bench.snapshot());
-      t.is(errorCodeOf(error), "dataLoss");
-      const problem = harm === "missing" ? "it is missing" : "in its place is another";
-      t.true(
-        messageOf(error).includes(`piece 1 of ${newer.stored?.count} of the snapshot: ${problem}`),
-      );
-    }
-  },
-);
+test.serial("LogStore: a missing or misplaced chunk throws an error that names it", async (t) => {
+  for (const harm of ["missing", "another"] as const) {
+    const bench = await Bench.fresh();
+    await fill(bench);
+    const newer = await stage(bench, 5, 600_000);
+    await bench.do(bench.store.saveSnapshot(newer, { term: 1, index: 5 }));
+    const [one = "", other = ""] = bench.pieceKeys;
+    const value = bench.disk.contents.get(other) ?? new Uint8Array(0);
+    const change =
+      harm === "missing"
+        ? ({ type: "del", key: one } as const)
+        : ({ type: "put", key: one, value } as const);
+    await bench.do(bench.storage.batch([change], { sync: true }));
+    const error = await t.throwsAsync(bench.snapshot());
+    t.is(errorCodeOf(error), "dataLoss");
+    const problem = harm === "missing" ? "it is missing" : "in its place is another";
+    t.true(
+      messageOf(error).includes(`piece 1 of ${newer.stored?.count} of the snapshot: ${problem}`),
+    );
+  }
+});
 
-test.serial("LogStore: takes over what the first layout kept", async (t) => {
+test.serial("LogStore: migrates a store in the first format", async (t) => {
   const bench = await Bench.fresh();
   await fill(bench);
   const [key = ""] = bench.pieceKeys;
@@ -506,20 +487,23 @@ test.serial("LogStore: takes over what the first layout kept", async (t) => {
   }
 });
 
-test.serial("LogStore: a lost batch that others were written over is missed", async (t) => {
-  const bench = await Bench.fresh();
-  const first = [1, 2, 3, 4, 5].map((index) => entry(index, 1));
-  await bench.write(write({ entries: first, hardState: hardState(1, 0) }));
-  await bench.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 0) }));
-  await bench.write(write({ entries: [entry(4, 2)] }));
-  // As if the batch at 3 had been dropped from LevelDB's own log.
-  const key = "raft/log/0000000000000003";
-  await bench.do(bench.storage.batch([{ type: "del", key }], { sync: true }));
-  await refuses(t, bench, /entry 3: it is of term 1, and .* was of term 2: a batch is missing/);
-});
+test.serial(
+  "LogStore: a lost batch is detected even if it leaves no gap in the indexes",
+  async (t) => {
+    const bench = await Bench.fresh();
+    const first = [1, 2, 3, 4, 5].map((index) => entry(index, 1));
+    await bench.write(write({ entries: first, hardState: hardState(1, 0) }));
+    await bench.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 0) }));
+    await bench.write(write({ entries: [entry(4, 2)] }));
+    // As if the batch at 3 had been dropped from LevelDB's own log.
+    const key = "raft/log/0000000000000003";
+    await bench.do(bench.storage.batch([{ type: "del", key }], { sync: true }));
+    await refuses(t, bench, /entry 3: it is of term 1, and .* was of term 2: a batch is missing/);
+  },
+);
 
 test.serial(
-  "LogStore: a missing identity or hard state is refused, and a newer layout",
+  "LogStore: rejects a missing identity, a missing hard state and a newer format",
   async (t) => {
     for (const [key, problem] of [
       ["raft/identity", /the member's identity: it is missing, and there is raft\//],
@@ -541,7 +525,7 @@ test.serial(
   },
 );
 
-test("mergeWrites: a snapshot swallows the entries before it", (t) => {
+test("mergeWrites: a snapshot discards earlier entries", (t) => {
   const merged = mergeWrites([
     write({ entries: [entry(1, 1)] }),
     write({ snapshot: snapshotAt(9, 2), entries: [entry(10, 2)] }),

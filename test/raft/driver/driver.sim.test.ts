@@ -2,7 +2,7 @@ import test from "ava";
 import { Simulation } from "../../sim/simulation.ts";
 import { RaftCluster } from "../support/raft-cluster.ts";
 
-test.serial("Driver: what is proposed during a write leaves together in the next", async (t) => {
+test.serial("Driver: proposals made during a write form the next batch", async (t) => {
   const sim = new Simulation(12);
   const cluster = new RaftCluster(sim);
   await cluster.form(1);
@@ -23,33 +23,30 @@ test.serial("Driver: what is proposed during a write leaves together in the next
   t.is(batches() - before, 2);
 });
 
-test.serial(
-  "Driver: what others wait for leaves before what is committed is applied",
-  async (t) => {
-    const sim = new Simulation(13);
-    const cluster = new RaftCluster(sim);
-    await cluster.form(1);
-    const host = cluster.leader();
-    const { ledger } = host;
-    await sim.advance(50);
+test.serial("Driver: the next write starts before committed entries are applied", async (t) => {
+  const sim = new Simulation(13);
+  const cluster = new RaftCluster(sim);
+  await cluster.form(1);
+  const host = cluster.leader();
+  const { ledger } = host;
+  await sim.advance(50);
 
-    const writing: boolean[] = [];
-    const apply = ledger.apply.bind(ledger);
-    ledger.apply = (...entry) => {
-      apply(...entry);
-      writing.push(host.disk.isWriting);
-    };
-    const calls = [cluster.propose(host, "first")];
-    await sim.advance(0);
-    calls.push(cluster.propose(host, "second"));
-    await sim.finish(Promise.all(calls));
+  const writing: boolean[] = [];
+  const apply = ledger.apply.bind(ledger);
+  ledger.apply = (...entry) => {
+    apply(...entry);
+    writing.push(host.disk.isWriting);
+  };
+  const calls = [cluster.propose(host, "first")];
+  await sim.advance(0);
+  calls.push(cluster.propose(host, "second"));
+  await sim.finish(Promise.all(calls));
 
-    t.deepEqual(writing, [true, false]);
-  },
-);
+  t.deepEqual(writing, [true, false]);
+});
 
 test.serial(
-  "Driver: a follower that no majority needs is told a moment later, of all at once",
+  "Driver: appends to a follower outside the fastest quorum are deferred and batched",
   async (t) => {
     const sim = new Simulation(14);
     const cluster = new RaftCluster(sim);

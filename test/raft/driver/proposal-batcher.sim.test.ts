@@ -9,7 +9,7 @@ function bench(): { sim: Simulation; gatherer: ProposalBatcher; woken: () => num
   return { sim, gatherer, woken: () => woken };
 }
 
-test.serial("Gatherer: a caller who is alone never waits", async (t) => {
+test.serial("ProposalBatcher: a single caller never waits", async (t) => {
   const { sim, gatherer } = bench();
   for (let index = 1; index < 20; index++) {
     t.false(gatherer.shouldWait(1, index - 1));
@@ -18,24 +18,27 @@ test.serial("Gatherer: a caller who is alone never waits", async (t) => {
   }
 });
 
-test.serial("Gatherer: proposals wait while those before them are not committed", (t) => {
+test.serial("ProposalBatcher: proposals wait while the previous batch is uncommitted", (t) => {
   const { gatherer } = bench();
   gatherer.appended(10);
   t.true(gatherer.shouldWait(1, 9));
   t.false(gatherer.shouldWait(2, 10), "committed, and all who were there are here");
 });
 
-test.serial("Gatherer: then they wait for as many as there were lately", async (t) => {
-  const { sim, gatherer } = bench();
-  t.false(gatherer.shouldWait(16, 0));
-  gatherer.appended(16);
-  await sim.advance(1);
-  t.true(gatherer.shouldWait(3, 16), "of sixteen who were answered three are back");
-  t.true(gatherer.shouldWait(15, 16));
-  t.false(gatherer.shouldWait(16, 16));
-});
+test.serial(
+  "ProposalBatcher: a batch waits until it reaches the recent peak of callers",
+  async (t) => {
+    const { sim, gatherer } = bench();
+    t.false(gatherer.shouldWait(16, 0));
+    gatherer.appended(16);
+    await sim.advance(1);
+    t.true(gatherer.shouldWait(3, 16), "of sixteen who were answered three are back");
+    t.true(gatherer.shouldWait(15, 16));
+    t.false(gatherer.shouldWait(16, 16));
+  },
+);
 
-test.serial("Gatherer: whoever does not come back is forgotten", async (t) => {
+test.serial("ProposalBatcher: the peak of callers expires after two windows", async (t) => {
   const { sim, gatherer } = bench();
   t.false(gatherer.shouldWait(16, 0));
   gatherer.appended(16);
@@ -45,14 +48,14 @@ test.serial("Gatherer: whoever does not come back is forgotten", async (t) => {
   t.false(gatherer.shouldWait(1, 16));
 });
 
-test.serial("Gatherer: many proposals do not wait", (t) => {
+test.serial("ProposalBatcher: a full batch does not wait", (t) => {
   const { gatherer } = bench();
   gatherer.appended(10);
   t.true(gatherer.shouldWait(255, 9));
   t.false(gatherer.shouldWait(256, 9));
 });
 
-test.serial("Gatherer: the wait is over after a moment, and says so once", async (t) => {
+test.serial("ProposalBatcher: calls wake once when the delay expires", async (t) => {
   const { sim, gatherer, woken } = bench();
   gatherer.appended(10);
   t.true(gatherer.shouldWait(1, 9));
@@ -64,24 +67,21 @@ test.serial("Gatherer: the wait is over after a moment, and says so once", async
   t.false(gatherer.shouldWait(2, 9));
 });
 
-test.serial(
-  "Gatherer: each who comes back extends the wait for the rest by a moment",
-  async (t) => {
-    const { sim, gatherer, woken } = bench();
-    t.false(gatherer.shouldWait(16, 0));
-    gatherer.appended(16);
-    t.true(gatherer.shouldWait(1, 16));
-    await sim.advance(1.5);
-    t.true(gatherer.shouldWait(2, 16));
-    await sim.advance(1);
-    t.is(woken(), 1);
-    t.true(gatherer.shouldWait(2, 16), "woken by the timer of the first, and looks again");
-    await sim.advance(1);
-    t.false(gatherer.shouldWait(2, 16));
-  },
-);
+test.serial("ProposalBatcher: each new proposal extends the delay", async (t) => {
+  const { sim, gatherer, woken } = bench();
+  t.false(gatherer.shouldWait(16, 0));
+  gatherer.appended(16);
+  t.true(gatherer.shouldWait(1, 16));
+  await sim.advance(1.5);
+  t.true(gatherer.shouldWait(2, 16));
+  await sim.advance(1);
+  t.is(woken(), 1);
+  t.true(gatherer.shouldWait(2, 16), "woken by the timer of the first, and looks again");
+  await sim.advance(1);
+  t.false(gatherer.shouldWait(2, 16));
+});
 
-test.serial("Gatherer: but not for ever", async (t) => {
+test.serial("ProposalBatcher: the total delay is at most 8 ms", async (t) => {
   const { sim, gatherer } = bench();
   t.false(gatherer.shouldWait(16, 0));
   gatherer.appended(16);
@@ -93,7 +93,7 @@ test.serial("Gatherer: but not for ever", async (t) => {
   t.is(waitedMs, 8);
 });
 
-test.serial("Gatherer: wakes nobody once it has stopped", async (t) => {
+test.serial("ProposalBatcher: stop cancels the timer", async (t) => {
   const { sim, gatherer, woken } = bench();
   gatherer.appended(10);
   t.true(gatherer.shouldWait(1, 9));

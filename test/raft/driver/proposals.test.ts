@@ -13,7 +13,7 @@ const entry = (index: number, term: number): Entry => ({
 });
 const notLeader = new OperationalError("unavailable", "not the leader");
 
-test("Proposals: who proposed gets the index once its entry is applied, and its local value back", async (t) => {
+test("Proposals: a proposal keeps its local value and resolves with its index", async (t) => {
   const proposals = new Proposals(1000);
   const outcomes = ["a", "b"].map((what) => proposals.propose(text(what), what, NEVER));
   t.deepEqual(
@@ -28,7 +28,7 @@ test("Proposals: who proposed gets the index once its entry is applied, and its 
   t.is(proposals.count, 0);
 });
 
-test("Proposals: one whose place another leader's entry took is told that it is not committed", async (t) => {
+test("Proposals: an overwritten proposal is rejected as not committed", async (t) => {
   const proposals = new Proposals(1000);
   const outcome = proposals.propose(text("a"), undefined, NEVER);
   proposals.payloadsAppended({ term: 3, firstIndex: 7 });
@@ -40,7 +40,7 @@ test("Proposals: one whose place another leader's entry took is told that it is 
   t.regex(messageOf(error), /nothing was committed/);
 });
 
-test("Proposals: leadership lost means unknown for what is in the log, and no for what is not", async (t) => {
+test("Proposals: failAll reports an unknown outcome only for appended proposals", async (t) => {
   const proposals = new Proposals(1000);
   const appended = proposals.propose(text("a"), undefined, NEVER);
   proposals.payloadsAppended({ term: 3, firstIndex: 7 });
@@ -55,7 +55,7 @@ test("Proposals: leadership lost means unknown for what is in the log, and no fo
   t.is(proposals.take(entry(7, 3)), undefined, "nobody gets a local value any more");
 });
 
-test("Proposals: who gives up is answered within two beats, and its local value is used no more", async (t) => {
+test("Proposals: an aborted proposal is rejected within two ticks and its local value is dropped", async (t) => {
   const proposals = new Proposals(1000);
   const first = new AbortController();
   const second = new AbortController();
@@ -63,7 +63,7 @@ test("Proposals: who gives up is answered within two beats, and its local value 
   proposals.payloadsAppended({ term: 3, firstIndex: 7 });
   const queued = proposals.propose(text("b"), "local", second.signal);
 
-  // One gives up before anybody listens to it, the other after.
+  // Abort the first before its listener is added, and the second afterwards.
   first.abort();
   proposals.tick();
   proposals.tick();
@@ -77,7 +77,7 @@ test("Proposals: who gives up is answered within two beats, and its local value 
   t.is(proposals.take(entry(7, 3)), undefined);
 });
 
-test("Proposals: bytes that wait are limited, one proposal is always taken, and room comes back", async (t) => {
+test("Proposals: the byte limit exempts the first proposal, and settled proposals free quota", async (t) => {
   const proposals = new Proposals(10);
   const big = proposals.propose(new Uint8Array(50), undefined, NEVER);
   const error = await t.throwsAsync(proposals.propose(text("x"), undefined, NEVER));
@@ -99,7 +99,7 @@ test("Proposals: bytes that wait are limited, one proposal is always taken, and 
   t.is(proposals.queuedPayloads().length, 1);
 });
 
-test("Proposals: membership changes wait for each other", async (t) => {
+test("Proposals: membership changes are appended one at a time", async (t) => {
   const proposals = new Proposals(10);
   const wanted = [2n, 3n].map((raftId) => ({ kind: "addVoter", raftId }) as const);
   const changes = wanted.map((change) => proposals.change(change, text("c"), NEVER));

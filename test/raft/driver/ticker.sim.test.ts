@@ -3,7 +3,6 @@ import { Ticker, type Tick } from "../../../src/raft/driver/ticker.ts";
 import type { SimProcess } from "../../sim/process.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
-/** A pacer that ticks every 50 ms and has elections after five. */
 function bench(): { sim: Simulation; process: SimProcess; beats: Tick[]; pacer: Ticker } {
   const sim = new Simulation(1);
   const process = sim.process("m1");
@@ -16,7 +15,7 @@ function bench(): { sim: Simulation; process: SimProcess; beats: Tick[]; pacer: 
   return { sim, process, beats, pacer };
 }
 
-test.serial("Pacer: beats once a tick", async (t) => {
+test.serial("Ticker: ticks once per interval", async (t) => {
   const { sim, beats, pacer } = bench();
   await sim.advance(1000);
   t.is(beats.length, 20);
@@ -25,7 +24,7 @@ test.serial("Pacer: beats once a tick", async (t) => {
   t.is(sim.pendingCount, 0);
 });
 
-test.serial("Pacer: a long sleep gives one beat, which says so", async (t) => {
+test.serial("Ticker: a long pause produces a single tick, flagged as late", async (t) => {
   const { sim, process, beats } = bench();
   await sim.advance(500);
   beats.length = 0;
@@ -39,22 +38,25 @@ test.serial("Pacer: a long sleep gives one beat, which says so", async (t) => {
   );
 });
 
-test.serial("Pacer: what arrived during a stall goes before the beat", async (t) => {
-  const { sim, process, beats } = bench();
-  await sim.advance(75);
-  beats.length = 0;
-  const order: string[] = [];
-  process.pause();
-  sim.schedule(100, () => process.post(() => order.push(`message after ${beats.length} beats`)));
-  await sim.advance(200);
-  process.resume();
-  await sim.advance(10);
-  t.deepEqual(order, ["message after 0 beats"]);
-  t.is(beats.length, 1);
-});
+test.serial(
+  "Ticker: messages that arrived during a stall are handled before the tick",
+  async (t) => {
+    const { sim, process, beats } = bench();
+    await sim.advance(75);
+    beats.length = 0;
+    const order: string[] = [];
+    process.pause();
+    sim.schedule(100, () => process.post(() => order.push(`message after ${beats.length} beats`)));
+    await sim.advance(200);
+    process.resume();
+    await sim.advance(10);
+    t.deepEqual(order, ["message after 0 beats"]);
+    t.is(beats.length, 1);
+  },
+);
 
 test.serial(
-  "Pacer: stalls give elections more time, heartbeats go on, and calm takes it back",
+  "Ticker: a stall temporarily raises the election timeout but not the heartbeat interval",
   async (t) => {
     const { sim, beats, pacer } = bench();
     await sim.advance(100);

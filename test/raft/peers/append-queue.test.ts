@@ -23,7 +23,7 @@ const append = (
   commitIndex,
 });
 
-test("AppendQueue: neighbours become one message with the newest commit index", (t) => {
+test("AppendQueue: consecutive appends are merged with the newest commit index", (t) => {
   const queue = new AppendQueue({ maxBytes: 10_000, maxMessageBytes: 1000 });
   queue.push(append(3, { term: 2, index: 4 }, [entry(5, 3)], 4));
   queue.push(append(3, { term: 3, index: 5 }, [entry(6, 3), entry(7, 3)], 5));
@@ -36,7 +36,7 @@ test("AppendQueue: neighbours become one message with the newest commit index", 
   t.is(queue.shift(), undefined);
 });
 
-test("AppendQueue: messages that do not follow each other, or of two terms, stay apart", (t) => {
+test("AppendQueue: non-consecutive appends and different terms are not merged", (t) => {
   const queue = new AppendQueue({ maxBytes: 10_000, maxMessageBytes: 1000 });
   queue.push(append(3, { term: 3, index: 4 }, [entry(5, 3)]));
   queue.push(append(3, { term: 3, index: 4 }, [entry(5, 3)]));
@@ -44,7 +44,7 @@ test("AppendQueue: messages that do not follow each other, or of two terms, stay
   t.is(queue.length, 3);
 });
 
-test("AppendQueue: messages stay below their limit, and the queue below its own", (t) => {
+test("AppendQueue: enforces the message and queue size limits", (t) => {
   const queue = new AppendQueue({ maxBytes: 300, maxMessageBytes: 100 });
   t.true(queue.push(append(3, { term: 3, index: 4 }, [entry(5, 3)])));
   t.true(queue.push(append(3, { term: 3, index: 5 }, [entry(6, 3)])));

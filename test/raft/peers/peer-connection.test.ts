@@ -18,11 +18,11 @@ const heartbeat: Message = {
 interface Lab {
   readonly link: PeerConnection;
   readonly failures: string[];
-  /** Errors that nothing handled. */
+  /** Unhandled errors. */
   readonly logged: string[];
 }
 
-/** A link whose calls do what `unary` does, and whose channel cannot be closed. */
+/** Builds a connection whose channel uses `unary` and throws on close. */
 function lab(unary: Channel["unary"], onAnswer: () => void): Lab {
   const failures: string[] = [];
   const logged: string[] = [];
@@ -52,7 +52,7 @@ function lab(unary: Channel["unary"], onAnswer: () => void): Lab {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("Link: reports a failed call even if closing its channel throws", async (t) => {
+test("PeerConnection: reports a failed call even if closing its channel throws", async (t) => {
   const { link, failures, logged } = lab(
     () => Promise.reject(new OperationalError("unavailable", "connection lost")),
     () => t.fail("no call succeeded"),
@@ -65,9 +65,9 @@ test("Link: reports a failed call even if closing its channel throws", async (t)
   t.deepEqual(logged, ["Cannot redefine property: end"]);
 });
 
-test("Link: reports an unexpected exception as a failure of the connection", async (t) => {
+test("PeerConnection: reports an unexpected exception as a connection failure", async (t) => {
   const { link, failures } = lab(
-    () => Promise.resolve({} as never), // The answer is empty.
+    () => Promise.resolve({} as never), // The response has no fields.
     () => {
       throw new TypeError("a bug");
     },

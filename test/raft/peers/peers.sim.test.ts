@@ -50,7 +50,7 @@ const snapshot = (to: bigint): SnapshotRequest => ({
   snapshot: { term: 1, index: 9, conf: { voters: [1n, to] }, data: new Uint8Array(0) },
 });
 
-/** A snapshot's data in `count` pieces. */
+/** Builds snapshot data of `count` chunks. */
 const dataOf = (count: number): SnapshotData => ({
   stored: { place: 1, count, bytes: count * CHUNK_BYTES },
   async *[Symbol.asyncIterator]() {
@@ -58,15 +58,15 @@ const dataOf = (count: number): SnapshotData => ({
   },
 });
 
-/** The transport of member 1, and mailboxes where others may be. */
+/** The transport of member 1 on a simulated network, with recording receivers. */
 class Bench {
   readonly sim = new Simulation(1);
   readonly network = new SimNetwork(this.sim);
   readonly reported: string[] = [];
   readonly arrived: Message[] = [];
-  /** The methods called, one name for each call. */
+  /** Method name of each call. */
   readonly calls: string[] = [];
-  /** Sent on streams. */
+  /** Number of frames sent on streams. */
   frames = 0;
   dials = 0;
   readonly peers: Peers;
@@ -121,7 +121,7 @@ class Bench {
     };
   }
 
-  /** Sends until both know that they are of one kind, and forgets it. */
+  /** Sends heartbeats until the connection uses streams, then clears the recordings. */
   async acquaint(to: bigint): Promise<void> {
     this.peers.setMembers([member(to)]);
     for (let count = 0; count < 3; count++) {
@@ -132,7 +132,7 @@ class Bench {
     this.calls.length = 0;
   }
 
-  /** A member that keeps what it gets; one of Docker's knows only Swarm's own methods. */
+  /** Starts a receiver that records messages. A "docker" receiver serves only Swarm's methods. */
   listen(
     raftId: bigint,
     fields: Partial<Mailbox> & { readonly kind?: "docker" } = {},
@@ -176,7 +176,7 @@ function identityOf(raftId: bigint): { nodeId: string; role: NodeRole; organizat
   return { nodeId: `n${raftId}`, role: NodeRole.MANAGER, organization: "swarm" };
 }
 
-test.serial("Peers: what is sent arrives as it was", async (t) => {
+test.serial("Peers: messages arrive unchanged", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
   bench.peers.setMembers([member(1n), member(2n)]);
@@ -191,7 +191,7 @@ test.serial("Peers: what is sent arrives as it was", async (t) => {
   );
 });
 
-test.serial("Peers: heartbeats overtake appends, and appends that wait leave as one", async (t) => {
+test.serial("Peers: heartbeats overtake appends, and queued appends are merged", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
   bench.peers.setMembers([member(2n)]);
@@ -209,20 +209,23 @@ test.serial("Peers: heartbeats overtake appends, and appends that wait leave as 
   t.is(last?.type === "appendRequest" ? last.entries.length : 0, 4);
 });
 
-test.serial("Peers: members of our kind are sent to by streams after the first call", async (t) => {
-  const bench = new Bench();
-  bench.listen(2n);
-  await bench.acquaint(2n);
-  for (let index = 0; index < 20; index++) {
-    bench.peers.send(heartbeat(2n));
-    bench.peers.send(append(2n, index));
-    await bench.sim.advance(10);
-  }
-  t.is(bench.arrived.length, 40);
-  t.false(bench.calls.includes("ProcessRaftMessage"));
-});
+test.serial(
+  "Peers: a connection to a Skein member upgrades to streams after the first call",
+  async (t) => {
+    const bench = new Bench();
+    bench.listen(2n);
+    await bench.acquaint(2n);
+    for (let index = 0; index < 20; index++) {
+      bench.peers.send(heartbeat(2n));
+      bench.peers.send(append(2n, index));
+      await bench.sim.advance(10);
+    }
+    t.is(bench.arrived.length, 40);
+    t.false(bench.calls.includes("ProcessRaftMessage"));
+  },
+);
 
-test.serial("Peers: what one turn says leaves in one frame", async (t) => {
+test.serial("Peers: messages of one turn share a frame", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
   await bench.acquaint(2n);
@@ -236,50 +239,44 @@ test.serial("Peers: what one turn says leaves in one frame", async (t) => {
   t.is(last?.type === "appendRequest" ? last.entries.length : 0, 5);
 });
 
-test.serial(
-  "Peers: one of Docker's managers is sent to by Swarm's calls, and not asked twice",
-  async (t) => {
-    const bench = new Bench();
-    bench.listen(2n, { kind: "docker" });
-    bench.peers.setMembers([member(2n)]);
-    for (let index = 0; index < 200; index++) {
-      bench.peers.send(heartbeat(2n));
-      bench.peers.send(append(2n, index));
-      await bench.sim.advance(50);
-    }
-    t.is(bench.arrived.length, 400);
-    t.is(bench.dials, 1);
-    t.is(bench.calls.filter((name) => name === "Probe").length, 1);
-    t.false(bench.calls.includes("Carry"));
-  },
-);
+test.serial("Peers: a Docker manager is probed once and receives only unary calls", async (t) => {
+  const bench = new Bench();
+  bench.listen(2n, { kind: "docker" });
+  bench.peers.setMembers([member(2n)]);
+  for (let index = 0; index < 200; index++) {
+    bench.peers.send(heartbeat(2n));
+    bench.peers.send(append(2n, index));
+    await bench.sim.advance(50);
+  }
+  t.is(bench.arrived.length, 400);
+  t.is(bench.dials, 1);
+  t.is(bench.calls.filter((name) => name === "Probe").length, 1);
+  t.false(bench.calls.includes("Carry"));
+});
 
-test.serial(
-  "Peers: a connection that carries nothing any more is noticed and replaced",
-  async (t) => {
-    const bench = new Bench();
-    bench.listen(2n);
-    await bench.acquaint(2n);
-    const { links } = bench.network;
-    links.block("m1", "m2");
-    for (let count = 0; count < 110; count++) {
-      bench.peers.send(heartbeat(2n));
-      await bench.sim.advance(50);
-    }
-    t.true(bench.reported.includes("unreachable 2"));
-    t.false(bench.peers.isReachable(2n));
-    links.heal();
-    bench.arrived.length = 0;
-    for (let count = 0; count < 60; count++) {
-      bench.peers.send(heartbeat(2n));
-      await bench.sim.advance(50);
-    }
-    t.true(bench.arrived.length > 0);
-    t.true(bench.peers.isReachable(2n));
-  },
-);
+test.serial("Peers: a dead connection is detected and replaced", async (t) => {
+  const bench = new Bench();
+  bench.listen(2n);
+  await bench.acquaint(2n);
+  const { links } = bench.network;
+  links.block("m1", "m2");
+  for (let count = 0; count < 110; count++) {
+    bench.peers.send(heartbeat(2n));
+    await bench.sim.advance(50);
+  }
+  t.true(bench.reported.includes("unreachable 2"));
+  t.false(bench.peers.isReachable(2n));
+  links.heal();
+  bench.arrived.length = 0;
+  for (let count = 0; count < 60; count++) {
+    bench.peers.send(heartbeat(2n));
+    await bench.sim.advance(50);
+  }
+  t.true(bench.arrived.length > 0);
+  t.true(bench.peers.isReachable(2n));
+});
 
-test.serial("Peers: a vote that a broken stream did not take is sent again at once", async (t) => {
+test.serial("Peers: a vote request is resent immediately if the stream was broken", async (t) => {
   const bench = new Bench();
   const before = bench.listen(2n);
   await bench.acquaint(2n);
@@ -291,25 +288,22 @@ test.serial("Peers: a vote that a broken stream did not take is sent again at on
   t.deepEqual(bench.types(), ["voteRequest"]);
 });
 
-test.serial(
-  "Peers: a stream that is slow to take more holds back and drops, and grows no queue",
-  async (t) => {
-    const bench = new Bench();
-    const slow = bench.listen(2n);
-    await bench.acquaint(2n);
-    slow.pause();
-    for (let count = 0; count < 100; count++) {
-      bench.peers.send(heartbeat(2n));
-      await bench.sim.advance(1);
-    }
-    slow.resume();
-    await bench.sim.advance(100);
-    t.true(bench.arrived.length < 40, `${bench.arrived.length}`);
-    t.true(bench.peers.isReachable(2n));
-  },
-);
+test.serial("Peers: a slow stream drops messages instead of growing its queue", async (t) => {
+  const bench = new Bench();
+  const slow = bench.listen(2n);
+  await bench.acquaint(2n);
+  slow.pause();
+  for (let count = 0; count < 100; count++) {
+    bench.peers.send(heartbeat(2n));
+    await bench.sim.advance(1);
+  }
+  slow.resume();
+  await bench.sim.advance(100);
+  t.true(bench.arrived.length < 40, `${bench.arrived.length}`);
+  t.true(bench.peers.isReachable(2n));
+});
 
-test.serial("Peers: much for one follower lets others have a turn in between", async (t) => {
+test.serial("Peers: a large backlog for one follower yields to the event loop", async (t) => {
   const bench = new Bench();
   bench.listen(2n);
   await bench.acquaint(2n);
@@ -326,38 +320,35 @@ test.serial("Peers: much for one follower lets others have a turn in between", a
   t.is(bench.frames, 10);
 });
 
-test.serial(
-  "Peers: a follower gets what is committed without it at a walk, but not for ever",
-  async (t) => {
-    const bench = new Bench();
-    bench.listen(2n);
-    await bench.acquaint(2n);
-    const data = new Uint8Array(256 << 10);
-    let index = 0;
-    /** How many frames leave within a tenth of a second, while more wait than that. */
-    const inATenth = async (isCommitted: boolean): Promise<number> => {
-      bench.frames = 0;
-      for (let count = 0; count < 100; count++) {
-        index += 10;
-        const entries = [{ term: 2, index: index + 1, type: "normal" as const, data }];
-        const commitIndex = isCommitted ? index + 1 : 0;
-        bench.peers.send({ ...append(2n, index), entries, commitIndex } as Message);
-      }
-      await bench.sim.advance(100);
-      return bench.frames;
-    };
-    for (let tenth = 0; tenth < 99; tenth++) {
-      const frames = await inATenth(true);
-      t.true(frames >= 5 && frames <= 8, `${frames} in tenth ${tenth}`);
+test.serial("Peers: catch-up traffic is throttled for the first ten seconds", async (t) => {
+  const bench = new Bench();
+  bench.listen(2n);
+  await bench.acquaint(2n);
+  const data = new Uint8Array(256 << 10);
+  let index = 0;
+  /** Queues a backlog and returns the number of frames sent in 100 ms. */
+  const inATenth = async (isCommitted: boolean): Promise<number> => {
+    bench.frames = 0;
+    for (let count = 0; count < 100; count++) {
+      index += 10;
+      const entries = [{ term: 2, index: index + 1, type: "normal" as const, data }];
+      const commitIndex = isCommitted ? index + 1 : 0;
+      bench.peers.send({ ...append(2n, index), entries, commitIndex } as Message);
     }
-    await inATenth(true);
-    t.true((await inATenth(true)) > 20);
-    t.true((await inATenth(false)) > 20);
-  },
-);
+    await bench.sim.advance(100);
+    return bench.frames;
+  };
+  for (let tenth = 0; tenth < 99; tenth++) {
+    const frames = await inATenth(true);
+    t.true(frames >= 5 && frames <= 8, `${frames} in tenth ${tenth}`);
+  }
+  await inATenth(true);
+  t.true((await inATenth(true)) > 20);
+  t.true((await inATenth(false)) > 20);
+});
 
 test.serial(
-  "Peers: an unreachable member is reported, and messages are dropped for a short while",
+  "Peers: an unreachable member is reported, and messages are dropped during the backoff",
   async (t) => {
     const bench = new Bench();
     bench.peers.setMembers([member(2n)]);
@@ -379,7 +370,7 @@ test.serial(
   },
 );
 
-test.serial("Peers: a vote is tried at once, whatever failed before", async (t) => {
+test.serial("Peers: vote requests bypass the backoff", async (t) => {
   const bench = new Bench();
   bench.peers.setMembers([member(2n)]);
   for (let count = 0; count < 5; count++) {
@@ -393,7 +384,7 @@ test.serial("Peers: a vote is tried at once, whatever failed before", async (t) 
   t.deepEqual(bench.types(), ["voteRequest"]);
 });
 
-test.serial("Peers: a member that says nothing holds no more than so many calls", async (t) => {
+test.serial("Peers: at most 16 calls to an unresponsive member are in flight", async (t) => {
   const bench = new Bench();
   const silent = bench.listen(2n);
   bench.peers.setMembers([member(2n)]);
@@ -407,21 +398,24 @@ test.serial("Peers: a member that says nothing holds no more than so many calls"
   t.is(bench.arrived.length, 1 + 16);
 });
 
-test.serial("Peers: a large snapshot arrives whole, and its fate is reported", async (t) => {
-  const bench = new Bench();
-  bench.listen(2n);
-  bench.peers.setMembers([member(2n)]);
-  const message = snapshot(2n);
-  const first = bench.peers.sendSnapshot(message, dataOf(12));
-  const second = bench.peers.sendSnapshot(message, dataOf(1)); // While one is under way.
-  await bench.sim.advance(2000);
-  t.deepEqual(bench.reported, ["snapshot 2 failed", "snapshot 2 sent"]);
-  const stored = { place: 12, count: 12, bytes: 12 * CHUNK_BYTES };
-  t.deepEqual(bench.arrived, [{ ...message, snapshot: { ...message.snapshot, stored } }]);
-  await bench.sim.finish(Promise.all([first, second]));
-});
+test.serial(
+  "Peers: a large snapshot arrives intact, and a concurrent one is reported as failed",
+  async (t) => {
+    const bench = new Bench();
+    bench.listen(2n);
+    bench.peers.setMembers([member(2n)]);
+    const message = snapshot(2n);
+    const first = bench.peers.sendSnapshot(message, dataOf(12));
+    const second = bench.peers.sendSnapshot(message, dataOf(1)); // Overlaps with the first.
+    await bench.sim.advance(2000);
+    t.deepEqual(bench.reported, ["snapshot 2 failed", "snapshot 2 sent"]);
+    const stored = { place: 12, count: 12, bytes: 12 * CHUNK_BYTES };
+    t.deepEqual(bench.arrived, [{ ...message, snapshot: { ...message.snapshot, stored } }]);
+    await bench.sim.finish(Promise.all([first, second]));
+  },
+);
 
-test.serial("Peers: a snapshot that does not get through is reported too", async (t) => {
+test.serial("Peers: an undelivered snapshot is reported as failed", async (t) => {
   const bench = new Bench();
   const receiver = bench.listen(2n);
   bench.peers.setMembers([member(2n)]);
@@ -435,70 +429,67 @@ test.serial("Peers: a snapshot that does not get through is reported too", async
   t.deepEqual(bench.reported, ["snapshot 2 failed", "snapshot 7 failed"]);
 });
 
-test.serial("Peers: hear that this member was removed", async (t) => {
+test.serial("Peers: a member-removed error from a peer is reported", async (t) => {
   const bench = new Bench();
   bench.listen(2n, { isRemoved: (raftId) => raftId === 1n });
   bench.peers.setMembers([member(2n)]);
   bench.peers.send(heartbeat(2n));
   await bench.sim.advance(10);
   t.true(bench.reported.includes("removed"));
-  t.is(MEMBER_REMOVED, "raft: member was removed from the cluster"); // Docker compares it.
+  t.is(MEMBER_REMOVED, "raft: member was removed from the cluster"); // Docker matches this text.
+});
+
+test.serial("Peers: askIfRemoved reports a removal only on explicit confirmation", async (t) => {
+  const bench = new Bench();
+  bench.listen(2n); // Does not report the removal.
+  bench.listen(3n).pause();
+  bench.listen(5n, { isRemoved: (raftId) => raftId === 1n }, "elsewhere");
+  bench.peers.setMembers([member(2n), member(3n), member(4n)]);
+
+  await bench.sim.finish(bench.peers.askIfRemoved([]));
+  t.deepEqual(bench.reported, []);
+
+  await bench.sim.finish(bench.peers.askIfRemoved(["elsewhere:2377", "m2:2377"]));
+  t.deepEqual(bench.reported, ["removed"]);
+  t.deepEqual(bench.arrived, []); // The query is never delivered as a raft message.
+  t.is(bench.dials, 3 + 4);
+});
+
+test.serial("Peers: a connection is reused until the member's address changes", async (t) => {
+  const bench = new Bench();
+  bench.listen(2n);
+  bench.listen(2n, {}, "elsewhere");
+  for (let count = 0; count < 3; count++) {
+    bench.peers.setMembers([member(2n)]);
+    bench.peers.send(heartbeat(2n));
+    await bench.sim.advance(10);
+  }
+  t.is(bench.dials, 1);
+  bench.peers.setMembers([member(2n, "elsewhere:2377")]);
+  bench.peers.send(heartbeat(2n));
+  await bench.sim.advance(10);
+  t.is(bench.dials, 2);
+  t.is(bench.arrived.length, 4);
 });
 
 test.serial(
-  "Peers: ask whether this member was removed, and take only a yes for one",
-  async (t) => {
-    const bench = new Bench();
-    bench.listen(2n); // Does not know of this member, for all that its mailbox says.
-    bench.listen(3n).pause();
-    bench.listen(5n, { isRemoved: (raftId) => raftId === 1n }, "elsewhere");
-    bench.peers.setMembers([member(2n), member(3n), member(4n)]);
-
-    await bench.sim.finish(bench.peers.askIfRemoved([]));
-    t.deepEqual(bench.reported, []);
-
-    await bench.sim.finish(bench.peers.askIfRemoved(["elsewhere:2377", "m2:2377"]));
-    t.deepEqual(bench.reported, ["removed"]);
-    t.deepEqual(bench.arrived, []); // What carries the question is no message to anybody.
-    t.is(bench.dials, 3 + 4);
-  },
-);
-
-test.serial(
-  "Peers: connections are kept while addresses stay, and made anew when they change",
+  "Peers: a removed member receives messages only during the linger period",
   async (t) => {
     const bench = new Bench();
     bench.listen(2n);
-    bench.listen(2n, {}, "elsewhere");
-    for (let count = 0; count < 3; count++) {
-      bench.peers.setMembers([member(2n)]);
-      bench.peers.send(heartbeat(2n));
-      await bench.sim.advance(10);
-    }
-    t.is(bench.dials, 1);
-    bench.peers.setMembers([member(2n, "elsewhere:2377")]);
+    bench.peers.setMembers([member(2n)]);
+    bench.peers.setMembers([]);
+    bench.peers.send(heartbeat(2n));
+    await bench.sim.advance(10_000);
     bench.peers.send(heartbeat(2n));
     await bench.sim.advance(10);
-    t.is(bench.dials, 2);
-    t.is(bench.arrived.length, 4);
+    t.is(bench.arrived.length, 1);
   },
 );
 
-test.serial("Peers: a removed member is still sent to for a while, then no more", async (t) => {
+test.serial("Peers: an unknown member's address is resolved through other peers", async (t) => {
   const bench = new Bench();
-  bench.listen(2n);
-  bench.peers.setMembers([member(2n)]);
-  bench.peers.setMembers([]);
-  bench.peers.send(heartbeat(2n));
-  await bench.sim.advance(10_000);
-  bench.peers.send(heartbeat(2n));
-  await bench.sim.advance(10);
-  t.is(bench.arrived.length, 1);
-});
-
-test.serial("Peers: the address of an unknown member is asked for", async (t) => {
-  const bench = new Bench();
-  bench.listen(2n); // Does not know either.
+  bench.listen(2n); // Cannot resolve member 4.
   bench.listen(3n, { memberOf: (raftId) => (raftId === 4n ? member(4n) : undefined) });
   bench.listen(4n);
   bench.peers.setMembers([member(2n), member(3n)]);
@@ -509,7 +500,7 @@ test.serial("Peers: the address of an unknown member is asked for", async (t) =>
   t.is(bench.arrived.length, 1);
 });
 
-test.serial("Peers: closing ends what is under way", async (t) => {
+test.serial("Peers: close aborts calls in flight", async (t) => {
   const bench = new Bench();
   bench.listen(2n).pause();
   bench.peers.setMembers([member(2n)]);

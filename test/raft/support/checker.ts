@@ -6,9 +6,9 @@ import { isJointQuorum } from "../../../src/raft/core/quorum.ts";
 import type { TraceRecord } from "../../../src/raft/core/role-context.ts";
 import type { LabMember } from "./lab-member.ts";
 
-/** What must hold in every run, whatever fails: the oracles of Raft. */
+/** Checks Raft's safety invariants during a simulation. */
 export class Checker {
-  /** What was applied at each index, by whoever was first; everybody else must agree. */
+  /** First payload applied at each index. All members must agree with it. */
   readonly history: string[] = ["<bootstrap>"];
   readonly #terms: number[] = [1];
   readonly #leaders = new Map<number, RaftId>();
@@ -21,7 +21,7 @@ export class Checker {
   readonly #all = new Map<RaftId, LabMember>();
   readonly #churn: boolean;
   #membersAt = 0;
-  /** Who takes part by the newest configuration that anybody has applied. */
+  /** Members of the newest configuration applied on any member. */
   members: readonly RaftId[] = [];
   digest = "";
 
@@ -47,7 +47,7 @@ export class Checker {
     payloads.forEach((payload, at) => this.#accepted.set(`${firstIndex + at}@${term}`, payload));
   }
 
-  /** A promise leaves only when what it rests on is durable. */
+  /** Checks that votes and acknowledgements are sent only after their state is durable. */
   onSent(member: LabMember, message: Message): void {
     const { disk } = member;
     const isVote = message.type === "voteResponse" && message.granted;
@@ -80,7 +80,7 @@ export class Checker {
     this.#checkApplied(member);
   }
 
-  /** Whether `member` has applied the removal of `other`, and any joint state on the way is over. */
+  /** True if `member` has applied the removal of `other` and left any joint state. */
   knowsRemoved(member: LabMember, other: RaftId): boolean {
     const { applied, raft } = member;
     if (!applied.some((what) => what.startsWith("<") && what.includes(`remove ${other}`)))
@@ -99,7 +99,7 @@ export class Checker {
     }
   }
 
-  /** State machine safety: one history, without gaps, the same everywhere and for ever. */
+  /** State machine safety: all members apply the same history, without gaps. */
   #checkApplied(member: LabMember): void {
     const { applied, appliedIds, id } = member;
     let at = this.#checkedUpTo.get(id) ?? 0;
@@ -133,7 +133,7 @@ export class Checker {
     if (!this.#churn) this.#checkDurable(member, index, term);
   }
 
-  /** What is applied anywhere is durable on a majority. */
+  /** An applied entry must be durable on a majority. */
   #checkDurable(member: LabMember, index: number, term: number): void {
     const holds = (id: RaftId): boolean => {
       const disk = this.#all.get(id)?.disk;
@@ -148,7 +148,7 @@ export class Checker {
     );
   }
 
-  /** Election safety, and leader completeness: it holds all that was ever applied. */
+  /** Election safety and leader completeness: one leader per term, with all applied entries. */
   #onLeader(leader: LabMember, term: number): void {
     this.#once(this.#leaders, term, leader.id, "leader of term");
     const { log } = leader.raft;

@@ -12,7 +12,7 @@ import type { SimRun } from "../../simulation/run.ts";
 import { Checker } from "./checker.ts";
 import { encodeChange, LabDisk, LabMember, text } from "./lab-member.ts";
 
-/** How bad the world is; drawn from the seed. */
+/** Fault probabilities and maximum message delay, drawn from the seed. */
 export interface Climate {
   readonly drop: number;
   readonly duplicate: number;
@@ -25,7 +25,7 @@ export interface Climate {
   readonly transfer: number;
 }
 
-/** What a plan may leave out. */
+/** Faults that a simulation plan can disable. */
 const FAULTS = [
   ...(["drop", "duplicate", "crash", "partition", "slowDisk", "compact", "churn"] as const),
   "transfer",
@@ -89,7 +89,7 @@ export class CoreSim {
   #now = 0;
   #proposals = 0;
   #reads = 0;
-  /** By its context: the least that a read must see. */
+  /** Minimum index that each read must return, by context. */
   readonly #mustSee = new Map<string, number>();
 
   constructor(seed: number) {
@@ -109,7 +109,7 @@ export class CoreSim {
     }
   }
 
-  /** What happened, for comparing two runs of one seed. */
+  /** Fingerprint for comparing two runs of one seed. */
   get digest(): string {
     return `${this.#checker.history.length} ${this.#checker.digest}`;
   }
@@ -120,7 +120,7 @@ export class CoreSim {
     return this.#checker.history.length;
   }
 
-  /** A run of the profile `raft-core`. */
+  /** Runs the `raft-core` profile. */
   play(run: SimRun): void {
     run.kinds = FAULTS.filter((kind) => this.#climate[kind] > 0);
     const calm = Object.fromEntries(
@@ -151,7 +151,7 @@ export class CoreSim {
     this.#now++;
     this.#cause();
     this.#deliver();
-    // Leases trust that clocks run alike.
+    // Leases assume that all clocks run at the same rate.
     const allTick = this.#prng.chance(0.1);
     for (const member of this.#members.values()) {
       const ticks = this.#options.leaseReads === true ? allTick : this.#prng.chance(0.1);
@@ -163,7 +163,7 @@ export class CoreSim {
     }
   }
 
-  /** Faults and requests of this step. */
+  /** Injects this step's faults and client requests. */
   #cause(): void {
     const { crash, partition, compact, churn, transfer } = this.#climate;
     const prng = this.#prng;
@@ -181,7 +181,7 @@ export class CoreSim {
     if (prng.chance(0.2)) this.#read(member);
   }
 
-  /** Whatever anybody has applied before it, it must see. */
+  /** A read must cover every entry already applied on any member. */
   #read(member: LabMember): void {
     const context = `r${this.#reads++}`;
     this.#mustSee.set(context, this.#checker.history.length);
@@ -244,7 +244,7 @@ export class CoreSim {
   }
 
   #work(member: LabMember): void {
-    if (this.#prng.chance(0.2)) return; // Lazy: several steps before the next ready.
+    if (this.#prng.chance(0.2)) return; // Let several steps accumulate in one Ready.
     this.#post(member, member.turn());
     if (this.#prng.chance(this.#climate.slowDisk)) return;
     while (member.writes.length > 0) this.#post(member, member.completeWrite());
@@ -259,7 +259,7 @@ export class CoreSim {
         if (this.#prng.chance(drop)) continue;
         this.#mail.push({ message, dueAt: this.#now + this.#prng.below(delay) });
       }
-      // The transport says what it believes; now and then it says nothing.
+      // The transport's report may be wrong or missing.
       if (message.type === "snapshotRequest" && this.#prng.chance(0.8)) {
         member.raft.reportSnapshot(message.to, this.#prng.chance(0.5) ? "sent" : "failed");
       }
@@ -272,7 +272,7 @@ export class CoreSim {
     for (const { message } of due) {
       const to = this.#members.get(message.to);
       if (!to || this.#isCut(message)) continue;
-      // As the driver does: those who know that the sender was removed do not listen.
+      // Like the raft service, drop messages from removed members.
       if (this.#checker.knowsRemoved(to, message.from)) continue;
       to.raft.step(message);
     }
@@ -297,7 +297,7 @@ export class CoreSim {
     this.#oneWay = false;
   }
 
-  /** All members of the newest membership have applied everything, the payload too. */
+  /** True once all current members have applied the full history, including `payload`. */
   #converged(payload: string): boolean {
     const { history, members } = this.#checker;
     if (!history.includes(payload)) return false;

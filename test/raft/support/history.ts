@@ -1,9 +1,9 @@
 import { assert } from "../../../src/base/assert.ts";
 import type { RaftCluster, RaftHost } from "./raft-cluster.ts";
 
-/** What the members' state machines consumed and what proposers were told: they must agree. */
+/** Checks that applied entries agree with the results returned to proposers. */
 export class History {
-  /** By index: what was applied there, by whoever was first. */
+  /** First payload applied at each index. */
   readonly #applied = new Map<number, string>();
   readonly #indexOf = new Map<string, number>();
   readonly #leaders = new Map<number, bigint>();
@@ -17,7 +17,7 @@ export class History {
     return this.#applied.size;
   }
 
-  /** The highest index that a proposer was told of. */
+  /** The highest index returned to a proposer. */
   get newestAcknowledged(): number {
     return this.#newest;
   }
@@ -26,13 +26,13 @@ export class History {
     return this.#acknowledged.size;
   }
 
-  /** Its proposer was told that it is applied at `index`. */
+  /** Records a successful proposal. */
   acknowledge(payload: string, index: number): void {
     this.#newest = Math.max(this.#newest, index);
     this.#acknowledged.set(payload, index);
   }
 
-  /** Its proposer was told that nothing was or will be committed. */
+  /** Records a proposal that was reported as definitely not committed. */
   refuse(payload: string): void {
     this.#refused.add(payload);
   }
@@ -44,7 +44,7 @@ export class History {
     }
   }
 
-  /** Once everybody has converged: nothing that was promised is missing. */
+  /** After convergence, all acknowledged proposals and no rejected ones must be applied. */
   checkPromises(): void {
     for (const [payload, index] of this.#acknowledged) {
       assert(this.#applied.get(index) === payload, `${payload} was acknowledged at ${index}`);

@@ -18,7 +18,7 @@ import { Raft } from "../../../src/raft/core/raft.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
 import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
 
-/** A disk that holds what completed writes left on it. */
+/** In-memory disk that contains only completed writes. */
 export class LabDisk {
   hardState: HardState = { term: 0, vote: undefined, commitIndex: 0 };
   snapshot: Snapshot | undefined;
@@ -67,18 +67,18 @@ export const LAB_OPTIONS: Omit<RaftOptions, "id" | "prng"> = {
   snapshotTimeoutTicks: 100,
 };
 
-/** One member: the core, its disk, the writes on their way there and a list as state machine. */
+/** A core with a manually driven disk, and a list as its state machine. */
 export class LabMember {
   readonly id: RaftId;
   readonly options: RaftOptions;
   readonly disk: LabDisk;
   raft: Raft;
-  /** Handed to the disk and not yet durable. */
+  /** Writes in progress. */
   writes: Write[] = [];
-  /** What the state machine consumed: the whole history, snapshots included. */
+  /** Full history of applied entries, including those restored from snapshots. */
   applied: string[] = [];
   appliedIds: EntryId[] = [];
-  /** Answers to its reads, oldest first; whoever looks at them takes them. */
+  /** Confirmed reads, oldest first. Tests remove the ones they have checked. */
   reads: ReadState[] = [];
 
   constructor(id: RaftId, options: Partial<RaftOptions>, disk: LabDisk = new LabDisk()) {
@@ -88,7 +88,7 @@ export class LabMember {
     this.raft = this.#start();
   }
 
-  /** Loses what is in memory; of the writes under way the first `keep` still reach the disk. */
+  /** Restarts from disk. Only the first `keep` pending writes survive. */
   crash(keep: number): void {
     for (const write of this.writes.slice(0, keep)) this.disk.apply(write);
     this.writes = [];
@@ -103,7 +103,7 @@ export class LabMember {
     return new Raft(this.options, { hardState, log: this.disk.storedLog() });
   }
 
-  /** Takes what is ready: messages that may leave now; writes queue, committed entries apply. */
+  /** Handles one `Ready`: queues its write, applies its entries and returns its messages. */
   turn(): Message[] {
     const { messages, write, committed, reads } = this.raft.ready();
     this.reads.push(...reads);
@@ -114,7 +114,7 @@ export class LabMember {
     return messages.map((message) => this.#fill(message));
   }
 
-  /** Makes the oldest write durable: messages that may leave now. */
+  /** Completes the oldest write and returns the messages that were waiting for it. */
   completeWrite(): readonly Message[] {
     const write = must(this.writes.shift(), "no write under way");
     this.disk.apply(write);
@@ -154,7 +154,7 @@ export class LabMember {
 
   #fill(message: Outgoing): Message {
     if (message.type !== "snapshotOrder") return message;
-    // Older than the receiver's admission: it would be refused. The driver makes another, too.
+    // Like the driver, replace a snapshot from before the receiver joined.
     const { snapshot: stored } = this.disk;
     if (!stored || !isInConf(stored.conf, message.to)) this.compact(0);
     const snapshot = must(this.disk.snapshot, "ordered a snapshot that does not exist");
@@ -179,14 +179,14 @@ export function text(value: string): Uint8Array {
   return new TextEncoder().encode(value);
 }
 
-/** As text: `addVoter 3`, or `joint auto: addVoter 3, remove 1`. */
+/** Encodes a change as text: `addVoter 3` or `joint auto: addVoter 3, remove 1`. */
 export function encodeChange(change: MembershipChange | JointChange): Uint8Array {
   const one = ({ kind, raftId }: MembershipChange): string => `${kind} ${raftId}`;
   if ("kind" in change) return text(one(change));
   return text(`joint ${change.transition}: ${change.changes.map(one).join(", ")}`);
 }
 
-/** Empty is what a leader appends to end a joint state. */
+/** Empty data is the entry that leaves a joint state. */
 export function decodeChange(data: Uint8Array): MembershipChange | JointChange {
   const written = new TextDecoder().decode(data);
   if (written === "") return { transition: "auto", changes: [] };

@@ -4,19 +4,19 @@ import type { Message, RaftId } from "../../../src/raft/core/messages.ts";
 import type { RaftOptions, TraceRecord } from "../../../src/raft/core/role-context.ts";
 import { encodeChange, LabDisk, LabMember, text } from "./lab-member.ts";
 
-/** A cluster without a clock: messages move when a test says so. */
+/** A cluster of cores whose ticks and message delivery are driven by the test. */
 export class Lab {
   readonly members = new Map<RaftId, LabMember>();
   readonly #options: Partial<RaftOptions>;
   readonly #trace: ((id: RaftId, record: TraceRecord) => void) | undefined;
-  /** In the order they were sent. */
+  /** Undelivered messages, in send order. */
   mail: Message[] = [];
-  /** Messages for which it is false are lost. */
+  /** Delivery filter. Messages that fail it are dropped. */
   passes: (message: Message) => boolean = () => true;
   /** Every message that was delivered. */
   readonly log: Message[] = [];
 
-  /** `size` members who all know each other already. */
+  /** Creates `size` voters. */
   constructor(
     size: number,
     options: Partial<RaftOptions> = {},
@@ -27,7 +27,7 @@ export class Lab {
     const voters = Array.from({ length: size }, (_, at) => BigInt(at + 1));
     for (const id of voters) {
       const disk = new LabDisk();
-      // As after a bootstrap by membership changes that everybody has applied.
+      // Start from a snapshot that already contains the membership.
       const data = text(JSON.stringify([["<bootstrap>"], [{ term: 1, index: 1 }]]));
       disk.snapshot = { term: 1, index: 1, conf: { voters }, data };
       disk.compacted = { term: 1, index: 1 };
@@ -36,7 +36,7 @@ export class Lab {
     }
   }
 
-  /** A member that knows nobody yet. */
+  /** Adds a member with an empty log and configuration. */
   join(id: RaftId, options: Partial<RaftOptions> = {}): LabMember {
     const member = new LabMember(id, { ...this.#optionsOf(id), ...options });
     this.members.set(id, member);
@@ -61,7 +61,7 @@ export class Lab {
     }
   }
 
-  /** Delivers everything until nobody has anything to say. */
+  /** Delivers messages until the cluster is idle. */
   settle(): void {
     for (let round = 0; round < 10_000; round++) {
       for (const id of this.members.keys()) this.collect(Number(id));
@@ -71,7 +71,7 @@ export class Lab {
     throw new Error("the cluster does not settle");
   }
 
-  /** Delivers what is in the mail now. */
+  /** Delivers the currently queued messages. */
   deliver(): void {
     const { mail } = this;
     this.mail = [];
@@ -114,7 +114,7 @@ export class Lab {
     return this.member(id).raft.proposeChange(change, type, encodeChange(change));
   }
 
-  /** Loses every message from or to `id`. */
+  /** Partitions `ids` from the other members. */
   isolate(...ids: number[]): void {
     const cut = new Set(ids.map(BigInt));
     this.passes = ({ from, to }) => cut.has(from) === cut.has(to);

@@ -5,7 +5,7 @@ import { Simulation } from "../../sim/simulation.ts";
 import { History } from "./history.ts";
 import { RaftCluster, type RaftHost } from "./raft-cluster.ts";
 
-/** How often what happens, each second of virtual time; drawn from the seed. */
+/** Fault rates per second of virtual time, drawn from the seed. */
 interface Weather {
   readonly kill: number;
   readonly pause: number;
@@ -36,17 +36,17 @@ function drawWeather(prng: Prng): Weather {
 }
 
 const STEP_MS = 10;
-/** Of the faulty phase. */
+/** Length of the fault phase. */
 const STEPS = 800;
 const MAX_HOSTS = 7;
 const FAULTS = ["kill", "pause", "partition", "reset", "churn", "transfer"] as const;
 
-/** Whole members, on disks and a network that fail; two phases, the second without faults. */
+/** Simulates full members on faulty disks and networks, followed by a fault-free phase. */
 export class NodeSim {
   readonly sim: Simulation;
   readonly cluster: RaftCluster;
   readonly history = new History();
-  /** Of the step, so that leaving one out changes nothing in the others. */
+  /** Forked per step, so that skipping a step does not affect the others. */
   #prng: Prng;
   readonly #weather: Weather;
   readonly #pending = new Set<Promise<void>>();
@@ -136,7 +136,7 @@ export class NodeSim {
     );
   }
 
-  /** What was acknowledged to anybody before, it shows, wherever it is asked. */
+  /** A read on any member must cover every write acknowledged before it. */
   #read(host: RaftHost): void {
     const { node } = host;
     if (!node) return;
@@ -150,7 +150,7 @@ export class NodeSim {
     );
   }
 
-  /** The host is gone for a while, and maybe what its disk had not synced. */
+  /** Kills the host, sometimes with a power failure, and schedules its restart. */
   #kill(host: RaftHost): void {
     if (!host.node) return;
     this.cluster.kill(host);
@@ -208,14 +208,14 @@ export class NodeSim {
     }
   }
 
-  /** What callers do with a refusal is not the point here. */
+  /** Runs `work` in the background. Rejections are expected under faults. */
   #follow(work: Promise<void>): void {
     const quiet = work.catch(() => undefined);
     this.#pending.add(quiet);
     void quiet.then(() => this.#pending.delete(quiet));
   }
 
-  /** A member stops only because it was removed. */
+  /** Throws if a live member stopped for any reason other than removal. */
   #checkAlive(): void {
     for (const { outcome, name, process } of this.cluster.hosts) {
       if (outcome === undefined || outcome === "removed" || process?.isAlive === false) continue;
@@ -245,7 +245,7 @@ export class NodeSim {
         this.history.acknowledge(name, index);
         return;
       } catch {
-        await this.sim.advance(500); // An election came between.
+        await this.sim.advance(500); // Retry after the election.
       }
     }
     throw new Error("no proposal gets through");

@@ -12,10 +12,10 @@ import type { SimProcess } from "../../sim/process.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { text } from "./lab-member.ts";
 
-/** A state machine that remembers everything, as text. */
+/** A state machine that records all applied entries as text. */
 export class Ledger implements StateMachine {
   lines: string[] = [];
-  /** What it was handed beside the data, where it was. */
+  /** The `local` values passed to `apply`. */
   locals: unknown[] = [];
   restores = 0;
   snapshots = 0;
@@ -81,7 +81,6 @@ export class RaftHost {
   }
 }
 
-/** What a host serves beside raft. */
 type MoreRoutes = (host: RaftHost, process: SimProcess, identity: Identity) => readonly Route[];
 
 /** Raft members on simulated hosts. */
@@ -89,7 +88,7 @@ export class RaftCluster {
   readonly sim: Simulation;
   readonly network: SimNetwork;
   readonly hosts: RaftHost[] = [];
-  /** Members started from now on compare no epochs, as the first release. */
+  /** If set, newly started members do not serve CompareEpochs, like the first release. */
   isOfFirstRelease = false;
   readonly #options: Partial<RaftNodeOptions>;
   readonly #moreRoutes: MoreRoutes;
@@ -106,7 +105,7 @@ export class RaftCluster {
     this.#moreRoutes = moreRoutes;
   }
 
-  /** One that never aborts; a new one each time, as a signal that many wait on is a leak. */
+  /** Never aborts. Created per call, so that listeners do not pile up on one signal. */
   get signal(): AbortSignal {
     return new AbortController().signal;
   }
@@ -118,7 +117,7 @@ export class RaftCluster {
     );
   }
 
-  /** The first member of `size`, then the others by way of the leader; all of them caught up. */
+  /** Bootstraps a cluster of `size` members and waits until all have caught up. */
   async form(size: number): Promise<void> {
     const first = this.add(1);
     await this.sim.finish(this.start(first, "bootstrap"));
@@ -142,7 +141,7 @@ export class RaftCluster {
     return host;
   }
 
-  /** A new process with a member on what the host's disk has. */
+  /** Starts a member in a new process on the host's disk. */
   async start(
     host: RaftHost,
     how: "bootstrap" | "join" | "restart" | "force",
@@ -206,16 +205,14 @@ export class RaftCluster {
     await this.sim.finish(this.start(host, "restart"));
   }
 
-  /** Cuts `host` off from all others. */
   isolate(host: RaftHost): void {
     const others = this.hosts.filter((other) => other !== host).map(({ name }) => name);
     this.network.links.partition([host.name], others);
   }
 
-  /** The host whose member leads. */
   leader(): RaftHost {
     const leaders = this.alive().filter(({ running }) => running.status().leading);
-    // A deposed leader may not know yet: the newest term is right.
+    // A deposed leader may not have stepped down yet, so pick the highest term.
     const [newest] = leaders.sort((a, b) => b.running.status().term - a.running.status().term);
     return must(newest, "nobody leads");
   }
@@ -237,7 +234,7 @@ export class RaftCluster {
     return host.running.propose(text(payload), local, this.signal);
   }
 
-  /** Until every member has applied what the leader has. */
+  /** Waits until every member has applied the leader's commit index. */
   async converge(limitMs = 20_000): Promise<void> {
     await this.sim.runUntil(
       () => {

@@ -15,7 +15,7 @@ import {
 
 type Command = (words: readonly string[]) => void;
 
-/** A lab that is told in words what to do, and says what happened. */
+/** Runs scenario commands on a `Lab` and returns their output. */
 export class ScenarioLab {
   #lab = new Lab(0);
   #said: string[] = [];
@@ -53,7 +53,7 @@ export class ScenarioLab {
     return this.#lab.member(Number(word));
   }
 
-  /** Who there is, and what time does to them. */
+  /** Commands for setup, time and partitions. */
   #cluster(): Readonly<Record<string, Command>> {
     return {
       cluster: ([size, ...options]) => {
@@ -61,7 +61,7 @@ export class ScenarioLab {
           const words = wordsOfTrace(id, record);
           if (words !== undefined) this.#said.push(words);
         });
-        this.#said = []; // That they all begin as followers is no news.
+        this.#said = []; // Omit the initial role changes.
       },
       join: ([id]) => void this.#lab.join(BigInt(id ?? "")),
       tick: ([id, count]) => this.#lab.tick(Number(id), Number(count ?? 1)),
@@ -73,7 +73,7 @@ export class ScenarioLab {
     };
   }
 
-  /** What a member is asked for from outside. */
+  /** Commands for client requests and transport reports. */
   #requests(): Readonly<Record<string, Command>> {
     return {
       propose: ([id, ...payloads]) => this.#say(said(this.#lab.propose(Number(id), ...payloads))),
@@ -101,7 +101,7 @@ export class ScenarioLab {
     };
   }
 
-  /** How messages move: by themselves until all is quiet, or one kind at a time. */
+  /** Commands that deliver, drop and duplicate messages. */
   #mail(): Readonly<Record<string, Command>> {
     const pick = (words: readonly string[]): Message[] => {
       const picked = this.#lab.mail.filter((message) => matches(message, words));
@@ -170,12 +170,12 @@ export class ScenarioLab {
   }
 }
 
-/** `1 to 2 append`: all the words must be in the message's own. */
+/** True if the formatted message contains the phrase, such as `1 to 2`. */
 function matches(message: Message, words: readonly string[]): boolean {
   return wordsOfMessage(message).includes(words.join(" "));
 }
 
-/** `from 3 term 3 after 1.1 entries 2.3:z 3.3:y commit 1`. */
+/** Parses `from 3 term 3 after 1.1 entries 2.3:z 3.3:y commit 1`. */
 function appendOf(to: bigint, words: string): Message {
   const pattern = /^from (\d+) term (\d+) after (\d+)\.(\d+) entries (.*) commit (\d+)$/;
   const [, from, term, index, previousTerm, list, commit] = must(pattern.exec(words), words);
@@ -209,7 +209,7 @@ function said(answer: Answer): string {
   return error.code === "invalidChange" ? `refused: ${error.reason}` : `refused: ${error.code}`;
 }
 
-/** `addVoter 4`, `explicit: addVoter 4, remove 1`, `leave`. */
+/** Parses `addVoter 4`, `explicit: addVoter 4, remove 1` or `leave`. */
 function changeOf(words: string): MembershipChange | JointChange {
   if (words === "leave") return LEAVE_JOINT;
   const one = (part: string): MembershipChange => {
@@ -224,7 +224,7 @@ function changeOf(words: string): MembershipChange | JointChange {
   };
 }
 
-/** `preVote` switches on, `!checkQuorum` off, `electionTicks=5` sets; `inflight=3` counts messages. */
+/** Parses options such as `preVote`, `!checkQuorum`, `electionTicks=5` and `inflight=3`. */
 function optionsOf(words: readonly string[]): Partial<RaftOptions> {
   const options = words.map((word): [string, unknown] => {
     const [name = "", value] = word.split("=");

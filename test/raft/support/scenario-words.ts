@@ -5,7 +5,6 @@ import type { LabMember } from "./lab-member.ts";
 
 const decoder = new TextDecoder();
 
-/** A place in the log: its index, and the term of the entry there. */
 function place({ term, index }: EntryId): string {
   return `${index}.${term}`;
 }
@@ -69,7 +68,7 @@ export function wordsOfMessage(message: Message): string {
   return `${message.from} to ${message.to}, term ${message.term}: ${body(message)}`;
 }
 
-/** What is worth a line; undefined for the rest. */
+/** Returns undefined for records that transcripts omit. */
 export function wordsOfTrace(id: bigint, record: TraceRecord): string | undefined {
   switch (record.kind) {
     case "role": {

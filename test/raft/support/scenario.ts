@@ -1,10 +1,7 @@
-/**
- * Scenarios as text: a line that begins with `> ` is a command, the lines below it, up to an empty
- * line, a comment (`#`) or the next command, are what it must say. See ../core/scenarios/README.md.
- */
+/** A command (`> …`) and its expected output. See ../core/scenarios/README.md for the format. */
 
 interface Block {
-  /** Kept as they are: comments, empty lines and the command itself. */
+  /** Comments, blank lines and the command, which are copied unchanged on rewrite. */
   readonly head: readonly string[];
   readonly command: string | undefined;
   readonly line: number;
@@ -20,11 +17,11 @@ export interface Difference {
 
 export interface Outcome {
   readonly differences: readonly Difference[];
-  /** The text with what was said in place of what was expected. */
+  /** The scenario text with the actual output substituted for the expected output. */
   readonly rewritten: string;
 }
 
-/** Runs every command of `text`; `run` gives what one says. */
+/** Runs every command in `text` and compares its output with the expected lines. */
 export function runScenario(text: string, run: (command: string) => readonly string[]): Outcome {
   const differences: Difference[] = [];
   const lines: string[] = [];

@@ -14,7 +14,6 @@ const snapshotMessage = (data: Uint8Array, index = 9): RaftpbMessage =>
     snapshot: { term: 2, index, conf: { voters: [1n, 2n] }, data },
   });
 
-/** `data` cut every `size` bytes. */
 async function* cut(data: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < data.length; at += size) yield data.subarray(at, at + size);
 }
@@ -34,7 +33,7 @@ async function read(pieces: AsyncIterable<{ message: RaftpbMessage }>): Promise<
   return { ...message, snapshot: { ...message.snapshot, data: whole } };
 }
 
-test("snapshots: come together from their pieces as they were", async (t) => {
+test("snapshots: round-trip through splitMessage and joinMessage", async (t) => {
   await holdsLater(
     t,
     fc.asyncProperty(
@@ -49,7 +48,7 @@ test("snapshots: come together from their pieces as they were", async (t) => {
   );
 });
 
-test("snapshots: every piece carries the rest of the message, as Docker's managers expect", async (t) => {
+test("snapshots: every chunk repeats the message's other fields, as Docker's managers expect", async (t) => {
   const head = snapshotMessage(new Uint8Array(0));
   let count = 0;
   for await (const piece of splitMessage(head, cut(new Uint8Array(10), 4))) {
@@ -60,12 +59,12 @@ test("snapshots: every piece carries the rest of the message, as Docker's manage
   t.is(count, 3);
 });
 
-test("other messages: travel in one piece", async (t) => {
+test("joinMessage: returns a non-snapshot message unchanged", async (t) => {
   const message = messageToWire({ type: "timeoutNow", from: 1n, to: 2n, term: 3 });
   t.deepEqual(await read(stream([message])), message);
 });
 
-test("joinMessage: refuses pieces of different messages, and an empty stream", async (t) => {
+test("joinMessage: rejects chunks of different messages and an empty stream", async (t) => {
   const one = snapshotMessage(new Uint8Array(3));
   const other = snapshotMessage(new Uint8Array(3), 10);
   const vote = messageToWire({ type: "timeoutNow", from: 1n, to: 2n, term: 3 });

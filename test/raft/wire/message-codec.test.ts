@@ -66,9 +66,9 @@ const bodies: fc.Arbitrary<object>[] = [
 const envelope = fc.record({ from: id, to: id, term: number });
 const messages = fc
   .tuple(envelope, fc.oneof(...bodies))
-  .map(([head, body]) => ({ ...head, ...body }) as Message); // Every body is a message's.
+  .map(([head, body]) => ({ ...head, ...body }) as Message); // Each body matches one message type.
 
-test("raft messages: every one survives etcd's encoding", (t) => {
+test("raft messages: all types round-trip through etcd's encoding", (t) => {
   holds(
     t,
     fc.property(messages, (message) => {
@@ -78,7 +78,7 @@ test("raft messages: every one survives etcd's encoding", (t) => {
   );
 });
 
-test("raft messages: look as etcd's do", (t) => {
+test("raft messages: rejections and transfer votes use etcd's fields", (t) => {
   const head = { from: 1n, to: 2n, term: 7 };
   t.like(
     messageToWire({ ...head, type: "appendResponse", index: 9, hint: { term: 4, index: 6 } }),
@@ -95,7 +95,7 @@ test("raft messages: look as etcd's do", (t) => {
   );
 });
 
-test("raft messages: those that are local to a member are not taken from another", (t) => {
+test("raft messages: local-only types from a peer are dropped", (t) => {
   for (const type of [
     RaftpbMessageType.MsgHup,
     RaftpbMessageType.MsgSnapStatus,
@@ -106,7 +106,7 @@ test("raft messages: those that are local to a member are not taken from another
   }
 });
 
-test("membership changes: survive their encoding, with the member they are about", (t) => {
+test("membership changes: round-trip together with the affected member", (t) => {
   const member = makeRaftMember({ raftId: 5n, nodeId: "n5", addr: "10.0.0.5:2377" });
   for (const kind of ["addVoter", "addLearner", "update"] as const) {
     const change = { kind, raftId: 5n };
@@ -121,7 +121,7 @@ test("membership changes: survive their encoding, with the member they are about
   });
 });
 
-test("joint changes: survive their encoding, and nothing at all ends a joint state", (t) => {
+test("joint changes: round-trip, and empty data decodes as LEAVE_JOINT", (t) => {
   const members = [5n, 6n].map((raftId) => makeRaftMember({ raftId, nodeId: `n${raftId}` }));
   for (const transition of ["auto", "implicit", "explicit"] as const) {
     const change = {
@@ -140,7 +140,7 @@ test("joint changes: survive their encoding, and nothing at all ends a joint sta
   t.deepEqual(decodeMembershipChange(nothing), { change: LEAVE_JOINT, members: [] });
 });
 
-test("membership changes: one of an unknown kind is refused by its number", (t) => {
+test("membership changes: an unknown type is rejected, and the error includes its number", (t) => {
   const wire = makeRaftpbConfChange({ nodeId: 5n });
   const data = RaftpbConfChangeCodec.encode({ ...wire, type: 9 as typeof wire.type });
   t.throws(() => decodeMembershipChange({ type: "confChange", data }), {

@@ -18,7 +18,7 @@ const frame = makeRaftFrame({
   ],
 });
 
-test("CARRY: the entries of a frame share its memory, and not the transport's", (t) => {
+test("CARRY: a frame's entries share one buffer, copied from the transport's", (t) => {
   const bytes = CARRY.request.encode(frame);
   const copied = RaftFrameCodec.decode(bytes);
   const decoded = CARRY.request.decode(bytes);
@@ -28,6 +28,6 @@ test("CARRY: the entries of a frame share its memory, and not the transport's", 
   t.is(first?.data.buffer, second?.data.buffer);
 });
 
-test("CARRY: a damaged frame is refused by name", (t) => {
+test("CARRY: the error for a malformed frame names the message type", (t) => {
   t.throws(() => CARRY.request.decode(Uint8Array.of(10, 5, 1)), { message: /Malformed RaftFrame/ });
 });
