@@ -10,7 +10,7 @@ const SEEDS_PER_GROUP = 2;
 for (let group = 0; group < GROUPS; group++) {
   const first = group * SEEDS_PER_GROUP + 1;
   test.serial(
-    `chaos: nothing wrong under any faults, everything right after them, from ${first}`,
+    `chaos: invariants hold under random faults and the cluster converges, from seed ${first}`,
     (t) => forSeeds(t, SEEDS_PER_GROUP, (seed) => chaos(new SimRun({ seed: first - 1 + seed }))),
   );
 }

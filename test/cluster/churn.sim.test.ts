@@ -97,7 +97,7 @@ test.serial("churn: a running node detects its removal and can rejoin", async (t
     await removeNode(cluster, nodeId);
     const detectedRemoval = (): boolean =>
       cluster.memberOf(machine)?.fault.includes("removed") === true;
-    await cluster.sim.runUntil(detectedRemoval, 20_000, "word of its removal");
+    await cluster.sim.runUntil(detectedRemoval, 20_000, "the node to detect its removal");
     await cluster.sim.finish(cluster.leave(machine));
     await rejoin(cluster, machine, "worker");
     await cluster.converge(30_000);

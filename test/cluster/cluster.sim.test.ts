@@ -12,7 +12,7 @@ async function bootWithService(seed: number, replicas = 6): Promise<SimCluster> 
 
 function leaderOf(cluster: SimCluster): SimMachine {
   const { leader } = cluster;
-  if (leader === undefined) throw new Error("Nobody leads");
+  if (leader === undefined) throw new Error("No leader");
   return leader;
 }
 
@@ -130,7 +130,7 @@ test.serial("cluster: a paused machine stops its rescheduled tasks when it resum
 
     frozen.pause();
     const replaced = (): boolean => containers(cluster).length === 7;
-    await cluster.sim.runUntil(replaced, 20_000, "a replacement of what is frozen");
+    await cluster.sim.runUntil(replaced, 20_000, "a replacement for the paused machine's task");
     frozen.resume();
     await cluster.converge(30_000);
 
@@ -319,7 +319,7 @@ test.serial(
         await cluster.sim.advance(gapMs);
         await cluster.changeRole(machine);
         await cluster.sim.advance(2_000);
-        t.not(cluster.leader, undefined, `taken back after ${gapMs} ms`);
+        t.not(cluster.leader, undefined, `demoted after ${gapMs} ms`);
         await cluster.converge(20_000);
       }
       t.is(cluster.managers.length, 1);

@@ -62,7 +62,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
     );
     await write(cluster, machine);
   }
-  const winner = must(cluster.leader, "nobody leads");
+  const winner = must(cluster.leader, "no leader");
   const epoch = epochIn(cluster, winner);
   const lost: SimMachine[] = [];
   if (forcing.length === 1) {
@@ -103,7 +103,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   await guideStranded(cluster);
   await cluster.converge(CONVERGE_MS);
   const { configs } = await sim.finish(
-    controlOf(cluster, must(cluster.leader, "nobody leads")).unary(
+    controlOf(cluster, must(cluster.leader, "no leader")).unary(
       ControlService.ListConfigs,
       makeListConfigsRequest(),
       callOptions(),
@@ -231,7 +231,7 @@ function controlOf(
   cluster: SimCluster,
   machine: SimMachine,
 ): ReturnType<NonNullable<ReturnType<SimCluster["managerOf"]>>["control"]> {
-  return must(cluster.managerOf(machine), `${machine.name} is no manager`).control();
+  return must(cluster.managerOf(machine), `${machine.name} is not a manager`).control();
 }
 
 const callOptions = (): { readonly signal: AbortSignal } => ({

@@ -99,7 +99,7 @@ async function rotateWithout(cluster: SimCluster, away: SimMachine): Promise<voi
 
 for (const name of ["w3", "m3"]) {
   test.serial(
-    `root rotation: ${name} returns after managers were certified again while it was away`,
+    `root rotation: ${name} reconnects after missing the end of a rotation and a certificate renewal`,
     async (t) => {
       await forSeeds(t, 5, async (seed) => {
         const cluster = await SimCluster.boot(seed);

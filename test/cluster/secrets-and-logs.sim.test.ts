@@ -50,7 +50,8 @@ test.serial("cluster: after faults, secret files exist only for running tasks", 
     );
     const secrets = [
       makeSecretReference({
-        ...{ secretId: secret!.id, secretName: "pass" },
+        secretId: secret!.id,
+        secretName: "pass",
         file: makeFileTarget({ name: "pass", mode: 0o444 }),
       }),
     ];

@@ -31,7 +31,7 @@ export function clockConformance(
     });
   };
 
-  check("an interval lasts at least as long as was asked for", async (t, clock, toleranceMs) => {
+  check("sleep lasts at least the requested time", async (t, clock, toleranceMs) => {
     const [monotonic, wall] = [clock.monotonicMs(), clock.wallMs()];
     await clock.sleep(20, never);
 
@@ -39,7 +39,7 @@ export function clockConformance(
     t.true(clock.wallMs() - wall >= 20 - toleranceMs - 1);
   });
 
-  check("every wake comes, once, and none within its own call", async (t, clock) => {
+  check("each timer fires exactly once, never synchronously", async (t, clock) => {
     const woken: number[] = [];
     for (const ms of [0, -5, 1, 30, 10]) clock.after(ms, () => woken.push(ms));
     t.deepEqual(woken, []);
@@ -52,7 +52,7 @@ export function clockConformance(
     );
   });
 
-  check("a cancelled wake never comes, and cancelling late does no harm", async (t, clock) => {
+  check("a cancelled timer never fires, and a late cancel is harmless", async (t, clock) => {
     let woken = 0;
     let unwanted = 0;
     const cancel = clock.after(5, () => unwanted++);
@@ -66,7 +66,7 @@ export function clockConformance(
     t.deepEqual([woken, unwanted], [1, 0]);
   });
 
-  check("a wait of a year does not end at once", async (t, clock) => {
+  check("a very long delay does not fire immediately", async (t, clock) => {
     let woken = false;
     const cancel = clock.after(YEAR_MS, () => (woken = true));
     const forever = clock.after(Infinity, () => (woken = true));
@@ -77,7 +77,7 @@ export function clockConformance(
     forever();
   });
 
-  check("an abort ends a sleep at once and leaves nothing on the signal", async (t, clock) => {
+  check("an abort ends a sleep immediately and removes its listener", async (t, clock) => {
     const controller = new AbortController();
     const before = clock.monotonicMs();
     const sleeping = clock.sleep(60_000, controller.signal);
@@ -89,7 +89,7 @@ export function clockConformance(
     t.is(getEventListeners(controller.signal, "abort").length, 0);
   });
 
-  check("a sleep that ends by itself leaves nothing on its signal", async (t, clock) => {
+  check("a completed sleep removes its abort listener", async (t, clock) => {
     const controller = new AbortController();
     await clock.sleep(1, controller.signal);
 

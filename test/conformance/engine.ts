@@ -115,7 +115,7 @@ export function engineConformance(
     t.not(software?.engineVersion ?? "", "");
   });
 
-  check("runs a task to its good end", async (t, fixture) => {
+  check("runs a task to completion", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.exitingAfter(3000, 0));
 
@@ -134,7 +134,7 @@ export function engineConformance(
     t.deepEqual([ended?.container.pid, ended?.container.exitCode], [0, 0]);
   });
 
-  check("tells the exit code of a task that failed", async (t, fixture) => {
+  check("reports the exit code of a failed task", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.exitingAfter(300, 3));
 
@@ -147,7 +147,7 @@ export function engineConformance(
     t.is((await engine.inspect(task, NEVER))?.container.exitCode, 3);
   });
 
-  check("tells the end to all who wait, early or late", async (t, fixture) => {
+  check("wait returns the exit status both before and after the exit", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.exitingAfter(300, 0));
 
@@ -159,7 +159,7 @@ export function engineConformance(
     t.deepEqual(await early, { exitCode: 0 });
   });
 
-  check("gives a task its environment", async (t, fixture) => {
+  check("passes environment variables to a task", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task({ ...fixture.programs.exitingFromEnv, env: ["EXIT_CODE=7"] });
 
@@ -168,7 +168,7 @@ export function engineConformance(
     t.is((await engine.wait(task, NEVER)).exitCode, 7);
   });
 
-  check("stops a task by its signal, within its grace period", async (t, fixture) => {
+  check("stops a task with its stop signal within the grace period", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.endless);
     await fixture.run(engine, task);
@@ -195,7 +195,7 @@ export function engineConformance(
     });
   });
 
-  check("does nothing twice when it is asked twice", async (t, fixture) => {
+  check("prepare, start, shutDown and remove are idempotent", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.endless);
 
@@ -216,7 +216,7 @@ export function engineConformance(
     t.deepEqual(await engine.list(NEVER), []);
   });
 
-  check("has nothing to stop or remove where nothing is", async (t, fixture) => {
+  check("shutDown and remove succeed for a missing or unstarted task", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.endless);
 
@@ -240,7 +240,7 @@ export function engineConformance(
     t.deepEqual(await engine.list(NEVER), [{ taskId: task.id, running: false }]);
   });
 
-  check("removes a task that still runs", async (t, fixture) => {
+  check("removes a running task", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.endless);
     await fixture.run(engine, task);
@@ -270,19 +270,22 @@ export function engineConformance(
     t.deepEqual(await after.wait(running, NEVER), { exitCode: 0 });
   });
 
-  check("knows how a task ended while no daemon ran", async (t, fixture) => {
-    const before = await fixture.open();
-    const task = fixture.task(fixture.programs.exitingAfter(300, 4));
-    await fixture.run(before, task);
-    await before.close();
-    await fixture.sleep(600);
+  check(
+    "reports the exit code of a task that exited while the daemon was down",
+    async (t, fixture) => {
+      const before = await fixture.open();
+      const task = fixture.task(fixture.programs.exitingAfter(300, 4));
+      await fixture.run(before, task);
+      await before.close();
+      await fixture.sleep(600);
 
-    const after = await fixture.open();
+      const after = await fixture.open();
 
-    t.is((await after.wait(task, NEVER)).exitCode, 4);
-  });
+      t.is((await after.wait(task, NEVER)).exitCode, 4);
+    },
+  );
 
-  check("a wait can be given up, and the task runs on", async (t, fixture) => {
+  check("aborting a wait leaves the task running", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.endless);
     await fixture.run(engine, task);
@@ -295,7 +298,7 @@ export function engineConformance(
     t.deepEqual(await engine.list(NEVER), [{ taskId: task.id, running: true }]);
   });
 
-  check("gives what a task has printed, and what it prints from then on", async (t, fixture) => {
+  check("logs returns existing output and follows new output", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.printing);
     const { signal, abort } = cancellation();
@@ -318,7 +321,7 @@ export function engineConformance(
     abort();
   });
 
-  check("gives the lines from a moment on, which are the same each time", async (t, fixture) => {
+  check("logs filters by a since timestamp taken from an earlier read", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.printing);
     await fixture.run(engine, task);
@@ -337,7 +340,7 @@ export function engineConformance(
     t.deepEqual(last, all.filter(isFrom));
   });
 
-  check("a reader of logs can give up, and the task runs on", async (t, fixture) => {
+  check("aborting a log stream leaves the task running", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.printing);
     await fixture.run(engine, task);
@@ -351,7 +354,7 @@ export function engineConformance(
     t.deepEqual(await engine.list(NEVER), [{ taskId: task.id, running: true }]);
   });
 
-  check("says for good that a task cannot be started", async (t, fixture) => {
+  check("an unstartable task fails with a permanent error", async (t, fixture) => {
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.unstartable);
 
@@ -361,7 +364,7 @@ export function engineConformance(
     t.false(isTemporary(error));
   });
 
-  check("runs many tasks side by side", async (t, fixture) => {
+  check("runs several tasks concurrently", async (t, fixture) => {
     const engine = await fixture.open();
     const codes = [0, 1, 2, 3, 4, 5];
     const many = codes.map((code) => fixture.task(fixture.programs.exitingAfter(500, code)));

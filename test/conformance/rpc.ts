@@ -186,7 +186,7 @@ const echo = (channel: Channel, { signal }: AbortController, text: string): Prom
   channel.unary(ECHO, text, { signal });
 
 function unaryCalls(check: Check): void {
-  check("a call brings its answer, and its handler knows who calls", async (fixture) => {
+  check("a unary call returns the response and passes the caller's identity", async (fixture) => {
     const { t, server, rpc, controller } = fixture;
     const metadata = { "some-key": "some value" };
 
@@ -197,19 +197,12 @@ function unaryCalls(check: Check): void {
     t.regex(server.calls[0]?.remoteAddress ?? "", /^[^:]+:\d+$/);
   });
 
-  check(
-    "a handler's refusal arrives with its code and words",
-    async ({ rpc, controller, fails }) => {
-      await fails(
-        echo(rpc.worker, controller, "refuse"),
-        "failedPrecondition",
-        /^Not now: später$/,
-      );
-      await fails(echo(rpc.worker, controller, "malformed"), "invalidArgument", /^Malformed text$/);
-    },
-  );
+  check("a handler's error keeps its code and message", async ({ rpc, controller, fails }) => {
+    await fails(echo(rpc.worker, controller, "refuse"), "failedPrecondition", /^Not now: später$/);
+    await fails(echo(rpc.worker, controller, "malformed"), "invalidArgument", /^Malformed text$/);
+  });
 
-  check("who may not call is refused, and what is not served", async (fixture) => {
+  check("unauthorized callers and unknown methods are rejected", async (fixture) => {
     const { t, rpc, controller, fails } = fixture;
     const { signal } = controller;
 
@@ -220,23 +213,26 @@ function unaryCalls(check: Check): void {
     t.is(fixture.server.calls.length, 0);
   });
 
-  check("an abort ends the call here, and its handler there", async (fixture) => {
+  check("an abort cancels a unary call and its handler", async (fixture) => {
     const { server, rpc, controller, until, fails } = fixture;
     const call = rpc.worker.unary(HANG, "a", { signal: controller.signal });
     await until(() => server.calls.length === 1, "the handler is called");
     controller.abort(new Error("enough"));
 
     await fails(call, "cancelled");
-    await until(() => server.calls[0]?.signal.aborted === true, "the handler is told");
+    await until(() => server.calls[0]?.signal.aborted === true, "the handler is aborted");
     await fails(echo(rpc.worker, controller, "late"), "cancelled");
     fixture.t.is(server.calls.length, 1);
   });
 
-  check("where nobody is, nothing is reached", async ({ rpc, controller, fails }) => {
-    await fails(echo(rpc.unreachable, controller, "a"), "unavailable");
-  });
+  check(
+    "a call to an address without a server fails as unavailable",
+    async ({ rpc, controller, fails }) => {
+      await fails(echo(rpc.unreachable, controller, "a"), "unavailable");
+    },
+  );
 
-  check("a channel that is closed ends what is under way, and carries nothing", async (fixture) => {
+  check("closing a channel cancels pending calls and rejects new ones", async (fixture) => {
     const { server, rpc, controller, until, fails } = fixture;
     const { signal } = controller;
     const hanging = fails(rpc.worker.unary(HANG, "a", { signal }), "cancelled", /closed/);
@@ -247,7 +243,10 @@ function unaryCalls(check: Check): void {
 
     await hanging;
     await fails(listening.next() as Promise<unknown>, "cancelled", /closed/);
-    await until(() => server.calls.every((call) => call.signal.aborted), "the handlers are told");
+    await until(
+      () => server.calls.every((call) => call.signal.aborted),
+      "the handlers are aborted",
+    );
     await fails(echo(rpc.worker, controller, "b"), "cancelled", /closed/);
     await fails(collect(rpc.worker.serverStream(COUNT, "1", { signal })), "cancelled", /closed/);
     const stream = rpc.worker.clientStream(JOIN, { signal });
@@ -263,23 +262,20 @@ async function collect(messages: AsyncIterable<string>, into: string[] = []): Pr
 }
 
 function serverStreams(check: Check): void {
-  check(
-    "a server's stream brings everything in order, and ends",
-    async ({ t, rpc, controller }) => {
-      const { signal } = controller;
+  check("a server stream delivers all messages in order", async ({ t, rpc, controller }) => {
+    const { signal } = controller;
 
-      t.deepEqual(await collect(rpc.worker.serverStream(COUNT, "5", { signal })), [
-        "0",
-        "1",
-        "2",
-        "3",
-        "4",
-      ]);
-      t.deepEqual(await collect(rpc.worker.serverStream(COUNT, "0", { signal })), []);
-    },
-  );
+    t.deepEqual(await collect(rpc.worker.serverStream(COUNT, "5", { signal })), [
+      "0",
+      "1",
+      "2",
+      "3",
+      "4",
+    ]);
+    t.deepEqual(await collect(rpc.worker.serverStream(COUNT, "0", { signal })), []);
+  });
 
-  check("a server's stream that fails brings what was sent before, and why", async (fixture) => {
+  check("a failing server stream delivers earlier messages, then the error", async (fixture) => {
     const received: string[] = [];
     const { signal } = fixture.controller;
     const stream = fixture.rpc.worker.serverStream(COUNT, "2", { signal });
@@ -290,7 +286,7 @@ function serverStreams(check: Check): void {
     await fixture.fails(collect(refused), "permissionDenied");
   });
 
-  check("a slow reader holds a server's stream back", async ({ t, server, rpc, controller }) => {
+  check("a server stream applies backpressure", async ({ t, server, rpc, controller }) => {
     const stream = rpc.worker.serverStream(COUNT, String(MESSAGE_COUNT), {
       signal: controller.signal,
     });
@@ -300,14 +296,14 @@ function serverStreams(check: Check): void {
 
     t.true(
       server.sentCount < MESSAGE_COUNT / 2,
-      `${server.sentCount} messages were made for a reader of one`,
+      `${server.sentCount} messages were produced, but only one was read`,
     );
     let count = 1;
     while ((await messages.next()).done !== true) count++;
     t.is(count, MESSAGE_COUNT);
   });
 
-  check("an abort ends a server's stream here, and its handler there", async (fixture) => {
+  check("an abort cancels a server stream and its handler", async (fixture) => {
     const { server, rpc, controller, until, fails } = fixture;
     const stream = rpc.worker.serverStream(LISTEN, "a", { signal: controller.signal });
     const messages = stream[Symbol.asyncIterator]();
@@ -315,17 +311,17 @@ function serverStreams(check: Check): void {
     controller.abort();
 
     await fails(messages.next() as Promise<unknown>, "cancelled");
-    await until(() => server.calls[0]?.signal.aborted === true, "the handler is told");
+    await until(() => server.calls[0]?.signal.aborted === true, "the handler is aborted");
   });
 
-  check("a reader who leaves a server's stream ends its handler", async (fixture) => {
+  check("leaving a server stream early cancels its handler", async (fixture) => {
     const { server, rpc, controller, until } = fixture;
     for await (const text of rpc.worker.serverStream(LISTEN, "a", { signal: controller.signal })) {
       fixture.t.is(text, "a");
       break;
     }
 
-    await until(() => server.calls[0]?.signal.aborted === true, "the handler is told");
+    await until(() => server.calls[0]?.signal.aborted === true, "the handler is aborted");
   });
 }
 
@@ -333,7 +329,7 @@ function clientStreams(check: Check): void {
   const join = ({ rpc, controller }: RpcFixture): ClientStream<string, string> =>
     rpc.worker.clientStream(JOIN, { signal: controller.signal });
 
-  check("a client's stream is read in order, and answered at its end", async (fixture) => {
+  check("a client stream is read in order and gets one response", async (fixture) => {
     const stream = join(fixture);
     for (const text of ["a", "b", "c"]) await stream.send(text);
 
@@ -342,7 +338,7 @@ function clientStreams(check: Check): void {
     fixture.t.deepEqual(fixture.server.outcomes, ["finished", "finished"]);
   });
 
-  check("a client's stream may be answered before its end", async (fixture) => {
+  check("a handler may respond before the client stream ends", async (fixture) => {
     const stream = join(fixture);
     for (const text of ["a", "enough"]) await stream.send(text);
     for (let more = 0; more < 50; more++) await stream.send(LARGE);
@@ -350,7 +346,7 @@ function clientStreams(check: Check): void {
     fixture.t.is(await stream.finish(), "a");
   });
 
-  check("a client's stream that is refused says why to whoever sends", async (fixture) => {
+  check("a rejected client stream fails both send and finish", async (fixture) => {
     const stream = join(fixture);
     await stream.send("refuse");
     const keepSending = async (): Promise<void> => {
@@ -364,7 +360,7 @@ function clientStreams(check: Check): void {
     await fixture.fails(malformed.finish(), "invalidArgument");
   });
 
-  check("a slow reader holds a client's stream back", async (fixture) => {
+  check("a client stream applies backpressure", async (fixture) => {
     const { t, server, rpc, controller } = fixture;
     const stream = join(fixture);
     await stream.send("wait");
@@ -374,14 +370,14 @@ function clientStreams(check: Check): void {
     })();
     await rpc.clock.sleep(200, controller.signal);
 
-    t.true(sent < MESSAGE_COUNT / 2, `${sent} messages were taken for a reader of none`);
+    t.true(sent < MESSAGE_COUNT / 2, `${sent} messages were sent, but none was read`);
     server.resumeReading();
     await sending;
     await stream.finish();
     t.is(server.receivedCount, MESSAGE_COUNT + 1);
   });
 
-  check("a client's stream that is cancelled never looks finished", async (fixture) => {
+  check("the handler sees a cancelled client stream as an error", async (fixture) => {
     const { t, server, rpc, controller, until, fails } = fixture;
     for (let round = 0; round < 10; round++) {
       const callController = new AbortController();

@@ -63,7 +63,7 @@ const SYNC = { sync: true };
 const NO_SYNC = { sync: false };
 
 function contents(check: Check): void {
-  check("a key has the value that was put last, until it is deleted", async (t, storage) => {
+  check("get returns the latest value until the key is deleted", async (t, storage) => {
     t.is(await storage.get("a"), undefined);
     await storage.batch([put("a", "1"), put("b", "")], SYNC);
     await storage.batch([put("a", "2")], NO_SYNC);
@@ -80,7 +80,7 @@ function contents(check: Check): void {
     t.deepEqual(await storage.get("b"), new Uint8Array(0));
   });
 
-  check("the changes of a batch are made in their order", async (t, storage) => {
+  check("changes within a batch apply in order", async (t, storage) => {
     await storage.batch([put("a", "1"), { type: "del", key: "a" }, put("a", "2")], SYNC);
     await storage.batch([put("b", "1"), { type: "del", key: "b" }], SYNC);
     await storage.batch([], SYNC);
@@ -88,7 +88,7 @@ function contents(check: Check): void {
     t.deepEqual(await read(storage), ["a=2"]);
   });
 
-  check("batches are made in the order of their calls", async (t, storage) => {
+  check("batches apply in call order", async (t, storage) => {
     const calls = Array.from({ length: 50 }, (_, index) =>
       storage.batch([put("last", `${index}`), put(`k${index}`, "")], { sync: index % 2 === 0 }),
     );
@@ -98,7 +98,7 @@ function contents(check: Check): void {
     t.is((await read(storage, { gte: "k", lt: "l" })).length, 50);
   });
 
-  check("values are copies: nobody's buffer is shared", async (t, storage) => {
+  check("values are copied on write and on read", async (t, storage) => {
     const buffer = Uint8Array.of(1, 2, 3);
     const written = storage.batch([{ type: "put", key: "a", value: buffer }], NO_SYNC);
     buffer.fill(9);
@@ -110,14 +110,14 @@ function contents(check: Check): void {
     t.deepEqual([...(await storage.get("a"))!], [1, 2, 3]);
   });
 
-  check("a part of a larger buffer is stored as that part", async (t, storage) => {
+  check("a subarray is stored without the rest of its buffer", async (t, storage) => {
     const whole = encoder.encode("0123456789");
     await storage.batch([{ type: "put", key: "a", value: whole.subarray(3, 6) }], SYNC);
 
     t.is(decoder.decode(await storage.get("a")), "345");
   });
 
-  check("a value of a megabyte comes back", async (t, storage) => {
+  check("a 1 MiB value survives a round trip", async (t, storage) => {
     const large = Uint8Array.from({ length: 1 << 20 }, (_, index) => (index * 31) & 0xff);
     await storage.batch([{ type: "put", key: "large", value: large }], SYNC);
 
@@ -126,19 +126,22 @@ function contents(check: Check): void {
 }
 
 function ranges(check: Check): void {
-  check("a range holds its start and not its end, either way round", async (t, storage) => {
-    await storage.batch([put("c", "3"), put("a", "1"), put("d", "4"), put("b", "2")], SYNC);
+  check(
+    "a range includes its start and excludes its end, in both directions",
+    async (t, storage) => {
+      await storage.batch([put("c", "3"), put("a", "1"), put("d", "4"), put("b", "2")], SYNC);
 
-    t.deepEqual(await read(storage), ["a=1", "b=2", "c=3", "d=4"]);
-    t.deepEqual(await read(storage, { gte: "b", lt: "d" }), ["b=2", "c=3"]);
-    t.deepEqual(await read(storage, { gte: "b", lt: "d", reverse: true }), ["c=3", "b=2"]);
-    t.deepEqual(await read(storage, { gte: "aa" }), ["b=2", "c=3", "d=4"]);
-    t.deepEqual(await read(storage, { lt: "b" }), ["a=1"]);
-    t.deepEqual(await read(storage, { reverse: true, limit: 2 }), ["d=4", "c=3"]);
-    t.deepEqual(await read(storage, { gte: "b", limit: 1 }), ["b=2"]);
-    t.deepEqual(await read(storage, { limit: 0 }), []);
-    t.deepEqual(await read(storage, { gte: "x", lt: "z" }), []);
-  });
+      t.deepEqual(await read(storage), ["a=1", "b=2", "c=3", "d=4"]);
+      t.deepEqual(await read(storage, { gte: "b", lt: "d" }), ["b=2", "c=3"]);
+      t.deepEqual(await read(storage, { gte: "b", lt: "d", reverse: true }), ["c=3", "b=2"]);
+      t.deepEqual(await read(storage, { gte: "aa" }), ["b=2", "c=3", "d=4"]);
+      t.deepEqual(await read(storage, { lt: "b" }), ["a=1"]);
+      t.deepEqual(await read(storage, { reverse: true, limit: 2 }), ["d=4", "c=3"]);
+      t.deepEqual(await read(storage, { gte: "b", limit: 1 }), ["b=2"]);
+      t.deepEqual(await read(storage, { limit: 0 }), []);
+      t.deepEqual(await read(storage, { gte: "x", lt: "z" }), []);
+    },
+  );
 
   check("keys sort by their UTF-8 bytes", async (t, storage) => {
     // JavaScript compares UTF-16 code units, which would swap the last two keys.
@@ -151,7 +154,7 @@ function ranges(check: Check): void {
     );
   });
 
-  check("a range shows what was there when its reading began", async (t, storage) => {
+  check("a range reads from a snapshot", async (t, storage) => {
     await storage.batch(
       Array.from({ length: 300 }, (_, index) => put(`k${1000 + index}`, "old")),
       SYNC,
@@ -171,7 +174,7 @@ function ranges(check: Check): void {
     t.true(seen.every((value) => value === "old"));
   });
 
-  check("a reader may leave early, and several may read at once", async (t, storage) => {
+  check("ranges can be read concurrently and abandoned early", async (t, storage) => {
     await storage.batch([put("a", "1"), put("b", "2")], SYNC);
     const leave = async (): Promise<string> => {
       for await (const [key] of storage.range({})) return key;
@@ -183,7 +186,7 @@ function ranges(check: Check): void {
 }
 
 function lifecycle(check: Check): void {
-  check("what was written is there when it is opened again", async (t, storage, open) => {
+  check("data survives closing and reopening", async (t, storage, open) => {
     await storage.batch([put("a", "1")], SYNC);
     await storage.batch([put("b", "2")], NO_SYNC);
     await storage.close();
@@ -194,7 +197,7 @@ function lifecycle(check: Check): void {
     await reopened.close();
   });
 
-  check("closing waits for what was called before", async (t, storage, open) => {
+  check("close waits for a pending write", async (t, storage, open) => {
     const writing = storage.batch([put("a", "1")], SYNC);
     await storage.close();
     await writing;
@@ -204,7 +207,7 @@ function lifecycle(check: Check): void {
     await reopened.close();
   });
 
-  check("closing waits for all that wait for one another", async (t, storage, open) => {
+  check("close waits for all queued writes", async (t, storage, open) => {
     const writing = Array.from({ length: 5 }, (_, at) => storage.batch([put("a", `${at}`)], SYNC));
     await storage.close();
     await Promise.all(writing);
@@ -214,7 +217,7 @@ function lifecycle(check: Check): void {
     await reopened.close();
   });
 
-  check("a closed one refuses everything with a reason", async (t, storage) => {
+  check("all operations fail after close", async (t, storage) => {
     await storage.close();
     const closed = { instanceOf: OperationalError, message: /closed/ };
 
@@ -223,7 +226,7 @@ function lifecycle(check: Check): void {
     await t.throwsAsync(() => read(storage), closed);
   });
 
-  check("a second one is refused while the first is open", async (t, storage, open) => {
+  check("an open database cannot be opened again", async (t, storage, open) => {
     await t.throwsAsync(open, { instanceOf: OperationalError });
     await storage.batch([put("a", "1")], SYNC);
 

@@ -74,7 +74,7 @@ rigTest("agent: Docker tasks survive restarts of the agent and the manager", asy
   const startMs = Date.now();
   const ids = Array.from({ length: 20 }, (_, index) => `task${index}`);
   await Promise.all(ids.map((id) => manager.assign(id, "w1", { command: ["sleep", "1000"] })));
-  await until("all run", () => running() === ids.length);
+  await until("all tasks run", () => running() === ids.length);
   t.log(`${ids.length} tasks ran after ${Date.now() - startMs} ms`);
   const before = await host.docker("ps", "--quiet", "--no-trunc");
   t.is(before.split("\n").length, ids.length);
@@ -102,7 +102,10 @@ rigTest("agent: Docker tasks survive restarts of the agent and the manager", asy
   await manager.store.update((tx) => {
     for (const { id } of tx.tasks.all()) tx.remove("task", id);
   });
-  await until("nothing is left", async () => (await host.docker("ps", "--all", "--quiet")) === "");
+  await until(
+    "all containers are removed",
+    async () => (await host.docker("ps", "--all", "--quiet")) === "",
+  );
   await stop();
   await rm(directory, { recursive: true });
 });

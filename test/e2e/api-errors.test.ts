@@ -65,7 +65,7 @@ rigTest("api: errors for bad requests match those of a Docker Engine in swarm mo
   t.deepEqual(differences, []);
   const table = await format(errorTable(sections), { parser: "markdown", printWidth: 110 });
   if (process.env["SKEIN_WRITE_TABLES"] === "1") writeFileSync(TABLE, table);
-  t.is(readFileSync(TABLE, "utf8"), table, "write it anew with SKEIN_WRITE_TABLES=1");
+  t.is(readFileSync(TABLE, "utf8"), table, "regenerate it with SKEIN_WRITE_TABLES=1");
 });
 
 function messageIn(body: string): string {

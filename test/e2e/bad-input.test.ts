@@ -108,7 +108,7 @@ rigTest("bad input: an unschedulable task stays pending with a reason", async (t
   );
 
   await until(
-    "the reasons are there",
+    "both tasks report a reason",
     async () =>
       (await reason("huge")).includes("no suitable node") &&
       (await reason("nowhere")).includes("no suitable node"),
@@ -182,7 +182,7 @@ rigTest(
     t.regex(init.stderr, /Cannot listen on 0\.0\.0\.0:2377: the port is in use/);
     portHolder.kill("SIGKILL");
     await until(
-      "the port is free and nothing is left of the attempt",
+      "init succeeds once the port is free",
       async () => (await second.skein("init", "--advertise-addr", second.host.address)).code === 0,
     );
     await second.kill();

@@ -44,7 +44,10 @@ async function withEngine(
   body: (engine: DockerEngine) => Promise<void>,
 ): Promise<void> {
   const engine = new DockerEngine({
-    ...{ socketPath: host.socketPath, owner: "fields", clock: realClock, log: silent },
+    socketPath: host.socketPath,
+    owner: "fields",
+    clock: realClock,
+    log: silent,
     memoryDirectory: `/dev/shm/skein-e2e-${process.pid}-fields`,
   });
   try {
@@ -143,7 +146,7 @@ function fullTask(): Task {
 }
 
 for (const [index, version] of ["docker 20.10", "docker 26.1"].entries()) {
-  rigTest(`container fields: ${version} has every one of them as the spec says`, async (t) => {
+  rigTest(`container fields: ${version} applies every field of the spec`, async (t) => {
     const host = (await hosts()).host(index + 1);
     await withEngine(host, async (engine) => {
       const task = fullTask();
@@ -284,7 +287,9 @@ rigTest(
           /^No such image: .*team\/private:1 \(it could not be pulled: .*(credentials|authorized|denied)/,
       });
       const authenticatedTask = engineTask({
-        ...{ image, args: ["sleep", "1000"], stopGracePeriod: durationOf(0) },
+        image,
+        args: ["sleep", "1000"],
+        stopGracePeriod: durationOf(0),
         pullOptions: { registryAuth },
       });
       await engine.prepare(authenticatedTask, NEVER);

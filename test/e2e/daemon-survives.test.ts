@@ -112,7 +112,8 @@ rigTest("daemon: a leader with a blocked log pipe keeps serving and stays leader
   let text = "";
   await until("the log reports what was dropped", async () => {
     const { buffer, bytesRead } = await pipe.read({ buffer: Buffer.alloc(1 << 16) }).catch(() => ({
-      ...{ buffer: Buffer.alloc(0), bytesRead: 0 },
+      buffer: Buffer.alloc(0),
+      bytesRead: 0,
     }));
     text += buffer.toString("utf8", 0, bytesRead);
     return /"count":\d+,"msg":"log lines dropped/.test(text);

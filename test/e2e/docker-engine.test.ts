@@ -37,7 +37,10 @@ test.after.always(async () => (await rig)?.down());
 let owners = 0;
 const open = (host: Host, owner = `owner-${owners++}`): DockerEngine =>
   new DockerEngine({
-    ...{ socketPath: host.socketPath, owner, clock: realClock, log: silent },
+    socketPath: host.socketPath,
+    owner,
+    clock: realClock,
+    log: silent,
     memoryDirectory: memoryDirectoryOf(owner),
   });
 const memoryDirectoryOf = (owner: string): string => `/dev/shm/skein-e2e-${process.pid}-${owner}`;

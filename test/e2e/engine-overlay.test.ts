@@ -63,10 +63,12 @@ async function untilConnected(
     }
     return true;
   };
-  await until(`all containers meet`, areConnected, { withinMs: 60_000 }).catch((error: unknown) => {
-    throw new Error(`${String(error)}\n${last}`);
-  });
-  t.log(`${count} containers meet after ${Math.round(performance.now() - fromMs)} ms`);
+  await until(`all containers are connected`, areConnected, { withinMs: 60_000 }).catch(
+    (error: unknown) => {
+      throw new Error(`${String(error)}\n${last}`);
+    },
+  );
+  t.log(`${count} containers are connected after ${Math.round(performance.now() - fromMs)} ms`);
 }
 
 rigTest(

@@ -66,24 +66,24 @@ rigTest("logs: following survives a leader change and a task replacement", async
     const numbers = [...logs.counters().values()];
     return numbers.filter((each) => each.length >= minLines).length >= count;
   };
-  await until("all four are heard", hasLines(4, 5));
+  await until("output from four containers arrives", hasLines(4, 5));
 
   // The leader restarts. Its containers keep running, and none of their lines may be lost.
   await leader.kill();
-  await until("another one leads", async () => {
+  await until("a new leader is elected", async () => {
     const others = cluster.daemons.filter((daemon) => daemon !== leader);
     return (await cluster.leader(others).catch(() => leader)) !== leader;
   });
   await leader.start();
   await cluster.untilReady(4, reader);
   const before = Math.max(...[...logs.counters().values()].map(({ length }) => length));
-  await until("all four are heard again", hasLines(4, before + 20));
+  await until("output from four containers arrives again", hasLines(4, before + 20));
   t.deepEqual(gaps(logs.counters()), []);
 
   // A replacement task is followed from its first line.
   await reader.must("node", "update", "--availability", "drain", worker.name);
-  await until("a fifth container is heard", () => logs.counters().size >= 5);
-  await until("it goes on", hasLines(5, 5));
+  await until("output from a fifth container arrives", () => logs.counters().size >= 5);
+  await until("the fifth container keeps printing", hasLines(5, 5));
   t.deepEqual(gaps(logs.counters()), []);
   logs.stop();
 

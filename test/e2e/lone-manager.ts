@@ -127,10 +127,14 @@ export class LoneManager implements AsyncDisposable {
     const authority = createCertificateAuthority({ ...deps, store, certificates: CERTIFICATES });
     const broker = createLogBroker({ ...deps, store });
     this.#readers = localChannel(broker.readerRoutes, {
-      ...{ nodeId, role: NodeRole.MANAGER, organization: clusterId },
+      nodeId,
+      role: NodeRole.MANAGER,
+      organization: clusterId,
     });
     const routes: readonly Route[] = [
-      ...[...dispatcher.routes, ...authority.routes, ...broker.agentRoutes],
+      ...dispatcher.routes,
+      ...authority.routes,
+      ...broker.agentRoutes,
     ];
     this.#server = await RpcServer.listen(`${host}:${this.#port}`, {
       organization: clusterId,

@@ -61,7 +61,7 @@ rigTest(
     t.is((await cluster.spread(first, "web"))["h5"], undefined);
     await worker.start();
     await cluster.untilReady(5);
-    await until("the returned worker drops what is no longer its own", async () => {
+    await until("the restarted worker stops its rescheduled tasks", async () => {
       return (await cluster.containersOn(worker, "web")).length === 0;
     });
 
@@ -154,7 +154,7 @@ rigTest("main job: a paused worker stops its rescheduled tasks when it resumes",
   t.is((await cluster.containersOn(worker, "web")).length, 2);
   worker.resume();
 
-  await until("it stops what runs elsewhere now", async () => {
+  await until("the resumed worker stops its rescheduled tasks", async () => {
     return (await cluster.containersOn(worker, "web")).length === 0;
   });
   await cluster.untilReady(3);

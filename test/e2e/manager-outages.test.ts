@@ -93,7 +93,7 @@ rigTest("managers: all recover from each kind of network failure and freeze", as
     const writing = unaffected.map((daemon) => untilWritten(daemon));
     const [times] = await Promise.all([Promise.all(writing), setTimeout(ms)]);
     if (times.length > 0)
-      t.log(`${fault}: meanwhile others accept writes after ${times.join(", ")}`);
+      t.log(`${fault}: the other managers accept writes after ${times.join(", ")}`);
     await end();
     await untilRecovered(t, cluster, fault);
   };

@@ -85,7 +85,7 @@ rigTest("networks: a standalone container can join an attachable network", async
 
   // Removing the container releases its name and addresses.
   await second.host.docker("rm", "--force", "visitor", "other", "refused");
-  await until("nobody is called visitor", async () => {
+  await until("the name visitor no longer resolves", async () => {
     const output = await first.host.docker(
       "exec",
       web,

@@ -17,7 +17,7 @@ rigTest("network check: reports passed and failed checks for every node", async 
   await cluster.untilRunning(first, "web", 2);
 
   let output = "";
-  await until("all is well", async () => {
+  await until("the check passes", async () => {
     const { code, stdout } = await first.skein("network", "check", "backend");
     output = stdout;
     return code === 0;
@@ -70,7 +70,7 @@ rigTest("network check: a bridge that is down is reported, repaired and logged",
   const check = async (): Promise<string> =>
     (await first.skein("network", "check", "--quiet", "backend")).stdout;
   await until(
-    "all is well",
+    "the check passes",
     async () => (await first.skein("network", "check", "backend")).code === 0,
   );
   const bridges = await second.host.exec(["ip", "-o", "link", "show", "type", "bridge"]);

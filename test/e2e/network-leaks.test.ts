@@ -102,7 +102,7 @@ class DnsProbe {
     this.container = container;
     this.#nameserver = nameserver;
     this.#process = child;
-    assert(child.stdout, "An asker prints what it hears");
+    assert(child.stdout, "The probe's stdout must be a pipe");
     this.#answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   }
 
@@ -164,13 +164,14 @@ async function checkDns(
     let expected: readonly string[] = [];
     let actual: readonly string[] = [];
     await until(
-      `${daemon.name} tells who serves`,
+      `${daemon.name} resolves the current tasks`,
       async () => {
         expected = await addressesOf(cluster, cluster.daemon(1));
         const [serving = [], ...others] = await probe.resolve(["tasks.web", ...removedNames]);
         actual = serving.sort();
         const stale = others.flat();
-        if (stale.length > 0) throw new Error(`${daemon.name} still tells of ${stale.join()}`);
+        if (stale.length > 0)
+          throw new Error(`${daemon.name} still resolves a removed task to ${stale.join()}`);
         return actual.join() === expected.join();
       },
       { withinMs: 10_000 },
@@ -228,7 +229,7 @@ async function checkNoLeaks(
   t.log(`${CYCLES} cycles in ${Math.round((performance.now() - startMs) / 1000)} s`);
   let after = await settledFootprint(cluster);
   // The rules and entries of recently stopped tasks may not be removed yet.
-  await until("nothing is left", async () => {
+  await until("the footprint matches the baseline", async () => {
     after = await footprintOf(cluster.rig.hosts);
     return JSON.stringify(after) === JSON.stringify(before);
   }).catch(() => undefined);

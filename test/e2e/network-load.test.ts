@@ -43,7 +43,7 @@ async function findCaller(cluster: Cluster): Promise<[id: string, daemon: Daemon
     const [id] = await cluster.containersOn(daemon, "caller");
     if (id !== undefined) return [id, daemon];
   }
-  throw new Error("The caller runs nowhere");
+  throw new Error("Service caller has no running container");
 }
 
 async function underLoad(
@@ -72,7 +72,7 @@ async function underLoad(
       [],
       [`${what}, ${route}: ${describe(report)}`, ...entries].join("\n"),
     );
-    t.true(report.count > RATE * 2, "it was a load");
+    t.true(report.count > RATE * 2, "enough requests were sent");
   }
 }
 

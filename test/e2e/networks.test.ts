@@ -117,7 +117,7 @@ rigTest(
     await cluster.untilRunning(first, "told", 1);
     await checkProxyProtocol(t, cluster);
     const [isolated] = await containersOf(cluster, "lonely");
-    t.deepEqual(await resolve(isolated!, "web"), [], "another network's names mean nothing");
+    t.deepEqual(await resolve(isolated!, "web"), [], "another network's names do not resolve");
     const [address] = await resolve(webs[0]!, "tasks.web");
     await t.throwsAsync(fetchFrom(isolated!, address!, 8080));
 
@@ -135,7 +135,7 @@ rigTest(
     for (const service of ["web", "direct", "lonely", "told"])
       await first.must("service", "rm", service);
     for (const daemon of cluster.daemons.slice(0, 4)) {
-      await until(`${daemon.name} has let everything go`, async () => {
+      await until(`${daemon.name} has removed its network state`, async () => {
         const links = await daemon.host.exec(["ip", "-o", "link"]);
         const rules = await daemon.host.exec(["nft", "list", "ruleset"]);
         const networks = await daemon.host.docker("network", "ls", "--format", "{{.Name}}");
@@ -165,7 +165,7 @@ async function checkServiceDiscovery(
     const responses = new Set<string>();
     for (let count = 0; count < 10; count++)
       responses.add((await fetchFrom(container, virtual!, 8080)).trim());
-    t.deepEqual([...responses].sort(), names, "the virtual address, in turn");
+    t.deepEqual([...responses].sort(), names, "the virtual IP reaches every task");
   }
 }
 
@@ -184,7 +184,7 @@ async function checkPublishedPort(
     for (const [at, request] of requests.entries()) {
       const responses = new Set<string>();
       for (let count = 0; count < 8; count++) responses.add((await request()).trim());
-      t.deepEqual([...responses].sort(), names, `${host.name}, way ${at}`);
+      t.deepEqual([...responses].sort(), names, `${host.name}, route ${at}`);
     }
   }
 }

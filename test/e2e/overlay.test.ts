@@ -130,7 +130,7 @@ class OverlayCluster {
       this.workers.map(async (worker) => {
         await worker.networks.accept(this.#stateFor(worker, version), NEVER);
         await until(
-          `${worker.host.name} has version ${version} in force`,
+          `${worker.host.name} has applied version ${version}`,
           () =>
             worker.networks.applied?.version === version &&
             Object.keys(worker.networks.applied.failed).length === 0,
@@ -287,7 +287,7 @@ async function checkEncryption(
     );
   await sendMarker("not-to-be-read", "10.99.5.12");
   await sendMarker("for-all-to-read", "10.99.1.12");
-  await until("the capture has it", async () =>
+  await until("the capture contains the plaintext marker", async () =>
     (await readFile(file).catch(() => Buffer.of())).includes("for-all-to-read"),
   );
   capture.kill("SIGTERM");
@@ -438,12 +438,12 @@ async function checkOverlay(t: ExecutionContext, cluster: OverlayCluster): Promi
   await w2.host.exec(["nft", "delete", "table", "inet", `skein_wg_${w2.nodeId}`]);
   t.true(await acceptsPlaintext(w3, w2));
   await until(
-    "it is mended",
+    "the tunnel is recreated",
     async () => (await w1.host.attempt(["ip", "link", "show", "skv5001"])).code === 0,
     { withinMs: 25_000 },
   );
-  await until("all of it", () => w1.networks.repaired["mesh"] === 1);
-  await until("the guard too", () => w2.networks.repaired["encryption"] === 1, {
+  await until("the mesh rules are repaired", () => w1.networks.repaired["mesh"] === 1);
+  await until("the encryption rules are repaired", () => w2.networks.repaired["encryption"] === 1, {
     withinMs: 25_000,
   });
   t.is(w1.networks.repaired["encryption"], 1);

@@ -79,7 +79,7 @@ rigTest(
     t.notDeepEqual(next, entries);
 
     await manager.must("service", "rm", "web");
-    await until("nothing is left", async () => {
+    await until("the secret files are removed", async () => {
       return (await tmpfsEntries(worker)).length === 0;
     });
     t.deepEqual(await filesWithMark("/dev/shm/skein"), []);

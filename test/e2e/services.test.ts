@@ -91,16 +91,16 @@ rigTest(
     t.is(await hostsOf(cluster, first, "agent"), "h1 h2 h3 h4");
 
     const fifth = await cluster.add();
-    await until("it runs on the newcomer", async () => {
+    await until("the service runs on the new node", async () => {
       return (await hostsOf(cluster, first, "agent")) === "h1 h2 h3 h4 h5";
     });
     await first.must("node", "update", "--availability", "drain", "h4");
-    await until("it is gone from the drained node", async () => {
+    await until("the service stops on the drained node", async () => {
       return (await cluster.containersOn(cluster.daemon(4), "agent")).length === 0;
     });
     await first.must("node", "update", "--availability", "active", "h4");
     await fifth.must("leave");
-    await until("it runs where it should", async () => {
+    await until("the service runs on the four remaining nodes", async () => {
       return (await hostsOf(cluster, first, "agent")) === "h1 h2 h3 h4";
     });
 

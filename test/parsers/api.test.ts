@@ -117,8 +117,14 @@ const TEMPLATES = [
   '{{$x := (index (split .Name "-") 0)}}{{len $x}} {{join .List ","}} {{title `a b`}}',
 ];
 const VALUE = {
-  ...{ ID: "abc", Name: "web-1", On: true, Empty: "", Count: 3, List: ["x", "y"] },
-  ...{ Labels: { a: "1", b: "2" }, Deep: { Text: "down" } },
+  ID: "abc",
+  Name: "web-1",
+  On: true,
+  Empty: "",
+  Count: 3,
+  List: ["x", "y"],
+  Labels: { a: "1", b: "2" },
+  Deep: { Text: "down" },
 };
 
 /** Parses and executes a template. Either step may return an error, but must not throw. */

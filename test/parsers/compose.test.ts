@@ -25,7 +25,7 @@ function problemsOf(text: string): readonly string[] {
   const lookup = (name: string): string | undefined => (name.startsWith("A") ? name : undefined);
   const { model, errors } = loadCompose([read.value], { lookup, profiles: ["*"] });
   if (errors.length === 0 && hasInvalidValue(Object.values(model)))
-    throw new Error("a hole in the model");
+    throw new Error("The model contains an invalid value");
   return errors.map(findingText);
 }
 

@@ -80,7 +80,9 @@ testParser({
         `volume-nocopy=${nocopy}`,
       ]),
       {
-        ...{ Type: "volume", Source: source, Target: target },
+        Type: "volume",
+        Source: source,
+        Target: target,
         VolumeOptions: {
           ...(nocopy && { NoCopy: true }),
           Labels: Object.fromEntries([[label, value]]),
@@ -92,7 +94,7 @@ testParser({
 });
 
 testParser({
-  name: "parseNetworkWish",
+  name: "parseNetworkFlag",
   parse: parseNetworkFlag,
   valid: fc.record({ name: word, alias: anyText, key: word, value: fc.string() }).map((each) => {
     const { name, alias, key, value } = each;
@@ -107,7 +109,7 @@ testParser({
 const id = fc.nat(70_000).map(String);
 
 testParser({
-  name: "parseFileWish",
+  name: "parseFileFlag",
   parse: parseFileFlag,
   valid: fc
     .record({ source: anyText, target: anyText, uid: id, gid: id, mode: fc.nat(0o7777) })

@@ -20,7 +20,7 @@ export interface TextParser<T> {
 
 /** Registers the tests that every text parser must pass. */
 export function testParser<T>({ name, parse, valid, isCorrect, samples }: TextParser<T>): void {
-  test(`${name}: a valid text has its value`, (t) => {
+  test(`${name}: parses valid input`, (t) => {
     holds(
       t,
       fc.property(valid, ([text, value]) => {
@@ -29,7 +29,7 @@ export function testParser<T>({ name, parse, valid, isCorrect, samples }: TextPa
     );
   });
 
-  test(`${name}: a text that is nearly valid is rejected with a reason, or means what it says`, (t) => {
+  test(`${name}: mutated input is parsed correctly or rejected with a reason`, (t) => {
     const texts = fc.oneof(
       { weight: 4, arbitrary: nearly(valid.map(([text]) => text)) },
       fc.string({ unit: "binary" }),
@@ -45,7 +45,7 @@ export function testParser<T>({ name, parse, valid, isCorrect, samples }: TextPa
     );
   });
 
-  test(`${name}: a very long text takes no longer than its length allows`, (t) => {
+  test(`${name}: very long input does not hang the parser`, (t) => {
     for (const text of samples.flatMap(stretched)) {
       const parsed = parse(text);
       t.true(parsed.ok || parsed.error.length > 0);
@@ -82,7 +82,7 @@ export function orUndefined<T>(
 ): (text: string) => Result<T, string> {
   return (text) => {
     const value = parse(text);
-    return value === undefined ? err("it is not in this notation") : ok(value);
+    return value === undefined ? err("the input is invalid") : ok(value);
   };
 }
 

@@ -63,7 +63,9 @@ const record = (queryName: string): fc.Arbitrary<DnsRecord> => {
     fc.record({ type: fc.constant("address" as const), name: owner, address: fc.ipV4() }),
     fc.record({ type: fc.constant("pointer" as const), name: owner, target: name }),
     fc.record({
-      ...{ type: fc.constant("service" as const), name: owner, target: name },
+      type: fc.constant("service" as const),
+      name: owner,
+      target: name,
       port: fc.nat(0xffff),
     }),
   );

@@ -192,7 +192,7 @@ async function readResponse<Response>(
   { path, response }: Pick<Method<never, Response>, "path" | "response">,
 ): Promise<Response> {
   const bytes = await call.incoming.next();
-  if (bytes === undefined) throw new OperationalError("internal", `${path} gave no answer`);
+  if (bytes === undefined) throw new OperationalError("internal", `${path} sent no response`);
   // The status comes after the message, and may be a failure.
   await call.incoming.next();
   return response.decode(bytes);

@@ -166,7 +166,7 @@ export class SimCluster implements FaultTarget {
 
   /** Returns the latest node id. A machine gets a new id each time it joins. */
   nodeIdOf(machine: SimMachine): string {
-    return must(this.#nodeIds.get(machine)?.at(-1), `${machine.name} is in no cluster`);
+    return must(this.#nodeIds.get(machine)?.at(-1), `${machine.name} is not in a cluster`);
   }
 
   /** True if the machine is not in a cluster, including while it joins. */
@@ -228,7 +228,10 @@ export class SimCluster implements FaultTarget {
 
   /** Simulates `skein init --force-new-cluster` on a manager. */
   async force(machine: SimMachine): Promise<void> {
-    const { state, knownManagers } = must(this.memberOf(machine), `${machine.name} is no member`);
+    const { state, knownManagers } = must(
+      this.memberOf(machine),
+      `${machine.name} is not a member`,
+    );
     machine.kill();
     const process = this.sim.process(machine.name);
     const alone = {
@@ -262,7 +265,7 @@ export class SimCluster implements FaultTarget {
   complaints(): readonly string[] {
     const { leader } = this;
     const manager = leader && this.managerOf(leader);
-    if (manager === undefined) return ["nobody leads"];
+    if (manager === undefined) return ["no leader"];
     const present = this.#core.filter((machine) => !this.isBlank(machine));
     const behind = present.flatMap((machine) => {
       const version = this.managerOf(machine)?.store.appliedIndex;
@@ -295,7 +298,7 @@ export class SimCluster implements FaultTarget {
       else sinceMs ??= this.sim.nowMs;
       if (sinceMs !== undefined && this.sim.nowMs - sinceMs >= STEADY_MS) break;
       if (this.sim.nowMs > endMs) {
-        this.sim.fail(new Error(`Not as declared after ${limitMs} ms: ${found.join("; ")}`));
+        this.sim.fail(new Error(`Not converged after ${limitMs} ms: ${found.join("; ")}`));
       }
       await this.sim.advance(CHECK_MS);
     }
@@ -310,7 +313,7 @@ export class SimCluster implements FaultTarget {
   /** Reads the leader's store. */
   view<T>(look: (tx: ReadTx) => T): T {
     const { leader } = this;
-    const manager = must(leader && this.managerOf(leader), "Nobody leads");
+    const manager = must(leader && this.managerOf(leader), "No leader");
     return manager.store.view(look);
   }
 
@@ -339,7 +342,7 @@ export class SimCluster implements FaultTarget {
     const fits = wanted === NodeRole.MANAGER ? hasVote : !isMember;
     if (node?.role === wanted && certified === wanted && fits) return [];
     return [
-      `${machine.name} shall be ${wanted ?? "?"}, is ${node?.role ?? "?"}, certified as ${certified ?? "?"}, ${hasVote ? "votes" : isMember ? "learns" : "has no vote"}`,
+      `${machine.name} should be ${wanted ?? "?"}, is ${node?.role ?? "?"}, certified as ${certified ?? "?"}, ${hasVote ? "votes" : isMember ? "learns" : "has no vote"}`,
     ];
   }
 
@@ -348,10 +351,10 @@ export class SimCluster implements FaultTarget {
     const ids = new Set(this.members.map((machine) => this.nodeIdOf(machine)));
     const nodes = manager.store.view((tx) => tx.nodes.all());
     return [
-      ...nodes.flatMap(({ id }) => (ids.has(id) ? [] : [`node ${id} is no machine's`])),
+      ...nodes.flatMap(({ id }) => (ids.has(id) ? [] : [`node ${id} has no machine`])),
       ...manager
         .status()
-        .members.flatMap(({ nodeId }) => (ids.has(nodeId) ? [] : [`${nodeId} is no machine's`])),
+        .members.flatMap(({ nodeId }) => (ids.has(nodeId) ? [] : [`${nodeId} has no machine`])),
     ];
   }
 

@@ -85,7 +85,7 @@ function globalServiceProblems(
   if (active.length > present.size) problems.push(`${name}: ${active.length} tasks are wanted`);
   for (const { id, nodeId } of tx.tasks.ofService(service.id)) {
     if (!tx.nodes.get(nodeId))
-      problems.push(`${name}: ${id} is kept, of ${nodeId}, which was removed`);
+      problems.push(`${name}: ${id} remains on ${nodeId}, which was removed`);
   }
   return problems;
 }
@@ -107,7 +107,7 @@ function hostProblems(tx: ReadTx, { nodeId, containers }: Host): readonly string
   for (const id of runs) if (!active.has(id)) problems.push(`${nodeId} still runs ${id}`);
   for (const { task } of containers) {
     if (tx.tasks.get(task.id) === undefined)
-      problems.push(`${nodeId} keeps what is left of ${task.id}`);
+      problems.push(`${nodeId} still has a container of removed task ${task.id}`);
   }
   return problems;
 }
@@ -124,7 +124,7 @@ function taskProblems(tx: ReadTx, task: Task, present: ReadonlySet<string>): rea
     problems.push(`${task.id} is wanted on lost node ${task.nodeId}`);
   }
   if (placed && !isTerminal(stateOf(task)) && tx.nodes.get(task.nodeId) === undefined) {
-    problems.push(`${task.id} is not over on node ${task.nodeId}, which was removed`);
+    problems.push(`${task.id} is still active on node ${task.nodeId}, which was removed`);
   }
   // Tasks on a lost node may remain, since the node could return.
   const orphaned = tx.services.get(task.serviceId) === undefined;

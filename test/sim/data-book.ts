@@ -33,9 +33,9 @@ export class DataBook {
     for (const [name, data] of this.#created) {
       const stored = find(tx, name);
       if (this.#removed.has(name))
-        assert(stored === undefined, `${name} was removed, and is there`);
+        assert(stored === undefined, `${name} was removed but still exists`);
       else if (!this.#removalRequested.has(name))
-        assert(deepEqual(stored, data), `${name} is not as created`);
+        assert(deepEqual(stored, data), `${name} is missing or has changed`);
     }
   }
 }

@@ -36,7 +36,7 @@ export function complainOfData(tx: ReadTx, { nodeId, containers, files, held }: 
     for (const { kind, objectId, data } of taskFiles) {
       const name = `${kind}/${objectId}`;
       if (!deepEqual(find(tx, name), data))
-        problems.push(`${task.id} has something else as ${name}`);
+        problems.push(`${task.id} has the wrong data for ${name}`);
     }
   }
   for (const taskId of leftovers) problems.push(`${nodeId} keeps files of ${taskId}`);

@@ -315,8 +315,10 @@ class SimStorage implements Storage {
   ): Promise<void> {
     this.#checkOpen();
     const write = {
-      ...{ changes: changes.map(copyOf), sync: options.sync },
-      ...{ kind: this.#kind, process: this.#process },
+      changes: changes.map(copyOf),
+      sync: options.sync,
+      kind: this.#kind,
+      process: this.#process,
     };
     const work = (): Promise<void> => this.#disk.write(write);
     await this.#writes.run(() => (this.#kind === "files" ? work() : this.#failStop.write(work)));

@@ -139,7 +139,7 @@ export class SimEngineHost {
   /** While the engine hangs, it accepts requests but does not respond. */
   setHung(hung: boolean): void {
     if (hung === (this.#blockedRequests !== undefined)) return;
-    this.#sim.note(`engine ${this.name} ${hung ? "hangs" : "goes on"}`);
+    this.#sim.note(`engine ${this.name} ${hung ? "hangs" : "resumes"}`);
     const waiting = this.#blockedRequests ?? [];
     this.#blockedRequests = hung ? [] : undefined;
     for (const respond of waiting) respond();

@@ -60,7 +60,7 @@ export class SimGossipNetwork {
 
   async #exchange(to: GossipAddress, message: Uint8Array): Promise<Uint8Array> {
     const answer = await this.#deliver(to, message);
-    if (answer === undefined) throw new OperationalError("unavailable", "Nothing was said");
+    if (answer === undefined) throw new OperationalError("unavailable", "No response");
     return answer;
   }
 
@@ -70,7 +70,7 @@ export class SimGossipNetwork {
         const destination = this.#ports.get(keyOf(to));
         if (destination?.process.isAlive === true) {
           destination.process.post(() => resolve(destination.listener.message(message)));
-        } else reject(new OperationalError("unavailable", `Nobody at ${keyOf(to)}`));
+        } else reject(new OperationalError("unavailable", `No listener at ${keyOf(to)}`));
       });
     });
   }

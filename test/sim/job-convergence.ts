@@ -29,7 +29,7 @@ export function complainOfJob(
     // Tasks on a lost node may remain, since the node could return.
     else if (task.nodeId === "" || present.has(task.nodeId)) {
       problems.push(
-        `${name}: ${task.id} is left of run ${iterationOf(task)}, ${stateOf(task)} of ${task.desiredState} on ${task.nodeId}`,
+        `${name}: ${task.id} remains from iteration ${iterationOf(task)}, ${stateOf(task)} of ${task.desiredState} on ${task.nodeId}`,
       );
     }
   }
@@ -40,7 +40,7 @@ export function complainOfJob(
   }
   if (spec?.replicatedJob === undefined) return problems;
   for (const slot of current.keys()) {
-    if (!slots.includes(slot)) problems.push(`${name}.${slot}: a place of no completion`);
+    if (!slots.includes(slot)) problems.push(`${name}.${slot}: slot out of range`);
   }
   return problems;
 }
@@ -60,7 +60,7 @@ function slotsOf(tx: ReadTx, { spec }: Service, present: ReadonlySet<string>): r
 
 /** Checks the tasks of one slot in the latest iteration. */
 function problemOf(tasks: readonly Task[]): string | undefined {
-  if (tasks.some(isPending)) return "still at work";
+  if (tasks.some(isPending)) return "still running";
   const completions = tasks.filter(isProof);
   if (completions.length > 1) return `${completions.length} completions`;
   // Also accepts a task that was shut down before the managers learned of its completion.

@@ -63,7 +63,7 @@ export class SimMachine {
 
   /** Starts the daemon, switching the machine on if need be. */
   start(): void {
-    assert(this.process === undefined, `${this.name} runs already`);
+    assert(this.process === undefined, `${this.name} is already running`);
     if (!this.hasPower) this.#links.setUp(this.name, true);
     const process = this.#sim.process(this.name);
     this.#process = process;

@@ -313,7 +313,7 @@ test.serial(
     const soon = await t.throwsAsync(() =>
       fixture.sim.finish(channel.unary(UNARY, "", options), 0),
     );
-    t.regex(soon.message, /connection refused/, "told at once, without another attempt");
+    t.regex(soon.message, /connection refused/, "fails fast during the backoff");
     await fixture.sim.advance(150);
     t.is(await fixture.sim.finish(channel.unary(UNARY, "back", options), 10), "back!");
   },

@@ -216,7 +216,7 @@ export class Operator {
       const channel = this.#control();
       if (channel === undefined) {
         cancel();
-        reject(new OperationalError("failedPrecondition", "No manager to turn to"));
+        reject(new OperationalError("failedPrecondition", "No manager is available"));
         return;
       }
       channel

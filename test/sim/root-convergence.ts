@@ -7,9 +7,9 @@ import type { ReadTx } from "../../src/manager/store/store.ts";
 export function complainOfRoot(tx: ReadTx, present: ReadonlySet<string>): readonly string[] {
   const rootCa = tx.clusters.all()[0]?.rootCa;
   if (rootCa === undefined) return [];
-  if (rootCa.rootRotation !== undefined) return ["the next root is on its way"];
+  if (rootCa.rootRotation !== undefined) return ["a root rotation is in progress"];
   return [...present].flatMap((nodeId) => {
     const { trustRoot } = tx.nodes.get(nodeId)?.description?.tlsInfo ?? {};
-    return deepEqual(trustRoot, rootCa.caCert) ? [] : [`${nodeId} believes in another root`];
+    return deepEqual(trustRoot, rootCa.caCert) ? [] : [`${nodeId} trusts a different root`];
   });
 }

@@ -63,7 +63,7 @@ test.serial("simulation: a timeout reports the seed, the time and the log", asyn
     instanceOf: SimulationFailure,
   });
 
-  t.regex(error.message, /in vain for a miracle \(seed 42, 100\.000 ms\)/);
+  t.regex(error.message, /waiting for a miracle \(seed 42, 100\.000 ms\)/);
   t.regex(error.message, /a#1 raft +warn +lost leadership +term=3/);
 });
 

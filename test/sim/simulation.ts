@@ -122,7 +122,9 @@ export class Simulation {
   async runUntil(condition: () => boolean, limitMs: number, what = "the condition"): Promise<void> {
     const endMs = this.#nowMs + limitMs;
     if (await this.#run(endMs, condition)) return;
-    throw this.#failureOf(new Error(`Waited ${limitMs} ms of virtual time in vain for ${what}`));
+    throw this.#failureOf(
+      new Error(`Timed out after ${limitMs} ms of virtual time waiting for ${what}`),
+    );
   }
 
   /** Advances time until `promise` settles, and returns its result. */
@@ -138,7 +140,7 @@ export class Simulation {
 
   /** Runs events until `condition` holds (returns true) or `endMs` is reached. */
   async #run(endMs: number, condition: () => boolean): Promise<boolean> {
-    assert(!this.#running, "Simulation: already running: await the call before");
+    assert(!this.#running, "Simulation: already running: await the previous call");
     this.#running = true;
     const disarm = armTripwires((error) => this.fail(error));
     // An unhandled rejection would crash a real daemon, so it fails the run.

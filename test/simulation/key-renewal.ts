@@ -191,8 +191,14 @@ export class KeyRenewalSim {
     const hardState = { term: TERM, vote: 7n, commitIndex: this.#acknowledged };
     const last = entries.at(-1) ?? entryAt(Math.max(1, this.#acknowledged));
     const write: Write = {
-      ...{ hardState, entries, snapshot: undefined, mustSync: entries.length > 0 },
-      ...{ promises: [], ownVotes: [], term: TERM, last },
+      hardState,
+      entries,
+      snapshot: undefined,
+      mustSync: entries.length > 0,
+      promises: [],
+      ownVotes: [],
+      term: TERM,
+      last,
     };
     await store.write([write]);
   }
@@ -306,11 +312,15 @@ export class KeyRenewalSim {
     }
     const options = { vault, randomBytes, files };
     const journal = await openEncrypted(this.#openTasks(process), {
-      ...{ ...options, path: "task keys", store: TASK_JOURNAL },
+      ...options,
+      path: "task keys",
+      store: TASK_JOURNAL,
     });
     await this.#checkJournal(journal.storage);
     const { storage, keys } = await openEncrypted(this.#raft.open(process), {
-      ...{ ...options, path: "log keys", store: RAFT_LOG },
+      ...options,
+      path: "log keys",
+      store: RAFT_LOG,
     });
     const store = await LogStore.open(storage);
     if (!store.identity) {
@@ -318,7 +328,7 @@ export class KeyRenewalSim {
       await store.initialise({ identity: { raftId: 7n, introduced: [] } });
     }
     for await (const [key, value] of storage.range({ gte: NOTE })) {
-      assert(new TextDecoder().decode(value) === key, `${key} holds another one's value`);
+      assert(new TextDecoder().decode(value) === key, `${key} has the wrong value`);
     }
     const last = await lastIndexOf(store);
     assert(
@@ -351,18 +361,20 @@ export class KeyRenewalSim {
       this.#hasPlaintext = values.some((value) => value.includes(TASK_TEXT));
     };
     return {
-      ...{ purge, get: (key) => storage.get(key), range: (range) => storage.range(range) },
+      purge,
+      get: (key) => storage.get(key),
+      range: (range) => storage.range(range),
       batch: (changes, how) => storage.batch(changes, how),
       close: () => storage.close(),
     };
   }
 
   async #checkJournal(journal: Storage): Promise<void> {
-    assert(!this.#hasPlaintext, "tasks are on the disk in clear");
+    assert(!this.#hasPlaintext, "tasks are stored unencrypted");
     const found = new Set<string>();
     for await (const [key, value] of journal.range({ gte: "task/" })) {
       const text = new TextDecoder().decode(value);
-      assert(text === TASK_TEXT + key, `${key} holds another one's value`);
+      assert(text === TASK_TEXT + key, `${key} has the wrong value`);
       found.add(key);
     }
     for (const key of this.#remainingOldTasks) assert(found.has(key), `${key} is missing`);
@@ -390,7 +402,7 @@ async function lastIndexOf(store: LogStore): Promise<number> {
   const { entries, compacted, snapshot } = store.takeLog();
   for (const { index, data } of entries) {
     const isRight = Buffer.compare(data, entryAt(index).data) === 0;
-    assert(isRight, `entry ${index} holds another one's data`);
+    assert(isRight, `entry ${index} has the wrong data`);
   }
   const found = store.openSnapshot();
   if (found) {

@@ -13,17 +13,17 @@ const SHRINK_BUDGET = 60;
 const MAX_FAILURES = 20;
 
 const options = new Command("sim")
-  .description("Simulates a cluster under faults, from one seed; looks for what must never happen.")
-  .option("--profile <name>", "what is simulated; `list` tells of them all", "default")
-  .option("--seed <n>", "run this one", parseWholeNumber)
-  .option("--steps <n>", "only so many steps of its faulty phase", parseWholeNumber)
-  .option("--omit <list>", "kinds of faults and numbers of steps to leave out", parseList)
-  .option("--seeds <count>", "run so many seeds", parseWholeNumber)
-  .option("--from <n>", "the first of them", parseWholeNumber, 1)
-  .option("--jobs <n>", "in so many processes", parseWholeNumber, availableParallelism())
+  .description("Simulates a cluster under seeded faults and checks its invariants.")
+  .option("--profile <name>", "profile to run; `list` prints all profiles", "default")
+  .option("--seed <n>", "run this seed", parseWholeNumber)
+  .option("--steps <n>", "limit the fault phase to this many steps", parseWholeNumber)
+  .option("--omit <list>", "fault kinds and step numbers to skip", parseList)
+  .option("--seeds <count>", "number of seeds to run", parseWholeNumber)
+  .option("--from <n>", "first seed for --seeds", parseWholeNumber, 1)
+  .option("--jobs <n>", "number of worker processes", parseWholeNumber, availableParallelism())
   .option("--until-first", "stop at the first seed that fails")
-  .option("--no-shrink", "report a failure as it is")
-  .option("--log", "print the last of a failure's log")
+  .option("--no-shrink", "do not minimize a failing run")
+  .option("--log", "print the end of a failing run's log")
   .parse()
   .opts<{
     readonly profile: string;

@@ -20,18 +20,18 @@ export interface Profile {
 export const PROFILES: readonly Profile[] = [
   {
     name: "default",
-    about: "three managers and three workers, any faults, a little of every kind of request",
+    about: "three managers and three workers, all faults, a mixed workload",
     run: (run) => chaos(run),
   },
   {
     name: "network",
-    about: "the same, and only the network fails",
+    about: "like default, with network faults only",
     run: (run) =>
       chaos(run, { faults: ["split", "isolate", "oneWay", "flap", "reset", "lossyLinks"] }),
   },
   {
     name: "machines",
-    about: "the same, and only machines, disks and clocks fail",
+    about: "like default, with machine, disk and clock faults only",
     run: (run) =>
       chaos(run, {
         faults: [
@@ -42,37 +42,37 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "updates",
-    about: "any faults, and rolling updates one into the other",
+    about: "all faults, with overlapping rolling updates",
     run: (run) => chaos(run, { workload: UPDATES }),
   },
   {
     name: "drains",
-    about: "any faults, and nodes that are drained, paused and put back to work",
+    about: "all faults, while nodes are drained, paused and reactivated",
     run: (run) => chaos(run, { workload: DRAINS }),
   },
   {
     name: "jobs",
-    about: "any faults, and jobs that are run, run again while they run, changed and removed",
+    about: "all faults, while jobs are created, rerun, changed and removed",
     run: (run) => chaos(run, { workload: JOBS }),
   },
   {
     name: "secrets",
-    about: "any faults, and secrets and configs that services use, exchange and give up",
+    about: "all faults, while services add, replace and drop secrets and configs",
     run: (run) => chaos(run, { workload: SECRETS, watch: watchSecrets }),
   },
   {
     name: "roots",
-    about: "any faults, and the cluster's root replaced again and again; all nodes come back",
+    about: "all faults, with repeated root rotations; all machines recover",
     run: (run) => chaos(run, { workload: ROOTS, watch: watchRoots, losesMachines: false }),
   },
   {
     name: "roles",
-    about: "any faults, and nodes that are promoted, demoted and drained, all of which come back",
+    about: "all faults, while nodes are promoted, demoted and drained; all machines recover",
     run: (run) => chaos(run, { workload: ROLES, losesMachines: false, strandsNodes: true }),
   },
   {
     name: "churn",
-    about: "any faults, and machines that join, leave, are wiped, removed, promoted and demoted",
+    about: "all faults, while machines join, leave, are wiped, removed, promoted and demoted",
     run: (run) =>
       chaos(run, { workload: CHURN, losesMachines: false, strandsNodes: true, churns: true }),
   },
@@ -83,7 +83,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "raft-only",
-    about: "one to seven whole raft members that come, go, hand over and are removed",
+    about: "one to seven raft nodes with membership changes and leadership transfers",
     run: (run) => new NodeSim(run.seed).run(run),
   },
   {
@@ -103,5 +103,5 @@ export function profileOf(name: string): Profile {
   const profile = PROFILES.find((one) => one.name === name);
   if (profile !== undefined) return profile;
   const names = PROFILES.map((one) => one.name).join(", ");
-  throw new Error(`No profile "${name}": there are ${names}`);
+  throw new Error(`No profile "${name}". Available profiles: ${names}`);
 }

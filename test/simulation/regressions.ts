@@ -13,16 +13,16 @@ export const REGRESSIONS: readonly Regression[] = [
     seed: 2_001_877,
     steps: 19,
     omit: ["containerEnds", ..."19,17,16,15,14,13,12,11,10,9,8,7,4,2,1".split(",")],
-    bug: "a write that failed was read back, acknowledged, and lost with the power",
+    bug: "a failed write was read back and acknowledged, then lost in a power cut",
   },
   {
     profile: "roots",
     seed: 15,
-    bug: "a node that was away for the end of one change of the root was left behind by the next",
+    bug: "a node that missed the end of one root rotation was locked out by the next",
   },
   {
     profile: "roots",
     seed: 126,
-    bug: "a certificate renewed while its manager began was not shown by it",
+    bug: "a manager did not use a certificate that was renewed during its startup",
   },
 ];

@@ -20,9 +20,9 @@ export function formatFailure(profile: Profile, { run, error }: Outcome, tail: b
   return [
     `VIOLATION of seed ${run.seed}, profile ${profile.name}:`,
     `  ${violationOf(error)}`,
-    `the shortest run found: ${run.steps} steps, without ${run.plan.omit?.join(", ") ?? "leaving out any"}`,
+    `shortest failing run: ${run.steps} steps, omitting ${run.plan.omit?.join(", ") ?? "nothing"}`,
     ...run.events.map((event) => `  ${event}`),
-    ...(tail ? ["the last of its log:", messageOf(error).split("\n").slice(1).join("\n")] : []),
-    `again: ${replayOf(profile.name, run.plan)}`,
+    ...(tail ? ["end of the log:", messageOf(error).split("\n").slice(1).join("\n")] : []),
+    `replay: ${replayOf(profile.name, run.plan)}`,
   ].join("\n");
 }

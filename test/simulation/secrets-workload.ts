@@ -74,7 +74,8 @@ const createConfig: Action["act"] = async (operator, prng) => {
 /** Lists secrets and configs, and asserts that the response contains no secret data. */
 async function list(operator: Operator): Promise<[readonly Secret[], readonly Config[]]> {
   const { secrets } = await operator.call(ControlService.ListSecrets, makeListSecretsRequest());
-  for (const { spec } of secrets) assert(spec?.data.length === 0, "An answer tells a secret");
+  for (const { spec } of secrets)
+    assert(spec?.data.length === 0, "A response contains secret data");
   const { configs } = await operator.call(ControlService.ListConfigs, makeListConfigsRequest());
   return [secrets, configs];
 }
@@ -89,13 +90,15 @@ async function randomTaskSpec(operator: Operator, prng: Prng): Promise<TaskSpec>
       image: "busybox",
       secrets: someOf(secrets).map(({ id, spec }) =>
         makeSecretReference({
-          ...{ secretId: id, secretName: spec?.annotations?.name ?? "" },
+          secretId: id,
+          secretName: spec?.annotations?.name ?? "",
           file: makeFileTarget({ name: spec?.annotations?.name ?? "", mode: 0o400 }),
         }),
       ),
       configs: someOf(configs).map(({ id, spec }) =>
         makeConfigReference({
-          ...{ configId: id, configName: spec?.annotations?.name ?? "" },
+          configId: id,
+          configName: spec?.annotations?.name ?? "",
           file: makeFileTarget({ name: spec?.annotations?.name ?? "", mode: 0o444 }),
         }),
       ),
@@ -163,7 +166,8 @@ export const SECRETS: Workload = [
  */
 export function watchSecrets(cluster: SimCluster): () => void {
   cluster.sim.logBook.onLine((line) => {
-    if (formatLine(line).includes(MARK)) cluster.sim.fail(new Error("A log tells a secret"));
+    if (formatLine(line).includes(MARK))
+      cluster.sim.fail(new Error("A log line contains secret data"));
   });
   return () => {
     cluster.view((tx) => cluster.operator.data.check(tx));

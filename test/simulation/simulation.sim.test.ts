@@ -28,7 +28,7 @@ for (const name of [
   ...["default", "updates", "drains", "jobs", "secrets", "roots", "roles", "churn"],
   ...["raft-only", "raft-core", "key-renewal", "forced"],
 ]) {
-  test.serial(`simulation: nothing wrong with seeds that nobody has tried, ${name}`, async (t) => {
+  test.serial(`simulation: profile ${name} passes with new seeds`, async (t) => {
     const from = Date.now() % 1_000_000_000;
     const count = SEED_COUNTS[name] ?? DEFAULT_SEED_COUNT;
     t.log(`seeds ${from} to ${from + count - 1}`);
@@ -38,14 +38,14 @@ for (const name of [
 }
 
 for (const { profile, bug, ...plan } of REGRESSIONS) {
-  test.serial(`simulation: never again, ${profile} ${plan.seed}: ${bug}`, async (t) => {
+  test.serial(`simulation: regression ${profile} ${plan.seed}: ${bug}`, async (t) => {
     await assertPasses(t, profile, plan);
     t.pass();
   });
 }
 
 for (const name of ["default", "raft-only", "raft-core"]) {
-  test.serial(`simulation: the same seed gives the same run, to the byte: ${name}`, async (t) => {
+  test.serial(`simulation: profile ${name} is deterministic`, async (t) => {
     const play = async (seed: number): Promise<SimRun> => {
       const { run, error } = await attempt(profileOf(name), { seed });
       t.is(error, undefined);
@@ -64,7 +64,7 @@ for (const name of ["default", "raft-only", "raft-core"]) {
 test("simulation: shrinking keeps only the faults needed for the failure", async (t) => {
   const profile = {
     name: "made up",
-    about: "fails when both step 5 and a storm have been",
+    about: "fails if step 5 and any storm both occur",
     run: async (run: SimRun) => {
       run.kinds = ["rain", "storm"];
       for (let step = run.nextStep(); step !== undefined && step < 40; step = run.nextStep()) {

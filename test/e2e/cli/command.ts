@@ -77,7 +77,11 @@ function comparablePart(
   if (compare === "code") return String(code);
   if (compare === "errors") return JSON.stringify({ code, err });
   if (compare === "all") return JSON.stringify({ code, out, err });
-  return JSON.stringify({ code, out: must(out.split("\n").at(-1), "split gives a line"), err });
+  return JSON.stringify({
+    code,
+    out: must(out.split("\n").at(-1), "split returns at least one line"),
+    err,
+  });
 }
 
 function show({ code, out, err }: CommandOutput): string {

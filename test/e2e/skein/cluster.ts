@@ -135,7 +135,7 @@ export class Cluster {
       const daemon = this.daemons.find(({ name }) => name === leader?.Description.Hostname);
       if (daemon) return daemon;
     }
-    throw new Error("Nobody leads");
+    throw new Error("No leader");
   }
 
   /** Lists the tasks of `service` whose desired state is running. */

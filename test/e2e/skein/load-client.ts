@@ -56,7 +56,7 @@ async function request(target: string): Promise<void> {
     const [server = "", stopping = ""] = (await fetchOnce(address, Number(port))).split(" ");
     lastReachedMs[server] = Math.max(lastReachedMs[server] ?? 0, atMs);
     if (stopping !== "" && connectMs > Number(stopping)) {
-      throw new Error(`led to a task ${connectMs - Number(stopping)} ms after it was told to stop`);
+      throw new Error(`routed to a task ${connectMs - Number(stopping)} ms after its SIGTERM`);
     }
   } catch (error) {
     const tookMs = Math.round(performance.now() - from);
@@ -75,7 +75,7 @@ function fetchOnce(host: string, port: number): Promise<string> {
     let connected = "before it connected";
     socket.setTimeout(TIMEOUT_MS, () => {
       const from = `from port ${socket.localPort ?? 0}`;
-      socket.destroy(new Error(`silent ${connected}, ${from}, after ${text.length} characters`));
+      socket.destroy(new Error(`timed out ${connected}, ${from}, after ${text.length} characters`));
     });
     socket.setEncoding("utf8").on("data", (part: string) => (text += part));
     socket.once("error", reject);

@@ -558,6 +558,6 @@ test.serial("dispatcher: a leader that cannot commit registers nobody", async (t
 
   const error = await t.throwsAsync(agent.register());
 
-  t.regex(error.message, /in vain for a session/);
+  t.regex(error.message, /waiting for a session/);
   t.is(agent.messages.length, 0);
 });

@@ -103,13 +103,13 @@ function withSecret(data = new DataChecker()): MemoryStore {
 const VIOLATIONS: Readonly<
   Record<string, readonly [() => MemoryStore, (store: MemoryStore) => void, RegExp]>
 > = {
-  "an observed state that goes back": [
+  "an observed state that moves backwards": [
     () => withTask({ state: TaskState.RUNNING, nodeId: "n" }),
     (store) =>
       store.write((tx) => tx.update("task", task("t", { state: TaskState.STARTING, nodeId: "n" }))),
     /observed starting after running/,
   ],
-  "a desired state that goes back": [
+  "a desired state that moves backwards": [
     () => withTask({ desiredState: TaskState.SHUTDOWN }),
     (store) => store.write((tx) => tx.update("task", task("t"))),
     /desired running after shutdown/,
@@ -119,7 +119,7 @@ const VIOLATIONS: Readonly<
     (store) => store.write((tx) => tx.update("task", task("t", { nodeId: "n2" }))),
     /moved from n1 to n2/,
   ],
-  "a task that runs on no node": [
+  "a running task without a node": [
     () => withTask(),
     (store) => store.write((tx) => tx.update("task", task("t", { state: TaskState.RUNNING }))),
     /running on no node/,
@@ -133,7 +133,7 @@ const VIOLATIONS: Readonly<
     (store) => store.write((tx) => tx.create("task", task("t"))),
     /removed before/,
   ],
-  "more wanted tasks than replicas": [
+  "more active tasks than replicas": [
     () => {
       const store = checkedStore();
       const spec = makeServiceSpec({ replicated: makeReplicatedService({ replicas: 1 }) });
@@ -142,9 +142,9 @@ const VIOLATIONS: Readonly<
       return store;
     },
     (store) => store.write((tx) => tx.create("task", task("b", { slot: 2 }))),
-    /2 tasks in 2 slots are wanted of 1 replicas/,
+    /2 active tasks in 2 slots for 1 replicas/,
   ],
-  "one more than replicas beside one that is replaced": [
+  "an extra task created together with a replacement": [
     () => {
       const store = checkedStore();
       const spec = makeServiceSpec({ replicated: makeReplicatedService({ replicas: 1 }) });
@@ -158,37 +158,37 @@ const VIOLATIONS: Readonly<
         tx.create("task", task("b"));
         tx.create("task", task("c", { slot: 2 }));
       }),
-    /2 tasks in 2 slots are wanted of 1 replicas/,
+    /2 active tasks in 2 slots for 1 replicas/,
   ],
-  "more tasks of a job than it allows side by side": [
+  "a job that exceeds its concurrency limit": [
     () => withJob(jobTask("a")),
     (store) => store.write((tx) => tx.create("task", jobTask("b", { slot: 1 }))),
-    /2 tasks in 2 places, of 1 side by side/,
+    /2 tasks in 2 slots, with a concurrency limit of 1/,
   ],
-  "a job's slot beyond its completions": [
+  "a job slot that is out of range": [
     () => withJob(),
     (store) => store.write((tx) => tx.create("task", jobTask("a", { slot: 2 }))),
     /slot 2 of 2/,
   ],
-  "a task for a run of a job that is not on": [
+  "a task for the wrong job iteration": [
     () => withJob(),
     (store) =>
       store.write((tx) =>
         tx.create("task", jobTask("a", { jobIteration: makeVersion({ index: 1 }) })),
       ),
-    /made for run 1/,
+    /created for iteration 1/,
   ],
-  "a job's slot that is completed again": [
+  "a new task in a completed job slot": [
     () => withJob(completed("a", { desiredState: TaskState.SHUTDOWN })),
     (store) => store.write((tx) => tx.create("task", jobTask("b"))),
-    /its place was completed before/,
+    /its slot is already complete/,
   ],
-  "a completion that is forgotten": [
+  "the removal of a completed job task": [
     () => withJob(completed("a")),
     (store) => store.write((tx) => tx.remove("task", "a")),
     /a completion is lost/,
   ],
-  "a completion that never was": [
+  "a falsely reported completion": [
     () => withJob(jobTask("liar", { state: TaskState.RUNNING })),
     (store) => store.write((tx) => tx.update("task", completed("liar"))),
     /it did not complete/,
@@ -196,7 +196,7 @@ const VIOLATIONS: Readonly<
   "a secret that is removed while a service refers to it": [
     () => withSecret(),
     (store) => store.write((tx) => tx.remove("secret", "pass")),
-    /refers to secret\/pass: gone/,
+    /refers to secret\/pass, which is missing/,
   ],
   "a secret that changes": [
     () => withSecret(),
@@ -211,7 +211,7 @@ const VIOLATIONS: Readonly<
 };
 
 for (const [what, [before, act, message]] of Object.entries(VIOLATIONS)) {
-  test(`checkers: ${what} is found`, (t) => {
+  test(`checkers: detect ${what}`, (t) => {
     const store = before();
     t.throws(() => act(store), { message });
   });
@@ -243,7 +243,7 @@ test("checkers: detect a manager whose commits diverge from the others", (t) => 
   one.write((tx) => tx.create("task", task("t")));
   t.notThrows(() => same.write((tx) => tx.create("task", task("t"))));
   t.throws(() => other.write((tx) => tx.create("task", task("u"))), {
-    message: /m3 holds another state at 1/,
+    message: /m3 has a different state at 1/,
   });
   t.is(history.lastVersion, 1);
 });
@@ -274,5 +274,5 @@ test("checkers: detect a secret on the wrong node or with the wrong content", (t
     message: /no task there ever needed/,
   });
   t.throws(() => data.check(["m"], files("sesame"), undefined), { message: /elsewhere/ });
-  t.throws(() => data.check(["n"], files("simsim"), undefined), { message: /something else/ });
+  t.throws(() => data.check(["n"], files("simsim"), undefined), { message: /wrong data/ });
 });

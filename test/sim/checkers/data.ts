@@ -54,7 +54,7 @@ export class DataChecker {
       for (const dependency of needsOf(spec?.task)) {
         assert(
           find(tx, dependency) !== undefined,
-          `Service ${id} at ${version} refers to ${dependency}: gone`,
+          `Service ${id} at ${version} refers to ${dependency}, which is missing`,
         );
       }
     }
@@ -81,7 +81,7 @@ export class DataChecker {
       for (const { kind, objectId, data } of taskFiles) {
         const name = `${kind}/${objectId}`;
         assert(needsOf(task.spec).includes(name), `${taskId} has ${name}, and does not need it`);
-        assert(deepEqual(data, this.#data.get(name)), `${taskId} has something else as ${name}`);
+        assert(deepEqual(data, this.#data.get(name)), `${taskId} has the wrong data for ${name}`);
       }
     }
   }

@@ -73,7 +73,7 @@ export class HistoryChecker {
     const checkpoint: Checkpoint = { version: commit.version, hash };
     assert(
       checkpoint.version > previous,
-      `${manager} applied ${checkpoint.version} after ${previous}: history goes one way`,
+      `${manager} applied ${checkpoint.version} after ${previous}: versions must increase`,
     );
     const expected = this.#checkpointAt(checkpoint.version);
     if (this.#predatesHistory(expected)) return;
@@ -115,6 +115,6 @@ export class HistoryChecker {
 function assertSameState(manager: string, checkpoint: Checkpoint, expected: Checkpoint): void {
   assert(
     checkpoint.hash === expected.hash,
-    `${manager} holds another state at ${checkpoint.version}: ${checkpoint.hash}, not ${expected.hash}`,
+    `${manager} has a different state at ${checkpoint.version}: ${checkpoint.hash}, not ${expected.hash}`,
   );
 }

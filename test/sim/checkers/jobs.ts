@@ -77,17 +77,20 @@ export class JobChecker {
     const { object: task, action } = change;
     const slot = service && `${service.id} ${iterationOf(task)} ${placeOf(service, task)}`;
     if (action === "create") {
-      assert(slot !== undefined, describe(`made for run ${iterationOf(task)}, which is not on`));
+      assert(
+        slot !== undefined,
+        describe(`created for iteration ${iterationOf(task)}, which is not current`),
+      );
       const total = service?.spec?.replicatedJob?.totalCompletions;
       assert(total === undefined || task.slot < total, describe(`slot ${task.slot} of ${total}`));
-      assert(!this.#completedSlots.has(slot), describe("its place was completed before"));
+      assert(!this.#completedSlots.has(slot), describe("its slot is already complete"));
     }
     if (action === "remove") {
       assert(!isCurrent || !isProof(task), describe("a completion is lost"));
       return;
     }
     if (stateOf(task) !== TaskState.COMPLETE) return;
-    assert(this.#hasCompleted(task.id), describe("called complete, but it did not complete"));
+    assert(this.#hasCompleted(task.id), describe("reported complete, but it did not complete"));
     if (slot !== undefined) this.#completedSlots.add(slot);
   }
 }
@@ -162,6 +165,6 @@ function checkConcurrency(
   const limit = service.spec?.replicatedJob?.maxConcurrent ?? Infinity;
   assert(
     pending.length <= limit && slots.size === pending.length,
-    `Job ${serviceId} at ${version}: ${pending.length} tasks in ${slots.size} places, of ${limit} side by side`,
+    `Job ${serviceId} at ${version}: ${pending.length} tasks in ${slots.size} slots, with a concurrency limit of ${limit}`,
   );
 }

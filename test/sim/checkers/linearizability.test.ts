@@ -5,30 +5,40 @@ import { holds } from "../../support/properties.ts";
 
 const write = (value: number, calledAt: number, answeredAt?: number): Operation<number> => ({
   name: `write ${value}`,
-  ...{ calledAt, answeredAt },
+  calledAt,
+  answeredAt,
   apply: () => ({ state: value }),
 });
 const read = (value: number, calledAt: number, answeredAt: number): Operation<number> => ({
   name: `read ${value}`,
   isRead: true,
-  ...{ calledAt, answeredAt },
+  calledAt,
+  answeredAt,
   apply: (state) => (state === value ? { state } : undefined),
 });
 
 const CASES: readonly (readonly [string, boolean, readonly Operation<number>[]])[] = [
   ["a read sees the write before it", true, [write(1, 0, 1), read(1, 2, 3)]],
-  ["a read does not see the past", false, [write(1, 0, 1), read(0, 2, 3)]],
-  ["a read beside a write sees either", true, [write(1, 0, 5), read(0, 1, 2), read(1, 3, 4)]],
-  ["two reads do not go back", false, [write(1, 0, 9), read(1, 1, 2), read(0, 3, 4)]],
-  ["an unknown write may have happened", true, [write(1, 0), read(1, 5, 6)]],
-  ["an unknown write may never happen", true, [write(1, 0), read(0, 5, 6)]],
-  ["an unknown write may happen late", true, [write(1, 0), write(2, 1, 2), read(1, 5, 6)]],
+  ["a stale read is rejected", false, [write(1, 0, 1), read(0, 2, 3)]],
   [
-    "an unknown write happens once",
+    "a read concurrent with a write may see the old or the new value",
+    true,
+    [write(1, 0, 5), read(0, 1, 2), read(1, 3, 4)],
+  ],
+  ["a later read cannot see an older value", false, [write(1, 0, 9), read(1, 1, 2), read(0, 3, 4)]],
+  ["an unanswered write may take effect", true, [write(1, 0), read(1, 5, 6)]],
+  ["an unanswered write may be lost", true, [write(1, 0), read(0, 5, 6)]],
+  [
+    "an unanswered write may take effect after a later write",
+    true,
+    [write(1, 0), write(2, 1, 2), read(1, 5, 6)],
+  ],
+  [
+    "an unanswered write takes effect at most once",
     false,
     [write(1, 0), read(1, 1, 2), write(2, 3, 4), read(1, 5, 6)],
   ],
-  ["a write that was answered is not lost", false, [write(1, 0, 1), write(2, 2, 3), read(1, 4, 5)]],
+  ["an acknowledged write cannot be lost", false, [write(1, 0, 1), write(2, 2, 3), read(1, 4, 5)]],
   ["a write is not seen before its call", false, [read(1, 0, 1), write(1, 2, 3)]],
 ];
 

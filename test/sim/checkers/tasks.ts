@@ -61,7 +61,7 @@ export class TaskChecker {
 
 function checkState(task: Task, describe: (problem: string) => string): void {
   const state = stateOf(task);
-  assert(state !== TaskState.REMOVE, describe("remove is for wishes, and was observed"));
+  assert(state !== TaskState.REMOVE, describe("remove is only valid as a desired state"));
   const placed = state >= TaskState.ASSIGNED && state <= TaskState.COMPLETE;
   assert(!placed || task.nodeId !== "", describe(`it is ${taskStateName(state)} on no node`));
 }
@@ -78,7 +78,10 @@ function checkUpdate(before: Task, after: Task, describe: (problem: string) => s
       `desired ${taskStateName(after.desiredState)} after ${taskStateName(before.desiredState)}`,
     ),
   );
-  assert(after.serviceId === before.serviceId && after.slot === before.slot, describe("it moved"));
+  assert(
+    after.serviceId === before.serviceId && after.slot === before.slot,
+    describe("its service or slot changed"),
+  );
   assert(
     before.nodeId === "" || after.nodeId === before.nodeId,
     describe(`moved from ${before.nodeId} to ${after.nodeId}`),
@@ -108,7 +111,7 @@ function checkService(
   const slots = new Set(active.map(({ slot }) => slot));
   assert(
     active.length <= replicas && slots.size === active.length,
-    `Service ${serviceId} at ${version}: ${active.length} tasks in ${slots.size} slots are wanted of ${replicas} replicas`,
+    `Service ${serviceId} at ${version}: ${active.length} active tasks in ${slots.size} slots for ${replicas} replicas`,
   );
 }
 
