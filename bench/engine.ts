@@ -3,7 +3,7 @@ import type { Task } from "../src/model/generated/types.ts";
 import { durationOf } from "../src/model/time.ts";
 import { realClock } from "../src/system/real/clock.ts";
 import { DockerEngine } from "../src/worker/engine/docker/docker.ts";
-import { engineTask } from "../test/conformance/engine.ts";
+import { engineTask } from "../test/conformance/engine-fixture.ts";
 import { IMAGE } from "../test/e2e/rig/engine-image.ts";
 import type { Host } from "../test/e2e/rig/host.ts";
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";

@@ -1,19 +1,21 @@
 import { getEventListeners } from "node:events";
 import type { ExecutionContext } from "ava";
-import { OperationalError, errorCodeOf, type ErrorCode } from "../../src/base/errors.ts";
+import { OperationalError, type ErrorCode } from "../../src/base/errors.ts";
 import { NodeRole } from "../../src/model/generated/types.ts";
 import type { Clock } from "../../src/system/clock.ts";
+import type { Channel, ClientStream, Route } from "../../src/system/rpc.ts";
 import {
-  serve,
-  type Authorization,
-  type CallContext,
-  type Channel,
-  type ClientStream,
-  type Codec,
-  type Method,
-  type MethodKind,
-  type Route,
-} from "../../src/system/rpc.ts";
+  ANYONE,
+  COUNT,
+  ECHO,
+  HANG,
+  JOIN,
+  LARGE,
+  LISTEN,
+  MANAGERS,
+  RecordingServer,
+  UNKNOWN,
+} from "./rpc-server.ts";
 
 /** Channels to a server in cluster `CLUSTER` that serves the test routes. */
 export interface RpcUnderTest {
@@ -31,104 +33,8 @@ export type RegisterTest = (title: string, body: (t: ExecutionContext) => Promis
 
 export const CLUSTER = "cluster1";
 
-const TEXT: Codec<string> = {
-  encode: (text) => new TextEncoder().encode(text),
-  decode: (bytes) => {
-    const text = new TextDecoder().decode(bytes);
-    if (text === "malformed") throw new OperationalError("invalidArgument", "Malformed text");
-    return text;
-  },
-};
-
-function method<Kind extends MethodKind>(
-  name: string,
-  kind: Kind,
-  authorized: Authorization = [NodeRole.WORKER, NodeRole.MANAGER],
-): Method<string, string, Kind> {
-  return {
-    path: `/skein.test.Conformance/${name}`,
-    kind,
-    request: TEXT,
-    response: TEXT,
-    authorized,
-  };
-}
-
-const ECHO = method("Echo", "unary");
-const HANG = method("Hang", "unary");
-const ANYONE = method("Anyone", "unary", "anyone");
-const MANAGERS = method("Managers", "unary", [NodeRole.MANAGER]);
-const UNKNOWN = method("Unknown", "unary");
-const COUNT = method("Count", "serverStream");
-const LISTEN = method("Listen", "serverStream");
-const JOIN = method("Join", "clientStream");
-
-const LARGE = "x".repeat(100_000);
 /** More messages than any transport buffers. */
 const MESSAGE_COUNT = 300;
-
-/** Test routes that record their calls. */
-class RecordingServer {
-  readonly calls: CallContext[] = [];
-  /** Outcome of each JOIN stream, as seen by the handler. */
-  readonly outcomes: string[] = [];
-  receivedCount = 0;
-  sentCount = 0;
-  resumeReading: () => void = () => undefined;
-  readonly #readingResumed = new Promise<void>((resolve) => (this.resumeReading = resolve));
-  /** Set once the transport under test exists. */
-  clock: Clock | undefined;
-
-  readonly routes: readonly Route[] = [
-    serve(ECHO, async (text, context) => {
-      this.calls.push(context);
-      if (text === "refuse") throw new OperationalError("failedPrecondition", "Not now: später");
-      return `${text}!`;
-    }),
-    serve(HANG, async (text, context) => {
-      this.calls.push(context);
-      await this.clock!.sleep(3_600_000, context.signal);
-      return text;
-    }),
-    serve(ANYONE, async (text) => text),
-    serve(MANAGERS, async (text) => text),
-    serve(COUNT, (text, context) => this.#count(Number(text), context)),
-    serve(LISTEN, (text, context) => this.#listen(text, context)),
-    serve(JOIN, (texts, context) => this.#join(texts, context)),
-  ];
-
-  async *#count(limit: number, context: CallContext): AsyncGenerator<string> {
-    this.calls.push(context);
-    for (; this.sentCount < limit; this.sentCount++)
-      yield limit > 10 ? LARGE : String(this.sentCount);
-    if (limit === 2) throw new OperationalError("aborted", "Two is enough");
-  }
-
-  async *#listen(text: string, context: CallContext): AsyncGenerator<string> {
-    this.calls.push(context);
-    yield text;
-    await this.clock!.sleep(3_600_000, context.signal);
-  }
-
-  async #join(texts: AsyncIterable<string>, context: CallContext): Promise<string> {
-    this.calls.push(context);
-    const all: string[] = [];
-    try {
-      for await (const text of texts) {
-        if (text === "wait") await this.#readingResumed;
-        if (text === "enough") return all.join("");
-        if (text === "refuse") throw new OperationalError("notFound", "No such thing");
-        all.push(text);
-        this.receivedCount++;
-      }
-      this.outcomes.push("finished");
-      return all.join("");
-    } catch (error) {
-      this.outcomes.push(`${errorCodeOf(error)} ${String(context.signal.aborted)}`);
-      throw error;
-    }
-  }
-}
 
 interface RpcFixture {
   readonly t: ExecutionContext;

@@ -24,7 +24,7 @@ import { taskName } from "../../src/model/task/task-name.ts";
 import { durationOf } from "../../src/model/time.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
-import { engineTask } from "../conformance/engine.ts";
+import { engineTask } from "../conformance/engine-fixture.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";

@@ -1,6 +1,10 @@
 import { assert, must } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
-import { NodeRole, NodeStatus_State, type JoinTokens } from "../../src/model/generated/types.ts";
+import {
+  type NodeRole,
+  NodeStatus_State,
+  type JoinTokens,
+} from "../../src/model/generated/types.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
 import { forcedClusterState } from "../../src/node/manager/force-new-cluster.ts";
 import type { Manager } from "../../src/node/manager/manager.ts";
@@ -8,14 +12,12 @@ import type { Member } from "../../src/node/membership/member.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { epochOf } from "../../src/raft/core/epoch.ts";
 import type { RaftLimits } from "../../src/raft/options.ts";
-import type { RaftStatus } from "../../src/raft/status.ts";
 import type { Channel } from "../../src/system/rpc.ts";
 import { DataChecker } from "./checkers/data.ts";
 import { HistoryChecker } from "./checkers/history.ts";
 import { JobChecker } from "./checkers/jobs.ts";
 import { LeaderChecker } from "./checkers/leaders.ts";
 import { TaskChecker } from "./checkers/tasks.ts";
-import { complaints } from "./convergence.ts";
 import { settle, type FaultTarget } from "./faults.ts";
 import type { EngineOptions } from "./engine.ts";
 import { SimMachine, type Daemon } from "./machine.ts";
@@ -32,6 +34,7 @@ import {
 import { Operator } from "./operator.ts";
 import type { SimProcess } from "./process.ts";
 import { Simulation } from "./simulation.ts";
+import { clusterProblems } from "./cluster-convergence.ts";
 
 export interface ClusterOptions {
   readonly managers?: number;
@@ -263,29 +266,7 @@ export class SimCluster implements FaultTarget {
 
   /** Lists the differences between the actual and the desired state. */
   complaints(): readonly string[] {
-    const { leader } = this;
-    const manager = leader && this.managerOf(leader);
-    if (manager === undefined) return ["no leader"];
-    const present = this.#core.filter((machine) => !this.isBlank(machine));
-    const behind = present.flatMap((machine) => {
-      const version = this.managerOf(machine)?.store.appliedIndex;
-      const late = version !== undefined && version < manager.store.appliedIndex;
-      return late ? [`${machine.name} is at ${version}`] : [];
-    });
-    const hosts = this.members.map((machine) => ({
-      nodeId: this.nodeIdOf(machine),
-      containers: machine.engine.containers,
-      files: machine.engine.files,
-      held: this.memberOf(machine)?.dependencies,
-      present: present.includes(machine),
-    }));
-    const { members } = manager.status();
-    return [
-      ...behind,
-      ...present.flatMap((machine) => this.#complainOfRole(machine, members)),
-      ...this.#complainOfStrangers(manager),
-      ...manager.store.view((tx) => complaints(tx, hosts)),
-    ];
+    return clusterProblems(this, this.#core);
   }
 
   /** Waits until the cluster has stayed in the desired state for STEADY_MS. */
@@ -329,33 +310,6 @@ export class SimCluster implements FaultTarget {
     this.sim.note(`heal ${core.map(({ name }) => name).join(" ")}`);
     this.#core = core;
     settle(this, core, this.sim.fork("healing"));
-  }
-
-  /** Checks that a node's spec, role, certificate and raft membership agree. */
-  #complainOfRole(machine: SimMachine, members: RaftStatus["members"]): readonly string[] {
-    const nodeId = this.nodeIdOf(machine);
-    const node = this.view((tx) => tx.nodes.get(nodeId));
-    const wanted = node?.spec?.desiredRole;
-    const certified = this.memberOf(machine)?.facts.role;
-    const hasVote = members.some((member) => member.nodeId === nodeId && !member.learner);
-    const isMember = members.some((member) => member.nodeId === nodeId);
-    const fits = wanted === NodeRole.MANAGER ? hasVote : !isMember;
-    if (node?.role === wanted && certified === wanted && fits) return [];
-    return [
-      `${machine.name} should be ${wanted ?? "?"}, is ${node?.role ?? "?"}, certified as ${certified ?? "?"}, ${hasVote ? "votes" : isMember ? "learns" : "has no vote"}`,
-    ];
-  }
-
-  /** Checks that every node and raft member has the current id of some machine. */
-  #complainOfStrangers(manager: Manager): readonly string[] {
-    const ids = new Set(this.members.map((machine) => this.nodeIdOf(machine)));
-    const nodes = manager.store.view((tx) => tx.nodes.all());
-    return [
-      ...nodes.flatMap(({ id }) => (ids.has(id) ? [] : [`node ${id} has no machine`])),
-      ...manager
-        .status()
-        .members.flatMap(({ nodeId }) => (ids.has(nodeId) ? [] : [`${nodeId} has no machine`])),
-    ];
   }
 
   async #add(machine: SimMachine, beginning: Bootstrap): Promise<void> {

@@ -7,7 +7,8 @@ import {
   type Task,
 } from "../../src/model/generated/types.ts";
 import type { Engine } from "../../src/worker/engine/engine.ts";
-import { engineConformance, type Programs } from "../conformance/engine.ts";
+import type { Programs } from "../conformance/engine-fixture.ts";
+import { engineConformance } from "../conformance/engine.ts";
 import { SimEngineHost } from "./engine.ts";
 import { Simulation } from "./simulation.ts";
 

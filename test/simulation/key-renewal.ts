@@ -7,17 +7,21 @@ import type { Entry } from "../../src/raft/core/messages.ts";
 import type { Write } from "../../src/raft/core/ready.ts";
 import { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { EncryptedStorage } from "../../src/system/storage/encrypted-storage.ts";
-import {
-  StorageFailure,
-  type Storage,
-  type StorageChange,
-} from "../../src/system/storage/storage.ts";
+import { StorageFailure, type Storage } from "../../src/system/storage/storage.ts";
 import { SerialQueue } from "../../src/system/async/serial-queue.ts";
 import { SimDisk } from "../sim/disk.ts";
 import { keyFiles } from "../sim/key-files.ts";
 import type { SimProcess } from "../sim/process.ts";
 import { Simulation } from "../sim/simulation.ts";
 import type { SimRun } from "./run.ts";
+import {
+  entryAt,
+  lastIndexOf,
+  stageAndDiscard,
+  TASK_TEXT,
+  taskAt,
+  TERM,
+} from "./key-renewal-records.ts";
 
 const STEPS = 150;
 const MAX_STEP_MS = 6;
@@ -26,14 +30,12 @@ const FAULTS = ["kill", "power", "powerWhileWriting", "diskFills", "diskFails"] 
 const OPENING_FAULT = "powerWhileOpening";
 /** Approximate time to open the stores when many records need encrypting. */
 const OPENING_MS = 20;
-const TERM = 1;
 /** Maximum delay between a disk failure and the daemon's exit. */
 const MAX_EXIT_DELAY_MS = 50;
 /** Sorts after the log's keys, so these records are re-encrypted last. */
 const NOTE = "x/";
 /** Number of unencrypted tasks left by an older release. */
 const OLD_TASKS = 60;
-const TASK_TEXT = "environment of ";
 
 /** The current manager process, with its open log and journal. */
 interface ManagerProcess {
@@ -388,37 +390,4 @@ export class KeyRenewalSim {
 function isDiskFailure(error: unknown): boolean {
   const cause = error instanceof Error && error.cause ? error.cause : error;
   return cause instanceof StorageFailure;
-}
-
-/** Stages a snapshot chunk and discards it, which produces unsynced deletions. */
-async function stageAndDiscard(store: LogStore, prng: Prng): Promise<void> {
-  const writer = store.stage();
-  await writer.write(new Uint8Array(prng.between(1, 100)));
-  await store.discard(await writer.finish());
-}
-
-/** Verifies all entries and the snapshot, and returns the last index. */
-async function lastIndexOf(store: LogStore): Promise<number> {
-  const { entries, compacted, snapshot } = store.takeLog();
-  for (const { index, data } of entries) {
-    const isRight = Buffer.compare(data, entryAt(index).data) === 0;
-    assert(isRight, `entry ${index} has the wrong data`);
-  }
-  const found = store.openSnapshot();
-  if (found) {
-    let text = "";
-    for await (const chunk of found.reader) text += new TextDecoder().decode(chunk);
-    assert(text === `state at ${snapshot?.index ?? 0}`, `the snapshot holds ${text}`);
-    await found.reader.close();
-  }
-  return compacted.index + entries.length;
-}
-
-function taskAt(key: string): StorageChange {
-  return { type: "put", key, value: new TextEncoder().encode(TASK_TEXT + key) };
-}
-
-function entryAt(index: number): Entry {
-  const text = `entry ${index} ${"x".repeat(index % 50)}`;
-  return { index, term: TERM, type: "normal", data: new TextEncoder().encode(text) };
 }

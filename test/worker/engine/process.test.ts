@@ -18,7 +18,8 @@ import { realClock } from "../../../src/system/real/clock.ts";
 import { isTemporary } from "../../../src/worker/engine/engine.ts";
 import { ProcessEngine } from "../../../src/worker/engine/process.ts";
 import { signalOf } from "../../../src/worker/engine/process-launch.ts";
-import { SHELL_PROGRAMS, engineConformance, engineTask } from "../../conformance/engine.ts";
+import { SHELL_PROGRAMS, engineTask } from "../../conformance/engine-fixture.ts";
+import { engineConformance } from "../../conformance/engine.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -1,0 +1,216 @@
+import { assert } from "../../src/base/assert.ts";
+import { OperationalError } from "../../src/base/errors.ts";
+import {
+  makeContainerStatus,
+  makeEngineDescription,
+  makeNodeDescription,
+  makePlatform,
+  makePortStatus,
+  makeResources,
+  type LogSubscriptionOptions,
+  type NodeDescription,
+  type Task,
+} from "../../src/model/generated/types.ts";
+import { compareTimes } from "../../src/model/log-position.ts";
+import type { TaskFile } from "../../src/model/task/task-file.ts";
+import { Wake } from "../../src/system/async/wake.ts";
+import {
+  exitOf,
+  type Engine,
+  type Exit,
+  type HeldTask,
+  type LogLine,
+  type RunStatus,
+} from "../../src/worker/engine/engine.ts";
+import { linesOfTail } from "../../src/worker/engine/docker-logs.ts";
+import type { SimProcess } from "./process.ts";
+import type { SimContainer, SimEngineHost } from "./engine.ts";
+
+/** Poll interval when following the logs of a container that does not exist yet. */
+const POLL_MS = 100;
+
+/** One agent's client for a `SimEngineHost`. */
+export class SimEngine implements Engine {
+  readonly #host: SimEngineHost;
+  readonly #process: SimProcess;
+  readonly #busy = new Set<string>();
+
+  constructor(host: SimEngineHost, process: SimProcess) {
+    this.#host = host;
+    this.#process = process;
+  }
+
+  async describe(signal: AbortSignal): Promise<NodeDescription> {
+    const { name, options } = this.#host;
+    return this.#request(0, signal, () =>
+      makeNodeDescription({
+        hostname: name,
+        platform: makePlatform({ architecture: "x86_64", os: "linux" }),
+        resources: makeResources({ nanoCpus: options.nanoCpus, memoryBytes: options.memoryBytes }),
+        engine: makeEngineDescription({ engineVersion: "29.0.0", labels: options.labels }),
+      }),
+    );
+  }
+
+  async provide(task: Task, files: readonly TaskFile[], signal: AbortSignal): Promise<void> {
+    await this.#request(0, signal, () => this.#host.files.set(task.id, files));
+  }
+
+  async withdraw(taskId: string): Promise<void> {
+    this.#host.files.delete(taskId);
+  }
+
+  async provided(): Promise<readonly string[]> {
+    return [...this.#host.files.keys()];
+  }
+
+  async prepare(task: Task, signal: AbortSignal): Promise<void> {
+    const { prepareMs } = this.#host.options;
+    await this.#exclusively(task.id, () =>
+      this.#request(prepareMs, signal, () => this.#host.create(task)),
+    );
+  }
+
+  async start(task: Task, signal: AbortSignal): Promise<void> {
+    const begin = (): void => {
+      this.#host.begin(task);
+      const { phase, exitCode, cause } = this.#host.get(task.id);
+      const { error } = exitOf(exitCode, cause);
+      if (phase === "ended" && error !== undefined) {
+        throw new OperationalError("failedPrecondition", error);
+      }
+    };
+    const { startMs } = this.#host.options;
+    await this.#exclusively(task.id, async () => {
+      await this.#request(startMs, signal, begin, task.id);
+      const healthInMs = this.#host.untilHealthyMs(task);
+      if (healthInMs === 0) return;
+      await this.#process.clock.sleep(healthInMs, signal);
+      await this.#request(0, signal, begin); // Throws if the container has failed since.
+    });
+  }
+
+  async wait(task: Task, signal: AbortSignal): Promise<Exit> {
+    const wake = new Wake();
+    const notify = (): void => this.#process.post(() => wake.set());
+    const watchers = this.#host.find(task.id)?.watchers;
+    watchers?.add(notify);
+    try {
+      for (;;) {
+        const container = await this.#tryInspect(task, signal);
+        if (container?.phase === "ended") return exitOf(container.exitCode, container.cause);
+        if (container?.phase === "created") {
+          throw new OperationalError("failedPrecondition", "Cannot wait: never started");
+        }
+        await wake.wait(signal);
+        signal.throwIfAborted();
+      }
+    } finally {
+      watchers?.delete(notify);
+    }
+  }
+
+  async shutDown(task: Task, signal: AbortSignal): Promise<void> {
+    const stopMs = this.#host.stopMs(task.id);
+    const stop = (): void => this.#host.stop(task.id);
+    await this.#exclusively(task.id, () => this.#request(stopMs, signal, stop, task.id));
+  }
+
+  async remove(taskId: string, signal: AbortSignal): Promise<void> {
+    const maxMs = this.#host.stopMs(taskId);
+    const discard = (): void => this.#host.discard(taskId);
+    await this.#exclusively(taskId, () => this.#request(maxMs, signal, discard, taskId));
+  }
+
+  async inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
+    return this.#request(0, signal, () => {
+      const container = this.#host.find(task.id);
+      if (container === undefined) return undefined;
+      const { id, phase, exitCode } = container;
+      const pid = phase === "running" ? 1 : 0;
+      return {
+        container: makeContainerStatus({ containerId: id, pid, exitCode }),
+        ports: makePortStatus(),
+      };
+    });
+  }
+
+  async list(signal: AbortSignal): Promise<readonly HeldTask[]> {
+    return this.#request(0, signal, () =>
+      this.#host.containers.map(({ task, phase }) => ({
+        taskId: task.id,
+        running: phase === "running",
+      })),
+    );
+  }
+
+  async *logs(
+    task: Task,
+    options: LogSubscriptionOptions,
+    signal: AbortSignal,
+  ): AsyncGenerator<LogLine> {
+    const { streams, tail, since, follow } = options;
+    const isWanted = ({ stream, timestamp }: LogLine): boolean =>
+      (streams.length === 0 || streams.includes(stream)) &&
+      (since === undefined || compareTimes(timestamp, since) >= 0);
+    const wake = new Wake();
+    const notify = (): void => this.#process.post(() => wake.set());
+    let read = tail === 0 ? 0 : undefined;
+    for (;;) {
+      const container = await this.#request(0, signal, () => this.#host.find(task.id));
+      container?.watchers.add(notify);
+      try {
+        const lines = container?.lines ?? [];
+        read ??= Math.max(0, lines.length - linesOfTail(tail));
+        const isLast = container?.phase === "ended" || !follow;
+        yield* lines.slice(read).filter(isWanted);
+        read = lines.length;
+        if (isLast) return;
+        if (container === undefined) await this.#process.clock.sleep(POLL_MS, signal);
+        else await wake.wait(signal);
+        signal.throwIfAborted();
+      } finally {
+        container?.watchers.delete(notify);
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    // Nothing runs in the background here.
+  }
+
+  /** Returns a copy of the container, or undefined if the engine is unreachable. */
+  async #tryInspect(task: Task, signal: AbortSignal): Promise<SimContainer | undefined> {
+    try {
+      return await this.#request(0, signal, () => ({ ...this.#host.get(task.id) }));
+    } catch (error) {
+      if (signal.aborted || !(error instanceof OperationalError)) throw error;
+      if (error.code !== "unavailable") throw error;
+      return undefined;
+    }
+  }
+
+  /** Asserts the `Engine` contract that mutating calls for one task never overlap. */
+  async #exclusively<T>(taskId: string, work: () => Promise<T>): Promise<T> {
+    assert(!this.#busy.has(taskId), `Two calls at once for task ${taskId}`);
+    this.#busy.add(taskId);
+    try {
+      return await work();
+    } finally {
+      this.#busy.delete(taskId);
+    }
+  }
+
+  /** Sends one request. An abort takes effect only after the request has completed. */
+  async #request<T>(
+    maxMs: number,
+    signal: AbortSignal,
+    work: () => T,
+    taskId?: string,
+  ): Promise<T> {
+    signal.throwIfAborted();
+    const result = await this.#host.perform(this.#process, maxMs, work, taskId);
+    signal.throwIfAborted();
+    return result;
+  }
+}
