@@ -50,7 +50,7 @@ const CHECK_MS = 50;
 const BOOT_MS = 30_000;
 
 /** A node's current daemon. */
-interface Life extends RunningNode {
+interface RunningDaemon extends RunningNode {
   readonly process: SimProcess;
 }
 
@@ -71,8 +71,8 @@ export class SimCluster implements FaultTarget {
   );
   readonly data = new DataChecker();
   readonly leaders = new LeaderChecker();
-  readonly #beginnings = new Map<SimMachine, Bootstrap>();
-  readonly #lives = new Map<SimMachine, Life>();
+  readonly #bootstraps = new Map<SimMachine, Bootstrap>();
+  readonly #daemons = new Map<SimMachine, RunningDaemon>();
   /** Every id that a machine ever had, the newest last. */
   readonly #nodeIds = new Map<SimMachine, string[]>();
   /** Machines that are not in a cluster. */
@@ -95,10 +95,10 @@ export class SimCluster implements FaultTarget {
     this.#engine = engine;
     for (const name of names) this.addMachine(name);
     this.#core = this.machines;
-    const chance = this.sim.fork("operator");
+    const prng = this.sim.fork("operator");
     this.operator = new Operator(this.sim.process("operator"), () => {
-      const able = this.managers.filter((manager) => manager.status().leaderId !== undefined);
-      return able.length === 0 ? undefined : controlOf(chance.pick(able));
+      const available = this.managers.filter((manager) => manager.status().leaderId !== undefined);
+      return available.length === 0 ? undefined : controlOf(prng.pick(available));
     });
     this.sim.onTurn(() => this.#followManagers());
     this.sim.logBook.onLine(({ fields }) => {
@@ -159,8 +159,8 @@ export class SimCluster implements FaultTarget {
   }
 
   memberOf(machine: SimMachine): Member | undefined {
-    const life = this.#lives.get(machine);
-    return machine.isRunning && life?.process === machine.process ? life?.member : undefined;
+    const running = this.#daemons.get(machine);
+    return machine.isRunning && running?.process === machine.process ? running?.member : undefined;
   }
 
   managerOf(machine: SimMachine): Manager | undefined {
@@ -178,7 +178,7 @@ export class SimCluster implements FaultTarget {
   }
 
   isJoining(machine: SimMachine): boolean {
-    return this.isBlank(machine) && this.#beginnings.has(machine);
+    return this.isBlank(machine) && this.#bootstraps.has(machine);
   }
 
   /** The machines that are in the cluster. */
@@ -190,10 +190,10 @@ export class SimCluster implements FaultTarget {
   addMachine(name: string): SimMachine {
     const { sim, network } = this;
     const daemon: Daemon = (machine, process) =>
-      runNode(machine, process, network, this.#beginnings.get(machine), this.#limits, (life) => {
-        this.#lives.set(machine, { process, ...life });
+      runNode(machine, process, network, this.#bootstraps.get(machine), this.#limits, (running) => {
+        this.#daemons.set(machine, { process, ...running });
         const ids = this.#nodeIds.get(machine) ?? [];
-        const { nodeId } = life.member.state;
+        const { nodeId } = running.member.state;
         if (ids.at(-1) !== nodeId) this.#nodeIds.set(machine, [...ids, nodeId]);
         this.#blank.delete(machine);
       });
@@ -214,14 +214,14 @@ export class SimCluster implements FaultTarget {
       if (tokens === undefined || hosts.length === 0) return undefined;
       return { token: tokens[role], remote: addressOf(prng.pick(hosts)) };
     };
-    this.#beginnings.set(machine, { kind: "join", invitation });
+    this.#bootstraps.set(machine, { kind: "join", invitation });
     machine.kill();
     machine.start();
   }
 
   /** Simulates `skein leave --force`. Never settles if the daemon dies first. */
   async leave(machine: SimMachine): Promise<void> {
-    const { leave, process } = must(this.#lives.get(machine), `${machine.name} has no daemon`);
+    const { leave, process } = must(this.#daemons.get(machine), `${machine.name} has no daemon`);
     assert(machine.process === process, `${machine.name} has no daemon`);
     await leave();
     this.#becomeBlank(machine);
@@ -237,11 +237,11 @@ export class SimCluster implements FaultTarget {
     );
     machine.kill();
     const process = this.sim.process(machine.name);
-    const alone = {
+    const forcedState = {
       ...forcedClusterState(state, knownManagers, undefined),
       forcesNewCluster: true,
     };
-    await this.sim.finish(new SimFiles(machine, process).save(alone));
+    await this.sim.finish(new SimFiles(machine, process).save(forcedState));
     process.kill();
     machine.start();
   }
@@ -252,8 +252,8 @@ export class SimCluster implements FaultTarget {
   }
 
   #becomeBlank(machine: SimMachine): void {
-    this.#beginnings.delete(machine);
-    this.#lives.delete(machine);
+    this.#bootstraps.delete(machine);
+    this.#daemons.delete(machine);
     this.#blank.add(machine);
   }
 
@@ -274,12 +274,12 @@ export class SimCluster implements FaultTarget {
     const endMs = this.sim.nowMs + limitMs;
     let sinceMs: number | undefined;
     for (;;) {
-      const found = this.complaints();
-      if (found.length > 0) sinceMs = undefined;
+      const problems = this.complaints();
+      if (problems.length > 0) sinceMs = undefined;
       else sinceMs ??= this.sim.nowMs;
       if (sinceMs !== undefined && this.sim.nowMs - sinceMs >= STEADY_MS) break;
       if (this.sim.nowMs > endMs) {
-        this.sim.fail(new Error(`Not converged after ${limitMs} ms: ${found.join("; ")}`));
+        this.sim.fail(new Error(`Not converged after ${limitMs} ms: ${problems.join("; ")}`));
       }
       await this.sim.advance(CHECK_MS);
     }
@@ -292,10 +292,10 @@ export class SimCluster implements FaultTarget {
   }
 
   /** Reads the leader's store. */
-  view<T>(look: (tx: ReadTx) => T): T {
+  view<T>(query: (tx: ReadTx) => T): T {
     const { leader } = this;
     const manager = must(leader && this.managerOf(leader), "No leader");
-    return manager.store.view(look);
+    return manager.store.view(query);
   }
 
   /** Promotes or demotes a node. Retries, because a status update can cause a version conflict. */
@@ -312,8 +312,8 @@ export class SimCluster implements FaultTarget {
     settle(this, core, this.sim.fork("healing"));
   }
 
-  async #add(machine: SimMachine, beginning: Bootstrap): Promise<void> {
-    this.#beginnings.set(machine, beginning);
+  async #add(machine: SimMachine, bootstrap: Bootstrap): Promise<void> {
+    this.#bootstraps.set(machine, bootstrap);
     machine.start();
     await this.sim.runUntil(
       () => {
