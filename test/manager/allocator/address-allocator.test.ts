@@ -38,7 +38,7 @@ function newScene(): Scene {
   return scene;
 }
 
-/** Everything that anybody holds, the slow way. */
+/** Lists all held addresses by scanning every object. */
 function heldIn(scene: Scene): readonly string[] {
   const holdings: readonly HeldAddresses[] = [
     ...[...scene.tasks.values()].flatMap(heldByTask),
@@ -131,7 +131,7 @@ function take(scene: Scene, { kind, one, nets }: Step, serial: number): void {
 
 const RUNS = Number(process.env["ALLOCATOR_RUNS"] ?? 300);
 
-test("whatever comes and goes, no address is given twice, and none is lost", (t) => {
+test("AddressAllocator: random operations never allocate an address twice or leak one", (t) => {
   holds(
     t,
     fc.property(steps, (taken) => {
@@ -141,7 +141,7 @@ test("whatever comes and goes, no address is given twice, and none is lost", (t)
         const held = heldIn(scene);
         t.is(new Set(held).size, held.length, `twice: ${held.join(", ")}`);
       }
-      // What was lost with its transaction is found again by asking for more than there is.
+      // Exhaust each pool, which reclaims the addresses of failed transactions.
       const sweeper = makeService({ id: "sweeper" });
       for (const id of NETWORKS) {
         const targets = [makeNetworkAttachmentConfig({ target: id })];
@@ -168,7 +168,7 @@ test("whatever comes and goes, no address is given twice, and none is lost", (t)
   );
 });
 
-test("when everything is gone, everything is free", (t) => {
+test("AddressAllocator: removing all objects frees all addresses", (t) => {
   holds(
     t,
     fc.property(steps, (taken) => {
@@ -189,7 +189,7 @@ test("when everything is gone, everything is free", (t) => {
   );
 });
 
-test("one task's addresses cost the same among ten thousand others", (t) => {
+test("AddressAllocator: allocating among 10,000 tasks reads no other task", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("large", ["10.16.0.0/16"]));
   const spec = makeTaskSpec({ networks: [makeNetworkAttachmentConfig({ target: "large" })] });

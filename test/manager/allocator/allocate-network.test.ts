@@ -30,7 +30,7 @@ function subnetsOf({ ipam }: Network): readonly string[] {
   return ipam?.configs.map(({ subnet, gateway }) => `${subnet} ${gateway}`) ?? [];
 }
 
-test("networks get the cluster's subnets and VXLAN ids one after the other, as engines read them", (t) => {
+test("allocateNetwork: assigns consecutive subnets and VXLAN ids in Docker's format", (t) => {
   const a = given(wantedNetwork("a"));
   const b = given(wantedNetwork("b"), [a]);
 
@@ -41,18 +41,18 @@ test("networks get the cluster's subnets and VXLAN ids one after the other, as e
   t.is(b.driverState?.options[VXLAN_IDS_OPTION], "4097");
 });
 
-test("without pools of the cluster's own, subnets are Swarm's", (t) => {
+test("allocateNetwork: uses Swarm's default pool if the cluster has none", (t) => {
   const a = given(wantedNetwork("a"), [], makeCluster({ id: "c" }));
   t.deepEqual(subnetsOf(a), ["10.0.0.0/24 10.0.0.1"]);
 });
 
-test("a subnet that somebody chose is stepped over", (t) => {
+test("allocateNetwork: skips manually assigned subnets", (t) => {
   const chosen = given(wantedNetwork("chosen", ["10.20.0.128/25"]));
   const wide = given(wantedNetwork("wide", ["10.20.2.0/23"]), [chosen]);
   t.deepEqual(subnetsOf(given(wantedNetwork("a"), [chosen, wide])), ["10.20.1.0/24 10.20.1.1"]);
 });
 
-test("a subnet with a node's own address is stepped over, and refused where it was chosen", (t) => {
+test("allocateNetwork: skips a subnet that contains a node's address, and rejects it if requested", (t) => {
   const nodes = ["10.20.0.7", "10.20.1.255", "192.0.2.1", ""].map((addr, at) =>
     makeNode({
       id: `n${at}`,
@@ -70,7 +70,7 @@ test("a subnet with a node's own address is stepped over, and refused where it w
   });
 });
 
-test("a pool that is used up is said, with what to do", (t) => {
+test("allocateNetwork: the error for an exhausted pool names the pool and a remedy", (t) => {
   const all = ["10.20.0.0/24", "10.20.1.0/24", "10.20.2.0/23"].map((subnet, at) =>
     given(wantedNetwork(`n${at}`, [subnet])),
   );
@@ -80,7 +80,7 @@ test("a pool that is used up is said, with what to do", (t) => {
   );
 });
 
-test("a network of both families has a subnet of each, IPv6 from the cluster's own local addresses", (t) => {
+test("allocateNetwork: a dual-stack network gets an IPv4 subnet and a unique local IPv6 subnet", (t) => {
   const dual = given(wantedNetwork("dual", [], { ipv6Enabled: true }));
   const [v4, v6] = subnetsOf(dual);
   t.is(v4, "10.20.0.0/24 10.20.0.1");
@@ -92,7 +92,7 @@ test("a network of both families has a subnet of each, IPv6 from the cluster's o
   t.deepEqual(subnetsOf(asked), ["10.20.0.0/24 10.20.0.1", "2001:db8:1::/64 2001:db8:1::1"]);
 });
 
-test("what is asked for is given or refused, by name", (t) => {
+test("allocateNetwork: accepts a valid IPAM config and names the invalid value otherwise", (t) => {
   const a = given(wantedNetwork("a", ["10.50.0.0/16"]));
   const config = { subnet: "10.60.0.0/24", gateway: "10.60.0.254", range: "10.60.0.64/26" };
   const configs = [makeIPAMConfig(config)];
@@ -121,7 +121,7 @@ test("what is asked for is given or refused, by name", (t) => {
   );
 });
 
-test("networks of the engines' own have neither subnets nor ids", (t) => {
+test("allocateNetwork: a node-local network gets no subnet or VXLAN id", (t) => {
   const host = given(wantedNetwork("host", [], { driverConfig: makeDriver({ name: "host" }) }));
   t.deepEqual(subnetsOf(host), []);
   t.deepEqual(host.driverState, { name: "host", options: {} });

@@ -58,7 +58,7 @@ function pending(task: Task, service: Service | undefined, scene: Scene): Task {
   return result.value;
 }
 
-test("a new task becomes pending, with its ports where agents read them", (t) => {
+test("allocateTask: a new task becomes PENDING with its ports in the endpoint", (t) => {
   const spec = makeEndpointSpec({ ports: [HOST_80] });
   const task = makeTask({ id: "t", endpoint: makeEndpoint({ spec }) });
 
@@ -69,7 +69,7 @@ test("a new task becomes pending, with its ports where agents read them", (t) =>
   t.deepEqual(result.endpoint?.ports, [HOST_80]);
 });
 
-test("a service is given its ports once, and loses them with the spec's", (t) => {
+test("allocateService: is idempotent and releases ports removed from the spec", (t) => {
   const scene = new Scene();
   const service = given(serviceOn([], makeEndpointSpec({ ports: [HOST_80] })), scene);
 
@@ -80,7 +80,7 @@ test("a service is given its ports once, and loses them with the spec's", (t) =>
   t.is(given(plain, scene), plain);
 });
 
-test("a port of no number in particular keeps the one it was given", (t) => {
+test("allocateService: a dynamic port keeps its number across updates", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
   const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
@@ -94,7 +94,7 @@ test("a port of no number in particular keeps the one it was given", (t) => {
   t.deepEqual(numbers, [30_000, 30_001]);
 });
 
-test("no port is given that another service asks for, and none where all are taken", (t) => {
+test("allocateService: skips ports of other services and fails when the range is exhausted", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
   const all = Array.from({ length: 2767 }, (_, at) =>
@@ -112,7 +112,7 @@ test("no port is given that another service asks for, and none where all are tak
   });
 });
 
-test("a service has a virtual address on each of its networks, and a task an address of its own", (t) => {
+test("allocation: a service gets a virtual IP and a task gets an address on each network", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
   const back = scene.addNetwork(wantedNetwork("back"));
@@ -135,14 +135,14 @@ test("a service has a virtual address on each of its networks, and a task an add
   t.deepEqual(task.endpoint?.virtualIps, service.endpoint?.virtualIps);
 });
 
-test("a service that is resolved to its tasks has no virtual address", (t) => {
+test("allocateService: a DNS round-robin service gets no virtual IP", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("back"));
   const endpoint = makeEndpointSpec({ mode: EndpointSpec_ResolutionMode.DNSRR });
   t.deepEqual(given(serviceOn(["back"], endpoint), scene).endpoint, undefined);
 });
 
-test("a service that leaves a network gives its virtual address back and keeps the others", (t) => {
+test("allocateService: leaving a network releases only that network's virtual IP", (t) => {
   const scene = new Scene();
   for (const id of ["a", "b"]) scene.addNetwork(wantedNetwork(id));
   const both = given(serviceOn(["a", "b"]), scene);
@@ -153,7 +153,7 @@ test("a service that leaves a network gives its virtual address back and keeps t
   t.true(scene.book.isTaken("b", "10.0.1.2/24"));
 });
 
-test("a task without an address says which network has none, and leaves nothing taken", (t) => {
+test("allocateTask: a failure names the full network and releases partial allocations", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("wide"));
   scene.addNetwork(wantedNetwork("narrow", ["192.0.2.0/29"]));
@@ -174,7 +174,7 @@ test("a task without an address says which network has none, and leaves nothing 
   t.true(allocateTask(taskOf(service, "late"), service, scene.book, scene, AT).ok);
 });
 
-test("published on every node where no network carries the mesh: the task says so", (t) => {
+test("allocateTask: fails for an ingress port if there is no ingress network", (t) => {
   const scene = new Scene();
   const endpoint = makeEndpointSpec({ ports: [makePortConfig({ publishedPort: 80 })] });
   const service = given(serviceOn([], endpoint), scene);
@@ -182,7 +182,7 @@ test("published on every node where no network carries the mesh: the task says s
   t.regex(result.ok ? "" : result.error, /^there is no ingress network/);
 });
 
-test("an address that was given in a transaction which came to nothing is free again", (t) => {
+test("allocateTask: addresses from uncommitted transactions are reclaimed", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("narrow", ["192.0.2.0/29"]));
   const service = { ...serviceOn(["narrow"]), id: "" };
@@ -191,7 +191,7 @@ test("an address that was given in a transaction which came to nothing is free a
   }
 });
 
-test("a node has an address on the mesh and on the networks of its tasks, as long as they are there", (t) => {
+test("allocateNode: attaches ingress and the tasks' networks, and detaches unused networks", (t) => {
   const scene = new Scene();
   scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
   scene.addNetwork(wantedNetwork("back"));
@@ -213,9 +213,9 @@ test("a node has an address on the mesh and on the networks of its tasks, as lon
   t.false(scene.book.isTaken("back", "10.0.1.4"));
 });
 
-test("tasks leave room in a subnet for the nodes that may have to carry it", (t) => {
+test("allocateTask: leaves addresses free for nodes that are not attached yet", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("back", ["192.0.2.0/28"])); // 13 beside the gateway.
+  scene.addNetwork(wantedNetwork("back", ["192.0.2.0/28"])); // 13 usable addresses.
   for (const id of ["n1", "n2", "n3"]) scene.putNode(makeNode({ id }));
   const service = serviceOn(["back"]);
   let count = 0;

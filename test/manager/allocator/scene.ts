@@ -14,7 +14,7 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 
-/** A cluster's objects by hand, and the book that follows them. */
+/** In-memory cluster objects with an allocator that tracks their changes. */
 export class Scene implements AllocationView {
   readonly networks = new Map<string, Network>();
   readonly nodes = new Map<string, Node>();
@@ -34,7 +34,7 @@ export class Scene implements AllocationView {
     this.book = this.newBook();
   }
 
-  /** As a new leader makes one. */
+  /** Rebuilds the allocator from the objects, as a new leader does. */
   newBook(): AddressAllocator {
     const all = <T>(objects: ReadonlyMap<string, T>): { all(): readonly T[] } => ({
       all: () => [...objects.values()],
@@ -92,7 +92,7 @@ export class Scene implements AllocationView {
   }
 }
 
-/** A network as its author asks for it: subnets are in CIDR notation. */
+/** Builds an unallocated network. Subnets are in CIDR notation. */
 export function wantedNetwork(
   id: string,
   subnets: readonly string[] = [],

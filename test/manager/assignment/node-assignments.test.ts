@@ -65,7 +65,7 @@ function told(...tasks: readonly Task[]): NodeAssignments {
   return assignments;
 }
 
-test("NodeAssignments: a task comes with the secrets and configs it refers to, each once", (t) => {
+test("NodeAssignments: sends each referenced secret and config once", (t) => {
   const assignments = new NodeAssignments();
   assignments.put(task("a", { secrets: ["s", "s"], configs: ["k"] }), LOOKUP);
   assignments.put(task("b", { secrets: ["s"] }), LOOKUP);
@@ -79,28 +79,28 @@ test("NodeAssignments: a task comes with the secrets and configs it refers to, e
   t.false(assignments.changed);
 });
 
-test("NodeAssignments: a task that is not assigned yet is not this node's to know", (t) => {
+test("NodeAssignments: does not send a task before it is ASSIGNED", (t) => {
   const assignments = told();
   assignments.put(task("a", { state: TaskState.PENDING }), LOOKUP);
 
   t.false(assignments.changed);
 });
 
-test("NodeAssignments: what the agent reported is not sent back to it", (t) => {
+test("NodeAssignments: does not echo status changes to the agent", (t) => {
   const assignments = told(task("a"));
   assignments.put({ ...task("a", { state: TaskState.RUNNING }), meta: makeMeta() }, LOOKUP);
 
   t.false(assignments.changed);
 });
 
-test("NodeAssignments: a new wish is sent, however far the task got", (t) => {
+test("NodeAssignments: sends a new desired state for a running task", (t) => {
   const assignments = told(task("a", { state: TaskState.RUNNING }));
   assignments.put(task("a", { state: TaskState.RUNNING, desired: TaskState.SHUTDOWN }), LOOKUP);
 
   t.deepEqual(describe(assignments.take(Infinity)), ["+task/a"]);
 });
 
-test("NodeAssignments: a secret goes with the last task that uses it, once that is over", (t) => {
+test("NodeAssignments: removes a secret when no active task uses it", (t) => {
   const assignments = told(task("a", { secrets: ["s"] }), task("b", { secrets: ["s"] }));
 
   assignments.put(task("a", { secrets: ["s"], state: TaskState.FAILED }), LOOKUP);
@@ -113,7 +113,7 @@ test("NodeAssignments: a secret goes with the last task that uses it, once that 
   t.deepEqual(describe(assignments.take(Infinity)), ["-task/a"]);
 });
 
-test("NodeAssignments: a task that comes and goes before the agent hears of it is a removal", (t) => {
+test("NodeAssignments: a task added and removed between sends results in a removal", (t) => {
   const assignments = told();
   assignments.put(task("a", { configs: ["k"] }), LOOKUP);
   assignments.remove("a");
@@ -121,7 +121,7 @@ test("NodeAssignments: a task that comes and goes before the agent hears of it i
   t.deepEqual(describe(assignments.take(Infinity)), ["-config/k", "-task/a"]);
 });
 
-test("NodeAssignments: a limited take leaves the rest for the next", (t) => {
+test("NodeAssignments: changes beyond the limit remain queued", (t) => {
   const assignments = new NodeAssignments();
   for (const id of ["a", "b", "c"]) assignments.put(task(id), LOOKUP);
 
@@ -130,7 +130,7 @@ test("NodeAssignments: a limited take leaves the rest for the next", (t) => {
   t.deepEqual(describe(assignments.take(2)), ["+task/c"]);
 });
 
-test("NodeAssignments: a secret that is gone, or that only a driver has, is not sent", (t) => {
+test("NodeAssignments: skips missing and driver-backed secrets", (t) => {
   const assignments = new NodeAssignments();
   const driven = makeSecret({ id: "d", spec: makeSecretSpec({ driver: makeDriver() }) });
   const lookup: Lookup = { ...LOOKUP, secret: (id) => (id === "d" ? driven : undefined) };
@@ -157,8 +157,8 @@ const wishes = fc.array(
   }),
 );
 
-test("NodeAssignments: an agent told every change holds what one told everything at once holds", (t) => {
-  // A task's references never change in its life; its state never goes back to pending.
+test("NodeAssignments: incremental changes produce the same set as a complete message", (t) => {
+  // A task's references are immutable, and its state never regresses.
   const secretsOf = (id: string): readonly string[] =>
     NAMES.filter((_, index) => (id.charCodeAt(0) + index) % 2 === 0);
   holds(

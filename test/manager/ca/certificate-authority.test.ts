@@ -31,9 +31,9 @@ const NEVER = new AbortController().signal;
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (from: Uint8Array | undefined): string => new TextDecoder().decode(from);
 
-/** Says in plain text what was signed, by whom and for how long. */
+/** Fake signer whose certificates show the request, subject, key and validity in plain text. */
 class PlainCertificates implements Pick<Certificates, "sign" | "inspect"> {
-  /** Resolved before anything is signed. */
+  /** Awaited before each signature. */
   ready: () => Promise<void> = () => Promise.resolve();
 
   async sign(
@@ -106,7 +106,7 @@ class Scene {
     await this.sim.finish(this.#life);
   }
 
-  /** Loses leadership without waiting for what was going on. */
+  /** Ends leadership without waiting for the signer to stop. */
   depose(): void {
     this.#leadership.abort();
   }
@@ -141,16 +141,13 @@ class Scene {
   }
 }
 
-test.serial(
-  "certificate authority: refuses every call while the manager does not lead",
-  async (t) => {
-    const scene = await Scene.begin();
+test.serial("certificate authority: a non-leader rejects calls with unavailable", async (t) => {
+  const scene = await Scene.begin();
 
-    const error = await t.throwsAsync(scene.issue(scene.anonymous(), "WORKER-TOKEN"));
+  const error = await t.throwsAsync(scene.issue(scene.anonymous(), "WORKER-TOKEN"));
 
-    t.is(errorCodeOf(error), "unavailable");
-  },
-);
+  t.is(errorCodeOf(error), "unavailable");
+});
 
 for (const [token, role] of [
   ["WORKER-TOKEN", NodeRole.WORKER],
@@ -179,31 +176,37 @@ for (const [token, role] of [
   });
 }
 
-test.serial("certificate authority: any other token is refused, in Swarm's words", async (t) => {
-  const scene = await Scene.begin();
-  scene.lead();
+test.serial(
+  "certificate authority: an invalid token is rejected with Swarm's error text",
+  async (t) => {
+    const scene = await Scene.begin();
+    scene.lead();
 
-  for (const token of ["", "WORKER-TOKE", "WORKER-TOKEN2", "manager-token"]) {
-    const error = await t.throwsAsync(scene.issue(scene.anonymous(), token));
-    t.is(errorCodeOf(error), "invalidArgument");
-    t.regex(error.message, /A valid join token is necessary to join this cluster/);
-  }
-  t.is(scene.store.commitCount, 1, "and costs no transaction");
-});
-
-test.serial("certificate authority: a bad request fails, and tells whoever waits", async (t) => {
-  const scene = await Scene.begin();
-  scene.lead();
-
-  const { nodeId } = await scene.issue(scene.anonymous(), "WORKER-TOKEN", "garbage");
-  const { status } = await scene.sim.finish(scene.status(nodeId));
-
-  t.is(status?.state, IssuanceStatus_State.FAILED);
-  t.is(status?.err, "Not a certificate request");
-});
+    for (const token of ["", "WORKER-TOKE", "WORKER-TOKEN2", "manager-token"]) {
+      const error = await t.throwsAsync(scene.issue(scene.anonymous(), token));
+      t.is(errorCodeOf(error), "invalidArgument");
+      t.regex(error.message, /A valid join token is necessary to join this cluster/);
+    }
+    t.is(scene.store.commitCount, 1, "and costs no transaction");
+  },
+);
 
 test.serial(
-  "certificate authority: a member renews without a token, in the role it has now",
+  "certificate authority: a malformed request gets the status FAILED with a reason",
+  async (t) => {
+    const scene = await Scene.begin();
+    scene.lead();
+
+    const { nodeId } = await scene.issue(scene.anonymous(), "WORKER-TOKEN", "garbage");
+    const { status } = await scene.sim.finish(scene.status(nodeId));
+
+    t.is(status?.state, IssuanceStatus_State.FAILED);
+    t.is(status?.err, "Not a certificate request");
+  },
+);
+
+test.serial(
+  "certificate authority: renewal needs no token and uses the node's current role",
   async (t) => {
     const scene = await Scene.begin();
     scene.lead();
@@ -249,7 +252,7 @@ test.serial(
   },
 );
 
-test.serial("certificate authority: a removed node renews nothing", async (t) => {
+test.serial("certificate authority: a removed node cannot renew its certificate", async (t) => {
   const scene = await Scene.begin();
   scene.lead();
 
@@ -259,7 +262,7 @@ test.serial("certificate authority: a removed node renews nothing", async (t) =>
 });
 
 test.serial(
-  "certificate authority: the status waits for the signature, and leaves nothing behind",
+  "certificate authority: a status call waits for signing and leaks no timer",
   async (t) => {
     const scene = await Scene.begin();
     scene.certificates.ready = () => scene.manager.clock.sleep(300, NEVER);
@@ -277,25 +280,22 @@ test.serial(
   },
 );
 
-test.serial(
-  "certificate authority: requests that came under the last leader are signed by the next",
-  async (t) => {
-    const scene = await Scene.begin();
-    scene.certificates.ready = () => Promise.reject(new Error("no key"));
-    scene.lead();
-    const { nodeId } = await scene.issue(scene.anonymous(), "WORKER-TOKEN");
-    const waiting = scene.status(nodeId);
-    await scene.sim.advance(100);
+test.serial("certificate authority: retries a request after a signing error", async (t) => {
+  const scene = await Scene.begin();
+  scene.certificates.ready = () => Promise.reject(new Error("no key"));
+  scene.lead();
+  const { nodeId } = await scene.issue(scene.anonymous(), "WORKER-TOKEN");
+  const waiting = scene.status(nodeId);
+  await scene.sim.advance(100);
 
-    scene.certificates.ready = () => Promise.resolve();
-    const { status } = await scene.sim.finish(waiting);
+  scene.certificates.ready = () => Promise.resolve();
+  const { status } = await scene.sim.finish(waiting);
 
-    t.is(status?.state, IssuanceStatus_State.ISSUED);
-  },
-);
+  t.is(status?.state, IssuanceStatus_State.ISSUED);
+});
 
 test.serial(
-  "certificate authority: losing leadership ends the waits with unavailable",
+  "certificate authority: losing leadership fails pending status calls with unavailable",
   async (t) => {
     const scene = await Scene.begin();
     scene.certificates.ready = () => scene.manager.clock.sleep(1e9, NEVER);
@@ -312,7 +312,7 @@ test.serial(
 );
 
 test.serial(
-  "certificate authority: while the root is replaced the new one signs, certified by the old",
+  "certificate authority: a rotation signs with the new root and appends the cross-signed root",
   async (t) => {
     const scene = await Scene.begin();
     await scene.store.write((tx) => {
@@ -334,7 +334,7 @@ test.serial(
 );
 
 test.serial(
-  "certificate authority: gives the root to anyone and the unlock key to managers",
+  "certificate authority: serves the root anonymously and the unlock key to managers",
   async (t) => {
     const scene = await Scene.begin();
     scene.lead();

@@ -27,7 +27,7 @@ function nodeOf(trusted: string, certificate: string): Node {
   });
 }
 
-test("crossSignedRoot: makes new certificates valid for a node that knows only the old root", async (t) => {
+test("crossSignedRoot: lets a node that trusts only the old root verify new certificates", async (t) => {
   const [old, next] = [await certificates.createRoot(), await certificates.createRoot()];
   const crossSigned = await certificates.crossSign(old, next.certificate);
   const { csr } = await certificates.createRequest();

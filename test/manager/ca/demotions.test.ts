@@ -7,7 +7,7 @@ import { LocalStore } from "../../support/local-store.ts";
 
 const { MANAGER, WORKER } = NodeRole;
 
-/** A manager that knows the nodes m2, a manager, and w1, a worker. */
+/** A leader whose store contains the manager m2 and the worker w1. */
 class Scene {
   readonly sim = new Simulation(1);
   readonly #process = this.sim.process("m1");
@@ -38,32 +38,26 @@ class Scene {
   }
 }
 
-test.serial(
-  "Demotions: an old certificate counts no more when the grace period is over",
-  async (t) => {
-    const scene = await Scene.begin();
-    t.false(scene.isDemoted("m2"));
-    t.true(
-      scene.isDemoted("w1"),
-      "a demotion from before this manager's start has no grace period",
-    );
+test.serial("Demotions: a manager certificate is rejected after the grace period", async (t) => {
+  const scene = await Scene.begin();
+  t.false(scene.isDemoted("m2"));
+  t.true(scene.isDemoted("w1"), "a demotion from before this manager's start has no grace period");
 
-    await scene.give("m2", WORKER);
-    await scene.sim.advance(DEMOTION_GRACE_MS - 1000);
-    // Other changes of the node do not prolong it.
-    await scene.give("m2", WORKER);
-    t.false(scene.isDemoted("m2"));
-    t.is(scene.revocations, 0);
-    await scene.sim.advance(1001);
-    t.true(scene.isDemoted("m2"));
-    t.is(scene.revocations, 1);
+  await scene.give("m2", WORKER);
+  await scene.sim.advance(DEMOTION_GRACE_MS - 1000);
+  // Other node updates do not extend the grace period.
+  await scene.give("m2", WORKER);
+  t.false(scene.isDemoted("m2"));
+  t.is(scene.revocations, 0);
+  await scene.sim.advance(1001);
+  t.true(scene.isDemoted("m2"));
+  t.is(scene.revocations, 1);
 
-    await scene.give("m2", MANAGER);
-    t.false(scene.isDemoted("m2"), "promoted again, it is accepted at once");
-    scene.stop();
-    t.is(scene.sim.pendingCount, 0);
-  },
-);
+  await scene.give("m2", MANAGER);
+  t.false(scene.isDemoted("m2"), "promoted again, it is accepted at once");
+  scene.stop();
+  t.is(scene.sim.pendingCount, 0);
+});
 
 test.serial(
   "Demotions: a promotion or the end of the watch cancels the grace period",
@@ -80,7 +74,7 @@ test.serial(
   },
 );
 
-test.serial("Demotions: the removal of a node revokes at once", async (t) => {
+test.serial("Demotions: removing a node triggers revocation immediately", async (t) => {
   const scene = await Scene.begin();
   await scene.store.write((tx) => tx.remove("node", "w1"));
   t.is(scene.revocations, 1);

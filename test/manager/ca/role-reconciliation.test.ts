@@ -15,7 +15,7 @@ import { LocalStore } from "../../support/local-store.ts";
 
 const { MANAGER, WORKER } = NodeRole;
 
-/** Three managers and a worker; `log` is what was done, in order. */
+/** Three managers and a worker. `done` records the reconciler's actions in order. */
 class Scene implements Membership {
   readonly sim = new Simulation(1);
   readonly #process = this.sim.process("m1");
@@ -90,7 +90,7 @@ test.serial("role reconciliation: a promoted node gets its role at once", async 
 });
 
 test.serial(
-  "role reconciliation: a demoted one leaves the group before its role changes",
+  "role reconciliation: a demoted manager leaves the Raft group before its role changes",
   async (t) => {
     const scene = await Scene.begin();
     await scene.sim.advance(10);
@@ -102,25 +102,22 @@ test.serial(
   },
 );
 
-test.serial(
-  "role reconciliation: a demotion waits until the group can do without the member",
-  async (t) => {
-    const scene = await Scene.begin();
-    scene.removable = false;
-    await scene.sim.advance(10);
-    await scene.want("m2", WORKER);
-    await scene.sim.advance(5_000);
-    t.deepEqual(scene.done, []);
+test.serial("role reconciliation: a demotion waits while it would lose the quorum", async (t) => {
+  const scene = await Scene.begin();
+  scene.removable = false;
+  await scene.sim.advance(10);
+  await scene.want("m2", WORKER);
+  await scene.sim.advance(5_000);
+  t.deepEqual(scene.done, []);
 
-    scene.removable = true;
-    await scene.sim.advance(1_100);
-    t.deepEqual(scene.done, ["removed member 2", `m2 is ${WORKER}`]);
-    await scene.stop();
-  },
-);
+  scene.removable = true;
+  await scene.sim.advance(1_100);
+  t.deepEqual(scene.done, ["removed member 2", `m2 is ${WORKER}`]);
+  await scene.stop();
+});
 
 test.serial(
-  "role reconciliation: a leader that is demoted hands on its leadership, last of all",
+  "role reconciliation: a demoted leader handles other nodes before transferring leadership",
   async (t) => {
     const scene = await Scene.begin();
     await scene.store.write((tx) => {
@@ -135,7 +132,7 @@ test.serial(
   },
 );
 
-test.serial("role reconciliation: a member whose node is gone leaves the group", async (t) => {
+test.serial("role reconciliation: removes the Raft member of a deleted node", async (t) => {
   const scene = await Scene.begin();
   await scene.store.write((tx) => tx.remove("node", "m3"));
   await scene.sim.advance(10);

@@ -20,7 +20,7 @@ import { refusal } from "./control-scene.ts";
 
 const NEVER = new AbortController().signal;
 
-/** The service over a store with two nodes, as one of them calls it. */
+/** Calls the ResourceAllocator service as either of two nodes. */
 interface Scene {
   readonly store: Store;
   readonly attach: (nodeId: string, network: string, containerId: string) => Promise<string>;
@@ -55,7 +55,7 @@ async function newScene(): Promise<Scene> {
   };
 }
 
-test("a container's attachment is a task of its node, the same one however often it is asked for", async (t) => {
+test("AttachNetwork: creates one task on the caller's node and is idempotent", async (t) => {
   const { store, attach } = await newScene();
 
   const id = await attach("n1", "open", "container");
@@ -71,7 +71,7 @@ test("a container's attachment is a task of its node, the same one however often
   t.not(await attach("n2", "open", "container"), id);
 });
 
-test("networks that are not attachable, and those that are not there, are refused", async (t) => {
+test("AttachNetwork: rejects missing and non-attachable networks", async (t) => {
   const { attach } = await newScene();
 
   t.regex(await refusal(attach("n1", "closed", "c")), /^permissionDenied: .*--attachable$/);
@@ -81,7 +81,7 @@ test("networks that are not attachable, and those that are not there, are refuse
   t.is(await refusal(attach("stranger", "open", "c")), "notFound: node stranger not found");
 });
 
-test("a node takes back its own attachments only", async (t) => {
+test("DetachNetwork: a node can remove only its own attachments", async (t) => {
   const { store, attach, detach } = await newScene();
   const id = await attach("n1", "open", "container");
 

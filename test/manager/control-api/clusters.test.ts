@@ -81,7 +81,7 @@ async function update(
   return (await scene.call(ControlService.UpdateCluster, request)).cluster;
 }
 
-test("GetCluster and ListClusters: no key leaves the managers", async (t) => {
+test("GetCluster and ListClusters: responses contain no keys", async (t) => {
   const scene = await sceneOf();
 
   const got = await clusterOf(scene);
@@ -98,7 +98,7 @@ test("GetCluster and ListClusters: no key leaves the managers", async (t) => {
   }
 });
 
-test("UpdateCluster: keeps the keys that it does not show", async (t) => {
+test("UpdateCluster: preserves redacted keys", async (t) => {
   const scene = await sceneOf();
 
   await update(scene, {
@@ -112,7 +112,7 @@ test("UpdateCluster: keeps the keys that it does not show", async (t) => {
   t.deepEqual(stored?.networkBootstrapKeys, STORED.networkBootstrapKeys);
 });
 
-test("UpdateCluster: rotates the token that is asked for, and only that", async (t) => {
+test("UpdateCluster: rotates only the requested join token", async (t) => {
   const scene = await sceneOf();
 
   const rotated = await update(scene, {}, { workerJoinToken: true });
@@ -167,7 +167,7 @@ for (const [index, [text, spec, rotation]] of REFUSED.entries()) {
   });
 }
 
-test("UpdateCluster: managers that are locked have a key, which stays until another is asked for", async (t) => {
+test("UpdateCluster: autolock creates an unlock key that is stable until rotated", async (t) => {
   const scene = await sceneOf();
   const keyAfter = async (locks: boolean, rotation: Partial<KeyRotation> = {}): Promise<string> => {
     const encryptionConfig = makeEncryptionConfig({ autoLockManagers: locks });
@@ -190,7 +190,7 @@ test("UpdateCluster: managers that are locked have a key, which stays until anot
   t.false([first, second].includes(await keyAfter(true)));
 });
 
-test("UpdateCluster: from an older version it changes nothing", async (t) => {
+test("UpdateCluster: rejects a stale version", async (t) => {
   const scene = await sceneOf();
   await update(scene, {});
 
@@ -206,7 +206,7 @@ test("UpdateCluster: from an older version it changes nothing", async (t) => {
   t.is(await refusal(stale), "unknown: update out of sequence");
 });
 
-test("UpdateCluster: what the swarm itself wrote since the cluster was read is no conflict", async (t) => {
+test("UpdateCluster: internal writes outside the spec do not cause a version conflict", async (t) => {
   const scene = await sceneOf();
   const { meta } = await clusterOf(scene);
   const addKey = (): Promise<void> =>
@@ -233,7 +233,7 @@ test("UpdateCluster: what the swarm itself wrote since the cluster was read is n
   );
 });
 
-test("UpdateCluster: keeps a root that was replaced while it made keys", async (t) => {
+test("UpdateCluster: does not overwrite a concurrently replaced root", async (t) => {
   const scene = await sceneOf();
   const replaced = bytes("another root");
   const written = scene.store.update((tx) => {

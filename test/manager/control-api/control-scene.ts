@@ -28,12 +28,12 @@ import { FROZEN_CLOCK, testStore } from "../support/test-store.ts";
 
 const NEVER = new AbortController().signal;
 
-/** The Control service over a real store, called as a manager would. */
+/** The Control service on a real store, called with a manager's identity. */
 export class ControlScene {
   readonly store: ReplicatedStore;
   readonly raft: LocalRaft;
   readonly certificates: SimCertificates;
-  /** Who takes part in consensus. */
+  /** The Raft members. */
   members: readonly ManagerMember[] = [];
   readonly #channel: Channel;
 
@@ -93,7 +93,7 @@ export class ControlScene {
   }
 }
 
-/** A sound spec of one replica; a test says what it is about. */
+/** Builds a valid spec with one replica and optional overrides. */
 export function serviceSpec(
   name: string,
   options: {
@@ -113,7 +113,7 @@ export function serviceSpec(
   });
 }
 
-/** The code and the message that a call is refused with. */
+/** Returns `code: message` of a rejected call. Throws if the call succeeds. */
 export async function refusal(call: Promise<unknown>): Promise<string> {
   try {
     await call;

@@ -35,7 +35,7 @@ const subnet = (text: string): Partial<NetworkSpec> => ({
   ipam: makeIPAMOptions({ configs: [makeIPAMConfig({ subnet: text })] }),
 });
 
-test("a network is answered with its subnet and id, and listed", async (t) => {
+test("CreateNetwork: returns the allocated network, which ListNetworks then includes", async (t) => {
   const scene = new ControlScene();
   const back = await create(scene, named("back"));
   t.is(back.ipam?.configs[0]?.subnet, "10.0.0.0/24");
@@ -47,7 +47,7 @@ test("a network is answered with its subnet and id, and listed", async (t) => {
   );
 });
 
-test("two networks that want the same name or addresses at once: one gets them", async (t) => {
+test("CreateNetwork: only the first of concurrent requests for a name or subnet succeeds", async (t) => {
   const scene = new ControlScene();
   const outcomes = await Promise.allSettled([
     create(scene, named("a", subnet("10.7.0.0/16"))),
@@ -86,7 +86,7 @@ for (const [text, spec] of REFUSED) {
   });
 }
 
-test("a network that a service uses stays; one that nobody uses goes", async (t) => {
+test("RemoveNetwork: fails while a service uses the network", async (t) => {
   const scene = new ControlScene();
   const back = await create(scene, named("back"));
   const mesh = await create(scene, named("mesh", { ingress: true }));

@@ -85,7 +85,7 @@ async function update(
   return answer.node;
 }
 
-test("GetNode: raft says where a manager stands", async (t) => {
+test("GetNode: the manager status comes from Raft", async (t) => {
   const scene = await sceneOf(node("m1", { role: "MANAGER" }), node("w1"));
   scene.members = [member("m1", { leader: true, reachable: false })];
   const get = async (nodeId: string): Promise<Node | undefined> =>
@@ -126,7 +126,7 @@ test("ListNodes: filters by host name, id, labels of both kinds, role and member
   t.deepEqual(await list({ roles: [NodeRole.WORKER], nodeLabels: { zone: "" } }), ["w2"]);
 });
 
-test("UpdateNode: changes the spec, from the newest version only", async (t) => {
+test("UpdateNode: changes the spec and rejects a stale version", async (t) => {
   const scene = await sceneOf(node("w1"));
   const { DRAIN, PAUSE } = NodeSpec_Availability;
 
@@ -146,7 +146,7 @@ test("UpdateNode: changes the spec, from the newest version only", async (t) => 
   t.is(await refusal(update(scene, "nobody", {})), "notFound: node nobody not found");
 });
 
-test("UpdateNode: the node's reports since it was read are no conflict, a changed spec is", async (t) => {
+test("UpdateNode: a spec change causes a version conflict, but a status change does not", async (t) => {
   const scene = await sceneOf(node("w1"));
   const { DRAIN, PAUSE } = NodeSpec_Availability;
   const report = (state: NodeStatus_State): Promise<void> =>
@@ -175,7 +175,7 @@ test("UpdateNode: the node's reports since it was read are no conflict, a change
   t.is(await refusal(change(second, DRAIN)), "unknown: update out of sequence");
 });
 
-test("UpdateNode: the last manager stays one, and so does the one a quorum needs", async (t) => {
+test("UpdateNode: rejects demoting the last manager or one needed for quorum", async (t) => {
   const managers = ["m1", "m2", "m3"].map((id) => node(id, { role: "MANAGER" }));
   const scene = await sceneOf(...managers, node("w1"));
   const demote = (nodeId: string): Promise<Node | undefined> =>
@@ -200,7 +200,7 @@ test("UpdateNode: the last manager stays one, and so does the one a quorum needs
   t.is(promoted?.spec?.desiredRole, NodeRole.MANAGER);
 });
 
-test("RemoveNode: neither a member of raft nor, without force, a node that is up", async (t) => {
+test("RemoveNode: rejects a Raft member, and requires force for a ready node", async (t) => {
   const scene = await sceneOf(node("m1", { role: "MANAGER" }), node("w1"));
   scene.members = [member("m1")];
   const remove = (nodeId: string, force: boolean): Promise<unknown> =>
@@ -222,7 +222,7 @@ test("RemoveNode: neither a member of raft nor, without force, a node that is up
   );
 });
 
-test("RemoveNode: its tasks are given up, in entries that raft takes, and its certificates too", async (t) => {
+test("RemoveNode: orphans the node's tasks in batches and blacklists its certificates", async (t) => {
   const scene = await sceneOf(node("w1", { state: "DOWN" }), node("w2"));
   const count = 450;
   await scene.store.update((tx) => {

@@ -22,7 +22,7 @@ import { ControlScene, refusal } from "./control-scene.ts";
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (from: Uint8Array | undefined): string => new TextDecoder().decode(from);
 
-/** A cluster with a root of its own, and what an operator asks of it. */
+/** A cluster with a root CA, and a helper to update its CA config. */
 class Scene {
   readonly control = new ControlScene();
 
@@ -64,7 +64,7 @@ class Scene {
   }
 }
 
-test("root change: asked for by number it begins once, beside the root that is there", async (t) => {
+test("root rotation: each new forceRotate value starts one rotation and keeps the current root", async (t) => {
   const scene = await Scene.begin();
   const { rootCa: before } = scene.stored;
 
@@ -83,7 +83,7 @@ test("root change: asked for by number it begins once, beside the root that is t
   t.deepEqual(again.caCert, before.caCert);
 });
 
-test("root change: an operator's own root is taken, kept, and taken back", async (t) => {
+test("root rotation: a supplied root starts a rotation, and supplying the current root cancels it", async (t) => {
   const scene = await Scene.begin();
   const { rootCa: before } = scene.stored;
   const own = await scene.control.certificates.createRoot();
@@ -101,7 +101,7 @@ test("root change: an operator's own root is taken, kept, and taken back", async
   t.deepEqual(back, { ...before, rootRotation: undefined }, "named again it stays");
 });
 
-test("root change: a foreign key, or the old root's, is refused and shown nowhere", async (t) => {
+test("root rotation: a mismatched key is rejected and not included in the error", async (t) => {
   const scene = await Scene.begin();
   const { rootCa: before } = scene.stored;
   const [own, other] = [
@@ -116,7 +116,7 @@ test("root change: a foreign key, or the old root's, is refused and shown nowher
   t.deepEqual(scene.stored.rootCa, before);
 });
 
-test("root change: while a node believes in a root of before, none begins, and one that began goes on", async (t) => {
+test("root rotation: cannot start while a node still trusts an earlier root", async (t) => {
   const scene = await Scene.begin();
   const { rootCa } = scene.stored;
   const believes = (trustRoot: Uint8Array, hostname = "worker-7"): Promise<unknown> => {
@@ -142,7 +142,7 @@ test("root change: while a node believes in a root of before, none begins, and o
   t.truthy((await scene.update({ forceRotate: 1 })).rootRotation);
 });
 
-test("root change: a root that is soon over, or has the key of the one before, is refused", async (t) => {
+test("root rotation: rejects a root that expires soon or reuses the current key", async (t) => {
   const x509 = x509Certificates(realClock);
   const [root, next] = [await x509.createRoot(), await x509.createRoot()];
   const rootCa = makeRootCA({ caCert: bytes(root.certificate), caKey: bytes(root.key) });
@@ -154,7 +154,7 @@ test("root change: a root that is soon over, or has the key of the one before, i
     );
   const later = { ...realClock, wallMs: () => Date.now() + 19.5 * 365 * 24 * 3_600_000 };
   await t.throwsAsync(ask(later), { message: /expires too soon: .* another year/ });
-  // The same key under another certificate.
+  // A different certificate for the same key.
   const renewed = { certificate: await x509.crossSign(next, root.certificate), key: root.key };
   await t.throwsAsync(ask(realClock, renewed), { message: /root that is to be replaced/ });
   const two = { certificate: root.certificate + next.certificate, key: next.key };

@@ -39,7 +39,7 @@ function createConfig(scene: ControlScene, name: string, data: Uint8Array) {
   return scene.call(ControlService.CreateConfig, makeCreateConfigRequest({ spec: config }));
 }
 
-test("CreateSecret: keeps the data and gives it to nobody", async (t) => {
+test("CreateSecret: stores the data but never returns it", async (t) => {
   const scene = new ControlScene();
 
   const created = await create(scene, spec("key", { data: bytes("hush") }));
@@ -92,7 +92,7 @@ for (const [index, [text, wrong]] of REFUSED.entries()) {
   });
 }
 
-test("CreateSecret: takes what is just within the limits, and a name once whatever its case", async (t) => {
+test("CreateSecret: accepts maximum sizes and rejects a duplicate name, ignoring case", async (t) => {
   const scene = new ControlScene();
 
   await create(scene, spec("a".repeat(64), { data: new Uint8Array(511_999) }));
@@ -104,7 +104,7 @@ test("CreateSecret: takes what is just within the limits, and a name once whatev
   );
 });
 
-test("CreateConfig: limits the data and takes a name once", async (t) => {
+test("CreateConfig: rejects oversized data and a duplicate name", async (t) => {
   const scene = new ControlScene();
 
   t.is(
@@ -123,7 +123,7 @@ test("CreateConfig: limits the data and takes a name once", async (t) => {
   t.is(got.config?.spec?.data.length, 1_023_999);
 });
 
-test("ListSecrets: a name or an id must match, and labels besides", async (t) => {
+test("ListSecrets: matches any name or id filter and all label filters", async (t) => {
   const scene = new ControlScene();
   const front = makeAnnotations({ name: "web-key", labels: { tier: "front" } });
   const key = await create(scene, spec("", { annotations: front }));
@@ -142,7 +142,7 @@ test("ListSecrets: a name or an id must match, and labels besides", async (t) =>
   t.deepEqual(await find({ namePrefixes: ["web"], labels: { tier: "" } }), ["web-key"]);
 });
 
-test("UpdateSecret: changes labels and nothing else, from the current version only", async (t) => {
+test("UpdateSecret: allows only label changes and rejects a stale version", async (t) => {
   const scene = new ControlScene();
   const secret = await create(scene, spec("key", { data: bytes("hush") }));
   const update = (wanted: SecretSpec, version = secret.meta?.version) =>
@@ -169,7 +169,7 @@ test("UpdateSecret: changes labels and nothing else, from the current version on
   );
 });
 
-test("RemoveSecret: is refused while services use it, and names them", async (t) => {
+test("RemoveSecret: fails for a secret in use and lists its services", async (t) => {
   const scene = new ControlScene();
   const { id } = await create(scene, spec("key"));
   const remove = () =>
@@ -200,7 +200,7 @@ test("RemoveSecret: is refused while services use it, and names them", async (t)
   t.is(await refusal(remove()), `notFound: secret ${id} not found`);
 });
 
-test("RemoveConfig: removes one that nobody uses", async (t) => {
+test("RemoveConfig: removes an unused config", async (t) => {
   const scene = new ControlScene();
   const { config } = await createConfig(scene, "site", bytes("x"));
 

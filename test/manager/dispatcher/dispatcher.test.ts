@@ -15,7 +15,7 @@ import {
 import { durationOf } from "../../../src/model/time.ts";
 import { Scene } from "./scene.ts";
 
-test.serial("dispatcher: refuses every call while the manager does not lead", async (t) => {
+test.serial("dispatcher: a non-leader rejects calls with unavailable", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1");
   const agent = scene.worker("n1");
@@ -43,7 +43,7 @@ test.serial(
   },
 );
 
-test.serial("dispatcher: a node that is not in the cluster is not found", async (t) => {
+test.serial("dispatcher: registering an unknown node fails with notFound", async (t) => {
   const scene = await Scene.begin();
   scene.lead();
 
@@ -53,7 +53,7 @@ test.serial("dispatcher: a node that is not in the cluster is not found", async 
 });
 
 test.serial(
-  "dispatcher: a node that stays silent for three beats is DOWN, and its session over",
+  "dispatcher: three missed heartbeats mark a node DOWN and end its session",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1");
@@ -73,7 +73,7 @@ test.serial(
 );
 
 test.serial(
-  "dispatcher: a node that beats stays READY, by the period the cluster's spec says",
+  "dispatcher: heartbeats at the cluster's configured period keep a node READY",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1");
@@ -99,7 +99,7 @@ test.serial(
 );
 
 test.serial(
-  "dispatcher: a broken connection makes the node DOWN sooner, unless the agent comes back",
+  "dispatcher: a broken connection marks a node DOWN early unless the agent reconnects",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1");
@@ -111,7 +111,7 @@ test.serial(
 
     back.disconnect();
     gone.disconnect();
-    await scene.sim.advance(1_500); // A daemon starts again in less.
+    await scene.sim.advance(1_500); // Long enough for a daemon restart.
     t.is(scene.stateOf("n2"), "READY");
     const session = back.sessionId;
     await back.register();
@@ -123,24 +123,21 @@ test.serial(
   },
 );
 
-test.serial(
-  "dispatcher: a manager that was held up doubts itself before it gives up a node",
-  async (t) => {
-    const scene = await Scene.begin();
-    await scene.addNode("n1");
-    scene.lead();
-    const agent = scene.worker("n1");
-    await agent.register();
+test.serial("dispatcher: an event-loop stall extends the heartbeat deadline once", async (t) => {
+  const scene = await Scene.begin();
+  await scene.addNode("n1");
+  scene.lead();
+  const agent = scene.worker("n1");
+  await agent.register();
 
-    scene.stallMs = 1_000;
-    await scene.sim.advance(4_900);
-    t.is(scene.stateOf("n1"), "READY");
-    await scene.sim.advance(200);
-    t.is(scene.stateOf("n1"), "DOWN", "but not for ever");
-  },
-);
+  scene.stallMs = 1_000;
+  await scene.sim.advance(4_900);
+  t.is(scene.stateOf("n1"), "READY");
+  await scene.sim.advance(200);
+  t.is(scene.stateOf("n1"), "DOWN", "but not for ever");
+});
 
-test.serial("dispatcher: a pause of the manager itself takes no node down", async (t) => {
+test.serial("dispatcher: pausing the manager does not mark nodes DOWN", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1");
   scene.lead();
@@ -173,23 +170,20 @@ test.serial("dispatcher: registering again replaces the session", async (t) => {
   t.is(scene.stateOf("n1"), "READY");
 });
 
-test.serial(
-  "dispatcher: a node that registers again and again is refused for a while",
-  async (t) => {
-    const scene = await Scene.begin({ maxRegistrations: 3, registrationWindowMs: 8_000 });
-    await scene.addNode("n1");
-    scene.lead();
-    for (let times = 0; times < 3; times++) await scene.worker("n1").register();
+test.serial("dispatcher: repeated registrations are rate-limited", async (t) => {
+  const scene = await Scene.begin({ maxRegistrations: 3, registrationWindowMs: 8_000 });
+  await scene.addNode("n1");
+  scene.lead();
+  for (let times = 0; times < 3; times++) await scene.worker("n1").register();
 
-    const refused = await t.throwsAsync(scene.worker("n1").register());
-    await scene.sim.advance(8_000);
+  const refused = await t.throwsAsync(scene.worker("n1").register());
+  await scene.sim.advance(8_000);
 
-    t.is(errorCodeOf(refused), "unavailable");
-    await t.notThrowsAsync(scene.worker("n1").register());
-  },
-);
+  t.is(errorCodeOf(refused), "unavailable");
+  await t.notThrowsAsync(scene.worker("n1").register());
+});
 
-test.serial("dispatcher: taking up a session again costs no transaction", async (t) => {
+test.serial("dispatcher: resuming a session does not write to the store", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1");
   scene.lead();
@@ -204,7 +198,7 @@ test.serial("dispatcher: taking up a session again costs no transaction", async 
 });
 
 test.serial(
-  "dispatcher: a new leader leaves alone what comes back, and what was down",
+  "dispatcher: a new leader marks only unregistered nodes UNKNOWN, then DOWN",
   async (t) => {
     const scene = await Scene.begin();
     for (const id of ["n1", "n2", "n3"]) await scene.addNode(id, NodeStatus_State.READY);
@@ -229,7 +223,7 @@ test.serial(
 );
 
 test.serial(
-  "dispatcher: the machine of a manager that raft has lost is DOWN soon after a change of leader",
+  "dispatcher: a new leader quickly marks an unreachable manager's node DOWN",
   async (t) => {
     const scene = await Scene.begin();
     for (const id of ["old-leader", "worker"]) await scene.addNode(id, NodeStatus_State.READY);
@@ -278,7 +272,7 @@ test.serial("dispatcher: tasks of a node that is down for a day are ORPHANED", a
 });
 
 test.serial(
-  "dispatcher: session messages follow the managers, the keys and the node itself",
+  "dispatcher: sends a session message when the managers, keys or node change",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1");
@@ -313,7 +307,7 @@ test.serial(
   },
 );
 
-test.serial("dispatcher: assignments come complete, then as they change", async (t) => {
+test.serial("dispatcher: sends complete assignments, then incremental changes", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1");
   await scene.addTask("t1", "n1", TaskState.RUNNING);
@@ -347,68 +341,62 @@ test.serial("dispatcher: assignments come complete, then as they change", async 
   );
 });
 
-test.serial(
-  "dispatcher: changes in quick succession are one message; many are several",
-  async (t) => {
-    const scene = await Scene.begin({ maxChangesPerMessage: 2 });
-    await scene.addNode("n1");
-    scene.lead();
-    const agent = scene.worker("n1");
-    await agent.register();
-    agent.listen();
-    await scene.sim.advance(20);
+test.serial("dispatcher: batches assignment changes up to the message limit", async (t) => {
+  const scene = await Scene.begin({ maxChangesPerMessage: 2 });
+  await scene.addNode("n1");
+  scene.lead();
+  const agent = scene.worker("n1");
+  await agent.register();
+  agent.listen();
+  await scene.sim.advance(20);
 
-    await scene.addTask("t1", "n1");
-    await scene.addTask("t2", "n1");
-    await scene.sim.advance(20);
-    t.is(agent.assignments.length, 2);
+  await scene.addTask("t1", "n1");
+  await scene.addTask("t2", "n1");
+  await scene.sim.advance(20);
+  t.is(agent.assignments.length, 2);
 
-    for (const id of ["t3", "t4", "t5"]) await scene.addTask(id, "n1");
-    await scene.sim.advance(20);
-    t.deepEqual(
-      agent.assignments.slice(2).map(({ resultsIn }) => resultsIn),
-      ["2", "3"],
+  for (const id of ["t3", "t4", "t5"]) await scene.addTask(id, "n1");
+  await scene.sim.advance(20);
+  t.deepEqual(
+    agent.assignments.slice(2).map(({ resultsIn }) => resultsIn),
+    ["2", "3"],
+  );
+});
+
+test.serial("dispatcher: defers a stop request until the task is released", async (t) => {
+  const scene = await Scene.begin();
+  scene.lead();
+  await scene.addNode("n1");
+  await scene.addTask("t1", "n1", TaskState.RUNNING);
+  const agent = scene.worker("n1");
+  await agent.register();
+  agent.listen();
+  await scene.sim.advance(20);
+  const told = (): readonly (number | undefined)[] =>
+    agent.assignments.flatMap(({ changes }) =>
+      changes.map(({ assignment }) => assignment?.task?.desiredState),
     );
-  },
-);
 
-test.serial(
-  "dispatcher: a task hears that it is to stop when others have let go of it, and not before",
-  async (t) => {
-    const scene = await Scene.begin();
-    scene.lead();
-    await scene.addNode("n1");
-    await scene.addTask("t1", "n1", TaskState.RUNNING);
-    const agent = scene.worker("n1");
-    await agent.register();
-    agent.listen();
-    await scene.sim.advance(20);
-    const told = (): readonly (number | undefined)[] =>
-      agent.assignments.flatMap(({ changes }) =>
-        changes.map(({ assignment }) => assignment?.task?.desiredState),
-      );
+  scene.held.add("t1");
+  await scene.store.write((tx) => {
+    tx.update("task", { ...tx.tasks.get("t1")!, desiredState: TaskState.SHUTDOWN });
+  });
+  await scene.sim.advance(100);
+  t.deepEqual(told(), [TaskState.RUNNING]);
+  agent.disconnect();
+  agent.assignments.length = 0;
+  await agent.register();
+  agent.listen();
+  await scene.sim.advance(100);
+  t.deepEqual(told(), [TaskState.RUNNING], "nor does an agent that comes back");
 
-    scene.held.add("t1");
-    await scene.store.write((tx) => {
-      tx.update("task", { ...tx.tasks.get("t1")!, desiredState: TaskState.SHUTDOWN });
-    });
-    await scene.sim.advance(100);
-    t.deepEqual(told(), [TaskState.RUNNING]);
-    agent.disconnect();
-    agent.assignments.length = 0;
-    await agent.register();
-    agent.listen();
-    await scene.sim.advance(100);
-    t.deepEqual(told(), [TaskState.RUNNING], "nor does an agent that comes back");
+  scene.held.delete("t1");
+  scene.release("t1");
+  await scene.sim.advance(20);
+  t.deepEqual(told(), [TaskState.RUNNING, TaskState.SHUTDOWN]);
+});
 
-    scene.held.delete("t1");
-    scene.release("t1");
-    await scene.sim.advance(20);
-    t.deepEqual(told(), [TaskState.RUNNING, TaskState.SHUTDOWN]);
-  },
-);
-
-test.serial("dispatcher: a task's secret comes with it", async (t) => {
+test.serial("dispatcher: sends a task's secret in the same message as the task", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1");
   await scene.store.write((tx) => tx.create("secret", makeSecret({ id: "s1" })));
@@ -439,31 +427,28 @@ test.serial("dispatcher: a task's secret comes with it", async (t) => {
   );
 });
 
-test.serial(
-  "dispatcher: reports are written soon, together, with who applied them and when",
-  async (t) => {
-    const scene = await Scene.begin();
-    await scene.addNode("n1");
-    for (const id of ["t1", "t2"]) await scene.addTask(id, "n1");
-    scene.lead();
-    const agent = scene.worker("n1");
-    await agent.register();
-    const before = scene.store.commitCount;
+test.serial("dispatcher: batches status writes and sets appliedBy and appliedAt", async (t) => {
+  const scene = await Scene.begin();
+  await scene.addNode("n1");
+  for (const id of ["t1", "t2"]) await scene.addTask(id, "n1");
+  scene.lead();
+  const agent = scene.worker("n1");
+  await agent.register();
+  const before = scene.store.commitCount;
 
-    await agent.report({ t1: TaskState.ACCEPTED });
-    await agent.report({ t1: TaskState.PREPARING, t2: TaskState.ACCEPTED });
-    await scene.sim.advance(30);
+  await agent.report({ t1: TaskState.ACCEPTED });
+  await agent.report({ t1: TaskState.PREPARING, t2: TaskState.ACCEPTED });
+  await scene.sim.advance(30);
 
-    t.is(scene.task("t1").status?.state, TaskState.PREPARING);
-    t.is(scene.task("t2").status?.state, TaskState.ACCEPTED);
-    t.is(scene.task("t1").status?.appliedBy, "m1");
-    t.truthy(scene.task("t1").status?.appliedAt);
-    t.is(scene.store.commitCount, before + 1);
-  },
-);
+  t.is(scene.task("t1").status?.state, TaskState.PREPARING);
+  t.is(scene.task("t2").status?.state, TaskState.ACCEPTED);
+  t.is(scene.task("t1").status?.appliedBy, "m1");
+  t.truthy(scene.task("t1").status?.appliedAt);
+  t.is(scene.store.commitCount, before + 1);
+});
 
 test.serial(
-  "dispatcher: a report that goes back, says nothing new or comes too late changes nothing",
+  "dispatcher: ignores stale statuses, duplicates and statuses of deleted tasks",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1");
@@ -485,7 +470,7 @@ test.serial(
   },
 );
 
-test.serial("dispatcher: a node may not speak for another's task", async (t) => {
+test.serial("dispatcher: rejects a status for another node's task", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1");
   await scene.addTask("t1", "n2");
@@ -498,7 +483,7 @@ test.serial("dispatcher: a node may not speak for another's task", async (t) => 
   t.is(errorCodeOf(error), "permissionDenied");
 });
 
-test.serial("dispatcher: a report survives a store that fails for a while", async (t) => {
+test.serial("dispatcher: retries a status write after a store failure", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1");
   await scene.addTask("t1", "n1");
@@ -549,7 +534,7 @@ test.serial("dispatcher: a removed node's session ends", async (t) => {
   t.is(errorCodeOf(agent.sessionOutcome), "notFound");
 });
 
-test.serial("dispatcher: a leader that cannot commit registers nobody", async (t) => {
+test.serial("dispatcher: a leader that cannot commit opens no session", async (t) => {
   const scene = await Scene.begin();
   await scene.addNode("n1", NodeStatus_State.READY);
   scene.lead();

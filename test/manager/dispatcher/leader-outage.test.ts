@@ -2,7 +2,7 @@ import test from "ava";
 import { LeaderOutage } from "../../../src/manager/dispatcher/leader-outage.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
-/** Follows leaders, each with how long it stayed; 0 stands for none. Returns the outage's length. */
+/** Replays `[leader, durationMs]` pairs, where 0 means no leader. Returns the outage's length. */
 async function outageAfter(...history: readonly (readonly [number, number])[]): Promise<number> {
   const sim = new Simulation(1);
   const outage = new LeaderOutage(sim.process("m1").clock);
@@ -13,18 +13,18 @@ async function outageAfter(...history: readonly (readonly [number, number])[]): 
   return Math.round(outage.lengthMs());
 }
 
-test.serial("LeaderOutage: is the time between two leaders", async (t) => {
+test.serial("LeaderOutage: measures the time between two leaders", async (t) => {
   t.is(await outageAfter([1, 60_000], [0, 5_000], [2, 1_000]), 5_000);
   t.is(await outageAfter([1, 60_000], [2, 1_000]), 0);
 });
 
-test.serial("LeaderOutage: is unknown after a start, until a leader has stayed", async (t) => {
+test.serial("LeaderOutage: is unknown after startup until a leader has been stable", async (t) => {
   t.is(await outageAfter([0, 500], [1, 1_000]), Infinity);
   t.is(await outageAfter([1, 1_000], [0, 500], [2, 60_000]), Infinity);
   t.is(await outageAfter([1, 4_000], [0, 500], [2, 0]), 500);
 });
 
-test.serial("LeaderOutage: goes on while leaders are lost at once", async (t) => {
+test.serial("LeaderOutage: short-lived leaders do not end an outage", async (t) => {
   const flapping = [
     [1, 60_000],
     [0, 20_000],

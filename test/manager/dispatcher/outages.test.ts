@@ -9,7 +9,7 @@ import { engineReconnectLimitMs, reconnectLimitMs } from "../../../src/model/rec
 import { Scene, identity, type WireAgent } from "./scene.ts";
 
 test.serial(
-  "dispatcher: after a long outage a new leader waits as long as agents may need",
+  "dispatcher: after a long outage a new leader allows the maximum reconnect time",
   async (t) => {
     const scene = await Scene.begin();
     for (const id of ["manager", "worker"]) await scene.addNode(id, NodeStatus_State.READY);
@@ -25,7 +25,7 @@ test.serial(
 );
 
 test.serial(
-  "dispatcher: a node that the last leader was still waiting for gets the longest time",
+  "dispatcher: a node that is already UNKNOWN gets the maximum reconnect time",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1", NodeStatus_State.UNKNOWN);
@@ -38,28 +38,31 @@ test.serial(
   },
 );
 
-test.serial("dispatcher: Docker Engines get longer, by the number of dead managers", async (t) => {
-  const scene = await Scene.begin();
-  scene.addManager("m2");
-  await scene.addNode("n1", NodeStatus_State.READY);
-  await scene.store.write((tx) => {
-    const description = makeNodeDescription({ engine: makeEngineDescription() });
-    tx.update("node", { ...scene.node("n1"), description });
-  });
-  // At first no other manager has been heard from.
-  scene.lost.add("m2");
-  scene.lead();
-  await scene.sim.advance(500);
-  scene.lost.delete("m2");
+test.serial(
+  "dispatcher: a Docker Engine's timeout depends on the number of dead managers",
+  async (t) => {
+    const scene = await Scene.begin();
+    scene.addManager("m2");
+    await scene.addNode("n1", NodeStatus_State.READY);
+    await scene.store.write((tx) => {
+      const description = makeNodeDescription({ engine: makeEngineDescription() });
+      tx.update("node", { ...scene.node("n1"), description });
+    });
+    // A new leader initially sees the other managers as unreachable.
+    scene.lost.add("m2");
+    scene.lead();
+    await scene.sim.advance(500);
+    scene.lost.delete("m2");
 
-  await scene.sim.advance(engineReconnectLimitMs(0) - 600);
-  t.is(scene.stateOf("n1"), "UNKNOWN");
-  await scene.sim.advance(200);
-  t.is(scene.stateOf("n1"), "DOWN");
-});
+    await scene.sim.advance(engineReconnectLimitMs(0) - 600);
+    t.is(scene.stateOf("n1"), "UNKNOWN");
+    await scene.sim.advance(200);
+    t.is(scene.stateOf("n1"), "DOWN");
+  },
+);
 
 test.serial(
-  "dispatcher: nodes that lose the manager between them and the leader get time to find another",
+  "dispatcher: nodes get time to fail over when their forwarding manager dies",
   async (t) => {
     const scene = await Scene.begin();
     scene.addManager("m2");
@@ -86,7 +89,7 @@ test.serial(
 );
 
 test.serial(
-  "dispatcher: a node whose daemon was stopped, and an engine that ended, have 15 s to return",
+  "dispatcher: a stopped daemon and a disconnected Docker Engine have 15 s to reconnect",
   async (t) => {
     const scene = await Scene.begin();
     for (const id of ["stopped", "crashed", "engine"]) await scene.addNode(id);

@@ -43,7 +43,7 @@ export function identity(nodeId: string, role: NodeRole = NodeRole.WORKER): Iden
   return { nodeId, role, organization: CLUSTER_ID };
 }
 
-/** A manager's host, which leads when it is told to. Others carry their calls to whoever leads. */
+/** A simulated manager. It forwards calls to the leader until `lead` is called. */
 export class ManagerHost {
   readonly process: SimProcess;
   readonly #dispatcher: Dispatcher;
@@ -102,16 +102,16 @@ export class Scene {
   readonly manager: SimProcess;
   managers: readonly WeightedPeer[] = [];
   stallMs = 0;
-  /** How long there was no leader before the present one. */
+  /** Length of the outage before the current leader. */
   leaderlessMs = 0;
-  /** Whether the last leader transferred its leadership. */
+  /** True if the previous leader transferred its leadership. */
   tookOver = false;
-  /** Tasks that must not hear yet that they are to stop. */
+  /** Tasks whose stop request is deferred. */
   readonly held = new Set<string>();
   release: (taskId: string) => void = () => undefined;
-  /** Nodes whose managers raft does not hear from. */
+  /** Managers that Raft cannot reach. */
   readonly lost = new Set<string>();
-  /** The manager that followers carry calls to. */
+  /** Followers forward calls to this manager. */
   leader: string | undefined;
   readonly #hosts = new Map<string, ManagerHost>();
   readonly #options: Partial<DispatcherOptions>;
@@ -119,7 +119,7 @@ export class Scene {
   private constructor(options: Partial<DispatcherOptions>, seed: number) {
     this.sim = new Simulation(seed);
     this.network = new SimNetwork(this.sim);
-    // The store is nobody's in particular: it is there whichever manager leads.
+    // All managers share one store.
     this.store = new LocalStore(this.sim.process("store"));
     this.#options = options;
     this.manager = this.addManager("m1").process;
@@ -134,14 +134,13 @@ export class Scene {
     return host;
   }
 
-  /** A cluster whose manager does not lead yet. */
+  /** Creates a cluster without a leader. */
   static async begin(options: Partial<DispatcherOptions> = {}, seed = 1): Promise<Scene> {
     const scene = new Scene(options, seed);
     await scene.store.write((tx) => tx.create("cluster", makeCluster({ id: CLUSTER_ID })));
     return scene;
   }
 
-  /** Makes a manager lead. */
   lead(name = "m1"): void {
     this.leader = name;
     this.#hosts.get(name)!.lead();
@@ -188,7 +187,7 @@ export class Scene {
   }
 }
 
-/** An agent's calls, one by one, as any Swarm agent would make them. */
+/** Makes the individual RPC calls of a Swarm agent. */
 export class WireAgent {
   readonly process: SimProcess;
   readonly nodeId: string;
@@ -197,7 +196,7 @@ export class WireAgent {
   sessionId = "";
   readonly messages: SessionMessage[] = [];
   readonly assignments: AssignmentsMessage[] = [];
-  /** What ended the last stream of each kind: an error, or "end". */
+  /** Outcome of the latest stream: an error, or "end". */
   sessionOutcome: unknown;
   assignmentsOutcome: unknown;
   #calls = new AbortController();
@@ -260,7 +259,7 @@ export class WireAgent {
     }
   }
 
-  /** Beats once; gives the period in milliseconds. */
+  /** Sends a heartbeat and returns the next period in milliseconds. */
   async beat(sessionId = this.sessionId): Promise<number> {
     const { period } = await this.#scene.sim.finish(
       this.channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest({ sessionId }), {
@@ -270,7 +269,6 @@ export class WireAgent {
     return durationMs(period, 0);
   }
 
-  /** As a daemon does that is being stopped. */
   async announceStop(): Promise<void> {
     const { signal } = this.#calls;
     const request = makeAnnounceStopRequest();
@@ -294,7 +292,7 @@ export class WireAgent {
     );
   }
 
-  /** The connection breaks. The next call opens another. */
+  /** Breaks the connection. The next call reconnects. */
   disconnect(): void {
     this.#calls.abort();
     this.#calls = new AbortController();

@@ -8,7 +8,7 @@ import {
 import { WIREGUARD_KEY_LABEL, wireGuardKeyOf } from "../../../src/model/labels/wireguard-keys.ts";
 import { Scene } from "./scene.ts";
 
-test.serial("dispatcher: a node may not report another's WireGuard key", async (t) => {
+test.serial("dispatcher: rejects a WireGuard key that another node uses", async (t) => {
   const scene = await Scene.begin();
   for (const id of ["n1", "n2"]) await scene.addNode(id);
   scene.lead();
@@ -26,7 +26,7 @@ test.serial("dispatcher: a node may not report another's WireGuard key", async (
   t.is(errorCodeOf(error), "permissionDenied");
   t.regex(error.message, /^Node n2 reports the WireGuard key of node n1 \(h\)/);
   t.is(keyOf("n2"), `${"B".repeat(42)}A=`);
-  // A key that its node has replaced is free.
+  // A key can be reused once its owner has replaced it.
   await one.register(withKey("C"));
   await two.register(withKey("A"));
   t.is(keyOf("n2"), `${"A".repeat(42)}A=`);

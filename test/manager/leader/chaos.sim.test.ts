@@ -23,7 +23,7 @@ import { TestCluster, webService, withImage, withReplicas } from "../support/clu
 const NODE_IDS = ["n1", "n2", "n3", "n4"];
 const HISTORY_LIMIT = 5;
 
-/** A service of any kind; all of its policies let it converge once nothing disturbs it. */
+/** Builds a random service whose policies guarantee convergence once faults stop. */
 function anyService(id: string, prng: Prng): Service {
   const policy = makeUpdateConfig({
     parallelism: prng.below(3),
@@ -43,7 +43,7 @@ function anyService(id: string, prng: Prng): Service {
     : webService(prng.below(6), { id, spec });
 }
 
-/** One thing that goes wrong, or that somebody does. */
+/** Performs one random fault or user action. */
 async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
   const services = cluster.store.view((tx) => tx.services.all());
   const nodeId = prng.pick(NODE_IDS);
@@ -93,7 +93,7 @@ async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
   }
 }
 
-/** Leaves some nodes down for good and puts the others right; gives their ids. */
+/** Leaves some nodes down permanently, restores the others and returns the restored ids. */
 async function settle(cluster: TestCluster, prng: Prng): Promise<readonly string[]> {
   cluster.agents.endOf = () => undefined;
   const alive = prng.shuffle(NODE_IDS).slice(0, prng.between(1, NODE_IDS.length));
@@ -110,7 +110,7 @@ async function settle(cluster: TestCluster, prng: Prng): Promise<readonly string
   return alive;
 }
 
-test.serial("leader: whatever happens, once it stops every service runs as declared", async (t) => {
+test.serial("leader: all services converge to their specs after random faults", async (t) => {
   await forSeeds(t, 25, async (seed) => {
     const cluster = new TestCluster(
       seed,
@@ -130,7 +130,7 @@ test.serial("leader: whatever happens, once it stops every service runs as decla
     await cluster.sim.advance(90_000);
 
     for (const service of cluster.store.view((tx) => tx.services.all())) {
-      const running = cluster.running(service.id).filter(({ nodeId }) => alive.includes(nodeId)); // The dead say nothing any more.
+      const running = cluster.running(service.id).filter(({ nodeId }) => alive.includes(nodeId)); // Task states on dead nodes are stale.
       const { spec: declared } = service;
       const replicas = declared?.global
         ? alive.length
@@ -144,7 +144,7 @@ test.serial("leader: whatever happens, once it stops every service runs as decla
         `seed ${seed}: ${service.id} runs its newest image`,
       );
     }
-    // What was on the dead nodes cannot stop, and so cannot be forgotten.
+    // Tasks on dead nodes never stop, so they are never reaped.
     const left = cluster.store.view((tx) =>
       tx.tasks.all().filter(({ nodeId }) => alive.includes(nodeId)),
     );
@@ -160,7 +160,7 @@ test.serial("leader: whatever happens, once it stops every service runs as decla
   });
 });
 
-test.serial("leader: the same seed gives the same run", async (t) => {
+test.serial("leader: a simulation is deterministic for a fixed seed", async (t) => {
   const run = async (): Promise<string> => {
     const cluster = new TestCluster(
       7,

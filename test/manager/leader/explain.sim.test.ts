@@ -31,7 +31,7 @@ function ofNewest(cluster: TestCluster): string {
   return cluster.store.view((tx) => explainTask(tx, id, nowMs)).join("\n");
 }
 
-test.serial("explain: a task without a node says which filter ruled out how many", async (t) => {
+test.serial("explain: a pending task shows the failed filter and its node count", async (t) => {
   const cluster = new TestCluster(1, [node("n1"), node("n2"), node("n3", { labels: { a: "b" } })]);
   const placement = makePlacement({ constraints: ["node.labels.a==c"] });
   await cluster.createService(webService(2, { spec: spec({ placement }) }));
@@ -44,7 +44,7 @@ test.serial("explain: a task without a node says which filter ruled out how many
   t.regex(ofService(cluster), /web runs 0 of 2 replicas\.\n2 tasks wait: no suitable node/);
 });
 
-test.serial("explain: a task that moved says what moved it, and the old one too", async (t) => {
+test.serial("explain: a moved task and its replacement both name the drained node", async (t) => {
   const cluster = new TestCluster(1, [node("n1"), node("n2")]);
   await cluster.createService(webService(1));
   await cluster.runsUntil("web", 1);
@@ -62,7 +62,7 @@ test.serial("explain: a task that moved says what moved it, and the old one too"
   t.true(ofOld.includes(`asked to stop because ${name} is drained. Task `), ofOld);
 });
 
-test.serial("explain: a failing task says how often it was restarted, and when next", async (t) => {
+test.serial("explain: a failing task shows its restart count and remaining delay", async (t) => {
   const cluster = new TestCluster(1, [node("n1")]);
   const restart = makeRestartPolicy({
     condition: RestartPolicy_RestartCondition.ANY,
@@ -83,25 +83,22 @@ test.serial("explain: a failing task says how often it was restarted, and when n
   );
 });
 
-test.serial(
-  "explain: an update says how far it is, and its tasks why they were made",
-  async (t) => {
-    const cluster = new TestCluster(1, [node("n1"), node("n2")]);
-    const update = makeUpdateConfig({ parallelism: 1, delay: durationOf(1000) });
-    await cluster.createService(webService(4, { spec: { update } }));
-    await cluster.runsUntil("web", 4);
-    await cluster.updateService("web", withImage("app:2"));
-    await cluster.sim.advance(1500);
+test.serial("explain: shows update progress and why the new tasks were created", async (t) => {
+  const cluster = new TestCluster(1, [node("n1"), node("n2")]);
+  const update = makeUpdateConfig({ parallelism: 1, delay: durationOf(1000) });
+  await cluster.createService(webService(4, { spec: { update } }));
+  await cluster.runsUntil("web", 4);
+  await cluster.updateService("web", withImage("app:2"));
+  await cluster.sim.advance(1500);
 
-    t.regex(ofService(cluster), /update in progress, for 1\.5 s: [12] of 4 tasks are as asked\./);
-    t.regex(
-      ofNewest(cluster),
-      /It was made because the service was updated to version \d+ of its spec/,
-    );
-  },
-);
+  t.regex(ofService(cluster), /update in progress, for 1\.5 s: [12] of 4 tasks are as asked\./);
+  t.regex(
+    ofNewest(cluster),
+    /It was made because the service was updated to version \d+ of its spec/,
+  );
+});
 
-test("explain: what does not exist has no explanation", (t) => {
+test("explain: returns no sentences for an unknown id", (t) => {
   const cluster = new TestCluster(1, []);
   cluster.store.view((tx) => {
     t.deepEqual(explainTask(tx, "nope", 0), []);

@@ -53,7 +53,7 @@ const ofRun = (cluster: TestCluster, run: number): readonly Task[] =>
 const completed = (tasks: readonly Task[]): readonly Task[] =>
   tasks.filter(({ status }) => status?.state === COMPLETE);
 
-/** As UpdateService of the control API does with a job. */
+/** Starts a new job iteration, as UpdateService does. */
 async function runAgain(cluster: TestCluster, image = "app:2"): Promise<void> {
   await cluster.updateService("web", withImage(image));
   const index = (cluster.service("web").jobStatus?.jobIteration?.index ?? 0) + 1;
@@ -65,7 +65,7 @@ async function runAgain(cluster: TestCluster, image = "app:2"): Promise<void> {
   );
 }
 
-test.serial("jobs: a hundred completions, never more than ten side by side", async (t) => {
+test.serial("jobs: runs 100 completions with at most 10 concurrent tasks", async (t) => {
   const cluster = new TestCluster(1, NODES);
   cluster.agents.endOf = () => COMPLETE;
   await cluster.createService(job("replicatedJob", { total: 100, most: 10 }));
@@ -83,21 +83,18 @@ test.serial("jobs: a hundred completions, never more than ten side by side", asy
   t.deepEqual(cluster.violations, []);
 });
 
-test.serial(
-  "jobs: what fails is tried again in its slot, and only completions count",
-  async (t) => {
-    const cluster = new TestCluster(1, NODES);
-    let ends = 0;
-    cluster.agents.endOf = () => (++ends % 3 === 0 ? COMPLETE : FAILED);
-    await cluster.createService(job("replicatedJob", { total: 12, most: 4 }));
-    await cluster.sim.advance(60_000);
+test.serial("jobs: failed tasks are retried and do not count as completions", async (t) => {
+  const cluster = new TestCluster(1, NODES);
+  let ends = 0;
+  cluster.agents.endOf = () => (++ends % 3 === 0 ? COMPLETE : FAILED);
+  await cluster.createService(job("replicatedJob", { total: 12, most: 4 }));
+  await cluster.sim.advance(60_000);
 
-    t.is(completed(cluster.tasks("web")).length, 12);
-    t.true(Math.max(...cluster.agents.history.map(({ running }) => running)) <= 4);
-  },
-);
+  t.is(completed(cluster.tasks("web")).length, 12);
+  t.true(Math.max(...cluster.agents.history.map(({ running }) => running)) <= 4);
+});
 
-test.serial("jobs: a slot whose attempts are used up is spent, and the others go on", async (t) => {
+test.serial("jobs: a slot stops after maxAttempts while the other slots continue", async (t) => {
   const cluster = new TestCluster(1, NODES);
   cluster.agents.endOf = ({ slot }) => (slot === 2 ? FAILED : COMPLETE);
   await cluster.createService(job("replicatedJob", { total: 4 }, { maxAttempts: 2 }));
@@ -117,23 +114,20 @@ test.serial("jobs: restart condition any does not run a completed task again", a
   t.is(cluster.tasks("web").length, 3);
 });
 
-test.serial(
-  "jobs: an update runs the job again and removes the tasks of the run before",
-  async (t) => {
-    const cluster = new TestCluster(1, NODES);
-    cluster.agents.endOf = () => COMPLETE;
-    await cluster.createService(job("replicatedJob", { total: 5, most: 2 }));
-    await cluster.sim.advance(10_000);
-    await runAgain(cluster);
-    await cluster.sim.advance(10_000);
+test.serial("jobs: an update starts a new iteration and removes the previous tasks", async (t) => {
+  const cluster = new TestCluster(1, NODES);
+  cluster.agents.endOf = () => COMPLETE;
+  await cluster.createService(job("replicatedJob", { total: 5, most: 2 }));
+  await cluster.sim.advance(10_000);
+  await runAgain(cluster);
+  await cluster.sim.advance(10_000);
 
-    t.is(ofRun(cluster, 0).length, 0);
-    t.is(completed(ofRun(cluster, 1)).length, 5);
-    t.true(ofRun(cluster, 1).every(({ spec }) => spec?.container?.image === "app:2"));
-  },
-);
+  t.is(ofRun(cluster, 0).length, 0);
+  t.is(completed(ofRun(cluster, 1)).length, 5);
+  t.true(ofRun(cluster, 1).every(({ spec }) => spec?.container?.image === "app:2"));
+});
 
-test.serial("jobs: a run that is under way is stopped for the next", async (t) => {
+test.serial("jobs: a new iteration stops the running one", async (t) => {
   const cluster = new TestCluster(1, NODES);
   await cluster.createService(job("replicatedJob", { total: 4, most: 4 }));
   await cluster.sim.advance(2000);
@@ -146,7 +140,7 @@ test.serial("jobs: a run that is under way is stopped for the next", async (t) =
 });
 
 test.serial(
-  "jobs: a task on a node that dies runs elsewhere, completed ones stay so",
+  "jobs: a dead node's running tasks are moved, and completed tasks are not repeated",
   async (t) => {
     const cluster = new TestCluster(1, NODES);
     cluster.agents.endOf = ({ slot }) => (slot <= 3 ? COMPLETE : undefined);
@@ -168,7 +162,7 @@ test.serial(
 );
 
 test.serial(
-  "jobs: a global job completes once on every node, and on nodes that come later",
+  "jobs: a global job completes once on every node, including nodes that join later",
   async (t) => {
     const cluster = new TestCluster(1, NODES);
     cluster.agents.endOf = () => COMPLETE;
@@ -195,7 +189,7 @@ test.serial(
   },
 );
 
-test.serial("jobs: a global job passes drained nodes by until they are back", async (t) => {
+test.serial("jobs: a global job skips a drained node until it is active again", async (t) => {
   const cluster = new TestCluster(1, NODES);
   const available = (availability: NodeSpec_Availability): Promise<void> =>
     cluster.setNode("n2", (one) => ({ ...one, spec: { ...one.spec!, availability } }));
@@ -210,7 +204,7 @@ test.serial("jobs: a global job passes drained nodes by until they are back", as
   t.is(completed(cluster.tasks("web")).length, 3);
 });
 
-test.serial("jobs: a global job honours its attempts (defect 24 of the reference)", async (t) => {
+test.serial("jobs: a global job respects maxAttempts", async (t) => {
   const cluster = new TestCluster(1, [node("n1")]);
   cluster.agents.endOf = () => FAILED;
   await cluster.createService(job("globalJob", {}, { maxAttempts: 2 }));
@@ -219,7 +213,7 @@ test.serial("jobs: a global job honours its attempts (defect 24 of the reference
 });
 
 test.serial(
-  "jobs: failed tasks are trimmed to the history, and end with the leader (defect 30)",
+  "jobs: failed tasks are trimmed to the history limit, and retries stop without a leader",
   async (t) => {
     const cluster = new TestCluster(1, [node("n1")]);
     await cluster.sim.finish(
@@ -247,7 +241,7 @@ test.serial(
   },
 );
 
-test.serial("jobs: a new leader goes on with a run where the old one was", async (t) => {
+test.serial("jobs: a new leader resumes a running job", async (t) => {
   const cluster = new TestCluster(1, NODES);
   cluster.agents.stepMs = 100;
   cluster.agents.endOf = () => COMPLETE;
@@ -264,7 +258,7 @@ test.serial("jobs: a new leader goes on with a run where the old one was", async
   t.true(Math.max(...cluster.agents.history.map(({ running }) => running)) <= 3);
 });
 
-test.serial("jobs: a task of the first slot that never had a node is forgotten too", async (t) => {
+test.serial("jobs: an unassigned task in slot 0 is reaped", async (t) => {
   const cluster = new TestCluster(1, []);
   await cluster.createService(job("replicatedJob", { total: 2, most: 2 }));
   await cluster.sim.advance(1000);

@@ -22,21 +22,18 @@ const spec = (restart: Parameters<typeof makeRestartPolicy>[0]): ReturnType<type
 const states = (tasks: readonly Task[]): readonly string[] =>
   tasks.map(({ status, desiredState }) => `${status?.state ?? 0}/${desiredState}`).sort();
 
-test.serial(
-  "leader: a created service gets its tasks, spread over the nodes, within moments",
-  async (t) => {
-    const cluster = new TestCluster(1, THREE);
-    await cluster.createService(webService(6));
+test.serial("leader: a new service's tasks are spread over the nodes within 300 ms", async (t) => {
+  const cluster = new TestCluster(1, THREE);
+  await cluster.createService(webService(6));
 
-    await cluster.runsUntil("web", 6, 300);
+  await cluster.runsUntil("web", 6, 300);
 
-    t.is(cluster.where("web"), "1@n1 2@n2 3@n3 4@n1 5@n2 6@n3");
-    t.deepEqual(cluster.violations, []);
-  },
-);
+  t.is(cluster.where("web"), "1@n1 2@n2 3@n3 4@n1 5@n2 6@n3");
+  t.deepEqual(cluster.violations, []);
+});
 
 test.serial(
-  "leader: tasks of a node that is down are replaced at once, and stop when it is back",
+  "leader: a down node's tasks are replaced immediately and stopped when it returns",
   async (t) => {
     const cluster = new TestCluster(1, THREE);
     await cluster.createService(webService(6));
@@ -62,7 +59,7 @@ test.serial(
 );
 
 test.serial(
-  "leader: tasks leave a drained node one by one: each replacement waits for the old one",
+  "leader: on a drained node, each replacement waits for the old task to stop",
   async (t) => {
     const cluster = new TestCluster(1, THREE);
     cluster.agents.stepMs = 200;
@@ -80,22 +77,19 @@ test.serial(
   },
 );
 
-test.serial(
-  "leader: scaling down removes replicas, and the reaper forgets them once they stopped",
-  async (t) => {
-    const cluster = new TestCluster(1, THREE);
-    await cluster.createService(webService(7));
-    await cluster.runsUntil("web", 7);
+test.serial("leader: scaling down stops and reaps the surplus replicas", async (t) => {
+  const cluster = new TestCluster(1, THREE);
+  await cluster.createService(webService(7));
+  await cluster.runsUntil("web", 7);
 
-    await cluster.updateService("web", withReplicas(3));
-    await cluster.sim.advance(2000);
+  await cluster.updateService("web", withReplicas(3));
+  await cluster.sim.advance(2000);
 
-    t.is(cluster.where("web"), "1@n1 2@n2 3@n3");
-    t.is(cluster.tasks("web").length, 3);
-  },
-);
+  t.is(cluster.where("web"), "1@n1 2@n2 3@n3");
+  t.is(cluster.tasks("web").length, 3);
+});
 
-test.serial("leader: a removed service's tasks stop and are forgotten", async (t) => {
+test.serial("leader: a removed service's tasks are stopped and reaped", async (t) => {
   const cluster = new TestCluster(1, THREE);
   await cluster.createService(webService(5));
   await cluster.runsUntil("web", 5);
@@ -107,7 +101,7 @@ test.serial("leader: a removed service's tasks stop and are forgotten", async (t
 });
 
 test.serial(
-  "leader: a task that failed is restarted after its delay, and history stays short",
+  "leader: a failed task is restarted after its delay, and history is trimmed",
   async (t) => {
     const cluster = new TestCluster(1, THREE);
     const starts: number[] = [];
@@ -131,7 +125,7 @@ test.serial(
   },
 );
 
-test.serial("leader: a task is restarted only as often as its policy says", async (t) => {
+test.serial("leader: a task is restarted at most maxAttempts times", async (t) => {
   const cluster = new TestCluster(1, THREE);
   cluster.agents.endOf = () => TaskState.FAILED;
   const { ON_FAILURE } = RestartPolicy_RestartCondition;
@@ -143,44 +137,44 @@ test.serial("leader: a task is restarted only as often as its policy says", asyn
   t.deepEqual(states(cluster.tasks("web")), ["704/640", "704/640", "704/640", "704/640"]);
 });
 
+test.serial("leader: a slot is not refilled if its task may not be restarted", async (t) => {
+  const cluster = new TestCluster(1, THREE);
+  cluster.agents.endOf = () => TaskState.COMPLETE;
+  const task = spec({ condition: RestartPolicy_RestartCondition.ON_FAILURE });
+  await cluster.createService(webService(2, { spec: { task } }));
+
+  await cluster.sim.advance(60_000);
+
+  t.deepEqual(states(cluster.tasks("web")), ["576/640", "576/640"]);
+});
+
 test.serial(
-  "leader: a task that may not be restarted leaves its slot ended, not empty",
+  "leader: an unschedulable task shows the reason and is assigned when a node joins",
   async (t) => {
-    const cluster = new TestCluster(1, THREE);
-    cluster.agents.endOf = () => TaskState.COMPLETE;
-    const task = spec({ condition: RestartPolicy_RestartCondition.ON_FAILURE });
-    await cluster.createService(webService(2, { spec: { task } }));
+    const cluster = new TestCluster(1, [node("n1", { cpus: 0 })]);
+    await cluster.createService(
+      webService(1, {
+        spec: {
+          task: {
+            ...makeTaskSpec({ container: makeContainerSpec({ image: "app:1" }) }),
+            resources: { reservations: { nanoCpus: 1e9, memoryBytes: 0, generic: [] } },
+          },
+        },
+      }),
+    );
+    await cluster.sim.advance(200);
+    t.is(
+      cluster.tasks("web")[0]?.status?.err,
+      "no suitable node (insufficient resources on 1 node): host-n1 lacks 1 CPU",
+    );
 
-    await cluster.sim.advance(60_000);
-
-    t.deepEqual(states(cluster.tasks("web")), ["576/640", "576/640"]);
+    await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node("n2"))));
+    await cluster.runsUntil("web", 1, 200);
+    t.is(cluster.tasks("web")[0]?.status?.err, "");
   },
 );
 
-test.serial("leader: what fits nowhere says why, and is placed when a node comes", async (t) => {
-  const cluster = new TestCluster(1, [node("n1", { cpus: 0 })]);
-  await cluster.createService(
-    webService(1, {
-      spec: {
-        task: {
-          ...makeTaskSpec({ container: makeContainerSpec({ image: "app:1" }) }),
-          resources: { reservations: { nanoCpus: 1e9, memoryBytes: 0, generic: [] } },
-        },
-      },
-    }),
-  );
-  await cluster.sim.advance(200);
-  t.is(
-    cluster.tasks("web")[0]?.status?.err,
-    "no suitable node (insufficient resources on 1 node): host-n1 lacks 1 CPU",
-  );
-
-  await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node("n2"))));
-  await cluster.runsUntil("web", 1, 200);
-  t.is(cluster.tasks("web")[0]?.status?.err, "");
-});
-
-test.serial("leader: a new leader goes on where the old one was", async (t) => {
+test.serial("leader: a new leader handles changes made while there was no leader", async (t) => {
   const cluster = new TestCluster(1, THREE);
   await cluster.createService(webService(6));
   await cluster.sim.advance(12);
@@ -198,7 +192,7 @@ test.serial("leader: a new leader goes on where the old one was", async (t) => {
   t.deepEqual(cluster.violations, []);
 });
 
-test.serial("leader: its loops end when it is deposed, and leave nothing behind", async (t) => {
+test.serial("leader: losing leadership stops all loops and timers", async (t) => {
   const cluster = new TestCluster(1, THREE);
   await cluster.createService(webService(3));
   await cluster.runsUntil("web", 3);
@@ -210,50 +204,41 @@ test.serial("leader: its loops end when it is deposed, and leave nothing behind"
   t.is(cluster.sim.pendingCount, 0);
 });
 
-test.serial(
-  "leader: tasks of a node that was removed are orphaned, replaced and forgotten in time",
-  async (t) => {
-    const cluster = new TestCluster(1, THREE);
-    await cluster.createService(webService(3));
-    await cluster.runsUntil("web", 3);
+test.serial("leader: a removed node's tasks are orphaned and replaced", async (t) => {
+  const cluster = new TestCluster(1, THREE);
+  await cluster.createService(webService(3));
+  await cluster.runsUntil("web", 3);
 
-    cluster.agents.unplug("n1");
-    await cluster.sim.finish(cluster.store.update((tx) => tx.remove("node", "n1")));
-    await cluster.sim.advance(1000);
+  cluster.agents.unplug("n1");
+  await cluster.sim.finish(cluster.store.update((tx) => tx.remove("node", "n1")));
+  await cluster.sim.advance(1000);
 
-    t.is(cluster.running("web").length, 3);
-    const [lost] = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
-    t.deepEqual(
-      [lost?.status?.state, lost?.desiredState],
-      [TaskState.ORPHANED, TaskState.SHUTDOWN],
-    );
-  },
-);
+  t.is(cluster.running("web").length, 3);
+  const [lost] = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
+  t.deepEqual([lost?.status?.state, lost?.desiredState], [TaskState.ORPHANED, TaskState.SHUTDOWN]);
+});
 
-test.serial(
-  "leader: a node's changed label evicts the tasks that asked for the old one",
-  async (t) => {
-    const cluster = new TestCluster(1, [
-      node("n1", { labels: { a: "b" } }),
-      node("n2", { labels: { a: "b" } }),
-    ]);
-    const task = {
-      ...spec({ condition: RestartPolicy_RestartCondition.ANY }),
-      placement: {
-        constraints: ["node.labels.a==b"],
-        preferences: [],
-        platforms: [],
-        maxReplicas: 0,
-      },
-    };
-    await cluster.createService(webService(2, { spec: { task } }));
-    await cluster.runsUntil("web", 2);
+test.serial("leader: removing a node label evicts tasks constrained to it", async (t) => {
+  const cluster = new TestCluster(1, [
+    node("n1", { labels: { a: "b" } }),
+    node("n2", { labels: { a: "b" } }),
+  ]);
+  const task = {
+    ...spec({ condition: RestartPolicy_RestartCondition.ANY }),
+    placement: {
+      constraints: ["node.labels.a==b"],
+      preferences: [],
+      platforms: [],
+      maxReplicas: 0,
+    },
+  };
+  await cluster.createService(webService(2, { spec: { task } }));
+  await cluster.runsUntil("web", 2);
 
-    await cluster.setNode("n1", (one) => ({ ...one, spec: makeNodeSpec() }));
-    await cluster.runsUntil("web", 2, 500);
+  await cluster.setNode("n1", (one) => ({ ...one, spec: makeNodeSpec() }));
+  await cluster.runsUntil("web", 2, 500);
 
-    t.is(cluster.where("web"), "1@n2 2@n2");
-    const [evicted] = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
-    t.is(evicted?.status?.err, "assigned node no longer meets constraints");
-  },
-);
+  t.is(cluster.where("web"), "1@n2 2@n2");
+  const [evicted] = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
+  t.is(evicted?.status?.err, "assigned node no longer meets constraints");
+});

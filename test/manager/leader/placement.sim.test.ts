@@ -29,33 +29,30 @@ const setLabel = (cluster: TestCluster, id: string, value: string): Promise<void
     spec: { ...one.spec!, annotations: { ...one.spec!.annotations!, labels: { a: value } } },
   }));
 
-test.serial(
-  "enforcement: a replica leaves a node whose labels change, and may come back",
-  async (t) => {
-    const cluster = new TestCluster(1, [node("n1", { labels: { a: "b" } }), node("n2")]);
-    await cluster.createService(webService(2, { spec: onlyLabelled() }));
-    await cluster.runsUntil("web", 2);
+test.serial("enforcement: constrained replicas move when node labels change", async (t) => {
+  const cluster = new TestCluster(1, [node("n1", { labels: { a: "b" } }), node("n2")]);
+  await cluster.createService(webService(2, { spec: onlyLabelled() }));
+  await cluster.runsUntil("web", 2);
 
-    await setLabel(cluster, "n1", "c");
-    await cluster.sim.advance(3000);
-    t.is(cluster.running("web").length, 0);
-    const waiting = cluster.tasks("web").filter(isWanted);
-    t.is(waiting.length, 2);
-    t.regex(waiting[0]?.status?.err ?? "", /scheduling constraints not satisfied on 2 nodes/);
+  await setLabel(cluster, "n1", "c");
+  await cluster.sim.advance(3000);
+  t.is(cluster.running("web").length, 0);
+  const waiting = cluster.tasks("web").filter(isWanted);
+  t.is(waiting.length, 2);
+  t.regex(waiting[0]?.status?.err ?? "", /scheduling constraints not satisfied on 2 nodes/);
 
-    await setLabel(cluster, "n2", "b");
-    await cluster.runsUntil("web", 2, 1000);
-    await setLabel(cluster, "n1", "b");
-    await setLabel(cluster, "n2", "c");
-    await cluster.sim.advance(100); // Those on n2 run until somebody looks.
-    await cluster.runsUntil("web", 2, 1000);
-    t.is(cluster.where("web"), "1@n1 2@n1");
-    t.deepEqual(cluster.violations, []);
-  },
-);
+  await setLabel(cluster, "n2", "b");
+  await cluster.runsUntil("web", 2, 1000);
+  await setLabel(cluster, "n1", "b");
+  await setLabel(cluster, "n2", "c");
+  await cluster.sim.advance(100); // Let the enforcer evict the tasks on n2.
+  await cluster.runsUntil("web", 2, 1000);
+  t.is(cluster.where("web"), "1@n1 2@n1");
+  t.deepEqual(cluster.violations, []);
+});
 
 test.serial(
-  "enforcement: a global service leaves a node with its label and returns with it",
+  "enforcement: a global task stops and restarts as its node loses and regains a label",
   async (t) => {
     const cluster = new TestCluster(1, [node("n1", { labels: { a: "b" } }), node("n2")]);
     await cluster.createService(
@@ -76,7 +73,7 @@ test.serial(
 );
 
 test.serial(
-  "scheduling: no task is assigned to a node that stopped taking tasks since (defect 31)",
+  "scheduling: does not assign tasks to a node that was paused during the round",
   async (t) => {
     const { ACTIVE, PAUSE } = NodeSpec_Availability;
     const cluster = new TestCluster(1, [node("n1", { availability: PAUSE })]);
@@ -88,7 +85,7 @@ test.serial(
         tx.update("node", { ...one, spec: { ...one.spec!, availability } });
       });
 
-    // Once it is active it is paused again: on its way, but not committed, while the scheduler decides.
+    // Pause the node as soon as it is active, and delay that commit while the scheduler runs.
     let pausing: Promise<void> | undefined;
     cluster.store.onCommit(({ changes }) => {
       if (pausing !== undefined || !changes.some(({ kind }) => kind === "node")) return;
@@ -106,48 +103,39 @@ test.serial(
   },
 );
 
-test.serial(
-  "replication: each global service gets its own task on a node that returns (defect 34)",
-  async (t) => {
-    const cluster = new TestCluster(1, [node("n1"), node("n2")]);
-    for (const id of ["a", "b", "c"]) {
-      await cluster.createService(webService(0, { id, spec: global(`${id}:1`) }));
-      await cluster.runsUntil(id, 2);
-    }
-    await cluster.nodeDies("n2");
-    await cluster.sim.advance(500);
-    await cluster.nodeReturns("n2");
-    for (const id of ["a", "b", "c"]) {
-      await cluster.runsUntil(id, 2, 2000);
-      const images = cluster
-        .running(id)
-        .filter(isWanted)
-        .map(({ spec }) => spec?.container?.image);
-      t.deepEqual(images, [`${id}:1`, `${id}:1`]);
-    }
-  },
-);
+test.serial("replicas: a returning node gets one task of each global service", async (t) => {
+  const cluster = new TestCluster(1, [node("n1"), node("n2")]);
+  for (const id of ["a", "b", "c"]) {
+    await cluster.createService(webService(0, { id, spec: global(`${id}:1`) }));
+    await cluster.runsUntil(id, 2);
+  }
+  await cluster.nodeDies("n2");
+  await cluster.sim.advance(500);
+  await cluster.nodeReturns("n2");
+  for (const id of ["a", "b", "c"]) {
+    await cluster.runsUntil(id, 2, 2000);
+    const images = cluster
+      .running(id)
+      .filter(isWanted)
+      .map(({ spec }) => spec?.container?.image);
+    t.deepEqual(images, [`${id}:1`, `${id}:1`]);
+  }
+});
 
-test.serial(
-  "orphans: a removed node's many tasks are given up in many small entries (defect 14)",
-  async (t) => {
-    const cluster = new TestCluster(1, [node("n1")]);
-    await cluster.createService(webService(1200));
-    await cluster.runsUntil("web", 1200);
-    const sizes: number[] = [];
-    cluster.store.onCommit(({ changes }) => {
-      sizes.push(changes.filter(({ kind }) => kind === "task").length);
-    });
-    await cluster.sim.finish(cluster.store.update((tx) => tx.remove("node", "n1")));
-    await cluster.sim.advance(20_000);
-    t.is(
-      cluster.tasks("web").filter(({ status }) => status?.state === TaskState.RUNNING).length,
-      0,
-    );
-    const orphaned = cluster
-      .tasks("web")
-      .filter(({ status }) => status?.state === TaskState.ORPHANED);
-    t.is(orphaned.length, 1200);
-    t.true(Math.max(...sizes) <= 1000, String(Math.max(...sizes)));
-  },
-);
+test.serial("orphans: a removed node's tasks are orphaned in bounded batches", async (t) => {
+  const cluster = new TestCluster(1, [node("n1")]);
+  await cluster.createService(webService(1200));
+  await cluster.runsUntil("web", 1200);
+  const sizes: number[] = [];
+  cluster.store.onCommit(({ changes }) => {
+    sizes.push(changes.filter(({ kind }) => kind === "task").length);
+  });
+  await cluster.sim.finish(cluster.store.update((tx) => tx.remove("node", "n1")));
+  await cluster.sim.advance(20_000);
+  t.is(cluster.tasks("web").filter(({ status }) => status?.state === TaskState.RUNNING).length, 0);
+  const orphaned = cluster
+    .tasks("web")
+    .filter(({ status }) => status?.state === TaskState.ORPHANED);
+  t.is(orphaned.length, 1200);
+  t.true(Math.max(...sizes) <= 1000, String(Math.max(...sizes)));
+});

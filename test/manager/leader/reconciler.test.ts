@@ -6,7 +6,7 @@ import { SimEntropy } from "../../sim/entropy.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { SILENT_LOG, testStore } from "../support/test-store.ts";
 
-test("a reconciler that finds nothing to do lets others have their turn", async (t) => {
+test("runReconciler: yields to the event loop between batches without writes", async (t) => {
   const { store } = testStore();
   const ending = new AbortController();
   const keys = Array.from({ length: 2_000 }, (_, at) => `service${at}`);

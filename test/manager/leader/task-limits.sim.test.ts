@@ -9,9 +9,9 @@ import { node } from "../../support/build.ts";
 import { TestCluster, webService, withReplicas } from "../support/cluster.ts";
 
 test.serial(
-  "task limits: a leader whose store asks for 2^32 replicas keeps running, and the service can be scaled down",
+  "task limits: the leader survives a stored service with 2^32 replicas and can scale it down",
   async (t) => {
-    // No node: every task waits. An older version accepted such a service.
+    // Without nodes, all tasks stay pending. Older versions accepted such a service.
     const cluster = new TestCluster(1, []);
     await cluster.createService(webService(2 ** 32));
     await cluster.sim.runUntil(
@@ -28,20 +28,17 @@ test.serial(
   },
 );
 
-test.serial(
-  "task limits: more tasks are created as soon as nodes take those that wait",
-  async (t) => {
-    const cluster = new TestCluster(2, [node("n1")]);
-    const count = MAX_UNASSIGNED_TASKS + 500;
-    await cluster.createService(webService(count));
-    await cluster.sim.runUntil(
-      () => cluster.tasks("web").length === count,
-      120_000,
-      "all tasks of a service above the limit of waiting ones",
-    );
-    t.deepEqual(cluster.violations, []);
-  },
-);
+test.serial("task limits: task creation resumes as pending tasks are assigned", async (t) => {
+  const cluster = new TestCluster(2, [node("n1")]);
+  const count = MAX_UNASSIGNED_TASKS + 500;
+  await cluster.createService(webService(count));
+  await cluster.sim.runUntil(
+    () => cluster.tasks("web").length === count,
+    120_000,
+    "all tasks of a service above the limit of waiting ones",
+  );
+  t.deepEqual(cluster.violations, []);
+});
 
 test.serial(
   "task limits: a service runs and is updated although its tasks do not fit one transaction",

@@ -7,7 +7,7 @@ function scene(): { readonly dirty: WorkQueue<string>; readonly sim: Simulation 
   return { dirty: new WorkQueue<string>(sim.process("m").clock), sim };
 }
 
-test("DirtySet: a key that rests is taken once the rest is over, if it was marked", async (t) => {
+test("WorkQueue: a key added while throttled is queued when the throttle ends", async (t) => {
   const { dirty, sim } = scene();
   dirty.throttle("a", 100);
   dirty.throttle("b", 100);
@@ -20,7 +20,7 @@ test("DirtySet: a key that rests is taken once the rest is over, if it was marke
   t.deepEqual(dirty.take(9), ["b"]);
 });
 
-test("DirtySet: a key that was marked before its rest is taken after it", async (t) => {
+test("WorkQueue: throttling defers a key that is already queued", async (t) => {
   const { dirty, sim } = scene();
   dirty.add("a");
   dirty.throttle("a", 100);
@@ -32,7 +32,7 @@ test("DirtySet: a key that was marked before its rest is taken after it", async 
   t.deepEqual(dirty.take(9), ["a"]);
 });
 
-test("DirtySet: a later look waits for the rest, and closing ends both", async (t) => {
+test("WorkQueue: a delayed add respects the throttle, and close cancels deferred keys", async (t) => {
   const { dirty, sim } = scene();
   dirty.throttle("a", 100);
   dirty.addAfter("a", 10);

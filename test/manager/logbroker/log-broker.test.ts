@@ -17,7 +17,7 @@ async function sceneOfTwo(): Promise<LogScene> {
   return scene;
 }
 
-test("a service's logs come from all nodes that run it, and end when all have sent theirs", async (t) => {
+test("log broker: merges a service's logs from all nodes, then ends the stream", async (t) => {
   const scene = await sceneOfTwo();
   const [one, two] = [scene.agent("n1"), scene.agent("n2")];
   const reader = scene.read({ serviceIds: ["s"] }, { tail: -3 });
@@ -33,7 +33,7 @@ test("a service's logs come from all nodes that run it, and end when all have se
   t.deepEqual(reader.texts, ["a", "b"]);
 });
 
-test("nodes that do not answer and tasks without a node are named in the end", async (t) => {
+test("log broker: the final error lists unavailable nodes and unscheduled tasks", async (t) => {
   const scene = await sceneOfTwo();
   await scene.putTask("t3", "s", "", TaskState.PENDING);
   const one = scene.agent("n1");
@@ -50,7 +50,7 @@ test("nodes that do not answer and tasks without a node are named in the end", a
   });
 });
 
-test("a node that is down is not waited for", async (t) => {
+test("log broker: does not wait for a node that is down", async (t) => {
   const scene = await sceneOfTwo();
   await scene.addNode("n1", NodeStatus_State.DOWN);
   await scene.addNode("n2", NodeStatus_State.DOWN);
@@ -62,7 +62,7 @@ test("a node that is down is not waited for", async (t) => {
   t.true(scene.sim.nowMs - before < 1_000);
 });
 
-test("an agent that comes just after the reader is asked", async (t) => {
+test("log broker: an agent that connects shortly after the reader receives the request", async (t) => {
   const scene = await sceneOfTwo();
   const reader = scene.read({ taskIds: ["t1"] });
   await scene.sim.advance(1_000);
@@ -74,7 +74,7 @@ test("an agent that comes just after the reader is asked", async (t) => {
   t.deepEqual(reader.texts, ["a"]);
 });
 
-test("who follows a service hears its new tasks wherever they are placed", async (t) => {
+test("log broker: following a service includes new tasks on other nodes", async (t) => {
   const scene = await sceneOfTwo();
   await scene.addNode("n3");
   const three = scene.agent("n3");
@@ -94,7 +94,7 @@ test("who follows a service hears its new tasks wherever they are placed", async
   t.deepEqual(three.closed, [id]);
 });
 
-test("a node that comes back goes on where it was interrupted, with nothing twice", async (t) => {
+test("log broker: a reconnected node resumes without duplicate lines", async (t) => {
   const scene = await sceneOfTwo();
   const one = scene.agent("n1");
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true, tail: -11 });
@@ -129,7 +129,7 @@ test("a node that comes back goes on where it was interrupted, with nothing twic
   t.deepEqual(reader.texts, ["a", "b", "c", "d"]);
 });
 
-test("who follows is told at once what is missing, and goes on when the node is back", async (t) => {
+test("log broker: follow mode warns about a disconnected node and resumes when it returns", async (t) => {
   const scene = await sceneOfTwo();
   const one = scene.agent("n1");
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true });
@@ -149,7 +149,7 @@ test("who follows is told at once what is missing, and goes on when the node is 
   t.is(reader.texts[1], "back");
 });
 
-test("following one task ends when it is over and all it printed was read", async (t) => {
+test("log broker: following a task ends after it completes and its output is read", async (t) => {
   const scene = await sceneOfTwo();
   const one = scene.agent("n1");
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true });
@@ -169,7 +169,7 @@ test("following one task ends when it is over and all it printed was read", asyn
   t.deepEqual(reader.texts, ["a", "z"]);
 });
 
-test("a reader who does not read holds the agents back, and loses nothing", async (t) => {
+test("log broker: a slow reader applies backpressure to agents and loses no lines", async (t) => {
   const scene = await sceneOfTwo();
   const one = scene.agent("n1");
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true });
@@ -196,7 +196,7 @@ test("a reader who does not read holds the agents back, and loses nothing", asyn
   );
 });
 
-test("a change of leader ends readers and agents with a code that says: try again", async (t) => {
+test("log broker: losing leadership fails readers and agents with unavailable", async (t) => {
   const scene = await sceneOfTwo();
   const one = scene.agent("n1");
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true });
@@ -215,7 +215,7 @@ test("a change of leader ends readers and agents with a code that says: try agai
   t.like(late.outcome, { code: "unavailable" });
 });
 
-test("an agent can only answer what it was asked, in its own name", async (t) => {
+test("log broker: rejects messages with a wrong subscription id or node id", async (t) => {
   const scene = await sceneOfTwo();
   const [one, two] = [scene.agent("n1"), scene.agent("n2")];
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true });
@@ -240,7 +240,7 @@ test("an agent can only answer what it was asked, in its own name", async (t) =>
   t.deepEqual(reader.texts, []);
 });
 
-test("an agent's log lines for another node's task or service are refused", async (t) => {
+test("log broker: rejects lines for another node's task or another service", async (t) => {
   const scene = await sceneOfTwo();
   const agent = scene.agent("n1");
   const reader = scene.read({ serviceIds: ["s"] }, { follow: true });
@@ -269,7 +269,7 @@ test("an agent's log lines for another node's task or service are refused", asyn
   t.deepEqual(reader.texts, []);
 });
 
-test("a selector that selects nothing, or what is not there, is refused", async (t) => {
+test("log broker: rejects an empty selector and unknown ids", async (t) => {
   const scene = await sceneOfTwo();
   const cases = [
     [{}, "invalidArgument", /must not be empty/],

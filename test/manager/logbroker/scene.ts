@@ -37,7 +37,7 @@ function identity(nodeId: string, role: NodeRole): Identity {
   return { nodeId, role, organization: "cluster" };
 }
 
-/** A manager's log broker on a simulated network, over a store of its own. */
+/** A log broker and its store on a simulated network. */
 export class LogScene {
   readonly sim = new Simulation(1);
   readonly network = new SimNetwork(this.sim);
@@ -113,12 +113,12 @@ export class LogScene {
 
 export const textOf = ({ data }: LogMessage): string => new TextDecoder().decode(data);
 
-/** Whoever asked for logs, and what he got. */
+/** Subscribes to logs and records the messages. */
 export class LogReader {
   readonly messages: LogMessage[] = [];
-  /** How it ended: an error, or "end". */
+  /** The stream's error, or "end" after a normal end. */
   outcome: unknown;
-  /** Set to hold the reader back. */
+  /** Set to stop reading and apply backpressure. */
   paused = false;
   readonly #calls = new AbortController();
 
@@ -164,10 +164,10 @@ export class LogReader {
   }
 }
 
-/** An agent's side, call by call. */
+/** Makes an agent's individual LogBroker calls. */
 export class LogAgent {
   readonly nodeId: string;
-  /** What it was asked and that was not taken back, in order. */
+  /** Received subscription requests, in order. */
   readonly asked: SubscriptionMessage[] = [];
   readonly closed: string[] = [];
   outcome: unknown;
@@ -206,7 +206,7 @@ export class LogAgent {
     }
   }
 
-  /** Waits until it was asked `count` times. */
+  /** Waits for request number `count` and returns it. */
   async awaitAsks(count: number): Promise<SubscriptionMessage> {
     await this.#scene.sim.runUntil(() => this.asked.length >= count, 10_000, "to be asked");
     return this.asked[count - 1]!;
@@ -236,7 +236,7 @@ export class LogAgent {
     });
   }
 
-  /** Sends all and says that this was all. */
+  /** Publishes the lines and closes the stream. */
   async answer(
     askId: string,
     taskId: string,

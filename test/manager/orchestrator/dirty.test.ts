@@ -20,11 +20,11 @@ const app = (image: string, more: Partial<TaskSpec> = {}): TaskSpec =>
 const updated = (spec: TaskSpec): ReturnType<typeof service> =>
   service(1, { spec: { task: spec }, specVersion: makeVersion({ index: 9 }) });
 
-test("isDirty: a task of the newest version is clean, whatever it holds", (t) => {
+test("isDirty: a task with the current spec version is always clean", (t) => {
   t.false(isDirty(updated(app("a:2")), task("t", { version: 9, spec: app("a:1") }), undefined));
 });
 
-test("isDirty: a task of an older version is dirty only where its spec differs", (t) => {
+test("isDirty: a task with an older spec version is dirty only if its spec differs", (t) => {
   t.true(isDirty(updated(app("a:2")), task("t", { spec: app("a:1") }), node("n1")));
   t.false(isDirty(updated(app("a:1")), task("t", { spec: app("a:1") }), node("n1")));
   t.true(
@@ -32,7 +32,7 @@ test("isDirty: a task of an older version is dirty only where its spec differs",
   );
 });
 
-test("isDirty: other published ports make it dirty", (t) => {
+test("isDirty: changing published ports makes a task dirty", (t) => {
   const ports = [makePortConfig({ targetPort: 80, publishedPort: 8080 })];
   const changed = service(1, {
     spec: { task: app("a:1"), endpoint: makeEndpointSpec({ ports }) },
@@ -44,7 +44,7 @@ test("isDirty: other published ports make it dirty", (t) => {
   t.false(isDirty(changed, same, node("n1")));
 });
 
-test("isDirty: other constraints that its node satisfies leave it alone", (t) => {
+test("isDirty: ignores new constraints that the task's node satisfies", (t) => {
   const placement = makePlacement({ constraints: ["node.labels.a==b"] });
   const wanted = updated(app("a:1", { placement }));
   const old = task("t", { spec: app("a:1", { placement: makePlacement() }) });
@@ -55,7 +55,7 @@ test("isDirty: other constraints that its node satisfies leave it alone", (t) =>
   t.true(isDirty(both, old, node("n1", { labels: { a: "b" } })));
 });
 
-test("isDirty: other credentials matter only while the image is not pulled", (t) => {
+test("isDirty: ignores new registry credentials once the image is pulled", (t) => {
   const pullOptions = makeContainerSpec_PullOptions({ registryAuth: "new" });
   const wanted = updated(
     makeTaskSpec({ container: makeContainerSpec({ image: "a:1", pullOptions }) }),

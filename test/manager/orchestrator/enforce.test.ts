@@ -31,19 +31,19 @@ const misfits = (one: Node, tasks: readonly Task[], its?: Service): string =>
     .map(({ id }) => id)
     .join(" ");
 
-test("findMisfits: tasks whose constraints the node no longer satisfies", (t) => {
+test("findNoncompliantTasks: returns tasks whose constraints the node no longer satisfies", (t) => {
   const tasks = [task("a", { spec: constrained("node.labels.a==b") }), task("b")];
   t.is(misfits(node("n1"), tasks), "a");
   t.is(misfits(node("n1", { labels: { a: "b" } }), tasks), "");
 });
 
-test("findMisfits: where there is too little for all, the oldest stay", (t) => {
+test("findNoncompliantTasks: keeps the oldest tasks if resources are short", (t) => {
   const tasks = ["c", "a", "b"].map((id, at) => task(id, { createdS: 3 - at, spec: reserving(2) }));
   t.is(misfits(node("n1", { cpus: 4 }), tasks), "c");
   t.is(misfits(node("n1", { cpus: 1 }), [...tasks, task("free")]), "b a c");
 });
 
-test("findMisfits: a generic resource that is gone ends only the tasks that hold it", (t) => {
+test("findNoncompliantTasks: a removed generic resource evicts only the task that uses it", (t) => {
   const gpu = (value: string): GenericResource =>
     makeGenericResource({ namedResourceSpec: makeNamedGenericResource({ kind: "gpu", value }) });
   const holding = (id: string, value: string): Task => ({
@@ -54,7 +54,7 @@ test("findMisfits: a generic resource that is gone ends only the tasks that hold
   t.is(misfits(node("n1", { generic: [gpu("x"), gpu("z")] }), tasks), "b");
 });
 
-test("findMisfits: the service's constraints count, but while an update runs the task's own", (t) => {
+test("findNoncompliantTasks: uses the service's constraints except during an update", (t) => {
   const its = service(1, { spec: { task: constrained("node.labels.a==b") } });
   const updating = {
     ...its,
@@ -64,7 +64,7 @@ test("findMisfits: the service's constraints count, but while an update runs the
   t.is(misfits(node("n1"), [task("a")], updating), "");
 });
 
-test("findMisfits: tasks that are over or leaving, paused nodes and silent ones are left alone", (t) => {
+test("findNoncompliantTasks: ignores ended and stopping tasks, paused nodes and unreported resources", (t) => {
   const spec = constrained("node.labels.a==b");
   const tasks = [
     task("a", { spec, state: TaskState.FAILED }),

@@ -52,7 +52,7 @@ test("reconcileGlobal: every node that is up and satisfies the constraints gets 
   t.is(reconcile([on("n1")], nodes, ["node.labels.a==b"]), "create on n3");
 });
 
-test("reconcileGlobal: a node that is down, drained or unsuited stops its task; a paused one keeps it", (t) => {
+test("reconcileGlobal: stops tasks on down, drained and non-matching nodes, but not on paused nodes", (t) => {
   const nodes = [
     node("n1", { state: NodeStatus_State.DOWN }),
     node("n2", { availability: NodeSpec_Availability.DRAIN }),
@@ -63,25 +63,25 @@ test("reconcileGlobal: a node that is down, drained or unsuited stops its task; 
   t.is(reconcile([on("n3")], nodes.slice(2), ["node.labels.a==b"]), "stopTask on-n3");
 });
 
-test("reconcileGlobal: a node that is not heard of yet keeps its task", (t) => {
+test("reconcileGlobal: an UNKNOWN node keeps its task", (t) => {
   t.is(reconcile([on("n1")], [node("n1", { state: NodeStatus_State.UNKNOWN })]), "");
 });
 
-test("reconcileGlobal: tasks of a node that is gone are removed", (t) => {
+test("reconcileGlobal: removes the tasks of a deleted node", (t) => {
   t.is(
     reconcile([on("n1", { state: TaskState.FAILED, desired: TaskState.SHUTDOWN })], []),
     "removeTask on-n1",
   );
 });
 
-test("reconcileGlobal: a task that may not be restarted is not made again", (t) => {
+test("reconcileGlobal: does not recreate a task that may not be restarted", (t) => {
   const restart = { condition: RestartPolicy_RestartCondition.NONE };
   const over = { state: TaskState.COMPLETE, desired: TaskState.SHUTDOWN };
   t.is(reconcile([on("n1", { ...over, restart })], [node("n1")]), "");
   t.is(reconcile([on("n1", over)], [node("n1")]), "create on n1");
 });
 
-test("reconcileGlobal: deciding again yields nothing", (t) => {
+test("reconcileGlobal: is idempotent", (t) => {
   const arbitraryNode = fc.record({
     state: fc.constantFrom(...Object.values(NodeStatus_State)),
     availability: fc.constantFrom(...Object.values(NodeSpec_Availability)),

@@ -34,7 +34,7 @@ const tell = (decisions: readonly Decision[]): string =>
     .map((one) => (one.kind === "createTask" ? `create ${one.slot}` : `${one.kind} ${one.taskId}`))
     .join(", ");
 
-test("jobs: when a task had done its work all the same, the one in its place goes", (t) => {
+test("jobs: a replacement is removed if the original task completes", (t) => {
   const replicated = job({
     replicatedJob: makeReplicatedJob({ totalCompletions: 2, maxConcurrent: 1 }),
   });
@@ -51,7 +51,7 @@ test("jobs: when a task had done its work all the same, the one in its place goe
   t.is(tell(reconcileGlobalJob(global, [moved, next], [])), "removeTask moved, removeTask next");
 });
 
-test("jobs: what an earlier run completed says nothing of this one", (t) => {
+test("jobs: completions from another iteration do not count", (t) => {
   const earlier = ofRun(1, "earlier", {
     slot: 0,
     state: COMPLETE,

@@ -22,7 +22,7 @@ const limited = (maxAttempts: number): ReturnType<typeof service> =>
     },
   });
 
-test("reapable: history beyond the limit goes, oldest first; what runs counts and stays", (t) => {
+test("reapable: returns the oldest ended tasks beyond the history limit", (t) => {
   const tasks = [ended("c", 3), ended("a", 1), task("now", { createdS: 4 }), ended("b", 2)];
   t.is(ids(reapable(service(1), tasks, 2)), "a b");
   t.is(ids(reapable(service(1), tasks, 5)), "");
@@ -30,13 +30,13 @@ test("reapable: history beyond the limit goes, oldest first; what runs counts an
   t.is(ids(reapable(service(1), tasks, -1)), "");
 });
 
-test("reapable: a task that still runs, or may, is never forgotten", (t) => {
+test("reapable: keeps tasks that are running or should run", (t) => {
   const stopping = task("a", { state: RUNNING, desired: SHUTDOWN });
   t.is(ids(reapable(service(1), [stopping, task("b")], 0)), "");
   t.is(ids(reapable(service(1), [task("a", { state: FAILED })], 0)), "");
 });
 
-test("reapable: what was asked to be removed goes once it stopped, or if it never ran", (t) => {
+test("reapable: returns tasks marked for removal if they stopped or were never assigned", (t) => {
   const tasks = [
     task("a", { state: RUNNING, desired: REMOVE }),
     task("b", { state: SHUTDOWN, desired: REMOVE }),
@@ -45,23 +45,23 @@ test("reapable: what was asked to be removed goes once it stopped, or if it neve
   t.is(ids(reapable(service(1), tasks, 5)), "b c");
 });
 
-test("reapable: all that ended goes when the service is gone", (t) => {
+test("reapable: returns all ended tasks of a deleted service", (t) => {
   t.is(ids(reapable(undefined, [ended("a", 1), task("b")], 5)), "a");
 });
 
-test("reapable: the last end stays while its successor waits to be started", (t) => {
+test("reapable: keeps the predecessor of a task that is waiting to start", (t) => {
   const waiting = task("new", { desired: READY, createdS: 9, state: TaskState.NEW });
   t.is(ids(reapable(service(1), [ended("a", 1), ended("b", 2), waiting], 0)), "a");
 });
 
-test("reapable: ends that count as attempts outlive others, and are kept as far as they matter", (t) => {
+test("reapable: keeps up to maxAttempts failed tasks in preference to other history", (t) => {
   const moved = ended("m", 5, { state: SHUTDOWN });
   const tasks = [ended("a", 1), ended("b", 2), moved, task("now", { createdS: 9 })];
   t.is(ids(reapable(limited(2), tasks, 1)), "m");
   t.is(ids(reapable(limited(1), tasks, 9)), "m a");
 });
 
-test("reapable: ends that count as attempts stay, though a moved task that nobody hears of takes room", (t) => {
+test("reapable: keeps restart attempts even if an unreachable task fills the history", (t) => {
   const lost = task("lost", { state: RUNNING, desired: SHUTDOWN, createdS: 1 });
   const again = task("now", { createdS: 9 });
   t.is(ids(reapable(limited(1), [lost, ended("a", 2), again], 5)), "");

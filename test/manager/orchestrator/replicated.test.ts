@@ -26,7 +26,7 @@ test("reconcileReplicas: fills the lowest free slots from 1", (t) => {
   t.is(reconcile(4, [task("b", { slot: 2 }), task("d", { slot: 4 })]), "create 1, create 3");
 });
 
-test("reconcileReplicas: a slot is filled by a task that is wanted, however far it got", (t) => {
+test("reconcileReplicas: a task that should run fills its slot in any state", (t) => {
   const tasks = [
     task("a", { slot: 1, state: TaskState.NEW, nodeId: "" }),
     task("b", { slot: 2, desired: TaskState.READY, state: TaskState.PENDING }),
@@ -35,18 +35,18 @@ test("reconcileReplicas: a slot is filled by a task that is wanted, however far 
   t.is(reconcile(3, tasks), "");
 });
 
-test("reconcileReplicas: a slot whose task was deleted is filled again, next to its history", (t) => {
+test("reconcileReplicas: refills a slot that contains only history", (t) => {
   const history = task("old", { state: TaskState.FAILED, desired: TaskState.SHUTDOWN });
   t.is(reconcile(1, [history]), "create 1");
 });
 
-test("reconcileReplicas: a slot whose task may not be restarted stays as it is", (t) => {
+test("reconcileReplicas: does not refill a slot whose task may not be restarted", (t) => {
   const restart = { condition: RestartPolicy_RestartCondition.NONE };
   const over = task("a", { state: TaskState.FAILED, desired: TaskState.SHUTDOWN, restart });
   t.is(reconcile(1, [over]), "");
 });
 
-test("reconcileReplicas: scaling down keeps one copy on every node before second copies", (t) => {
+test("reconcileReplicas: scaling down keeps replicas spread across nodes", (t) => {
   const tasks = [
     task("a", { slot: 1, nodeId: "n1" }),
     task("b", { slot: 2, nodeId: "n1" }),
@@ -55,7 +55,7 @@ test("reconcileReplicas: scaling down keeps one copy on every node before second
   t.is(reconcile(2, tasks), "removeTask b");
 });
 
-test("reconcileReplicas: among equals those that run stay, then low slots", (t) => {
+test("reconcileReplicas: scaling down prefers to keep running tasks, then low slots", (t) => {
   const tasks = [
     task("a", { slot: 1, nodeId: "n1", state: TaskState.PREPARING }),
     task("b", { slot: 2, nodeId: "n1" }),
@@ -65,7 +65,7 @@ test("reconcileReplicas: among equals those that run stay, then low slots", (t) 
   t.is(reconcile(1, tasks), "removeTask a, removeTask c");
 });
 
-test("reconcileReplicas: slots without a node go first", (t) => {
+test("reconcileReplicas: scaling down removes unassigned tasks first", (t) => {
   const tasks = [
     task("a", { slot: 1, nodeId: "", state: TaskState.PENDING }),
     task("b", { slot: 2, nodeId: "n1" }),
@@ -74,7 +74,7 @@ test("reconcileReplicas: slots without a node go first", (t) => {
   t.is(reconcile(2, tasks), "removeTask a");
 });
 
-test("reconcileReplicas: with many slots the order still holds", (t) => {
+test("reconcileReplicas: the scale-down order is stable with 60 slots", (t) => {
   const tasks = Array.from({ length: 60 }, (_, at) =>
     task(`t${String(at).padStart(2, "0")}`, {
       slot: at + 1,
@@ -91,17 +91,17 @@ test("reconcileReplicas: with many slots the order still holds", (t) => {
   );
 });
 
-test("reconcileReplicas: history of slots that are no longer in use goes too", (t) => {
+test("reconcileReplicas: removes the history of unused slots", (t) => {
   const old = task("old", { slot: 2, state: TaskState.FAILED, desired: TaskState.SHUTDOWN });
   t.is(reconcile(1, [task("a"), old]), "removeTask old");
 });
 
-test("removalOf: everything goes, once", (t) => {
+test("removalOf: skips tasks that are already marked for removal", (t) => {
   const gone = task("b", { desired: TaskState.REMOVE });
   t.is(show(removalOf([task("a"), gone])), "removeTask a");
 });
 
-/** What a store would do with the decisions. */
+/** Applies the decisions to a task list, as the replica loop does. */
 function apply(tasks: readonly Task[], decisions: readonly Decision[]): readonly Task[] {
   const desired = new Map<string, TaskState>();
   const made: Task[] = [];
@@ -145,7 +145,7 @@ const arbitraryTasks = fc
   )
   .map((records) => records.map((record, at) => task(`t${at}`, record)));
 
-test("reconcileReplicas: deciding again yields nothing, and the slots are as many as wanted", (t) => {
+test("reconcileReplicas: is idempotent and fills exactly the requested number of slots", (t) => {
   holds(
     t,
     fc.property(fc.nat({ max: 7 }), arbitraryTasks, (replicas, tasks) => {
@@ -169,7 +169,7 @@ test("reconcileReplicas: a service gets no more tasks while 10,000 wait for a no
   t.is(reconcileReplicas(service(2 ** 32), assigned).length, 10_000);
 });
 
-test("isThrottled: only while too many tasks wait for a node", (t) => {
+test("isThrottled: is true only while too many tasks are unassigned", (t) => {
   const tasks = (state: TaskState, count: number): readonly Task[] =>
     Array.from({ length: count }, (_, at) => task(`t${at}`, { slot: at + 1, state }));
   t.true(isThrottled(service(10_001), tasks(TaskState.PENDING, 10_000)));

@@ -55,15 +55,15 @@ for (const [condition, ends] of Object.entries(BY_CONDITION)) {
   }
 }
 
-test("decideRestart: without a policy every end is followed by another start", (t) => {
+test("decideRestart: the default policy replaces a completed task", (t) => {
   t.is(decide(task("a", { state: COMPLETE })), "replace");
 });
 
-test("decideRestart: a task that is not wanted any more is left alone", (t) => {
+test("decideRestart: ignores a task whose desired state is SHUTDOWN", (t) => {
   t.is(decide(task("a", { state: FAILED, desired: SHUTDOWN })), "nothing");
 });
 
-test("decideRestart: a task moves off a node that is down, gone or drained, and stays on others", (t) => {
+test("decideRestart: moves a task only if its node is down, removed or drained", (t) => {
   const moved = (one: Node | undefined): string => decide(task("a"), { node: one });
   t.is(moved(node("n1", { state: NodeStatus_State.DOWN })), "replace");
   t.is(moved(node("n1", { availability: NodeSpec_Availability.DRAIN })), "replace");
@@ -73,11 +73,11 @@ test("decideRestart: a task moves off a node that is down, gone or drained, and 
   t.is(moved(node("n1", { availability: NodeSpec_Availability.PAUSE })), "nothing");
 });
 
-test("decideRestart: a task without a node has none to leave", (t) => {
+test("decideRestart: ignores an unassigned task", (t) => {
   t.is(decide(task("a", { nodeId: "", state: TaskState.PENDING }), { node: undefined }), "nothing");
 });
 
-test("decideRestart: one whose place another has taken only goes", (t) => {
+test("decideRestart: a failed task that has a newer replacement is not replaced again", (t) => {
   const newer = task("b", { createdS: 5 });
   t.is(decide(task("a", { state: FAILED }), { others: [newer] }), "retire");
   t.is(
@@ -86,7 +86,7 @@ test("decideRestart: one whose place another has taken only goes", (t) => {
   );
 });
 
-test("decideRestart: a global service's task is made again only where its node takes tasks", (t) => {
+test("decideRestart: replaces a global task only on an active node", (t) => {
   const failed = task("a", { slot: 0, state: FAILED });
   const on = (one: Node): string => decide(failed, { node: one, isGlobal: true });
   t.is(on(node("n1")), "replace");
@@ -97,7 +97,7 @@ test("decideRestart: a global service's task is made again only where its node t
 const attempt = (id: string, reachedS: number, options: Parameters<typeof task>[1] = {}): Task =>
   task(id, { state: FAILED, desired: SHUTDOWN, createdS: reachedS - 1, reachedS, ...options });
 
-test("mayRestart: ends count against the attempts allowed, moves and other specs do not", (t) => {
+test("mayRestart: failures count as attempts, but moves and other spec versions do not", (t) => {
   const restart = { condition: ANY, maxAttempts: 2 };
   const subject = task("now", { state: FAILED, createdS: 100, reachedS: 101, restart });
   const allowed = (...others: readonly Task[]): boolean =>
@@ -114,14 +114,14 @@ test("mayRestart: ends count against the attempts allowed, moves and other specs
   t.false(allowed(attempt("a", 10), attempt("b", 20, { state: REJECTED })));
 });
 
-test("mayRestart: with a window only ends within it count", (t) => {
+test("mayRestart: counts only failures within the window", (t) => {
   const restart = { condition: ANY, maxAttempts: 2, window: durationOf(60_000) };
   const subject = task("now", { state: FAILED, createdS: 100, reachedS: 101, restart });
   t.false(mayRestart(subject, [subject, attempt("a", 50), attempt("b", 60)]));
   t.true(mayRestart(subject, [subject, attempt("a", 40), attempt("b", 60)]));
 });
 
-test("mayRestart: a task that is moved costs no attempt, even when none is left", (t) => {
+test("mayRestart: allows moving a task after all attempts are used", (t) => {
   const restart = { condition: ON_FAILURE, maxAttempts: 1 };
   const subject = task("now", { state: RUNNING, createdS: 100, restart });
   t.true(mayRestart(subject, [subject, attempt("a", 10), attempt("b", 20)]));
@@ -140,7 +140,7 @@ const replacement = (options: Parameters<typeof task>[1] = {}): Task =>
 const startIn = (subject: Task, old: readonly Task[], nowS: number, on?: Node): number =>
   startInMs(subject, [subject, ...old], () => on, nowS * 1000);
 
-test("startInMs: after a task that ended, the restart delay, counted from the replacement's birth", (t) => {
+test("startInMs: counts the restart delay from the replacement's creation", (t) => {
   const failed = attempt("old", 100);
   t.is(startIn(replacement(), [failed], 100), 5000);
   t.is(startIn(replacement(), [failed], 103), 2000);
@@ -155,7 +155,7 @@ test("startInMs: after a move or an update there is no delay", (t) => {
   t.is(startIn(replacement({ version: 7 }), [attempt("old", 100)], 100), 0);
 });
 
-test("startInMs: waits for the old task to stop, but not for one whose node is down, and not for ever", (t) => {
+test("startInMs: waits up to 60 s for the old task to stop, unless its node is down", (t) => {
   const stopping = task("old", { desired: SHUTDOWN, createdS: 1 });
   t.is(startIn(replacement(), [stopping], 100, node("n1")), 60_000);
   t.is(startIn(replacement(), [stopping], 150, node("n1")), 10_000);
@@ -164,11 +164,11 @@ test("startInMs: waits for the old task to stop, but not for one whose node is d
   t.is(startIn(replacement(), [stopping], 100, undefined), 0);
 });
 
-test("startInMs: an old task that is to go on does not hold up its successor", (t) => {
+test("startInMs: does not wait for an old task that should keep running", (t) => {
   t.is(startIn(replacement({ version: 7 }), [task("old", { createdS: 1 })], 100, node("n1")), 0);
 });
 
-test("startInMs: one whose story is lost waits rather than spins, and a clock that went back adds nothing", (t) => {
+test("startInMs: waits exactly one delay if history is missing or the clock jumped back", (t) => {
   t.is(startIn(replacement(), [], 100), 5000);
   t.is(startIn(replacement(), [attempt("old", 100)], 50), 5000);
 });

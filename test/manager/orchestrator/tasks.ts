@@ -17,7 +17,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { timestampOf } from "../../../src/model/time.ts";
 
-/** A task of service `s` in slot 1 that runs, unless told otherwise; times in seconds. */
+/** Builds a task of service `s`, by default running in slot 1. Times are in seconds. */
 export function task(
   id: string,
   options: {

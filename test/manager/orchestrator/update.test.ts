@@ -24,7 +24,7 @@ const { UPDATING, PAUSED, COMPLETED, ROLLBACK_STARTED } = UpdateStatus_UpdateSta
 const { SHUTDOWN, FAILED, REJECTED, READY, STARTING, RUNNING } = TaskState;
 const NEW_SPEC = makeTaskSpec({ forceUpdate: 1 });
 
-/** A service whose newest spec is version 9, updated since second 100. */
+/** Builds a service whose update to spec version 9 started at 100 s. */
 function updated(
   replicas: number,
   options: {
@@ -49,7 +49,7 @@ function updated(
 const old = (slot: number, options: Parameters<typeof task>[1] = {}): Task =>
   task(`old${slot}`, { slot, createdS: slot, ...options });
 const stopped = (slot: number): Task => old(slot, { state: SHUTDOWN, desired: SHUTDOWN });
-/** A task of the new spec, made in second 101. */
+/** Builds a task with the new spec, created at 101 s. */
 const fresh = (slot: number, options: Parameters<typeof task>[1] = {}): Task =>
   task(`new${slot}`, { slot, version: 9, spec: NEW_SPEC, createdS: 101, ...options });
 
@@ -81,11 +81,11 @@ function show({ verdict, steps, lookAgainInMs }: UpdatePlan): string {
   return [verdict.kind, ...parts, ...later].join("; ");
 }
 
-test("planUpdate: clean tasks need nothing", (t) => {
+test("planUpdate: plans no steps if all tasks are up to date", (t) => {
   t.is(show(plan(updated(2, { state: undefined }), [fresh(1), fresh(2)])), "goOn");
 });
 
-test("planUpdate: as many slots as may be updated side by side are replaced, low ones first", (t) => {
+test("planUpdate: replaces the lowest slots first, up to the parallelism", (t) => {
   const tasks = [3, 1, 2].map((slot) => old(slot));
   const begin = (parallelism: number): string =>
     show(plan(updated(3, { state: undefined, config: { parallelism } }), tasks));
@@ -95,7 +95,7 @@ test("planUpdate: as many slots as may be updated side by side are replaced, low
   t.is(begin(0), "start; replace 1 [old1] 384; replace 2 [old2] 384; replace 3 [old3] 384");
 });
 
-test("planUpdate: the next slot waits until the last one runs, and then for the delay", (t) => {
+test("planUpdate: waits for the previous task to run and for the delay before the next slot", (t) => {
   const config = { delay: durationOf(10_000) };
   const at = (state: TaskState, nowS: number): string =>
     show(
@@ -107,7 +107,7 @@ test("planUpdate: the next slot waits until the last one runs, and then for the 
   t.is(at(RUNNING, 113), "goOn; replace 2 [old2] 384");
 });
 
-test("planUpdate: starting first makes the new task before the old one stops", (t) => {
+test("planUpdate: start-first stops the old task only after the new task runs", (t) => {
   const config = { order: UpdateConfig_UpdateOrder.START_FIRST };
   const its = updated(1, { config });
 
@@ -116,27 +116,27 @@ test("planUpdate: starting first makes the new task before the old one stops", (
   t.is(show(plan(its, [old(1), fresh(1)])), "goOn; stop old1");
 });
 
-test("planUpdate: stopping first, where both are wanted, the old one goes", (t) => {
+test("planUpdate: stop-first stops the old task if its replacement already exists", (t) => {
   t.is(show(plan(updated(1), [old(1), fresh(1, { state: READY })])), "goOn; stop old1; in 600000");
 });
 
-test("planUpdate: a slot that ended for good under the old spec is tried with the new one", (t) => {
+test("planUpdate: retries a permanently failed slot with the new spec", (t) => {
   const over = old(1, { state: FAILED, desired: SHUTDOWN, restart: { condition: 0 } });
   t.is(show(plan(updated(1, { state: undefined }), [over])), "start; replace 1 [] 384");
 });
 
-test("planUpdate: it is complete when all run and have been watched", (t) => {
+test("planUpdate: completes after the monitoring period", (t) => {
   const tasks = [stopped(1), fresh(1, { reachedS: 103 })];
   t.is(show(plan(updated(1), tasks, 104)), "goOn; in 4000");
   t.is(show(plan(updated(1), tasks, 108)), "complete");
   t.is(show(plan(updated(1, { state: COMPLETED }), tasks, 108)), "goOn");
 });
 
-test("planUpdate: it is complete at once when there is nothing to do", (t) => {
+test("planUpdate: completes immediately if no task needs replacing", (t) => {
   t.is(show(plan(updated(1), [fresh(1, { createdS: 50 })])), "complete");
 });
 
-test("planUpdate: a new task that ends early pauses the update, and names it", (t) => {
+test("planUpdate: pauses if a new task ends early, and names the task", (t) => {
   for (const state of [FAILED, REJECTED, TaskState.COMPLETE]) {
     const tasks = [stopped(1), fresh(1, { state, reachedS: 104 }), old(2)];
     t.deepEqual(plan(updated(2), tasks, 105).verdict, {
@@ -146,18 +146,18 @@ test("planUpdate: a new task that ends early pauses the update, and names it", (
   }
 });
 
-test("planUpdate: a paused update stays so", (t) => {
+test("planUpdate: plans no steps for a paused update", (t) => {
   t.is(show(plan(updated(1, { state: PAUSED }), [old(1)])), "goOn");
 });
 
-test("planUpdate: an end after the monitoring time is no failure of the update", (t) => {
+test("planUpdate: ignores failures after the monitoring period", (t) => {
   const tasks = [stopped(1), fresh(1, { state: FAILED, reachedS: 120 }), old(2)];
   t.is(plan(updated(2), tasks, 121, { new1: 110 }).verdict.kind, "goOn");
   t.is(plan(updated(2), tasks, 121, { new1: 116 }).verdict.kind, "pause");
   t.is(plan(updated(2), tasks, 121).verdict.kind, "pause");
 });
 
-test("planUpdate: a task that was moved has not failed, and its successor is waited for", (t) => {
+test("planUpdate: waits for a moved task's successor instead of counting a failure", (t) => {
   const moved = fresh(1, { state: STARTING, desired: SHUTDOWN });
   const successor = task("succ1", {
     ...{ slot: 1, version: 9, spec: NEW_SPEC },
@@ -180,7 +180,7 @@ test("planUpdate: failures up to the ratio are tolerated", (t) => {
   t.is(kind(0.24), "pause");
 });
 
-test("planUpdate: on failure it goes on, or back, as its policy says", (t) => {
+test("planUpdate: continues, rolls back or pauses according to the failure action", (t) => {
   const tasks = [stopped(1), fresh(1, { state: FAILED }), old(2)];
   const { CONTINUE, ROLLBACK } = UpdateConfig_FailureAction;
   const verdict = (failureAction: UpdateConfig_FailureAction, options = {}): string => {
@@ -194,17 +194,17 @@ test("planUpdate: on failure it goes on, or back, as its policy says", (t) => {
   t.regex(verdict(ROLLBACK, { state: ROLLBACK_STARTED }), /pause.*rollback paused due to failure/);
 });
 
-test("planUpdate: a rollback does not take the tasks from before the update for its own", (t) => {
+test("planUpdate: a rollback does not wait for tasks that predate the update", (t) => {
   const survivor = fresh(2, { createdS: 5, reachedS: 6 });
   const tasks = [old(1, { createdS: 90 }), survivor];
   t.is(show(plan(updated(2, { state: ROLLBACK_STARTED }), tasks)), "goOn; replace 1 [old1] 384");
 });
 
-test("planUpdate: replicas that are too many leave first", (t) => {
+test("planUpdate: waits for a scale-down before updating", (t) => {
   t.is(show(plan(updated(1, { state: undefined }), [old(1), old(2)])), "goOn; in 100");
 });
 
-test("planUpdate: a global service is updated node by node, where nodes take tasks", (t) => {
+test("planUpdate: updates a global service one active node at a time", (t) => {
   const its = {
     ...updated(0),
     spec: { ...updated(0).spec!, replicated: undefined, global: makeGlobalService() },

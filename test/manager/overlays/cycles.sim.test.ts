@@ -34,7 +34,7 @@ const NODES = ["n1", "n2", "n3"];
 const FEW = 3;
 const present = <T>(items: readonly (T | undefined)[]): T[] => items.flatMap((item) => item ?? []);
 
-/** What one node's kernel and names are like after all that it was told, change by change. */
+/** Models one node's kernel state and DNS names by applying its overlay changes. */
 class Carrier {
   readonly #plan: OverlayPlan;
   readonly #mesh: string;
@@ -73,7 +73,7 @@ class Carrier {
     }
   }
 
-  /** How much of everything there is; which addresses it is about does not matter. */
+  /** Entry counts and rules, with addresses masked. */
   get footprint(): unknown {
     const shape = (table: string): string =>
       JSON.stringify(this.#rules.listing(table)).replaceAll(/10\.0\.\d+\.\d+/g, "ADDRESS");
@@ -95,7 +95,7 @@ interface Scene {
   readonly carriers: readonly Carrier[];
 }
 
-/** A network with so little room that a few addresses that nobody has would stop everything. */
+/** Uses small subnets, so that even a few leaked addresses would block allocation. */
 async function newScene(seed: number): Promise<Scene> {
   const cluster = new TestCluster(
     seed,
@@ -157,7 +157,7 @@ function end(cluster: TestCluster, taskId: string): Promise<void> {
   );
 }
 
-/** With so many tasks, and nothing under way. */
+/** Scales back to the initial size, waits for convergence and returns the resource usage. */
 async function settle({ cluster, carriers }: Scene): Promise<unknown> {
   await cluster.updateService("web", withReplicas(FEW));
   await cluster.sim.advance(60_000);
@@ -169,20 +169,22 @@ async function settle({ cluster, carriers }: Scene): Promise<unknown> {
   return { free, nodes: carriers.map(({ footprint }) => footprint) };
 }
 
-test.serial("cycles of scaling, updates, failures and new leaders leave nothing behind", (t) =>
-  forSeeds(t, 5, async (seed) => {
-    const scene = await newScene(seed);
-    const before = await settle(scene);
-    for (let cycle = 0; cycle < 25; cycle++) await happen(scene);
+test.serial(
+  "overlays: scaling, updates, failures and leader changes leak no addresses or rules",
+  (t) =>
+    forSeeds(t, 5, async (seed) => {
+      const scene = await newScene(seed);
+      const before = await settle(scene);
+      for (let cycle = 0; cycle < 25; cycle++) await happen(scene);
 
-    t.deepEqual(await settle(scene), before);
-    const running = scene.cluster.running("web");
-    const addresses = running.flatMap(({ networks }) =>
-      networks.flatMap((each) => (each.network?.id === "back" ? each.addresses : [])),
-    );
-    for (const carrier of scene.carriers) {
-      t.deepEqual(carrier.tasks, addresses.map((each) => each.split("/")[0]!).sort());
-    }
-    await scene.cluster.depose();
-  }),
+      t.deepEqual(await settle(scene), before);
+      const running = scene.cluster.running("web");
+      const addresses = running.flatMap(({ networks }) =>
+        networks.flatMap((each) => (each.network?.id === "back" ? each.addresses : [])),
+      );
+      for (const carrier of scene.carriers) {
+        t.deepEqual(carrier.tasks, addresses.map((each) => each.split("/")[0]!).sort());
+      }
+      await scene.cluster.depose();
+    }),
 );

@@ -29,12 +29,12 @@ const PUBLISHED = makeEndpointSpec({
   ports: [makePortConfig({ targetPort: 80, publishedPort: 8080 })],
 });
 
-/** A node's agent as far as networks go: takes in all it is told, and says so when it is to. */
+/** Fake agent that applies and acknowledges overlay changes. */
 class Listener {
   readonly tables = new OverlayTables();
   readonly changes: OverlayChange[] = [];
   readonly #leaving = new AbortController();
-  /** Says at once what is in force. */
+  /** Set to false to withhold acknowledgements. */
   answers = true;
 
   constructor(overlays: LeadingOverlays, nodeId: string) {
@@ -53,7 +53,7 @@ class Listener {
     }
   }
 
-  /** `back task 10.0.1.3/24 serving`, of all endpoints. */
+  /** Sorted `networkId/taskId` keys of the serving endpoints. */
   get serving(): readonly string[] {
     return [...this.tables.endpoints.values()]
       .filter(({ serving }) => serving)
@@ -80,7 +80,7 @@ async function newScene(seed: number): Promise<Scene> {
     seed,
     NODES.map((id) => node(id)),
   );
-  await cluster.sim.advance(50); // The leader's loops have begun: networks are numbered as they come.
+  await cluster.sim.advance(50); // Start the loops, so VXLAN ids follow creation order.
   await cluster.sim.finish(
     cluster.store.update((tx) => {
       tx.create("network", wantedNetwork("mesh", ["10.0.0.0/24"], { ingress: true }));
@@ -115,7 +115,7 @@ function on(networks: readonly string[], spec: Partial<ServiceSpec> = {}): Parti
 }
 
 test.serial(
-  "a node is told of the networks of its tasks, and of the mesh while ports are published",
+  "overlays: a node receives its tasks' networks, and ingress while ports are published",
   async (t) => {
     const { cluster, overlays } = await newScene(1);
     const listener = new Listener(overlays, "n1");
@@ -158,7 +158,7 @@ test.serial(
 );
 
 test.serial(
-  "a node's key is told to those that are on an encrypted network with it, and a new one too",
+  "overlays: WireGuard keys and key changes are sent only for encrypted networks",
   async (t) => {
     const { cluster, overlays } = await newScene(1);
     const says = (id: string, key: string): Promise<void> =>
@@ -202,7 +202,7 @@ test.serial(
   },
 );
 
-test.serial("tasks on a node that is down are led to no more", async (t) => {
+test.serial("overlays: endpoints on a down node stop serving", async (t) => {
   const { cluster, overlays } = await newScene(1);
   const listener = new Listener(overlays, "n1");
   await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
@@ -217,91 +217,94 @@ test.serial("tasks on a node that is down are led to no more", async (t) => {
   t.true(onDown.length > 0 && onDown.every(({ serving }) => !serving));
 });
 
-test.serial("a task's stop is held until every node that watches has let go of it", async (t) => {
-  const { cluster, overlays, released } = await newScene(1);
-  const [first, second] = [new Listener(overlays, "n1"), new Listener(overlays, "n2")];
-  await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
-  await cluster.runsUntil("a", 3);
-  await cluster.sim.advance(200);
-  NODES.forEach((id) => cluster.agents.unplug(id)); // Only what is told to tasks counts here.
-
-  second.answers = false;
-  await cluster.updateService("a", withReplicas(2));
-  await cluster.sim.advance(50);
-  const gone = cluster.tasks("a").find(({ desiredState }) => desiredState > 512)!;
-  t.true(overlays.isHeld(gone.id));
-  t.is(first.serving.length, 2);
-  overlays.onApplied("n2", second.changes.at(-1)!.version);
-  t.false(overlays.isHeld(gone.id));
-  t.deepEqual(released, [gone.id]);
-
-  await cluster.updateService("a", withReplicas(1));
-  await cluster.sim.advance(1500);
-  t.is(released.length, 1, "n2 has not answered");
-  await cluster.sim.advance(600);
-  t.is(released.length, 2, "and is waited for no longer than the limit");
-
-  await cluster.updateService("a", withReplicas(0));
-  await cluster.sim.advance(100);
-  t.is(released.length, 2);
-  await nodeIs(cluster, "n2", NodeStatus_State.DOWN);
-  await cluster.sim.advance(50);
-  t.is(released.length, 3, "a node that is down is not waited for");
-});
-
 test.serial(
-  "a check asks the nodes that carry a network, and says who did not answer",
+  "overlays: a task's stop is deferred until all watching nodes acknowledge its withdrawal",
   async (t) => {
-    const { cluster, overlays } = await newScene(1);
-    const [first] = [new Listener(overlays, "n1"), new Listener(overlays, "n2")];
+    const { cluster, overlays, released } = await newScene(1);
+    const [first, second] = [new Listener(overlays, "n1"), new Listener(overlays, "n2")];
     await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
     await cluster.runsUntil("a", 3);
     await cluster.sim.advance(200);
-    const life = new AbortController();
+    NODES.forEach((id) => cluster.agents.unplug(id)); // Keep the tasks from actually stopping.
 
-    const checking = overlays.check("back", life.signal);
+    second.answers = false;
+    await cluster.updateService("a", withReplicas(2));
     await cluster.sim.advance(50);
-    const [asked] = first.changes.at(-1)!.checks;
-    t.is(asked?.networkId, "back");
-    t.is(first.tables.networks.size, 1, "asking changes nothing else");
-    const fine = makeNetworkFinding({
-      kind: "network",
-      subject: "back",
-      ok: true,
-      detail: "MTU 1450",
-    });
-    overlays.onChecked("n1", asked!.id, [fine]);
-    overlays.onChecked("stranger", asked!.id, [fine]);
-    await cluster.sim.advance(10_000);
+    const gone = cluster.tasks("a").find(({ desiredState }) => desiredState > 512)!;
+    t.true(overlays.isHeld(gone.id));
+    t.is(first.serving.length, 2);
+    overlays.onApplied("n2", second.changes.at(-1)!.version);
+    t.false(overlays.isHeld(gone.id));
+    t.deepEqual(released, [gone.id]);
 
-    const { nodes } = await checking;
-    t.deepEqual(
-      nodes.map(({ nodeId, findings }) => [nodeId, findings[0]?.ok, findings[0]?.detail]),
-      [
-        ["n1", true, "MTU 1450"],
-        ["n2", false, "the node has not answered in time"],
-        ["n3", false, "the node is not connected"],
-      ],
-    );
-    await t.throwsAsync(overlays.check("none", life.signal), { message: /network none not found/ });
+    await cluster.updateService("a", withReplicas(1));
+    await cluster.sim.advance(1500);
+    t.is(released.length, 1, "n2 has not answered");
+    await cluster.sim.advance(600);
+    t.is(released.length, 2, "and is waited for no longer than the limit");
+
+    await cluster.updateService("a", withReplicas(0));
+    await cluster.sim.advance(100);
+    t.is(released.length, 2);
+    await nodeIs(cluster, "n2", NodeStatus_State.DOWN);
+    await cluster.sim.advance(50);
+    t.is(released.length, 3, "a node that is down is not waited for");
   },
 );
 
-test.serial("tasks without networks, and those that nobody watches, stop at once", async (t) => {
+test.serial("overlays: a check collects findings and reports unresponsive nodes", async (t) => {
   const { cluster, overlays } = await newScene(1);
-  await cluster.createService(webService(1, { id: "plain" }));
-  await cluster.createService(webService(1, { id: "netted", spec: on(["back"]) }));
-  await cluster.runsUntil("plain", 1);
-  await cluster.runsUntil("netted", 1);
-  NODES.forEach((id) => cluster.agents.unplug(id));
-  for (const id of ["plain", "netted"]) await cluster.updateService(id, withReplicas(0));
-  await cluster.sim.advance(20);
-  for (const id of ["plain", "netted"]) {
-    for (const task of cluster.tasks(id)) t.false(overlays.isHeld(task.id));
-  }
+  const [first] = [new Listener(overlays, "n1"), new Listener(overlays, "n2")];
+  await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
+  await cluster.runsUntil("a", 3);
+  await cluster.sim.advance(200);
+  const life = new AbortController();
+
+  const checking = overlays.check("back", life.signal);
+  await cluster.sim.advance(50);
+  const [asked] = first.changes.at(-1)!.checks;
+  t.is(asked?.networkId, "back");
+  t.is(first.tables.networks.size, 1, "asking changes nothing else");
+  const fine = makeNetworkFinding({
+    kind: "network",
+    subject: "back",
+    ok: true,
+    detail: "MTU 1450",
+  });
+  overlays.onChecked("n1", asked!.id, [fine]);
+  overlays.onChecked("stranger", asked!.id, [fine]);
+  await cluster.sim.advance(10_000);
+
+  const { nodes } = await checking;
+  t.deepEqual(
+    nodes.map(({ nodeId, findings }) => [nodeId, findings[0]?.ok, findings[0]?.detail]),
+    [
+      ["n1", true, "MTU 1450"],
+      ["n2", false, "the node has not answered in time"],
+      ["n3", false, "the node is not connected"],
+    ],
+  );
+  await t.throwsAsync(overlays.check("none", life.signal), { message: /network none not found/ });
 });
 
-test.serial("what a node was told bit by bit is what a new one is told at once", async (t) => {
+test.serial(
+  "overlays: stops are not deferred for tasks without networks or watchers",
+  async (t) => {
+    const { cluster, overlays } = await newScene(1);
+    await cluster.createService(webService(1, { id: "plain" }));
+    await cluster.createService(webService(1, { id: "netted", spec: on(["back"]) }));
+    await cluster.runsUntil("plain", 1);
+    await cluster.runsUntil("netted", 1);
+    NODES.forEach((id) => cluster.agents.unplug(id));
+    for (const id of ["plain", "netted"]) await cluster.updateService(id, withReplicas(0));
+    await cluster.sim.advance(20);
+    for (const id of ["plain", "netted"]) {
+      for (const task of cluster.tasks(id)) t.false(overlays.isHeld(task.id));
+    }
+  },
+);
+
+test.serial("overlays: incremental changes produce the same state as a full sync", async (t) => {
   await forSeeds(t, 4, async (seed) => {
     const { cluster, overlays } = await newScene(seed);
     const prng = new Prng(seed);

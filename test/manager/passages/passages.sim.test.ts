@@ -43,7 +43,7 @@ for (const address of ["m1:2377", "m2:2377"]) {
   });
 }
 
-test("a container is found by its id, the beginning of that, and its task's name and its beginning", async (t) => {
+test("passages: finds a container by id, task name or a prefix of either", async (t) => {
   const scene = await sceneWith(ECHO);
   await scene.putTask("t22", "n2", 2);
   await scene.putTask("t23", "n2", 2);
@@ -70,7 +70,7 @@ test("a container is found by its id, the beginning of that, and its task's name
   t.regex(await found("web.2.t22"), /on node n2, which is no longer part of this swarm/);
 });
 
-test("the manager that has the container itself is led to itself only by what its engine does not know", async (t) => {
+test("passages: resolves a manager's local container only if its engine could not", async (t) => {
   const scene = await sceneWith(ECHO);
   await t.throwsAsync(scene.open({ container: "web.1.t1" }, { by: "n1" }), {
     message: "No such container: web.1.t1",
@@ -81,7 +81,7 @@ test("the manager that has the container itself is led to itself only by what it
   }
 });
 
-test("who reads slowly holds the other side up", async (t) => {
+test("passages: a slow reader applies backpressure to the writer", async (t) => {
   let sent = 0;
   const part = new Uint8Array(64 * 1024);
   const scene = await sceneWith({
@@ -103,7 +103,7 @@ test("who reads slowly holds the other side up", async (t) => {
   t.is(read, 400 * part.length);
 });
 
-test("when one side goes away the other is told", async (t) => {
+test("passages: a disconnect on one side fails the other side", async (t) => {
   const ends: string[] = [];
   const scene = await sceneWith({
     serve: async ({ received }) => {
@@ -132,7 +132,7 @@ test("when one side goes away the other is told", async (t) => {
   });
 });
 
-test("an engine that neither says nor takes anything is let go when nobody waits any more", async (t) => {
+test("passages: an idle engine connection is closed after the caller disconnects", async (t) => {
   let isOver = false;
   const scene = await sceneWith({
     serve: async (_passage, signal) => {
@@ -148,7 +148,7 @@ test("an engine that neither says nor takes anything is let go when nobody waits
   t.true(isOver);
 });
 
-test("a session's end and a leader's end what was open, and the next ones serve again", async (t) => {
+test("passages: losing the session or leader fails open passages, and new ones work afterwards", async (t) => {
   const scene = new PassageScene();
   await scene.putNode("n1");
   const task = await scene.putTask("t1", "n1", 1);
@@ -170,7 +170,7 @@ test("a session's end and a leader's end what was open, and the next ones serve 
   t.is(third.opened.nodeId, "n1");
 });
 
-test("a node serves no container but those of its own tasks, whatever a manager asks", async (t) => {
+test("passages: a node serves only the containers of its own tasks", async (t) => {
   let served = 0;
   const scene = new PassageScene();
   await scene.putNode("n1");
@@ -184,7 +184,7 @@ test("a node serves no container but those of its own tasks, whatever a manager 
   t.is(served, 0);
 });
 
-test("what cannot be reached says where it is, why, and what to do", async (t) => {
+test("passages: the error for an unreachable container names its node and the cause", async (t) => {
   const scene = new PassageScene();
   const { READY, DOWN } = NodeStatus_State;
   const ours = { [SKEIN_LABEL]: "1" };
@@ -201,7 +201,7 @@ test("what cannot be reached says where it is, why, and what to do", async (t) =
   }
 });
 
-test("a cluster that forbids it has no passages", async (t) => {
+test("passages: opening fails if the cluster disables remote containers", async (t) => {
   const scene = await sceneWith(ECHO);
   await scene.putCluster({ [REMOTE_CONTAINERS_LABEL]: "off" });
   await t.throwsAsync(scene.open({ container: "web.1.t1" }), {
@@ -210,7 +210,7 @@ test("a cluster that forbids it has no passages", async (t) => {
   });
 });
 
-test("a node that hangs is given up on", async (t) => {
+test("passages: opening times out if the node does not respond", async (t) => {
   const scene = new PassageScene();
   await scene.putNode("n1");
   await scene.putTask("t1", "n1", 1);
@@ -225,7 +225,7 @@ test("a node that hangs is given up on", async (t) => {
   });
 });
 
-test("there are only so many passages to a node at once", async (t) => {
+test("passages: enforces the limit of open passages per node", async (t) => {
   const scene = await sceneWith(ECHO);
   const open = [];
   for (let at = 0; at < MAX_PASSAGES_PER_NODE; at++)
@@ -239,7 +239,7 @@ test("there are only so many passages to a node at once", async (t) => {
   t.is((await scene.open({ container: "web.1.t1" })).opened.taskId, "t1");
 });
 
-test("no worker opens a passage, and nobody takes up or reads another's", async (t) => {
+test("passages: workers cannot open a passage, and third parties cannot use one", async (t) => {
   const held: IncomingPassage[] = [];
   const scene = await sceneWith({
     serve: async (passage, signal) => {

@@ -35,11 +35,11 @@ export const identity = (nodeId: string, role: NodeRole): Identity => ({
   ...{ nodeId, role, organization: "cluster" },
 });
 
-/** `c` and 63 more: the id of the task's container. */
+/** Derives a 64-character container id from the task id. */
 export const containerId = (taskId: string): string =>
   `c0ffee${Buffer.from(taskId).toString("hex")}`.padEnd(64, "0");
 
-/** A leader `m1`, a follower `m2`, and tasks of a service `web` on nodes that agents run on. */
+/** A leader `m1`, a follower `m2` and a service `web` on a simulated network. */
 export class PassageScene {
   readonly sim = new Simulation(1);
   readonly network = new SimNetwork(this.sim);
@@ -111,7 +111,7 @@ export class PassageScene {
     return this.network.dialer(process, () => identity(nodeId, role)).certified(address);
   }
 
-  /** An agent of the node, with a session over the manager at `address`. */
+  /** Starts the node's agent, connected to the manager at `address`. */
   agent(
     nodeId: string,
     tasks: readonly Task[],
@@ -135,7 +135,7 @@ export class PassageScene {
   }
 }
 
-/** Answers every byte by itself, and ends when the other side does. */
+/** Echoes all data and closes when the peer does. */
 export const ECHO: PassageServer = {
   serve: async ({ received, send, finish }: IncomingPassage) => {
     for await (const part of received) await send(part);

@@ -23,7 +23,7 @@ const nodeIds = (store: ReplicatedStore): readonly string[] =>
   store.view((tx) => tx.nodes.all().map(({ id }) => id));
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("ReplicatedStore: a transaction is visible here and on followers once it resolves", async (t) => {
+test("ReplicatedStore: a resolved transaction is visible on the leader and followers", async (t) => {
   const { store, followers } = testStore({ followers: 2 });
 
   const result = await store.update((tx) => {
@@ -35,7 +35,7 @@ test("ReplicatedStore: a transaction is visible here and on followers once it re
   for (const one of [store, ...followers]) t.deepEqual(nodeIds(one), ["n1"]);
 });
 
-test("ReplicatedStore: those that wait leave together in one entry, in order", async (t) => {
+test("ReplicatedStore: queued transactions commit in order in one entry", async (t) => {
   const { store, raft } = testStore();
   raft.hold = true;
   const first = store.update((tx) => tx.create("node", makeNode({ id: "n0" })));
@@ -57,7 +57,7 @@ test("ReplicatedStore: those that wait leave together in one entry, in order", a
   t.deepEqual(nodeIds(store), ["n0", "n1", "n2", "n3"]);
 });
 
-test("ReplicatedStore: a transaction that throws changes nothing and does not hurt its neighbours", async (t) => {
+test("ReplicatedStore: a throwing transaction is rolled back without affecting its group", async (t) => {
   const { store, raft } = testStore();
 
   const outcomes = await Promise.allSettled([
@@ -80,14 +80,14 @@ test("ReplicatedStore: a transaction that throws changes nothing and does not hu
   t.is(raft.entries.length, 1);
 });
 
-test("ReplicatedStore: a transaction that changes nothing costs no entry", async (t) => {
+test("ReplicatedStore: a transaction without writes proposes no entry", async (t) => {
   const { store, raft } = testStore();
 
   t.is(await store.update((tx) => tx.nodes.size), 0);
   t.is(raft.entries.length, 0);
 });
 
-test("ReplicatedStore: where nothing is committed the whole group is refused and nothing changes", async (t) => {
+test("ReplicatedStore: a failed proposal rejects the whole group and changes nothing", async (t) => {
   const { store, raft } = testStore();
   raft.fail = new OperationalError("unavailable", "not the leader");
 
@@ -106,7 +106,7 @@ test("ReplicatedStore: where nothing is committed the whole group is refused and
   t.deepEqual(nodeIds(store), ["n1"]);
 });
 
-test("ReplicatedStore: what would make too large an entry is split, and one that is too large refused", async (t) => {
+test("ReplicatedStore: splits an oversized group and rejects an oversized transaction", async (t) => {
   const { store, raft } = testStore();
   const big = (id: string, bytes: number): ReturnType<typeof makeTask> =>
     makeTask({
@@ -132,7 +132,7 @@ test("ReplicatedStore: what would make too large an entry is split, and one that
   );
 });
 
-test("ReplicatedStore: the entry is what Swarm's managers read", async (t) => {
+test("ReplicatedStore: entries use Swarm's wire format", async (t) => {
   const { store, raft } = testStore();
   await Promise.all([
     store.update((tx) => tx.create("node", makeNode({ id: "n1" }))),
@@ -152,7 +152,7 @@ test("ReplicatedStore: the entry is what Swarm's managers read", async (t) => {
   t.is(action[0]?.node?.meta?.version?.index, 0);
 });
 
-test("ReplicatedStore: the version is the index applied before, and an older one conflicts", async (t) => {
+test("ReplicatedStore: an object's version is the previously applied index, and stale versions conflict", async (t) => {
   const { store } = testStore();
   await store.update((tx) => tx.create("node", makeNode({ id: "n1" })));
   const old = store.view((tx) => tx.nodes.get("n1")!);
@@ -168,7 +168,7 @@ test("ReplicatedStore: the version is the index applied before, and an older one
   );
 });
 
-test("ReplicatedStore: listeners get each commit with what changed, before the writer goes on", async (t) => {
+test("ReplicatedStore: listeners receive a commit before the update resolves", async (t) => {
   const { store } = testStore();
   const seen: string[] = [];
   const stop = store.onCommit(({ version, changes }: Commit) => {
@@ -184,7 +184,7 @@ test("ReplicatedStore: listeners get each commit with what changed, before the w
   t.deepEqual(seen, ["11 create node n1", "resolved"]);
 });
 
-test("ReplicatedStore: an entry that does not fit changes nothing anywhere, and the log goes on", async (t) => {
+test("ReplicatedStore: every replica skips an invalid entry and applies later ones", async (t) => {
   const warnings: string[] = [];
   const log = { ...SILENT_LOG, warn: (message: string) => void warnings.push(message) };
   const { store, followers, raft } = testStore({ followers: 1, log });
@@ -202,7 +202,7 @@ test("ReplicatedStore: an entry that does not fit changes nothing anywhere, and 
   for (const one of [store, ...followers]) t.deepEqual(nodeIds(one), ["n3"]);
 });
 
-test("ReplicatedStore: an own entry overtaken by another is judged as its followers judge it", async (t) => {
+test("ReplicatedStore: a local entry is revalidated if another entry commits first", async (t) => {
   const { store, followers, raft } = testStore({ followers: 1 });
   raft.hold = true;
   const own = store.update((tx) => tx.create("node", makeNode({ id: "n1" })));
@@ -222,7 +222,7 @@ test("ReplicatedStore: an own entry overtaken by another is judged as its follow
   }
 });
 
-test("ReplicatedStore: a new leader takes no transaction before it knows what the last one did", async (t) => {
+test("ReplicatedStore: a new leader rejects transactions until it has caught up", async (t) => {
   const { store, raft } = testStore();
   raft.leading = false;
   let ran = false;
@@ -237,7 +237,7 @@ test("ReplicatedStore: a new leader takes no transaction before it knows what th
   await store.update((tx) => tx.create("node", makeNode({ id: "n1" })));
 });
 
-test("ReplicatedStore: equal states give equal snapshots, and a restored store goes on from there", async (t) => {
+test("ReplicatedStore: equal states produce equal snapshots, which restore state and membership", async (t) => {
   const { store, followers } = testStore({ followers: 1 });
   await store.update((tx) => {
     tx.create("node", makeNode({ id: "n2" }));
@@ -258,7 +258,7 @@ test("ReplicatedStore: equal states give equal snapshots, and a restored store g
   t.is(other.appliedIndex, 40);
 });
 
-test("ReplicatedStore: a snapshot in parts is of the state at the call, however it is cut", async (t) => {
+test("ReplicatedStore: a snapshot ignores later writes and decodes with any chunk size", async (t) => {
   const { store } = testStore();
   const many = Array.from({ length: 1200 }, (_, at) => `n${String(at).padStart(4, "0")}`);
   await store.update((tx) => {
@@ -285,7 +285,7 @@ test("ReplicatedStore: a snapshot in parts is of the state at the call, however 
   t.deepEqual((await empty.restore(9, cut([...nothing], 3))).members, []);
 });
 
-test("ReplicatedStore: reads the snapshots of Docker's managers, which hold their store once", async (t) => {
+test("ReplicatedStore: decodes Docker's snapshots, which have a single store field", async (t) => {
   const tasks = Array.from({ length: 50 }, (_, at) => makeTask({ id: `t${at}` }));
   const snapshot = makeSnapshot({
     membership: makeClusterSnapshot({ removed: [3n] }),
@@ -304,13 +304,13 @@ test("ReplicatedStore: reads the snapshots of Docker's managers, which hold thei
   }
 });
 
-/** `parts` one after the other, cut anew every `size` bytes. */
+/** Concatenates `parts` and splits them into chunks of `size` bytes. */
 async function* cut(parts: readonly Uint8Array[], size: number): AsyncGenerator<Uint8Array> {
   const whole = Buffer.concat(parts);
   for (let at = 0; at < whole.length; at += size) yield whole.subarray(at, at + size);
 }
 
-test("ReplicatedStore: without raft transactions are refused", async (t) => {
+test("ReplicatedStore: rejects transactions before it is connected to Raft", async (t) => {
   const entropy = new SimEntropy(new Prng(1));
   const store = new ReplicatedStore({ clock: FROZEN_CLOCK, log: SILENT_LOG, entropy });
 
@@ -320,7 +320,7 @@ test("ReplicatedStore: without raft transactions are refused", async (t) => {
   );
 });
 
-test("ReplicatedStore: 20,000 transactions may wait, further ones are told to try again, and all that waited are committed", async (t) => {
+test("ReplicatedStore: queues and commits 20,000 transactions but rejects more", async (t) => {
   const { store, raft } = testStore();
   raft.hold = true;
   const first = store.update((tx) => tx.create("node", makeNode({ id: "first" })));

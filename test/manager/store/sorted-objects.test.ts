@@ -33,7 +33,7 @@ test("SortedObjects: agrees with a Map whose values are sorted", (t) => {
   );
 });
 
-test("SortedObjects: a list that nothing changed since is the same list", (t) => {
+test("SortedObjects: caches the list and never mutates it", (t) => {
   const objects = new SortedObjects<{ id: string }>();
   objects.put({ id: "a" });
 

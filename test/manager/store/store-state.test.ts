@@ -28,7 +28,7 @@ const arbitraryTransactions = fc.array(
 
 type Model = Map<string, Task>;
 
-/** What a transaction should do to a plain map; undefined when it must be refused. */
+/** Applies the steps to the model. Returns undefined if the transaction must fail. */
 function modelOf(before: Model, steps: readonly Action[]): Model | undefined {
   const after = new Map(before);
   for (const { action, object } of steps) {
@@ -68,7 +68,7 @@ function assertSame(
   t.deepEqual([tx.tasks.size], [model.size]);
 }
 
-test("store: agrees with a Map, in a batch of transactions of which some fail and once committed", (t) => {
+test("store: matches a Map model across rollbacks, commits and a restore", (t) => {
   holds(
     t,
     fc.property(arbitraryTransactions, (transactions) => {
@@ -112,7 +112,7 @@ test("store: agrees with a Map, in a batch of transactions of which some fail an
   );
 });
 
-test("StoreState.apply: an entry of which one action does not fit changes nothing", (t) => {
+test("StoreState.apply: an entry with one invalid action changes nothing", (t) => {
   const state = new StoreState();
   state.apply([{ action: "create", kind: "task", object: makeTask({ id: "t1" }) }]);
 
@@ -147,7 +147,7 @@ test("StoreState: tasks that arrive over the wire share one spec", (t) => {
 const service = (id: string, name: string): Service =>
   makeService({ id, spec: makeServiceSpec({ annotations: makeAnnotations({ name }) }) });
 
-test("StoreState.restore: tells what the snapshot changed", (t) => {
+test("StoreState.restore: returns the differences from the previous state", (t) => {
   const newer = new StoreState();
   newer.commit([
     { action: "create", kind: "service", object: service("s1", "renamed") },
@@ -171,7 +171,7 @@ test("StoreState.restore: tells what the snapshot changed", (t) => {
   t.is(state.view.services.byName("web"), undefined);
 });
 
-test("StoreState: a restore in steps is seen all at once, and comes to the same", (t) => {
+test("StoreState.restoreInSteps: the snapshot becomes visible atomically after the last step", (t) => {
   const ids = Array.from({ length: 1800 }, (_, at) => `s${at}`);
   const newer = new StoreState();
   newer.commit(

@@ -29,7 +29,7 @@ function service(id: string, name: string): Service {
   });
 }
 
-/** Runs transactions on a state, each committed when it ends. */
+/** Returns a function that runs and commits one transaction. */
 function committing(state: StoreState): <T>(change: (tx: WriteTx) => T) => T {
   let version = 0;
   return (change) => {
@@ -43,7 +43,7 @@ function committing(state: StoreState): <T>(change: (tx: WriteTx) => T) => T {
 
 const code = (error: unknown): string => (error as OperationalError).code;
 
-test("Transaction: reads its own writes, which nobody else sees before the commit", (t) => {
+test("Transaction: reads its own writes, which are invisible outside until the commit", (t) => {
   const state = new StoreState();
   const batch = state.beginBatch();
   const tx = new Transaction(batch, { version: 5, at: timestampOf(0) });
@@ -66,7 +66,7 @@ test("Transaction: reads its own writes, which nobody else sees before the commi
   t.is(state.view.tasks.onNode("n1").length, 1);
 });
 
-test("Transaction: writes version and times, and keeps the time of creation", (t) => {
+test("Transaction: an update sets version and updatedAt but keeps createdAt", (t) => {
   const run = committing(new StoreState());
   run((tx) => tx.create("node", makeNode({ id: "n1" })));
 
@@ -92,7 +92,7 @@ test("Transaction: an update from an older version is out of sequence", (t) => {
   t.is(error.message, "update out of sequence");
 });
 
-test("Transaction: names are unique whatever their case, and free again once given up", (t) => {
+test("Transaction: names are unique ignoring case, and reusable after removal", (t) => {
   const run = committing(new StoreState());
   run((tx) => tx.create("service", service("s1", "web")));
 
@@ -110,7 +110,7 @@ test("Transaction: names are unique whatever their case, and free again once giv
   );
 });
 
-test("Transaction: a taken id and a missing object are refused", (t) => {
+test("Transaction: rejects a duplicate id and a missing object", (t) => {
   const run = committing(new StoreState());
   run((tx) => tx.create("node", makeNode({ id: "n1" })));
 
@@ -130,7 +130,7 @@ test("Transaction: a taken id and a missing object are refused", (t) => {
   );
 });
 
-test("Transaction: a task changed several times is written once, as it is in the end", (t) => {
+test("Transaction: coalesces repeated writes to a task", (t) => {
   const tx = new Transaction(new StoreState().beginBatch(), { version: 1, at: timestampOf(0) });
   tx.create("task", makeTask({ id: "t1" }));
   tx.update("task", { ...tx.tasks.get("t1")!, slot: 7 });
@@ -144,7 +144,7 @@ test("Transaction: a task changed several times is written once, as it is in the
   t.is(tx.tasks.get("t1")?.slot, 7);
 });
 
-test("Transaction: what it stores is frozen all the way down", (t) => {
+test("Transaction: stored objects are deeply frozen", (t) => {
   const run = committing(new StoreState());
   const stored = run((tx) => {
     tx.create("service", service("s1", "web"));
@@ -154,7 +154,7 @@ test("Transaction: what it stores is frozen all the way down", (t) => {
   t.true(Object.isFrozen(stored?.spec?.annotations));
 });
 
-test("store: finds objects by what they refer to", (t) => {
+test("store: indexes objects by reference, hostname and WireGuard key", (t) => {
   const run = committing(new StoreState());
   const spec = makeTaskSpec({
     container: makeContainerSpec({ secrets: [makeSecretReference({ secretId: "x1" })] }),

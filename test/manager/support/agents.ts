@@ -5,20 +5,20 @@ import type { Store } from "../../../src/manager/store/store.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 
 /**
- * Stands for all agents and the dispatcher: brings every assigned task towards its desired state, a
- * step at a time. Agents of unplugged nodes do nothing until they are plugged in again.
+ * Simulates all agents and the dispatcher by stepping assigned tasks towards their desired state.
+ * Tasks on unplugged nodes make no progress.
  */
 export class Agents {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #unplugged = new Set<string>();
-  /** How long each step of a task takes. */
+  /** Duration of each state transition. */
   stepMs = 5;
-  /** Says in which state a task that should be running ends, if it does. */
+  /** Returns the state in which a running task ends, or undefined to keep it running. */
   endOf: (task: Task) => TaskState | undefined = () => undefined;
-  /** Says whether a node cannot prepare a task: an image that is nowhere. */
+  /** Return true to reject a task during preparation, as for a missing image. */
   refuses: (task: Task) => boolean = () => false;
-  /** The most that were running at any moment, by service. */
+  /** Number of running tasks after each commit. */
   readonly history: { readonly atMs: number; readonly running: number }[] = [];
 
   constructor(store: Store, clock: Clock) {
@@ -33,7 +33,6 @@ export class Agents {
     });
   }
 
-  /** The tasks that are observed running. */
   running(): readonly Task[] {
     return this.#store.view((tx) =>
       tx.tasks.all().filter((task) => task.status?.state === TaskState.RUNNING),

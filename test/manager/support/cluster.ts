@@ -25,7 +25,7 @@ import { Agents } from "./agents.ts";
 import type { LocalRaft } from "./local-raft.ts";
 import { testStore } from "./test-store.ts";
 
-/** Leads a store of one member, with agents on every node that do as they are told. */
+/** Runs the leader's loops on a single-member store with simulated agents. */
 export class TestCluster {
   readonly sim: Simulation;
   readonly process: SimProcess;
@@ -41,7 +41,7 @@ export class TestCluster {
     this.process = this.sim.process("manager");
     const { clock, log } = this.process;
     const { store, raft } = testStore({ clock, log });
-    raft.append(new Uint8Array(0)); // As a new leader's first entry: versions start above 0.
+    raft.append(new Uint8Array(0)); // Mimics a new leader's empty entry, so versions start above 0.
     this.store = store;
     this.raft = raft;
     this.agents = new Agents(this.store, clock);
@@ -70,7 +70,7 @@ export class TestCluster {
     return this.sim.finish(this.store.update((tx) => tx.create("service", service)));
   }
 
-  /** As UpdateService of the control API does. */
+  /** Changes the spec and its versions as UpdateService does. */
   updateService(id: string, change: (spec: ServiceSpec) => ServiceSpec): Promise<void> {
     return this.sim.finish(
       this.store.update((tx) => {
@@ -117,7 +117,7 @@ export class TestCluster {
     return this.agents.running().filter((task) => task.serviceId === serviceId);
   }
 
-  /** `1@n1 2@n2`: slots and nodes of what runs. */
+  /** Formats the slots and nodes of running tasks, e.g. `1@n1 2@n2`. */
   where(serviceId: string): string {
     return this.running(serviceId)
       .map(({ slot, nodeId }) => `${slot}@${nodeId}`)
@@ -138,7 +138,7 @@ export class TestCluster {
     );
   }
 
-  /** What may never happen to a task, whoever changes it. Source: swarmkit design/tla/Tasks.tla. */
+  /** Checks the task invariants on every commit. Source: swarmkit design/tla/Tasks.tla. */
   #check({ changes }: Commit): void {
     for (const change of changes) {
       if (change.kind !== "task" || change.action !== "update") continue;
@@ -156,7 +156,7 @@ export class TestCluster {
   }
 }
 
-/** A replicated service that is made as the control API makes it. */
+/** Builds a replicated service as CreateService would store it. */
 export function webService(
   replicas: number,
   options: { readonly id?: string; readonly spec?: Partial<ServiceSpec> } = {},

@@ -3,8 +3,8 @@ import type { Proposer } from "../../../src/manager/replicated-store/raft-seam.t
 import type { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 
 /**
- * A log without raft: what the first store proposes is applied by all of them at once, in order.
- * While `hold` is set, proposals wait for `release`; `fail` refuses the next ones.
+ * In-memory stand-in for Raft that applies the first store's proposals to all stores in order. Set
+ * `hold` to delay proposals until `release`, or `fail` to reject them.
  */
 export class LocalRaft implements Proposer {
   readonly entries: Uint8Array[] = [];
@@ -14,7 +14,7 @@ export class LocalRaft implements Proposer {
   hold = false;
   /** False while a new leader has entries to apply. */
   leading = true;
-  /** How long a commit takes: what a benchmark changes. */
+  /** Benchmarks override this to simulate commit latency. */
   commit: () => Promise<void> = () => Promise.resolve();
   fail: OperationalError | undefined;
 
@@ -35,7 +35,6 @@ export class LocalRaft implements Proposer {
     return !this.leading;
   }
 
-  /** How many proposals wait. */
   get heldCount(): number {
     return this.#held.length;
   }

@@ -7,7 +7,7 @@ import type { Log } from "../../../src/system/log.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
 import { LocalRaft } from "./local-raft.ts";
 
-/** A clock that stands still: for code that only stamps what it writes. */
+/** For code that needs only timestamps. Its timers never fire. */
 export const FROZEN_CLOCK: Clock = {
   monotonicMs: () => 0,
   wallMs: () => 1_700_000_000_000,
@@ -23,7 +23,9 @@ export const SILENT_LOG: Log = {
   child: () => SILENT_LOG,
 };
 
-/** A real store whose entries commit at once, and `followers` more that apply the same log. */
+/**
+ * Creates a real store that commits immediately, and optional followers that apply the same log.
+ */
 export function testStore(
   options: { readonly clock?: Clock; readonly log?: Log; readonly followers?: number } = {},
 ): {
@@ -39,7 +41,7 @@ export function testStore(
   return { store, followers, raft: new LocalRaft([store, ...followers]) };
 }
 
-/** Performs actions as a transaction would. */
+/** Calls the transaction method that corresponds to the action. */
 export function write(tx: WriteTx, { action, kind, object }: Action): void {
   if (action === "remove") tx.remove(kind, object.id);
   else if (action === "create") tx.create(kind, object);

@@ -61,8 +61,6 @@ const labelled = (labels: Record<string, string>): ServiceSpec =>
 const MINUS = durationOf(-1);
 const DIGEST = `sha256:${"0".repeat(64)}`;
 
-// Every text that a spec is refused with, and a spec that earns it. The texts without "not
-// supported" are Swarm's own.
 const secretAt = (secretId: string, secretName: string, target: string): SecretReference =>
   makeSecretReference({ secretId, secretName, file: makeFileTarget({ name: target }) });
 
@@ -292,7 +290,7 @@ for (const [index, [text, wrong]] of REFUSED.entries()) {
   });
 }
 
-test("CreateService: a template that asks for what is not there is refused, and says where", async (t) => {
+test("CreateService: the error for an invalid template names the field", async (t) => {
   const scene = new ControlScene();
   const wrongs: readonly (readonly [Partial<ContainerSpec>, RegExp])[] = [
     [{ env: ["A={{.Nope}}"] }, /^invalidArgument: expanding env failed: .*Nope/],
@@ -307,7 +305,7 @@ test("CreateService: a template that asks for what is not there is refused, and 
     t.regex(await refusal(scene.create(container(fields))), text);
 });
 
-test("CreateService: what Swarm takes is taken", async (t) => {
+test("CreateService: accepts specs that are valid in Swarm", async (t) => {
   const scene = new ControlScene();
   const images = [
     ...["busybox", "busybox:1.36", `busybox@${DIGEST}`, `busybox:1@${DIGEST}`, "a__b/c--d.e"],
@@ -338,7 +336,7 @@ test("CreateService: what Swarm takes is taken", async (t) => {
   }
 });
 
-test("CreateService: a name or an image made to take long is refused at once", async (t) => {
+test("CreateService: pathological names and images do not cause regex backtracking", async (t) => {
   const scene = new ControlScene();
   const slow = [named(`${"a".repeat(62)}!`), container({ image: `${"a-".repeat(500)}!` })];
 

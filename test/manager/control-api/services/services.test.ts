@@ -43,7 +43,7 @@ const scaled = (spec: ServiceSpec | undefined, replicas: number): ServiceSpec =>
   replicated: makeReplicatedService({ replicas }),
 });
 
-test("CreateService: a name can be taken once, whatever its case", async (t) => {
+test("CreateService: rejects a duplicate name, ignoring case", async (t) => {
   const scene = new ControlScene();
   await scene.create(serviceSpec("web"));
 
@@ -53,7 +53,7 @@ test("CreateService: a name can be taken once, whatever its case", async (t) => 
   );
 });
 
-test("CreateService: of two at once with one name, one is refused", async (t) => {
+test("CreateService: only one of two concurrent requests for a name succeeds", async (t) => {
   const scene = new ControlScene();
 
   const outcomes = await Promise.allSettled([
@@ -64,9 +64,9 @@ test("CreateService: of two at once with one name, one is refused", async (t) =>
   t.deepEqual(outcomes.map(({ status }) => status).sort(), ["fulfilled", "rejected"]);
 });
 
-test("CreateService: of two at once with one port, one is refused", async (t) => {
+test("CreateService: only one of two concurrent requests for a port succeeds", async (t) => {
   const scene = new ControlScene();
-  // The first is on its way, and not committed, when the second is asked for.
+  // The first write is still uncommitted when the second request arrives.
   const first = scene.store.update((tx) =>
     tx.create("service", makeService({ id: "x", spec: withPorts("b", port(8080, "INGRESS")) })),
   );
@@ -77,10 +77,10 @@ test("CreateService: of two at once with one port, one is refused", async (t) =>
   await first;
 });
 
-test("CreateService: a port that another service has on every node is refused", async (t) => {
+test("CreateService: rejects a port that another service publishes in ingress mode", async (t) => {
   const scene = new ControlScene();
   await scene.create(withPorts("a", port(8080)));
-  // Made by a Docker manager of the same swarm: its allocator gave out the second port.
+  // Simulates a service created by a Docker manager, with a dynamically allocated second port.
   await scene.store.update((tx) =>
     tx.create(
       "service",
@@ -103,7 +103,7 @@ test("CreateService: a port that another service has on every node is refused", 
   );
 });
 
-test("UpdateService: keeps the spec before, and says which version the new one is", async (t) => {
+test("UpdateService: stores the previous spec and sets a new spec version", async (t) => {
   const scene = new ControlScene();
   const first = await scene.create(serviceSpec("web"));
 
@@ -116,7 +116,7 @@ test("UpdateService: keeps the spec before, and says which version the new one i
   t.true((second.meta?.version?.index ?? 0) > (first.meta?.version?.index ?? 0));
 });
 
-test("UpdateService: an update of an older version changes nothing", async (t) => {
+test("UpdateService: rejects a stale version and leaves the service unchanged", async (t) => {
   const scene = new ControlScene();
   const first = await scene.create(serviceSpec("web"));
   await scene.update(first, { spec: scaled(first.spec, 3) });
@@ -132,7 +132,7 @@ test("UpdateService: an update of an older version changes nothing", async (t) =
   t.is((await scene.service(first.id)).spec?.replicated?.replicas, 3);
 });
 
-test("UpdateService: how far an update has come is no reason to refuse the next", async (t) => {
+test("UpdateService: a changed update status does not cause a version conflict", async (t) => {
   const scene = new ControlScene();
   const first = await scene.create(serviceSpec("web"));
   const second = await scene.update(first, { spec: scaled(first.spec, 3) });
@@ -152,7 +152,7 @@ test("UpdateService: how far an update has come is no reason to refuse the next"
   }
 });
 
-test("UpdateService: what was seen before a rollback is of another spec", async (t) => {
+test("UpdateService: rejects a version read before a rollback", async (t) => {
   const scene = new ControlScene();
   const first = await scene.create(serviceSpec("web"));
   const second = await scene.update(first, { spec: scaled(first.spec, 3) });
@@ -162,7 +162,7 @@ test("UpdateService: what was seen before a rollback is of another spec", async 
     await refusal(scene.update(second, { spec: scaled(second.spec, 9) })),
     "unknown: update out of sequence",
   );
-  // The swarm itself rolls back, too, and then keeps no spec before.
+  // An automatic rollback also clears the previous spec.
   await scene.store.update((tx) => {
     const { ROLLBACK_COMPLETED: state } = UpdateStatus_UpdateState;
     const service = { ...tx.services.get(first.id)!, updateStatus: makeUpdateStatus({ state }) };
@@ -174,7 +174,7 @@ test("UpdateService: what was seen before a rollback is of another spec", async 
   );
 });
 
-test("UpdateService: of two at once from one version, one is refused", async (t) => {
+test("UpdateService: only one of two concurrent updates from the same version succeeds", async (t) => {
   const scene = new ControlScene();
   const first = await scene.create(serviceSpec("web"));
 
@@ -185,7 +185,7 @@ test("UpdateService: of two at once from one version, one is refused", async (t)
   t.deepEqual(outcomes.map(({ status }) => status).sort(), ["fulfilled", "rejected"]);
 });
 
-test("UpdateService: a rollback swaps the specs and their versions, and says so", async (t) => {
+test("UpdateService: a rollback swaps the specs and versions and sets the update status", async (t) => {
   const scene = new ControlScene();
   const first = await scene.create(serviceSpec("web"));
   const second = await scene.update(first, { spec: scaled(first.spec, 3) });
@@ -202,7 +202,7 @@ test("UpdateService: a rollback swaps the specs and their versions, and says so"
   t.is(forward.updateStatus, undefined);
 });
 
-test("UpdateService: what cannot be changed, or rolled back, is refused", async (t) => {
+test("UpdateService: rejects changes to immutable fields and a rollback without a previous spec", async (t) => {
   const scene = new ControlScene();
   const service = await scene.create(serviceSpec("web"));
   const change = (spec: ServiceSpec): Promise<string> => refusal(scene.update(service, { spec }));
@@ -226,7 +226,7 @@ test("UpdateService: what cannot be changed, or rolled back, is refused", async 
   );
 });
 
-test("UpdateService: ports are looked at again only when they change", async (t) => {
+test("UpdateService: checks port conflicts only if the ports change", async (t) => {
   const scene = new ControlScene();
   const service = await scene.create(withPorts("web", port(8080)));
   await scene.store.update((tx) =>
@@ -258,7 +258,7 @@ test("UpdateService: any update of a job runs it again", async (t) => {
   t.is((await scene.service(id)).jobStatus?.jobIteration?.index, 1);
 });
 
-test("RemoveService: takes it away, once", async (t) => {
+test("RemoveService: deletes the service, and a second call fails with notFound", async (t) => {
   const scene = new ControlScene();
   const { id } = await scene.create(serviceSpec("web"));
   const remove = (): Promise<unknown> =>
@@ -270,7 +270,7 @@ test("RemoveService: takes it away, once", async (t) => {
   t.is(await refusal(scene.service(id)), `notFound: service ${id} not found`);
 });
 
-test("GetService: inserts defaults where asked, and only what is missing", async (t) => {
+test("GetService: insertDefaults fills in only the missing fields", async (t) => {
   const scene = new ControlScene();
   const restart = makeRestartPolicy({ condition: 0, maxAttempts: 3 });
   const { id } = await scene.create(serviceSpec("web", { task: { restart } }));
@@ -289,7 +289,7 @@ test("GetService: inserts defaults where asked, and only what is missing", async
   t.is((await scene.service(id)).spec?.update, undefined);
 });
 
-test("ListServices: filters by name, id, label and runtime; all of them must hold", async (t) => {
+test("ListServices: combines name, id, label and runtime filters", async (t) => {
   const scene = new ControlScene();
   for (const [name, labels] of [
     ["web", { tier: "front" }],
@@ -328,7 +328,7 @@ test("ListServices: filters by name, id, label and runtime; all of them must hol
   t.deepEqual(await list({ runtimes: ["container"] }), ["db", "web", "web2"]);
 });
 
-test("ListServiceStatuses: counts what runs, what should, and what a job has done", async (t) => {
+test("ListServiceStatuses: counts running, desired and completed tasks", async (t) => {
   const scene = new ControlScene();
   const web = await scene.create(scaled(serviceSpec("web"), 3));
   const everywhere = await scene.create(
@@ -393,7 +393,7 @@ test("ListServiceStatuses: counts what runs, what should, and what a job has don
   );
 });
 
-test("UpdateService: more tasks than managers can hold are refused, for one service and for all together", async (t) => {
+test("UpdateService: enforces the per-service and cluster-wide task limits", async (t) => {
   const scene = new ControlScene();
   t.is(
     await refusal(scene.create(scaled(serviceSpec("web"), 2 ** 32))),
@@ -419,7 +419,7 @@ test("UpdateService: more tasks than managers can hold are refused, for one serv
   );
 });
 
-test("UpdateService: a service of an older version with too many replicas can be changed and scaled down", async (t) => {
+test("UpdateService: an existing service above the replica limit can be updated and scaled down", async (t) => {
   const scene = new ControlScene();
   const service = makeService({ id: "s", spec: scaled(serviceSpec("web"), 2 ** 32) });
   await scene.store.update((tx) => tx.create("service", service));

@@ -36,7 +36,7 @@ async function scene(): Promise<{ readonly scene: ControlScene; readonly service
   );
   const image = (name: string): Task["spec"] =>
     makeTaskSpec({ container: makeContainerSpec({ image: name }) });
-  // Twice, for a version of its own.
+  // Update twice to get a distinct spec version.
   const once = await made.update(first, { spec: serviceSpec("web") });
   const second = await made.update(once, { spec: serviceSpec("web") });
   const base = {
@@ -47,7 +47,7 @@ async function scene(): Promise<{ readonly scene: ControlScene; readonly service
     specVersion: first.specVersion,
   };
   await made.store.update((tx) => {
-    // Of an older version, but not of another content.
+    // Older spec version, identical spec.
     tx.create(
       "task",
       makeTask({ ...base, id: "t1", slot: 1, nodeId: "n1", spec: second.spec?.task }),
@@ -95,7 +95,7 @@ test("ListTasks: filters by service, node, name, label, desired state, runtime a
   t.deepEqual(await list({ upToDate: true }), ["t1"]);
 });
 
-test("ListTasks: what no update would replace is up to date", async (t) => {
+test("ListTasks: upToDate selects the tasks that an update would not replace", async (t) => {
   const made = new ControlScene();
   const { READY, RUNNING, PENDING } = TaskState;
   const pulled = makeContainerSpec({
@@ -143,7 +143,7 @@ test("ListTasks: what no update would replace is up to date", async (t) => {
   );
 });
 
-test("GetTask and RemoveTask: one that is not there is not found", async (t) => {
+test("GetTask and RemoveTask: fail with notFound for a missing task", async (t) => {
   const { scene: made } = await scene();
   const get = (taskId: string): Promise<unknown> =>
     made.call(ControlService.GetTask, makeGetTaskRequest({ taskId }));

@@ -54,7 +54,7 @@ function onNetworks(
   return { task: { ...task!, networks }, ...spec };
 }
 
-/** Every address that somebody holds, with its holder. */
+/** Lists all allocated addresses with their owners. */
 function held(cluster: TestCluster): readonly (readonly [address: string, holder: string])[] {
   return cluster.store.view((tx) =>
     [
@@ -74,7 +74,7 @@ function isNew(task: Task): boolean {
 }
 
 test.serial(
-  "a service on two networks runs with addresses on both, and its nodes carry them",
+  "allocation: a service, its tasks and their nodes get addresses on both of its networks",
   async (t) => {
     const cluster = await clusterWith(1, [
       ["mesh", "10.0.0.0/24"],
@@ -115,7 +115,7 @@ test.serial(
 );
 
 test.serial(
-  "a task that has its node from the start makes it carry its networks at once",
+  "allocation: a preassigned task's node is attached to its networks immediately",
   async (t) => {
     const cluster = await clusterWith(1, [
       ["back", "10.0.1.0/24"],
@@ -147,109 +147,112 @@ test.serial(
   },
 );
 
-test.serial(
-  "tasks that find no address stay new, say why, and go on when one is free",
-  async (t) => {
-    // 29 usable: a virtual address, and up to one for each of the three nodes.
-    const cluster = await clusterWith(1, [["back", "10.0.1.0/27"]]);
-    await cluster.createService(webService(30, { spec: onNetworks(["back"]) }));
-    await cluster.sim.advance(5000);
-    const waiting = cluster.tasks("web").filter(isNew);
-    t.is(waiting.length, 30 - cluster.running("web").length);
-    t.true(waiting.length >= 5, `${waiting.length} wait`);
-    t.regex(waiting[0]?.status?.err ?? "", /^no address is free on network back \(10.0.1.0\/27\):/);
+test.serial("allocation: tasks stay NEW with an error until an address is freed", async (t) => {
+  // 29 usable addresses, including one virtual IP and up to three node addresses.
+  const cluster = await clusterWith(1, [["back", "10.0.1.0/27"]]);
+  await cluster.createService(webService(30, { spec: onNetworks(["back"]) }));
+  await cluster.sim.advance(5000);
+  const waiting = cluster.tasks("web").filter(isNew);
+  t.is(waiting.length, 30 - cluster.running("web").length);
+  t.true(waiting.length >= 5, `${waiting.length} wait`);
+  t.regex(waiting[0]?.status?.err ?? "", /^no address is free on network back \(10.0.1.0\/27\):/);
 
-    await cluster.updateService("web", withReplicas(20));
+  await cluster.updateService("web", withReplicas(20));
+  await cluster.runsUntil("web", 20);
+  await cluster.createService(webService(10, { id: "late", spec: onNetworks(["back"]) }));
+  await cluster.sim.advance(2000);
+  t.true(cluster.tasks("late").some(isNew));
+  await cluster.updateService("web", withReplicas(5));
+  await cluster.runsUntil("late", 10, 5000);
+  t.deepEqual(cluster.violations, []);
+});
+
+test.serial(
+  "allocation: a new leader keeps existing addresses and allocates no duplicates",
+  async (t) => {
+    const cluster = await clusterWith(1, [
+      ["mesh", "10.0.0.0/24"],
+      ["back", "10.0.1.0/24"],
+    ]);
+    const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
+    await cluster.createService(webService(20, { spec: onNetworks(["back"], { endpoint }) }));
     await cluster.runsUntil("web", 20);
-    await cluster.createService(webService(10, { id: "late", spec: onNetworks(["back"]) }));
-    await cluster.sim.advance(2000);
-    t.true(cluster.tasks("late").some(isNew));
-    await cluster.updateService("web", withReplicas(5));
-    await cluster.runsUntil("late", 10, 5000);
-    t.deepEqual(cluster.violations, []);
+    await cluster.sim.advance(1000);
+    const before = held(cluster);
+
+    await cluster.depose();
+    cluster.lead();
+    await cluster.sim.advance(60_000);
+    t.deepEqual(held(cluster), before);
+    await cluster.updateService("web", withReplicas(40));
+    await cluster.runsUntil("web", 40);
+    const addresses = held(cluster).map(([address]) => address);
+    t.is(new Set(addresses).size, addresses.length);
   },
 );
 
-test.serial("a new leader changes nothing of what is given, and gives nothing twice", async (t) => {
-  const cluster = await clusterWith(1, [
-    ["mesh", "10.0.0.0/24"],
-    ["back", "10.0.1.0/24"],
-  ]);
-  const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
-  await cluster.createService(webService(20, { spec: onNetworks(["back"], { endpoint }) }));
-  await cluster.runsUntil("web", 20);
-  await cluster.sim.advance(1000);
-  const before = held(cluster);
-
-  await cluster.depose();
-  cluster.lead();
-  await cluster.sim.advance(60_000);
-  t.deepEqual(held(cluster), before);
-  await cluster.updateService("web", withReplicas(40));
-  await cluster.runsUntil("web", 40);
-  const addresses = held(cluster).map(([address]) => address);
-  t.is(new Set(addresses).size, addresses.length);
-});
-
-test.serial("services that come, grow, are updated and go leave nothing behind", async (t) => {
-  await forSeeds(t, 4, async (seed) => {
-    const cluster = await clusterWith(seed, [
-      ["mesh", "10.0.0.0/26"],
-      ["back", "10.0.1.0/26"],
-      ["small", "10.0.2.0/28"],
-    ]);
-    const prng = new Prng(seed);
-    cluster.store.onCommit(() => {
-      const addresses = held(cluster).map(([address]) => address);
-      if (new Set(addresses).size !== addresses.length) {
-        throw new Error(`an address twice: ${addresses.sort().join(", ")}`);
+test.serial(
+  "allocation: creating, scaling, updating and removing services leaks no addresses",
+  async (t) => {
+    await forSeeds(t, 4, async (seed) => {
+      const cluster = await clusterWith(seed, [
+        ["mesh", "10.0.0.0/26"],
+        ["back", "10.0.1.0/26"],
+        ["small", "10.0.2.0/28"],
+      ]);
+      const prng = new Prng(seed);
+      cluster.store.onCommit(() => {
+        const addresses = held(cluster).map(([address]) => address);
+        if (new Set(addresses).size !== addresses.length) {
+          throw new Error(`an address twice: ${addresses.sort().join(", ")}`);
+        }
+      });
+      const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
+      const alive = new Set<string>();
+      for (let round = 0; round < 25; round++) {
+        const id = `s${prng.below(4)}`;
+        const choice = prng.below(5);
+        if (!alive.has(id)) {
+          const nets = prng.below(2) === 0 ? ["back"] : ["back", "small"];
+          const spec = onNetworks(nets, prng.below(2) === 0 ? { endpoint } : {});
+          await cluster.createService(webService(1 + prng.below(6), { id, spec }));
+          alive.add(id);
+        } else if (choice < 2) await cluster.updateService(id, withReplicas(prng.below(12)));
+        else if (choice === 2) {
+          await cluster.updateService(id, (spec) => ({
+            ...spec,
+            task: { ...spec.task!, container: withImage(`app:${round}`)(spec).task!.container },
+          }));
+        } else if (choice === 3) {
+          await cluster.depose();
+          cluster.lead();
+        } else {
+          await cluster.sim.finish(cluster.store.update((tx) => tx.remove("service", id)));
+          alive.delete(id);
+        }
+        await cluster.sim.advance(prng.below(400));
       }
-    });
-    const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
-    const alive = new Set<string>();
-    for (let round = 0; round < 25; round++) {
-      const id = `s${prng.below(4)}`;
-      const choice = prng.below(5);
-      if (!alive.has(id)) {
-        const nets = prng.below(2) === 0 ? ["back"] : ["back", "small"];
-        const spec = onNetworks(nets, prng.below(2) === 0 ? { endpoint } : {});
-        await cluster.createService(webService(1 + prng.below(6), { id, spec }));
-        alive.add(id);
-      } else if (choice < 2) await cluster.updateService(id, withReplicas(prng.below(12)));
-      else if (choice === 2) {
+      for (const id of alive) {
         await cluster.updateService(id, (spec) => ({
           ...spec,
-          task: { ...spec.task!, container: withImage(`app:${round}`)(spec).task!.container },
+          replicated: makeReplicatedService({ replicas: 1 }),
         }));
-      } else if (choice === 3) {
-        await cluster.depose();
-        cluster.lead();
-      } else {
-        await cluster.sim.finish(cluster.store.update((tx) => tx.remove("service", id)));
-        alive.delete(id);
       }
-      await cluster.sim.advance(prng.below(400));
-    }
-    for (const id of alive) {
-      await cluster.updateService(id, (spec) => ({
-        ...spec,
-        replicated: makeReplicatedService({ replicas: 1 }),
-      }));
-    }
-    await cluster.sim.advance(120_000);
-    for (const id of alive) {
-      t.is(cluster.tasks(id).filter(isWanted).length, 1, `${id} of seed ${seed}`);
-      t.is(cluster.running(id).length, 1, `${id} of seed ${seed}`);
-    }
-    for (const id of alive) {
-      await cluster.sim.finish(cluster.store.update((tx) => tx.remove("service", id)));
-    }
-    await cluster.sim.advance(120_000);
-    // The nodes' own addresses on the network of the mesh, and nothing else.
-    t.deepEqual(
-      held(cluster).map(([address, holder]) => `${address.split(" ")[0] ?? ""} ${holder}`),
-      NODES.map((id) => `mesh ${id}`),
-    );
-    t.deepEqual(cluster.violations, []);
-  });
-});
+      await cluster.sim.advance(120_000);
+      for (const id of alive) {
+        t.is(cluster.tasks(id).filter(isWanted).length, 1, `${id} of seed ${seed}`);
+        t.is(cluster.running(id).length, 1, `${id} of seed ${seed}`);
+      }
+      for (const id of alive) {
+        await cluster.sim.finish(cluster.store.update((tx) => tx.remove("service", id)));
+      }
+      await cluster.sim.advance(120_000);
+      // Only the nodes' ingress addresses remain.
+      t.deepEqual(
+        held(cluster).map(([address, holder]) => `${address.split(" ")[0] ?? ""} ${holder}`),
+        NODES.map((id) => `mesh ${id}`),
+      );
+      t.deepEqual(cluster.violations, []);
+    });
+  },
+);

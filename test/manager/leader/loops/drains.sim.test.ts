@@ -53,7 +53,7 @@ const labelled = (labels: Record<string, string>): Partial<ServiceSpec> => ({
   annotations: makeAnnotations({ name: "web", labels }),
 });
 
-test.serial("drain: a start-first service never has fewer running than it wants", async (t) => {
+test.serial("drain: a start-first service never drops below its replica count", async (t) => {
   const cluster = await running(20);
   cluster.agents.stepMs = 500;
   await setAvailability(cluster, "n1", DRAIN);
@@ -79,13 +79,16 @@ test.serial("drain: a start-first service never has fewer running than it wants"
   t.deepEqual(cluster.violations, []);
 });
 
-test.serial("drain: a label asks for it where updates stop first", async (t) => {
-  const cluster = await running(6, labelled({ "skein.drain": "start-first" }));
-  await setAvailability(cluster, "n1", DRAIN);
-  await cluster.sim.advance(5000);
-  t.is(fewest(cluster), 6);
-  t.deepEqual(wantedOn(cluster, "n1"), []);
-});
+test.serial(
+  "drain: the skein.drain label enables start-first for a stop-first service",
+  async (t) => {
+    const cluster = await running(6, labelled({ "skein.drain": "start-first" }));
+    await setAvailability(cluster, "n1", DRAIN);
+    await cluster.sim.advance(5000);
+    t.is(fewest(cluster), 6);
+    t.deepEqual(wantedOn(cluster, "n1"), []);
+  },
+);
 
 test.serial("drain: a stop-first service is moved at once, as in Swarm", async (t) => {
   const cluster = await running(6, {});
@@ -95,27 +98,32 @@ test.serial("drain: a stop-first service is moved at once, as in Swarm", async (
   t.is(cluster.running("web").length, 6);
 });
 
-test.serial("drain: without room the old task runs until the limit, and then goes", async (t) => {
-  const reservations = makeResources({ nanoCpus: 3e9 });
-  const task = makeTaskSpec({
-    container: makeContainerSpec({ image: "app:1" }),
-    resources: makeResourceRequirements({ reservations }),
-  });
-  const labels = { "skein.drain": "start-first", "skein.drain.limit": "30s" };
-  const cluster = await running(3, { ...labelled(labels), task });
-  await setAvailability(cluster, "n1", DRAIN);
-  await cluster.sim.advance(29_000);
-  t.is(cluster.running("web").length, 3);
-  await cluster.sim.advance(5000);
+test.serial(
+  "drain: in a full cluster the old task stops when the drain limit expires",
+  async (t) => {
+    const reservations = makeResources({ nanoCpus: 3e9 });
+    const task = makeTaskSpec({
+      container: makeContainerSpec({ image: "app:1" }),
+      resources: makeResourceRequirements({ reservations }),
+    });
+    const labels = { "skein.drain": "start-first", "skein.drain.limit": "30s" };
+    const cluster = await running(3, { ...labelled(labels), task });
+    await setAvailability(cluster, "n1", DRAIN);
+    await cluster.sim.advance(29_000);
+    t.is(cluster.running("web").length, 3);
+    await cluster.sim.advance(5000);
 
-  t.is(cluster.running("web").length, 2);
-  const left = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
-  t.deepEqual(left.map(stoppedBecause), ["its node is drained and no replacement ran within 30 s"]);
-  await setAvailability(cluster, "n1", ACTIVE);
-  await cluster.runsUntil("web", 3);
-});
+    t.is(cluster.running("web").length, 2);
+    const left = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
+    t.deepEqual(left.map(stoppedBecause), [
+      "its node is drained and no replacement ran within 30 s",
+    ]);
+    await setAvailability(cluster, "n1", ACTIVE);
+    await cluster.runsUntil("web", 3);
+  },
+);
 
-test.serial("drain: a replacement that fails is tried again while the old one runs", async (t) => {
+test.serial("drain: a failed replacement is retried while the old task runs", async (t) => {
   const cluster = await running(3);
   let failures = 0;
   cluster.agents.endOf = ({ nodeId }) =>
@@ -127,7 +135,7 @@ test.serial("drain: a replacement that fails is tried again while the old one ru
 });
 
 test.serial(
-  "drain: a node that is taken back before keeps its tasks, and no slot two",
+  "drain: cancelling a drain keeps the old tasks and stops their replacements",
   async (t) => {
     const cluster = await running(6);
     cluster.agents.stepMs = 1000;
@@ -142,7 +150,7 @@ test.serial(
   },
 );
 
-test.serial("drain: a drained node that dies is left at once", async (t) => {
+test.serial("drain: tasks are replaced if their node dies during the drain", async (t) => {
   const cluster = await running(6);
   cluster.agents.stepMs = 1000;
   await setAvailability(cluster, "n1", DRAIN);
@@ -153,7 +161,7 @@ test.serial("drain: a drained node that dies is left at once", async (t) => {
   t.deepEqual(wantedOn(cluster, "n1"), []);
 });
 
-test.serial("drain: an update of the service in the middle of it comes to an end", async (t) => {
+test.serial("drain: a service update during a drain completes", async (t) => {
   const cluster = await running(6);
   cluster.agents.stepMs = 200;
   await setAvailability(cluster, "n1", DRAIN);
@@ -166,7 +174,7 @@ test.serial("drain: an update of the service in the middle of it comes to an end
   t.deepEqual(wantedOn(cluster, "n1"), []);
 });
 
-test.serial("drain: a new leader goes on with it, and its limit", async (t) => {
+test.serial("drain: a new leader resumes a drain without losing replicas", async (t) => {
   const cluster = await running(6);
   cluster.agents.stepMs = 800;
   await setAvailability(cluster, "n1", DRAIN);

@@ -12,7 +12,7 @@ const shown = ({ networkBootstrapKeys }: Cluster): readonly string[] =>
     return `${subsystem} ${lamportTime} ${key[0] ?? 0}`;
   });
 
-test("network keys: three for each purpose, of which the oldest goes when one is added", (t) => {
+test("network keys: rotation keeps the newest three keys per subsystem", (t) => {
   const draw = drawn();
   const first = withNewKeys(makeCluster({ id: "c" }), 3, draw);
   t.deepEqual(shown(first), [

@@ -17,7 +17,7 @@ const spec = (options: Partial<TaskSpec>): { task: TaskSpec } => ({
   task: makeTaskSpec({ container: makeContainerSpec({ image: "nowhere:1" }), ...options }),
 });
 
-/** How long after the one before it each task of the service was made. */
+/** Returns the intervals between the creation times of the service's tasks. */
 function pausesMs(cluster: TestCluster): readonly number[] {
   const atMs = cluster
     .tasks("web")
@@ -50,7 +50,7 @@ for (const [delay, atLeastMs] of [
       /Another is tried in \d(\.\d)? s, when the restart delay is over\./,
     );
     await cluster.sim.advance(20_000);
-    // The first failed unawaited: its successor is made at once, and waits.
+    // Skip the first interval: the first replacement is created immediately and then waits.
     const pauses = pausesMs(cluster).slice(1);
     t.true(pauses.length >= 2, pauses.join());
     t.true(Math.min(...pauses) >= atLeastMs - 100, pauses.join());
@@ -58,37 +58,31 @@ for (const [delay, atLeastMs] of [
   });
 }
 
-test.serial(
-  "restarts: what could not be prepared is forgotten when its image is named",
-  async (t) => {
-    const cluster = new TestCluster(1, [node("n1")]);
-    cluster.agents.refuses = ({ spec: asked }) => asked?.container?.image !== "app:2";
-    await cluster.createService(webService(2, { spec: spec({}) }));
-    await cluster.sim.advance(3000);
-    await cluster.updateService("web", withImage("app:2"));
-    await cluster.runsUntil("web", 2);
-    t.is(cluster.running("web").length, 2);
-  },
-);
+test.serial("restarts: rejected tasks are replaced once the image is corrected", async (t) => {
+  const cluster = new TestCluster(1, [node("n1")]);
+  cluster.agents.refuses = ({ spec: asked }) => asked?.container?.image !== "app:2";
+  await cluster.createService(webService(2, { spec: spec({}) }));
+  await cluster.sim.advance(3000);
+  await cluster.updateService("web", withImage("app:2"));
+  await cluster.runsUntil("web", 2);
+  t.is(cluster.running("web").length, 2);
+});
 
-test.serial(
-  "restarts: a new leader keeps to the delay of what could not be prepared",
-  async (t) => {
-    const cluster = new TestCluster(1, [node("n1")]);
-    cluster.agents.refuses = () => true;
-    await cluster.createService(webService(1, { spec: spec({}) }));
-    await cluster.sim.advance(1000);
-    await cluster.depose();
-    await cluster.sim.advance(1000);
-    cluster.lead();
-    await cluster.sim.advance(16_000);
-    const pauses = pausesMs(cluster).slice(1);
-    t.true(pauses.length >= 2, pauses.join());
-    t.true(Math.min(...pauses) >= 4900, pauses.join());
-  },
-);
+test.serial("restarts: a new leader respects the restart delay of a rejected task", async (t) => {
+  const cluster = new TestCluster(1, [node("n1")]);
+  cluster.agents.refuses = () => true;
+  await cluster.createService(webService(1, { spec: spec({}) }));
+  await cluster.sim.advance(1000);
+  await cluster.depose();
+  await cluster.sim.advance(1000);
+  cluster.lead();
+  await cluster.sim.advance(16_000);
+  const pauses = pausesMs(cluster).slice(1);
+  t.true(pauses.length >= 2, pauses.join());
+  t.true(Math.min(...pauses) >= 4900, pauses.join());
+});
 
-test.serial("restarts: a successor is the newer one, though the clock went back", async (t) => {
+test.serial("restarts: a replacement sorts as newer even if the clock jumped back", async (t) => {
   const cluster = new TestCluster(1, [node("n1"), node("n2")]);
   await cluster.createService(webService(1));
   await cluster.runsUntil("web", 1);

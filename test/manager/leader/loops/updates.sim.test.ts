@@ -37,7 +37,7 @@ const update = (cluster: TestCluster): string => {
 };
 
 test.serial(
-  "updates: replace one slot after the other, stopping first, and say when they are done",
+  "updates: a stop-first update replaces one slot at a time and reports completion",
   async (t) => {
     const cluster = await running(4, { monitor: durationOf(2000), delay: durationOf(1000) });
 
@@ -56,7 +56,7 @@ test.serial(
   },
 );
 
-test.serial("updates: starting first never has fewer running than wanted", async (t) => {
+test.serial("updates: a start-first update never drops below the replica count", async (t) => {
   const cluster = await running(3, { order: UpdateConfig_UpdateOrder.START_FIRST, parallelism: 2 });
 
   await cluster.updateService("web", withImage("app:2"));
@@ -68,39 +68,39 @@ test.serial("updates: starting first never has fewer running than wanted", async
   t.true(cluster.agents.history.every((one) => one.running >= 3));
 });
 
-test.serial("updates: pause when a new task fails, and leave the rest as it is", async (t) => {
-  const cluster = await running(3, { delay: durationOf(1000) });
-  cluster.agents.endOf = ({ spec }) =>
-    spec?.container?.image === "bad" ? TaskState.FAILED : undefined;
-
-  await cluster.updateService("web", withImage("bad"));
-  await cluster.sim.advance(20_000);
-
-  t.regex(update(cluster), /^PAUSED: update paused due to failure or early termination of task /);
-  t.is(cluster.running("web").filter(({ spec }) => spec?.container?.image === "app:1").length, 2);
-});
-
 test.serial(
-  "updates: roll back to the spec before when told to, and all runs as it did",
+  "updates: a failing new task pauses the update and leaves the other tasks running",
   async (t) => {
-    const cluster = await running(3, { failureAction: UpdateConfig_FailureAction.ROLLBACK });
+    const cluster = await running(3, { delay: durationOf(1000) });
     cluster.agents.endOf = ({ spec }) =>
       spec?.container?.image === "bad" ? TaskState.FAILED : undefined;
-    const before = cluster.service("web");
 
     await cluster.updateService("web", withImage("bad"));
-    await cluster.sim.advance(30_000);
+    await cluster.sim.advance(20_000);
 
-    t.is(update(cluster), "ROLLBACK_COMPLETED: rollback completed");
-    t.deepEqual(images(cluster), ["app:1"]);
-    t.is(cluster.running("web").length, 3);
-    t.deepEqual(cluster.service("web").spec, before.spec);
-    t.deepEqual(cluster.service("web").specVersion, before.specVersion);
-    t.is(cluster.service("web").previousSpec, undefined);
+    t.regex(update(cluster), /^PAUSED: update paused due to failure or early termination of task /);
+    t.is(cluster.running("web").filter(({ spec }) => spec?.container?.image === "app:1").length, 2);
   },
 );
 
-test.serial("updates: a new spec on the way takes over from the one before", async (t) => {
+test.serial("updates: failure action rollback restores the previous spec and image", async (t) => {
+  const cluster = await running(3, { failureAction: UpdateConfig_FailureAction.ROLLBACK });
+  cluster.agents.endOf = ({ spec }) =>
+    spec?.container?.image === "bad" ? TaskState.FAILED : undefined;
+  const before = cluster.service("web");
+
+  await cluster.updateService("web", withImage("bad"));
+  await cluster.sim.advance(30_000);
+
+  t.is(update(cluster), "ROLLBACK_COMPLETED: rollback completed");
+  t.deepEqual(images(cluster), ["app:1"]);
+  t.is(cluster.running("web").length, 3);
+  t.deepEqual(cluster.service("web").spec, before.spec);
+  t.deepEqual(cluster.service("web").specVersion, before.specVersion);
+  t.is(cluster.service("web").previousSpec, undefined);
+});
+
+test.serial("updates: a new spec supersedes an update in progress", async (t) => {
   const cluster = await running(4, { delay: durationOf(1000) });
 
   await cluster.updateService("web", withImage("app:2"));
@@ -112,7 +112,7 @@ test.serial("updates: a new spec on the way takes over from the one before", asy
   t.is(update(cluster), "COMPLETED: update completed");
 });
 
-test.serial("updates: a new leader goes on with an update where the old one was", async (t) => {
+test.serial("updates: a new leader resumes an update", async (t) => {
   const cluster = await running(6, { delay: durationOf(1000) });
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(2500);
@@ -131,25 +131,22 @@ test.serial("updates: a new leader goes on with an update where the old one was"
   t.is(cluster.running("web").length, 6);
 });
 
-test.serial(
-  "updates: a node that dies in the middle neither fails the update nor holds it up",
-  async (t) => {
-    const cluster = await running(6, { delay: durationOf(500) });
-    cluster.agents.stepMs = 100;
-    await cluster.updateService("web", withImage("app:2"));
-    await cluster.sim.advance(1000);
+test.serial("updates: a node failure does not fail or block an update", async (t) => {
+  const cluster = await running(6, { delay: durationOf(500) });
+  cluster.agents.stepMs = 100;
+  await cluster.updateService("web", withImage("app:2"));
+  await cluster.sim.advance(1000);
 
-    await cluster.nodeDies("n2");
-    await cluster.sim.advance(30_000);
+  await cluster.nodeDies("n2");
+  await cluster.sim.advance(30_000);
 
-    t.is(update(cluster), "COMPLETED: update completed");
-    const alive = cluster.running("web").filter(({ nodeId }) => nodeId !== "n2");
-    t.is(alive.length, 6);
-    t.true(alive.every(({ spec }) => spec?.container?.image === "app:2"));
-  },
-);
+  t.is(update(cluster), "COMPLETED: update completed");
+  const alive = cluster.running("web").filter(({ nodeId }) => nodeId !== "n2");
+  t.is(alive.length, 6);
+  t.true(alive.every(({ spec }) => spec?.container?.image === "app:2"));
+});
 
-test.serial("updates: global services are updated too", async (t) => {
+test.serial("updates: a global service is updated on every node", async (t) => {
   const cluster = new TestCluster(1, NODES);
   const config = makeUpdateConfig({ parallelism: 1 });
   await cluster.createService(
@@ -165,7 +162,7 @@ test.serial("updates: global services are updated too", async (t) => {
   t.is(cluster.where("web"), "0@n1 0@n2 0@n3");
 });
 
-test.serial("updates: a global service's task comes back with its node", async (t) => {
+test.serial("updates: a global task is recreated when its node returns", async (t) => {
   const cluster = new TestCluster(1, NODES);
   await cluster.createService(
     webService(0, { spec: { replicated: undefined, global: makeGlobalService() } }),
@@ -186,7 +183,7 @@ test.serial("updates: a global service's task comes back with its node", async (
 });
 
 test.serial(
-  "updates: a task that fits nowhere counts as a failure after the limit (weakness 9)",
+  "updates: an unschedulable task counts as a failure after the update limit",
   async (t) => {
     const cluster = await running(3, { failureAction: UpdateConfig_FailureAction.ROLLBACK });
     await cluster.updateService("web", (spec) => ({
@@ -207,7 +204,7 @@ test.serial(
   },
 );
 
-test.serial("updates: one that goes on past failures passes such a task by", async (t) => {
+test.serial("updates: failure action continue skips unschedulable tasks", async (t) => {
   const cluster = await running(3, { failureAction: UpdateConfig_FailureAction.CONTINUE });
   await cluster.updateService("web", (spec) => ({
     ...spec,
@@ -218,7 +215,7 @@ test.serial("updates: one that goes on past failures passes such a task by", asy
   t.is(update(cluster), "COMPLETED: update completed");
 });
 
-test.serial("updates: forced without a change, every task is replaced once", async (t) => {
+test.serial("updates: a forced update replaces every task", async (t) => {
   const cluster = await running(3, {});
   const before = new Set(cluster.running("web").map(({ id }) => id));
   await cluster.updateService("web", (spec) => ({
@@ -231,7 +228,7 @@ test.serial("updates: forced without a change, every task is replaced once", asy
   t.true(cluster.running("web").every(({ id }) => !before.has(id)));
 });
 
-test.serial("updates: parallelism 0 replaces all at once", async (t) => {
+test.serial("updates: parallelism 0 replaces all tasks at once", async (t) => {
   const cluster = await running(6, { parallelism: 0 });
   cluster.agents.stepMs = 200;
   await cluster.updateService("web", withImage("app:2"));
@@ -241,7 +238,7 @@ test.serial("updates: parallelism 0 replaces all at once", async (t) => {
 });
 
 test.serial(
-  "updates: a rollback that fails pauses, whatever it was told (defect 28 of the reference)",
+  "updates: a failed rollback pauses even if its failure action is rollback",
   async (t) => {
     const { ROLLBACK } = UpdateConfig_FailureAction;
     const cluster = await running(3, { failureAction: ROLLBACK });
