@@ -191,7 +191,7 @@ function fromPools(
   }
   return err(
     `no subnet is free in the cluster's address pools (${pools.join(", ")}): ` +
-      "remove networks, or say which subnet to use",
+      "remove networks, or specify a subnet",
   );
 }
 
@@ -237,7 +237,7 @@ function uniqueLocalConfig(
     prefixBits: 48,
   };
   const subnet = firstFree(pool, 64, inUse);
-  if (!subnet) return err("no IPv6 subnet is free in the cluster: say which subnet to use");
+  if (!subnet) return err("no IPv6 subnet is free in the cluster: specify a subnet");
   return withGateway(makeIPAMConfig(), subnet);
 }
 

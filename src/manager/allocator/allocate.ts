@@ -33,7 +33,7 @@ export interface AllocationView extends OwnerLookup {
 }
 
 const PENDING_MESSAGE = "pending task scheduling";
-const WAITING_MESSAGE = "waiting for what its networks and ports need";
+const WAITING_MESSAGE = "waiting for network addresses or ports";
 
 /**
  * Allocates the service's ports and virtual IPs, keeping existing ones that still match the spec.
@@ -245,7 +245,7 @@ function allocateAttachment(
   view: AllocationView,
 ): Result<NetworkAttachment, string> {
   const network = view.networks.get(target);
-  if (!network) return err(`network ${target} is not there any more: update the service`);
+  if (!network) return err(`network ${target} no longer exists: update the service`);
   const attachmentWith = (addresses: readonly string[]): NetworkAttachment =>
     makeNetworkAttachment({ network, addresses, aliases, driverAttachmentOpts });
   if (isNodeLocal(network)) return ok(attachmentWith([]));

@@ -34,7 +34,7 @@ export class PortCursor {
     }
     const name = PROTOCOL_NAMES[protocol];
     return err(
-      `no ${name} port from ${FIRST_PORT} to ${LAST_PORT} is free: publish one by its number`,
+      `no ${name} port from ${FIRST_PORT} to ${LAST_PORT} is free: specify a published port`,
     );
   }
 }

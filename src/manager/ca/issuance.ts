@@ -41,7 +41,8 @@ export class Issuances {
         if (isSettled(node)) return node.certificate;
         await wake.wait(controller.signal);
         if (leadership.aborted) throw new OperationalError("unavailable", "Leadership was lost");
-        if (caller.aborted) throw new OperationalError("cancelled", "The caller went away");
+        if (caller.aborted)
+          throw new OperationalError("cancelled", "The caller cancelled the request");
       }
     } finally {
       leadership.removeEventListener("abort", onEnd);

@@ -86,7 +86,7 @@ async function reconcileRoles(deps: RoleReconciliationDeps, signal: AbortSignal)
       if (!(await work())) done = false;
     } catch (error) {
       done = false;
-      if (!signal.aborted) log.warn("role not changed yet", { nodeId, error });
+      if (!signal.aborted) log.warn("role change failed, retrying", { nodeId, error });
     }
   };
 
@@ -128,7 +128,7 @@ async function leaveGroup(
   const member = membership.members().find((each) => each.nodeId === nodeId);
   if (member === undefined) return true;
   if (nodeId === ownId) {
-    log.info("handing on leadership: this node is to be a worker", { nodeId });
+    log.info("transferring leadership before demotion", { nodeId });
     await membership.transferLeadership(signal);
     return false;
   }

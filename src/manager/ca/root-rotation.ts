@@ -57,7 +57,7 @@ export async function runRootRotation(deps: RootRotationDeps, signal: AbortSigna
           if (isBatchDue) nextBatchAtMs = clock.monotonicMs() + PERIOD_MS;
         }
       } catch (error) {
-        if (!signal.aborted) log.warn("the change of the root is held up", { error });
+        if (!signal.aborted) log.warn("root rotation step failed, retrying", { error });
       }
       if (isRotating) await clock.sleep(BATCH_DELAY_MS, signal);
       const cancel = isRotating ? clock.after(PERIOD_MS, () => wake.set()) : undefined;
@@ -107,7 +107,7 @@ async function step(
       tx.update("node", { ...node, certificate: { ...node.certificate, status } });
     }
   });
-  log.info("nodes are asked for new certificates, by the next root", { count: idle.length });
+  log.info("requested certificate renewals for the new root", { count: idle.length });
   return false;
 }
 

@@ -57,7 +57,7 @@ export function attachmentRoutes({
         const task = tx.tasks.get(attachmentId);
         if (!task?.spec?.attachment) notFound("attachment", attachmentId);
         if (task.nodeId !== nodeId) {
-          const message = `attachment ${attachmentId} is another node's`;
+          const message = `attachment ${attachmentId} belongs to another node`;
           throw new OperationalError("permissionDenied", message);
         }
         tx.update("task", { ...task, desiredState: TaskState.REMOVE });

@@ -60,7 +60,7 @@ export async function rootFor(
   }
   const currentRoot = await certificates.inspectRoot(textOf(rootCa.caCert));
   if (deepEqual(publicKey, currentRoot.publicKey)) {
-    invalid("CAConfig.SigningCACert: its key is the one of the root that is to be replaced");
+    invalid("CAConfig.SigningCACert: it must not reuse the key of the current root");
   }
   checkAllTrustRoot(rootCa, nodes);
   const wanted = { certificate, key: next.key };
@@ -83,7 +83,7 @@ function checkAllTrustRoot({ caCert }: RootCA, nodes: readonly Node[]): void {
     .join(", ");
   throw new OperationalError(
     "failedPrecondition",
-    `The root cannot be replaced yet: ${names} did not hear of the present one so far. ` +
+    `Cannot replace the root certificate yet: ${names} has not received the current one. ` +
       "Wait until the node is back, or remove it from the swarm",
   );
 }

@@ -102,7 +102,7 @@ export function withLabels<T extends DataSpec>(
   labels: Readonly<Record<string, string>>,
 ): T {
   if (!spec?.annotations)
-    return precondition("it was stored without a spec, and cannot be changed");
+    return precondition("the object has no stored spec and cannot be updated");
   return { ...spec, annotations: { ...spec.annotations, labels } };
 }
 

@@ -281,10 +281,10 @@ export class FailureDetector {
         if (clock.monotonicMs() - sinceMs < options.orphanAfterMs) continue;
         try {
           const count = await orphanTasks(store, nodeId, { managerId, wallMs: clock.wallMs() });
-          if (count > 0) log.warn("tasks of a dead node given up", { nodeId, count });
+          if (count > 0) log.warn("orphaned the tasks of a down node", { nodeId, count });
         } catch (error) {
           if (signal.aborted) return;
-          log.warn("tasks of a dead node not given up", { nodeId, error });
+          log.warn("failed to orphan the tasks of a down node", { nodeId, error });
         }
       }
     }

@@ -170,7 +170,10 @@ export class LeadingDispatcher {
 
   #register(nodeId: string): Session {
     if (!this.#registrations.admits(nodeId)) {
-      throw new OperationalError("unavailable", `Node ${nodeId} registered too often: wait`);
+      throw new OperationalError(
+        "unavailable",
+        `Node ${nodeId} registered too often: try again later`,
+      );
     }
     const older = this.#sessions.get(nodeId);
     older?.end(new OperationalError("aborted", "The node opened another session"));
@@ -186,7 +189,7 @@ export class LeadingDispatcher {
   }
 
   #onDown(nodeId: string): void {
-    const reason = `Node ${nodeId} is not registered: it was silent for too long`;
+    const reason = `Node ${nodeId} is not registered: its heartbeat timed out`;
     this.#endSession(nodeId, new OperationalError("notFound", reason));
   }
 

@@ -40,7 +40,7 @@ export class StatusWriter {
     if (waiting === undefined && this.#pending.size >= this.#deps.maxPending) {
       throw new OperationalError(
         "resourceExhausted",
-        `Too many task states wait to be written: ${this.#pending.size}; report again`,
+        `Too many task statuses are queued: ${this.#pending.size}; try again later`,
       );
     }
     this.#pending.set(taskId, status);

@@ -8,7 +8,7 @@ import {
 } from "../allocator/allocate.ts";
 import type { WriteTx } from "../store/store.ts";
 
-const SERVICE_UNALLOCATED = "its service waits for virtual addresses or ports";
+const SERVICE_UNALLOCATED = "its service is waiting for virtual addresses or ports";
 
 /**
  * Allocates and writes the service's ports and virtual IPs. On failure, returns the service

@@ -66,7 +66,7 @@ export class LeadingBroker {
     if (this.#subscriptions.size >= MAX_SUBSCRIPTIONS) {
       throw new OperationalError(
         "resourceExhausted",
-        `${MAX_SUBSCRIPTIONS} readers follow logs at this moment; try again later`,
+        `Too many log subscriptions (limit ${MAX_SUBSCRIPTIONS}); try again later`,
       );
     }
     const subscription: Subscription = new Subscription(
@@ -249,5 +249,5 @@ export function notLeading(): OperationalError {
 }
 
 function streamReplacedError(): OperationalError {
-  return new OperationalError("aborted", "The node listens on a newer stream");
+  return new OperationalError("aborted", "The node opened a newer stream");
 }

@@ -92,6 +92,7 @@ function noResponseFinding(networkId: string, wasSent: boolean): NetworkFinding 
 }
 
 function dockerEngineFinding(networkId: string): NetworkFinding {
-  const detail = "a Docker Engine, which does not tell: see how the others find the path to it";
+  const detail =
+    "a Docker Engine cannot run this check: see the other nodes' results for the path to it";
   return makeNetworkFinding({ kind: "network", subject: networkId, ok: true, detail });
 }

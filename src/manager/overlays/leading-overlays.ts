@@ -106,7 +106,7 @@ export class LeadingOverlays {
       throw new OperationalError("notFound", `network ${networkId} not found`);
     }
     if (this.#checks.isFull) {
-      throw new OperationalError("resourceExhausted", "Too many checks of networks at once");
+      throw new OperationalError("resourceExhausted", "Too many network checks are in progress");
     }
     const nodeIds = [...this.#usage.on(networkId).nodes].toSorted();
     const targets = this.#store.view((tx) =>

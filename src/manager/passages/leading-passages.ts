@@ -131,7 +131,7 @@ export class LeadingPassages {
       if (task === "several") {
         throw new OperationalError(
           "notFound",
-          `No such container: ${container} (it is the beginning of several in this swarm)`,
+          `No such container: ${container} (the prefix matches several containers)`,
         );
       }
       const containerId = task === "none" ? undefined : containerIdOf(task);
@@ -153,7 +153,7 @@ export class LeadingPassages {
     if (nodePassageCount >= MAX_PASSAGES_PER_NODE || this.#passages.size >= MAX_PASSAGES) {
       throw new OperationalError(
         "resourceExhausted",
-        `Too many requests for containers on other nodes are under way: at most ${MAX_PASSAGES_PER_NODE} a node and ${MAX_PASSAGES} in all. End some, or connect to the node's own engine`,
+        `Too many requests for containers on other nodes are in progress: at most ${MAX_PASSAGES_PER_NODE} per node and ${MAX_PASSAGES} in total. Close some, or connect to the node's own engine`,
       );
     }
     const id = newId(this.#deps.entropy);
@@ -181,9 +181,7 @@ export class LeadingPassages {
     const listener = this.#listeners.get(nodeId);
     if (listener === undefined) return;
     this.#listeners.delete(nodeId);
-    listener.controller.abort(
-      new OperationalError("cancelled", "The node listens over another connection"),
-    );
+    listener.controller.abort(new OperationalError("cancelled", "The node opened a newer stream"));
     const lost = new OperationalError("unavailable", "The node's session with its manager ended");
     for (const passage of [...this.#passages.values()]) {
       if (passage.nodeId === nodeId) passage.fail(lost);
@@ -198,5 +196,8 @@ export function notLeading(): OperationalError {
 }
 
 function passageNotFound(passageId: string): OperationalError {
-  return new OperationalError("notFound", `There is no passage ${passageId}, or not any more`);
+  return new OperationalError(
+    "notFound",
+    `There is no passage ${passageId}: it may have been closed`,
+  );
 }

@@ -126,6 +126,6 @@ export class Passage implements PassageIdentity {
 const STREAM_COUNT = 4;
 
 function disconnectedError(stream: PassageStream): OperationalError {
-  const peer = stream === "open" || stream === "send" ? "The manager that asked" : "The node";
-  return new OperationalError("unavailable", `${peer} broke the connection off`);
+  const peer = stream === "open" || stream === "send" ? "The requesting manager" : "The node";
+  return new OperationalError("unavailable", `${peer} closed the connection unexpectedly`);
 }

@@ -48,7 +48,7 @@ export function notListeningError(
   }
   return new OperationalError(
     "unavailable",
-    `${location}, which takes no requests of managers right now: it has no Docker Engine, an older ` +
+    `${location}, which is not accepting requests from managers: it has no Docker Engine, runs an older ` +
       "Skein, or has just connected. Try again, or connect to that host",
   );
 }

@@ -70,7 +70,7 @@ export class ReplicatedStore implements Store {
   update<T>(change: (tx: WriteTx) => T, { divisible = false }: UpdateOptions = {}): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#waiting.length >= MAX_WAITING) {
-        const text = `${MAX_WAITING} transactions wait to be committed; try again later`;
+        const text = `${MAX_WAITING} transactions are already queued; try again later`;
         reject(new OperationalError("resourceExhausted", text));
         return;
       }
@@ -106,7 +106,7 @@ export class ReplicatedStore implements Store {
       if (!(error instanceof OperationalError)) throw error;
       // The failure depends only on earlier entries, so every manager rejects this entry.
       if (entry) entry.refusal = error;
-      this.#log.warn("an entry does not fit the store and changes nothing", { index, error });
+      this.#log.warn("skipped an invalid log entry", { index, error });
     }
   }
 
@@ -202,13 +202,13 @@ export class ReplicatedStore implements Store {
     }
     if (base !== this.#appliedIndex) {
       // Leadership was lost and regained between two entries of the group.
-      throw new OperationalError("aborted", "The store changed meanwhile; try again");
+      throw new OperationalError("aborted", "The store changed during the transaction; try again");
     }
     const { proposer, signal } = this.#raft;
     const entry = new LocalEntry(actions, base);
     const index = await proposer.propose(joinEntry(newRaftId(this.#entropy), data), entry, signal);
     if (entry.refusal !== undefined) {
-      throw new OperationalError("aborted", "The store changed meanwhile; try again", {
+      throw new OperationalError("aborted", "The store changed during the transaction; try again", {
         cause: entry.refusal,
       });
     }

@@ -57,7 +57,7 @@ class Decoder {
   }
 
   finish(): DecodedSnapshot {
-    if (this.#rest.length > 0 || this.#storeBytesLeft > 0) throw damaged("it ends too soon");
+    if (this.#rest.length > 0 || this.#storeBytesLeft > 0) throw damaged("it is truncated");
     const head = this.#head.reduce(concatenate, new Uint8Array(0));
     const { membership } = SnapshotCodec.decode(head);
     return { membership, store: mergeSnapshots(this.#parts) };
@@ -150,7 +150,7 @@ function varintAt(
 ): { readonly value: number; readonly end: number } | undefined {
   let value = 0;
   for (let at = from, scale = 1; at < end; at++, scale *= 128) {
-    if (at - from >= 10) throw damaged("a number in it has no end");
+    if (at - from >= 10) throw damaged("it contains an invalid varint");
     const byte = bytes[at] ?? 0;
     value += (byte & 0x7f) * scale;
     if (byte < 0x80) return { value, end: at + 1 };

@@ -209,5 +209,5 @@ test("AddressAllocator: allocating among 10,000 tasks reads no other task", (t) 
     const made = makeTask({ id: `more${at}`, spec });
     t.true(allocateTask(made, undefined, scene.book, scene, AT).ok);
   }
-  t.is(looked, 0, "no task was looked at");
+  t.is(looked, 0, "no task was read");
 });

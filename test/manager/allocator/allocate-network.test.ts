@@ -76,7 +76,7 @@ test("allocateNetwork: the error for an exhausted pool names the pool and a reme
   );
   t.is(
     refusal(wantedNetwork("late"), all),
-    "no subnet is free in the cluster's address pools (10.20.0.0/22): remove networks, or say which subnet to use",
+    "no subnet is free in the cluster's address pools (10.20.0.0/22): remove networks, or specify a subnet",
   );
 });
 

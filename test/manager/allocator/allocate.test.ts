@@ -108,7 +108,7 @@ test("allocateService: skips ports of other services and fails when the range is
   const none = allocateService({ ...serviceOn([], any), id: "b" }, scene.book, scene);
   t.like(none, {
     ok: false,
-    error: "no tcp port from 30000 to 32767 is free: publish one by its number",
+    error: "no tcp port from 30000 to 32767 is free: specify a published port",
   });
 });
 

@@ -90,5 +90,5 @@ test("DetachNetwork: a node can remove only its own attachments", async (t) => {
   await detach("n1", id);
 
   t.is(store.view((tx) => tx.tasks.get(id))?.desiredState, TaskState.REMOVE);
-  t.not(await attach("n1", "open", "container"), id, "what comes later is another one");
+  t.not(await attach("n1", "open", "container"), id, "reattaching creates a new task");
 });

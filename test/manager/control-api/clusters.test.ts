@@ -62,7 +62,7 @@ async function clusterOf(scene: ControlScene): Promise<Cluster> {
     ControlService.GetCluster,
     makeGetClusterRequest({ clusterId: "c" }),
   );
-  if (!cluster) throw new Error("a cluster that is not there is an error");
+  if (!cluster) throw new Error("the response has no cluster");
   return cluster;
 }
 
@@ -174,7 +174,7 @@ test("UpdateCluster: autolock creates an unlock key that is stable until rotated
     const shown = await update(scene, { encryptionConfig }, rotation);
     t.deepEqual(shown?.unlockKeys, []);
     const { unlockKeys } = scene.store.view((tx) => tx.clusters.get("c")) ?? STORED;
-    t.deepEqual(unlockKeys[0], STORED.unlockKeys[0], "somebody else's");
+    t.deepEqual(unlockKeys[0], STORED.unlockKeys[0], "the key of another subsystem is kept");
     const own = unlockKeys.filter(({ subsystem }) => subsystem === "swarm-manager");
     t.is(own.length, locks ? 1 : 0);
     return Buffer.from(own[0]?.key ?? []).toString("hex");

@@ -64,7 +64,7 @@ export class ControlScene {
       ControlService.CreateService,
       makeCreateServiceRequest({ spec }),
     );
-    if (!service) throw new Error("a created service is answered with");
+    if (!service) throw new Error("the response has no service");
     return service;
   }
 
@@ -73,7 +73,7 @@ export class ControlScene {
       ControlService.GetService,
       makeGetServiceRequest({ serviceId }),
     );
-    if (!service) throw new Error("a service that is not there is an error");
+    if (!service) throw new Error("the response has no service");
     return service;
   }
 
@@ -88,7 +88,7 @@ export class ControlScene {
       ...change,
     });
     const answer = await this.call(ControlService.UpdateService, request);
-    if (!answer.service) throw new Error("an updated service is answered with");
+    if (!answer.service) throw new Error("the response has no service");
     return answer.service;
   }
 }

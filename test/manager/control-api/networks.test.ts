@@ -27,7 +27,7 @@ function named(name: string, spec: Partial<NetworkSpec> = {}): NetworkSpec {
 async function create(scene: ControlScene, spec: NetworkSpec): Promise<Network> {
   const request = makeCreateNetworkRequest({ spec });
   const { network } = await scene.call(ControlService.CreateNetwork, request);
-  if (!network) throw new Error("a created network is answered with");
+  if (!network) throw new Error("the response has no network");
   return network;
 }
 

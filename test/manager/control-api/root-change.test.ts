@@ -43,7 +43,7 @@ class Scene {
 
   get stored(): { readonly rootCa: RootCA; readonly config: CAConfig | undefined } {
     const cluster = this.control.store.view((tx) => tx.clusters.get("c"));
-    if (!cluster?.rootCa) throw new Error("the cluster has a root");
+    if (!cluster?.rootCa) throw new Error("the cluster has no root");
     return { rootCa: cluster.rootCa, config: cluster.spec?.caConfig };
   }
 
@@ -71,13 +71,13 @@ test("root rotation: each new forceRotate value starts one rotation and keeps th
   const begun = await scene.update({ forceRotate: 1 });
   t.deepEqual(begun.caCert, before.caCert);
   t.deepEqual(begun.caKey, before.caKey);
-  t.deepEqual(begun.joinTokens, before.joinTokens, "those who join believe in what there is");
+  t.deepEqual(begun.joinTokens, before.joinTokens, "join tokens still refer to the current root");
   t.is(begun.lastForcedRotation, 1);
   const next = begun.rootRotation;
   t.notDeepEqual(next?.caCert, before.caCert);
   await scene.control.certificates.inspectRoot(text(next?.caCert), text(next?.caKey));
 
-  t.deepEqual(await scene.update({ forceRotate: 1 }), begun, "the same number asks for nothing");
+  t.deepEqual(await scene.update({ forceRotate: 1 }), begun, "the same value is a no-op");
   const again = await scene.update({ forceRotate: 2 });
   t.notDeepEqual(again.rootRotation?.caCert, next?.caCert);
   t.deepEqual(again.caCert, before.caCert);
@@ -92,13 +92,13 @@ test("root rotation: a supplied root starts a rotation, and supplying the curren
   const begun = await scene.update(asked);
   t.is(text(begun.rootRotation?.caCert), own.certificate);
   t.is(text(begun.rootRotation?.caKey), own.key);
-  t.deepEqual(scene.stored.config?.signingCaKey, new Uint8Array(0), "no key is kept twice");
-  t.deepEqual(await scene.update(asked), begun, "asked again it goes on");
-  t.deepEqual(await scene.update({}), begun, "other settings leave it alone");
+  t.deepEqual(scene.stored.config?.signingCaKey, new Uint8Array(0), "the spec stores no key");
+  t.deepEqual(await scene.update(asked), begun, "repeating the request is a no-op");
+  t.deepEqual(await scene.update({}), begun, "other settings do not affect the rotation");
 
   const { caCert: signingCaCert, caKey: signingCaKey } = before;
   const back = await scene.update({ signingCaCert, signingCaKey });
-  t.deepEqual(back, { ...before, rootRotation: undefined }, "named again it stays");
+  t.deepEqual(back, { ...before, rootRotation: undefined }, "the rotation is cancelled");
 });
 
 test("root rotation: a mismatched key is rejected and not included in the error", async (t) => {
@@ -132,12 +132,12 @@ test("root rotation: cannot start while a node still trusts an earlier root", as
 
   t.is(
     await refusal(scene.update({ forceRotate: 1 })),
-    "failedPrecondition: The root cannot be replaced yet: worker-7 did not hear of the present one so " +
-      "far. Wait until the node is back, or remove it from the swarm",
+    "failedPrecondition: Cannot replace the root certificate yet: worker-7 has not received the current " +
+      "one. Wait until the node is back, or remove it from the swarm",
   );
   t.deepEqual(await scene.update({}), rootCa, "other settings can be changed");
   await believes(bytes("an older root"), "");
-  t.regex(await refusal(scene.update({ forceRotate: 1 })), /yet: n7 did not hear/);
+  t.regex(await refusal(scene.update({ forceRotate: 1 })), /yet: n7 has not received/);
   await believes(bytes(text(rootCa.caCert).replaceAll("\n", "\r\n")));
   t.truthy((await scene.update({ forceRotate: 1 })).rootRotation);
 });
@@ -156,7 +156,7 @@ test("root rotation: rejects a root that expires soon or reuses the current key"
   await t.throwsAsync(ask(later), { message: /expires too soon: .* another year/ });
   // A different certificate for the same key.
   const renewed = { certificate: await x509.crossSign(next, root.certificate), key: root.key };
-  await t.throwsAsync(ask(realClock, renewed), { message: /root that is to be replaced/ });
+  await t.throwsAsync(ask(realClock, renewed), { message: /key of the current root/ });
   const two = { certificate: root.certificate + next.certificate, key: next.key };
   await t.throwsAsync(ask(realClock, two), { message: /cannot contain multiple certificates/ });
   await t.notThrowsAsync(ask(realClock));

@@ -30,7 +30,7 @@ const spec = (name: string, fields: Partial<SecretSpec> = {}): SecretSpec =>
 async function create(scene: ControlScene, secret: SecretSpec): Promise<Secret> {
   const request = makeCreateSecretRequest({ spec: secret });
   const answer = await scene.call(ControlService.CreateSecret, request);
-  if (!answer.secret) throw new Error("a created secret is answered with");
+  if (!answer.secret) throw new Error("the response has no secret");
   return answer.secret;
 }
 

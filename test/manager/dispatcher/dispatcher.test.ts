@@ -119,7 +119,7 @@ test.serial(
 
     t.is(scene.stateOf("n2"), "DOWN");
     t.is(scene.stateOf("n1"), "READY");
-    t.is(back.sessionId, session, "the session is taken up again");
+    t.is(back.sessionId, session, "the session is resumed");
   },
 );
 
@@ -134,7 +134,7 @@ test.serial("dispatcher: an event-loop stall extends the heartbeat deadline once
   await scene.sim.advance(4_900);
   t.is(scene.stateOf("n1"), "READY");
   await scene.sim.advance(200);
-  t.is(scene.stateOf("n1"), "DOWN", "but not for ever");
+  t.is(scene.stateOf("n1"), "DOWN", "the deadline is extended only once");
 });
 
 test.serial("dispatcher: pausing the manager does not mark nodes DOWN", async (t) => {
@@ -303,7 +303,7 @@ test.serial(
     await scene.store.write((tx) => tx.update("node", { ...scene.node("n1"), role: 1 }));
     await scene.sim.advance(50);
     t.is(agent.messages.at(-1)?.node?.role, 1);
-    t.is(agent.messages.length, 4, "and nothing is said twice");
+    t.is(agent.messages.length, 4, "no message is repeated");
   },
 );
 
@@ -388,7 +388,7 @@ test.serial("dispatcher: defers a stop request until the task is released", asyn
   await agent.register();
   agent.listen();
   await scene.sim.advance(100);
-  t.deepEqual(told(), [TaskState.RUNNING], "nor does an agent that comes back");
+  t.deepEqual(told(), [TaskState.RUNNING], "still deferred after a reconnect");
 
   scene.held.delete("t1");
   scene.release("t1");

@@ -39,9 +39,9 @@ test.serial("explain: a pending task shows the failed filter and its node count"
 
   t.regex(
     ofNewest(cluster),
-    /^Task web\.\d \(\S+\) has waited for a node for \d.* s: no suitable node \(scheduling constraints not satisfied on 3 nodes\): node\.labels\.a==c on 3 nodes\.\nIt is placed as soon as a change/,
+    /^Task web\.\d \(\S+\) has waited for a node for \d.* s: no suitable node \(scheduling constraints not satisfied on 3 nodes\): node\.labels\.a==c on 3 nodes\.\nIt will be scheduled as soon as a change/,
   );
-  t.regex(ofService(cluster), /web runs 0 of 2 replicas\.\n2 tasks wait: no suitable node/);
+  t.regex(ofService(cluster), /web runs 0 of 2 replicas\.\n2 tasks are waiting: no suitable node/);
 });
 
 test.serial("explain: a moved task and its replacement both name the drained node", async (t) => {
@@ -72,7 +72,10 @@ test.serial("explain: a failing task shows its restart count and remaining delay
   cluster.agents.endOf = () => TaskState.FAILED;
   await cluster.createService(webService(1, { spec: spec({ restart }) }));
   await cluster.sim.advance(1000);
-  t.regex(ofNewest(cluster), /made because task \S+ ended on host-n1 as failed: restart 1 of 2\./);
+  t.regex(
+    ofNewest(cluster),
+    /created because task \S+ ended on host-n1 as failed: restart 1 of 2\./,
+  );
   t.regex(ofNewest(cluster), /It starts in 3(\.\d)? s, when its restart delay is over\./);
 
   await cluster.sim.advance(30_000);
@@ -91,10 +94,10 @@ test.serial("explain: shows update progress and why the new tasks were created",
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(1500);
 
-  t.regex(ofService(cluster), /update in progress, for 1\.5 s: [12] of 4 tasks are as asked\./);
+  t.regex(ofService(cluster), /update in progress, for 1\.5 s: [12] of 4 tasks are up to date\./);
   t.regex(
     ofNewest(cluster),
-    /It was made because the service was updated to version \d+ of its spec/,
+    /It was created because the service was updated to version \d+ of its spec/,
   );
 });
 

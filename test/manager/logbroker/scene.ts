@@ -208,7 +208,11 @@ export class LogAgent {
 
   /** Waits for request number `count` and returns it. */
   async awaitAsks(count: number): Promise<SubscriptionMessage> {
-    await this.#scene.sim.runUntil(() => this.asked.length >= count, 10_000, "to be asked");
+    await this.#scene.sim.runUntil(
+      () => this.asked.length >= count,
+      10_000,
+      "a subscription request",
+    );
     return this.asked[count - 1]!;
   }
 

@@ -177,7 +177,7 @@ test.serial(
     );
     const [first, again] = ["B", "C"].map((letter) => `${letter.repeat(42)}A=`) as [string, string];
     await says("n2", first);
-    await says("n3", "what is no key");
+    await says("n3", "invalid key");
     const listener = new Listener(overlays, "n1");
     await cluster.createService(webService(3, { id: "a", spec: on(["back", "secret"]) }));
     await cluster.runsUntil("a", 3);
@@ -241,14 +241,14 @@ test.serial(
     await cluster.sim.advance(1500);
     t.is(released.length, 1, "n2 has not answered");
     await cluster.sim.advance(600);
-    t.is(released.length, 2, "and is waited for no longer than the limit");
+    t.is(released.length, 2, "the withdrawal times out");
 
     await cluster.updateService("a", withReplicas(0));
     await cluster.sim.advance(100);
     t.is(released.length, 2);
     await nodeIs(cluster, "n2", NodeStatus_State.DOWN);
     await cluster.sim.advance(50);
-    t.is(released.length, 3, "a node that is down is not waited for");
+    t.is(released.length, 3, "a down node does not block the stop");
   },
 );
 
@@ -264,7 +264,7 @@ test.serial("overlays: a check collects findings and reports unresponsive nodes"
   await cluster.sim.advance(50);
   const [asked] = first.changes.at(-1)!.checks;
   t.is(asked?.networkId, "back");
-  t.is(first.tables.networks.size, 1, "asking changes nothing else");
+  t.is(first.tables.networks.size, 1, "a check does not change the tables");
   const fine = makeNetworkFinding({
     kind: "network",
     subject: "back",

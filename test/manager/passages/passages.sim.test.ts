@@ -26,7 +26,7 @@ async function sceneWith(server: PassageServer, address?: string): Promise<Passa
 }
 
 for (const address of ["m1:2377", "m2:2377"]) {
-  test(`a passage carries bytes both ways and each half ends by itself, over ${address}`, async (t) => {
+  test(`passages: relays data both ways and supports half-close, via ${address}`, async (t) => {
     const scene = await sceneWith(ECHO, address);
     const passage = await scene.open({ container: "web.1.t1", client: "somebody" });
     t.like(passage.opened, { nodeId: "n1", hostname: "host-n1", containerId: containerId("t1") });
@@ -60,10 +60,7 @@ test("passages: finds a container by id, task name or a prefix of either", async
     t.is(await found(name), "t1", name);
   }
   t.is(await found(containerId("t1").slice(0, 10)), "t1");
-  t.is(
-    await found("c0ffee"),
-    "No such container: c0ffee (it is the beginning of several in this swarm)",
-  );
+  t.is(await found("c0ffee"), "No such container: c0ffee (the prefix matches several containers)");
   for (const name of ["web", "web.1", "web.2.", "c0f", "web.1.nobody", "deadbeef", ""]) {
     t.is(await found(name), `No such container: ${name}`);
   }
@@ -92,7 +89,7 @@ test("passages: a slow reader applies backpressure to the writer", async (t) => 
   });
   const passage = await scene.open({ container: "web.1.t1" });
   await scene.sim.advance(5_000);
-  t.true(sent < 100, `${sent} of 400 parts were sent to one who reads nothing`);
+  t.true(sent < 100, `${sent} of 400 chunks were sent to a stalled reader`);
 
   let read = 0;
   const reading = (async () => {
@@ -118,7 +115,7 @@ test("passages: a disconnect on one side fails the other side", async (t) => {
   const first = await scene.open({ container: "web.1.t1" });
   first.giveUp();
   await scene.sim.advance(100);
-  t.deepEqual(ends, ["The manager that asked broke the connection off"]);
+  t.deepEqual(ends, ["The requesting manager closed the connection unexpectedly"]);
 
   const agentGone = await sceneWith({
     serve: async ({ received }) => {
@@ -128,7 +125,7 @@ test("passages: a disconnect on one side fails the other side", async (t) => {
   const second = await agentGone.open({ container: "web.1.t1" });
   await agentGone.sim.finish(second.send(bytes("a question")));
   await t.throwsAsync(agentGone.sim.finish(textOf(second.received)), {
-    message: /The node broke the connection off/,
+    message: /The node closed the connection unexpectedly/,
   });
 });
 
@@ -156,7 +153,9 @@ test("passages: losing the session or leader fails open passages, and new ones w
   await scene.sim.advance(100);
   const first = await scene.open({ container: "web.1.t1" });
   session.abort();
-  await t.throwsAsync(scene.sim.finish(textOf(first.received)), { message: /session|broke/ });
+  await t.throwsAsync(scene.sim.finish(textOf(first.received)), {
+    message: /session|closed the connection/,
+  });
   await t.throwsAsync(scene.open({ container: "web.1.t1" }), { message: /just connected/ });
 
   scene.agent("n1", [task], ECHO);
@@ -192,7 +191,7 @@ test("passages: the error for an unreachable container names its node and the ca
     ["engine", {}, READY, /host-engine, which runs Docker Engine rather than Skein: connect to/],
     ["closed", { ...ours, [REMOTE_CONTAINERS_LABEL]: "off" }, READY, /--no-remote-containers/],
     ["down", ours, DOWN, /host-down, which is down/],
-    ["fresh", ours, READY, /takes no requests of managers right now/],
+    ["fresh", ours, READY, /is not accepting requests from managers/],
   ] as const;
   for (const [id, labels, state, message] of cases) {
     await scene.putNode(id, labels, state);

@@ -299,7 +299,7 @@ test("ReplicatedStore: decodes Docker's snapshots, which have a single store fie
   }
   for (const length of [bytes.length - 1, bytes.length - 30]) {
     await t.throwsAsync(decodeSnapshot(cut([bytes.subarray(0, length)], 64)), {
-      message: /is damaged: it ends too soon/,
+      message: /is damaged: it is truncated/,
     });
   }
 });
@@ -330,7 +330,7 @@ test("ReplicatedStore: queues and commits 20,000 transactions but rejects more",
     store.update(() => undefined).then(() => committed++),
   );
   const error = await t.throwsAsync(store.update(() => undefined));
-  t.regex(error.message, /^20000 transactions wait to be committed; try again later$/);
+  t.regex(error.message, /^20000 transactions are already queued; try again later$/);
 
   raft.hold = false;
   raft.release();

@@ -88,7 +88,7 @@ test("store: matches a Map model across rollbacks, commits and a restore", (t) =
             const meta = tx.tasks.get(action.object.id)?.meta;
             write(tx, { ...action, object: { ...action.object, meta } } as Action);
           }
-          if (fails) throw new Error("changed its mind");
+          if (fails) throw new Error("injected failure");
           pending.push(...tx.actions);
           model = expected!;
         } catch {

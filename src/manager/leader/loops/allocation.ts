@@ -160,7 +160,7 @@ function reconcileNetwork(tx: WriteTx, { log }: LoopDeps, id: string): void {
   if (!network || !isUnallocated(network)) return;
   const result = allocateNetwork(network, tx.networks.all(), tx.clusters.all()[0], tx.nodes.all());
   if (result.ok) tx.update("network", result.value);
-  else log.warn("a network got no subnet", { reason: `${id}: ${result.error}` });
+  else log.warn("subnet allocation failed", { reason: `${id}: ${result.error}` });
 }
 
 function reconcileService(
@@ -224,6 +224,7 @@ function reconcileNode(
   for (const used of allocator.networksUsedOn(id)) idleSinceMs.delete(`${id}/${used}`);
   const result = allocateNode(node, allocator, tx, shouldKeep);
   if (result.node !== node) tx.update("node", result.node);
-  for (const reason of result.faults) log.warn("a node got no address", { nodeId: id, reason });
+  for (const reason of result.faults)
+    log.warn("node address allocation failed", { nodeId: id, reason });
   return requeueAfterMs;
 }

@@ -139,11 +139,11 @@ function removalCause(
   const isDone = tasksInSlotOf(tx, task).some(
     (other) => other.id !== task.id && isCompletedJobTask(other) && isOfIteration(other, run),
   );
-  if (isDone && isOfIteration(task, run)) return "another task had done its work already";
-  if (isJob(service) && kind === "removeTask") return "the job was started anew";
+  if (isDone && isOfIteration(task, run)) return "another task had already completed its work";
+  if (isJob(service) && kind === "removeTask") return "the job was restarted";
   const replicas = service.spec?.replicated?.replicas;
   if (replicas !== undefined) return `the service was scaled to ${replicas}`;
-  return kind === "removeTask" ? "its node was removed" : "its node may not run it any more";
+  return kind === "removeTask" ? "its node was removed" : "its node is no longer eligible";
 }
 
 /** True if the task change may leave its service with the wrong number of tasks. */

@@ -25,7 +25,7 @@ export class TaskLimitReports {
       this.#reported.delete(serviceId);
     } else if (this.#reported.get(serviceId) !== reason) {
       this.#reported.set(serviceId, reason);
-      this.#log.error("service does not get all of its tasks", { serviceId, count, reason });
+      this.#log.error("task limit reached for service", { serviceId, count, reason });
     }
   }
 }

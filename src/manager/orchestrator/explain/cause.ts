@@ -12,7 +12,7 @@ export function departureCause(view: ClusterView, task: Task): string {
   if (node === undefined) return `node ${name} was removed`;
   if (isDown(node)) return `${name} is down`;
   if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return `${name} is drained`;
-  return `${name} no longer meets what it asks for`;
+  return `${name} no longer meets the task's requirements`;
 }
 
 /** Describes why an ended or displaced task is being replaced. */

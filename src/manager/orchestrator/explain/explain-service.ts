@@ -37,7 +37,7 @@ function runningText(service: Service, tasks: readonly Task[]): string {
   const running = wanted.filter((task) => stateOf(task) === TaskState.RUNNING).length;
   const replicas = service.spec?.replicated?.replicas;
   if (replicas === undefined) {
-    return `${nameOf(service)} runs on ${running} of the ${wanted.length} nodes that it belongs on.`;
+    return `${nameOf(service)} runs on ${running} of the ${wanted.length} eligible nodes.`;
   }
   return `${nameOf(service)} runs ${running} of ${replicas} replicas.`;
 }
@@ -53,7 +53,7 @@ function jobText(service: Service, tasks: readonly Task[]): string {
   const total = service.spec?.replicatedJob?.totalCompletions;
   const totalText = total === undefined ? "" : ` of ${total}`;
   const iteration = service.jobStatus?.jobIteration?.index ?? 0;
-  return `${nameOf(service)} has completed ${completed}${totalText} tasks in run ${iteration + 1}; ${running} are under way and ${failed} attempts failed.`;
+  return `${nameOf(service)} has completed ${completed}${totalText} tasks in run ${iteration + 1}; ${running} are in progress and ${failed} attempts failed.`;
 }
 
 function updateText(
@@ -66,7 +66,7 @@ function updateText(
   if (status === undefined) return [];
   const { UPDATING, ROLLBACK_STARTED } = UpdateStatus_UpdateState;
   const isInProgress = status.state === UPDATING || status.state === ROLLBACK_STARTED;
-  if (!isInProgress) return [`Its last update says: ${status.message}.`];
+  if (!isInProgress) return [`Last update status: ${status.message}.`];
   const wanted = tasks.filter(isWanted);
   const done = wanted.filter(
     (task) =>
@@ -77,7 +77,7 @@ function updateText(
   const total = service.spec?.replicated?.replicas ?? wanted.length;
   const sinceMs = nowMs - timestampMs(status.startedAt);
   return [
-    `${status.message}, for ${durationText(sinceMs)}: ${done} of ${total} tasks are as asked.`,
+    `${status.message}, for ${durationText(sinceMs)}: ${done} of ${total} tasks are up to date.`,
   ];
 }
 
@@ -92,7 +92,7 @@ function waitingText(tasks: readonly Task[]): readonly string[] {
   return [...counts]
     .toSorted((left, right) => right[1] - left[1])
     .map(([reason, count]) =>
-      count === 1 ? `1 task waits: ${reason}.` : `${count} tasks wait: ${reason}.`,
+      count === 1 ? `1 task is waiting: ${reason}.` : `${count} tasks are waiting: ${reason}.`,
     );
 }
 
@@ -106,6 +106,6 @@ function drainText(view: ClusterView, tasks: readonly Task[]): readonly string[]
   }
   return [...counts].map(
     ([nodeId, count]) =>
-      `${nodeName(view, nodeId)} is being left: ${count} tasks run there until others have taken their place.`,
+      `${nodeName(view, nodeId)} is being vacated: ${count} tasks run there until they are replaced.`,
   );
 }

@@ -93,7 +93,7 @@ function replacementText(view: ClusterView, task: Task, nowMs: number): string {
     (service ? drainLimitMs(service) : 0) + timestampMs(first?.meta?.createdAt) - nowMs;
   const err = replacement.status?.err ?? "";
   const state = `${taskStateName(stateOf(replacement))}${err === "" ? "" : `: ${err}`}`;
-  return `${name} runs on until task ${replacement.id} does (${state}), for ${durationText(remainingMs)} at most.`;
+  return `${name} keeps running until task ${replacement.id} runs (${state}), for ${durationText(remainingMs)} at most.`;
 }
 
 function countText(count: number, noun: string): string {
@@ -127,7 +127,7 @@ function stateText(view: ClusterView, task: Task, nowMs: number): string {
   const detail = err === "" ? "" : `: ${err}`;
   if (isUnassigned(task) && isWanted(task)) {
     const created = Math.max(0, nowMs - timestampMs(task.meta?.createdAt));
-    const reason = err === "" ? ": the scheduler has not looked at it yet" : detail;
+    const reason = err === "" ? ": the scheduler has not processed it yet" : detail;
     return `${name} has waited for a node for ${durationText(created)}${reason}.`;
   }
   const location = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
@@ -139,7 +139,7 @@ function stateText(view: ClusterView, task: Task, nowMs: number): string {
 
 function creationText(task: Task): readonly string[] {
   const reason = createdBecause(task);
-  return reason === undefined ? [] : [`It was made because ${reason}.`];
+  return reason === undefined ? [] : [`It was created because ${reason}.`];
 }
 
 function stopText(task: Task, slotTasks: readonly Task[]): readonly string[] {
@@ -160,7 +160,9 @@ function nextStep(
 ): readonly string[] {
   if (task.desiredState === TaskState.READY) return [startText(view, task, slotTasks, nowMs)];
   if (isUnassigned(task) && isWanted(task)) {
-    return ["It is placed as soon as a change of a node or of another task makes room for it."];
+    return [
+      "It will be scheduled as soon as a change of a node or of another task makes room for it.",
+    ];
   }
   const isLast = newestOf(slotTasks) === task;
   if (!isTerminal(stateOf(task)) || !isLast) return [];
@@ -177,7 +179,7 @@ function startText(
   const findNode = (id: string): Node | undefined => view.nodes.get(id);
   const inMs = startInMs(task, slotTasks, findNode, nowMs);
   if (endedEarly(task))
-    return `Another is tried in ${durationText(inMs)}, when the restart delay is over.`;
+    return `It will be replaced in ${durationText(inMs)}, when the restart delay is over.`;
   const stopping = stoppingPredecessor(task, slotTasks, findNode);
   if (stopping === undefined) {
     return `It starts in ${durationText(inMs)}, when its restart delay is over.`;

@@ -61,11 +61,11 @@ test.serial("drain: a start-first service never drops below its replica count", 
   const nowMs = cluster.process.clock.wallMs();
   t.regex(
     cluster.store.view((tx) => explainService(tx, "web", nowMs)).join("\n"),
-    /host-n1 is being left: [67] tasks run there until others have taken their place\./,
+    /host-n1 is being vacated: [67] tasks run there until they are replaced\./,
   );
   t.regex(
     cluster.store.view((tx) => explainNode(tx, "n1", nowMs)).join("\n"),
-    /^host-n1 is drained: [67] tasks left, of which 0 are stopping\.\nweb\.\d+ runs on until task \S+ does \(\w+\), for \S+ min at most\./,
+    /^host-n1 is drained: [67] tasks left, of which 0 are stopping\.\nweb\.\d+ keeps running until task \S+ runs \(\w+\), for \S+ min at most\./,
   );
   await cluster.sim.advance(5000);
 

@@ -31,7 +31,7 @@ for (const [delay, atLeastMs] of [
   [2000, 2000],
 ] as const) {
   const named = delay === undefined ? "the default delay" : `a delay of ${delay} ms`;
-  test.serial(`restarts: what no node can prepare is tried again after ${named}`, async (t) => {
+  test.serial(`restarts: a rejected task is retried after ${named}`, async (t) => {
     const cluster = new TestCluster(1, [node("n1")]);
     cluster.agents.refuses = () => true;
     const restart =
@@ -47,7 +47,7 @@ for (const [delay, atLeastMs] of [
     const newest = [first!, second!].sort((a, b) => createdAtMs(b) - createdAtMs(a))[0]!;
     t.regex(
       cluster.store.view((tx) => explainTask(tx, newest.id, nowMs)).join("\n"),
-      /Another is tried in \d(\.\d)? s, when the restart delay is over\./,
+      /It will be replaced in \d(\.\d)? s, when the restart delay is over\./,
     );
     await cluster.sim.advance(20_000);
     // Skip the first interval: the first replacement is created immediately and then waits.
