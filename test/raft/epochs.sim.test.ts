@@ -129,14 +129,14 @@ async function reconnect(seed: number): Promise<void> {
   await sim.advance(1000);
   // If the others remove the isolated member, neither side sends raft messages to the other.
   if (forcing.length === 1 && prng.chance(0.5)) {
-    const [away] = forcing as [RaftHost];
+    const [isolated] = forcing as [RaftHost];
     await sim.runUntil(
-      () => others(cluster, away).some(leads),
+      () => others(cluster, isolated).some(leads),
       5000,
       "the others to have a leader",
     );
-    const leader = others(cluster, away).find(leads)!;
-    await sim.finish(leader.running.removeMember(away.raftId, cluster.signal));
+    const leader = others(cluster, isolated).find(leads)!;
+    await sim.finish(leader.running.removeMember(isolated.raftId, cluster.signal));
   }
   for (const host of forcing) await force(cluster, host);
   const pairs = cluster.hosts.flatMap((one, at) =>
@@ -165,8 +165,8 @@ async function reconnect(seed: number): Promise<void> {
 const leads = ({ node, outcome }: RaftHost): boolean =>
   outcome === undefined && node?.status().leading === true;
 const termOf = ({ running }: RaftHost): number => running.status().term;
-const others = (cluster: RaftCluster, but: RaftHost): readonly RaftHost[] =>
-  cluster.hosts.filter((host) => host !== but);
+const others = (cluster: RaftCluster, except: RaftHost): readonly RaftHost[] =>
+  cluster.hosts.filter((host) => host !== except);
 
 test.serial("epochs: one cluster remains, in whatever order managers reconnect", async (t) => {
   await forSeeds(t, 60, reconnect);
@@ -176,22 +176,27 @@ test.serial("epochs: a worker or a node of another cluster cannot stop a manager
   const sim = new Simulation(1);
   const cluster = new RaftCluster(sim, { epochs: { organization: "swarm", address: "m1:2377" } });
   await cluster.form(1);
-  const only = cluster.leader();
-  const route = only.running.routes().find(({ method }) => method.path.endsWith("CompareEpochs"))!;
-  const answer = route.handler as UnaryHandler<RaftEpoch, RaftEpoch>;
-  const ask = async (role: NodeRole, organization: string): Promise<unknown> => {
+  const manager = cluster.leader();
+  const route = manager.running
+    .routes()
+    .find(({ method }) => method.path.endsWith("CompareEpochs"))!;
+  const handler = route.handler as UnaryHandler<RaftEpoch, RaftEpoch>;
+  const compareAs = async (role: NodeRole, organization: string): Promise<unknown> => {
     const caller = { nodeId: "other", role, organization };
     const context = { caller, remoteAddress: "", metadata: {}, signal: cluster.signal };
-    return sim.finish(answer({ epoch: 9, address: "other:2377" }, context).catch(String));
+    return sim.finish(handler({ epoch: 9, address: "other:2377" }, context).catch(String));
   };
 
-  t.deepEqual(await ask(NodeRole.WORKER, "swarm"), { epoch: 0, address: only.address });
-  t.regex(String(await ask(NodeRole.MANAGER, "another")), /needs a certificate of this cluster/);
-  t.true(only.running.status().leading);
+  t.deepEqual(await compareAs(NodeRole.WORKER, "swarm"), { epoch: 0, address: manager.address });
+  t.regex(
+    String(await compareAs(NodeRole.MANAGER, "another")),
+    /needs a certificate of this cluster/,
+  );
+  t.true(manager.running.status().leading);
 
-  t.deepEqual(await ask(NodeRole.MANAGER, "swarm"), { epoch: 0, address: only.address });
-  await sim.runUntil(() => only.outcome !== undefined, 3000, "the manager to stop");
-  t.is(only.outcome, "replaced");
+  t.deepEqual(await compareAs(NodeRole.MANAGER, "swarm"), { epoch: 0, address: manager.address });
+  await sim.runUntil(() => manager.outcome !== undefined, 3000, "the manager to stop");
+  t.is(manager.outcome, "replaced");
 });
 
 test.serial("epochs: a removal is still detected if peers do not support epochs", async (t) => {
@@ -199,15 +204,15 @@ test.serial("epochs: a removal is still detected if peers do not support epochs"
   const cluster = new RaftCluster(sim);
   cluster.isOfFirstRelease = true;
   await cluster.form(3);
-  const gone = cluster.followers()[0]!;
-  cluster.isolate(gone);
-  await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
+  const removedHost = cluster.followers()[0]!;
+  cluster.isolate(removedHost);
+  await sim.finish(cluster.leader().running.removeMember(removedHost.raftId, cluster.signal));
   await sim.advance(10_000); // Wait until its peers stop sending to it.
   cluster.network.links.heal();
 
-  await sim.runUntil(() => gone.outcome !== undefined, 10_000, "the removed member to stop");
+  await sim.runUntil(() => removedHost.outcome !== undefined, 10_000, "the removed member to stop");
 
-  t.is(gone.outcome, "removed");
+  t.is(removedHost.outcome, "removed");
   t.is(epochOf(cluster.leader().running.status().term), 0);
 });
 

@@ -15,11 +15,13 @@ function promoteOn(
   });
 }
 
-const votes = (asked: RaftHost, host: RaftHost): boolean =>
-  asked.running.status().members.some(({ raftId, learner }) => raftId === host.raftId && !learner);
+const isVoter = (observer: RaftHost, host: RaftHost): boolean =>
+  observer.running
+    .status()
+    .members.some(({ raftId, learner }) => raftId === host.raftId && !learner);
 
 /** Admits a host as a learner without starting it. */
-async function admitUnseen(cluster: RaftCluster, raftId: number): Promise<RaftHost> {
+async function admitOffline(cluster: RaftCluster, raftId: number): Promise<RaftHost> {
   const host = cluster.add(raftId);
   const leader = cluster.leader().running;
   await cluster.sim.finish(leader.addLearner(host.member, cluster.signal));
@@ -34,14 +36,14 @@ test.serial("learner: a slow-starting second manager does not depose the leader"
   promoteOn(first);
   const { term } = first.running.status();
 
-  const second = await admitUnseen(cluster, 2);
+  const second = await admitOffline(cluster, 2);
   for (let at = 0; at < 20; at++) {
     await sim.finish(cluster.propose(first, `while it starts ${at}`));
     await sim.advance(500);
   }
-  t.false(votes(first, second));
+  t.false(isVoter(first, second));
   await sim.finish(cluster.start(second, "join"));
-  await sim.runUntil(() => votes(first, second), 3000, "the second manager's vote");
+  await sim.runUntil(() => isVoter(first, second), 3000, "the second manager's vote");
 
   await cluster.converge();
   t.is(first.running.status().term, term, "nobody else has led");
@@ -58,13 +60,13 @@ test.serial("learner: is not promoted while the larger quorum is unreachable", a
   cluster.kill(lost!);
 
   // Two of three are up. A running fourth member is promoted, but an offline fifth is not.
-  const fourth = await admitUnseen(cluster, 4);
+  const fourth = await admitOffline(cluster, 4);
   await sim.finish(cluster.start(fourth, "join"));
-  await sim.runUntil(() => votes(leader, fourth), 10_000, "the fourth manager's vote");
+  await sim.runUntil(() => isVoter(leader, fourth), 10_000, "the fourth manager's vote");
 
-  const fifth = await admitUnseen(cluster, 5);
+  const fifth = await admitOffline(cluster, 5);
   await sim.advance(20_000);
-  t.false(votes(leader, fifth));
+  t.false(isVoter(leader, fifth));
   await sim.finish(cluster.propose(leader, "still leading"));
 });
 
@@ -74,16 +76,16 @@ test.serial("learner: is promoted only after it has caught up", async (t) => {
   await cluster.form(1);
   const first = cluster.leader();
   promoteOn(first);
-  const second = await admitUnseen(cluster, 2);
+  const second = await admitOffline(cluster, 2);
   await sim.finish(cluster.start(second, "join"));
   cluster.isolate(second);
   await sim.finish(cluster.propose(first, "unheard"));
   await sim.advance(10_000);
-  t.false(votes(first, second));
+  t.false(isVoter(first, second));
 
   cluster.network.links.heal();
-  await sim.runUntil(() => votes(first, second), 10_000, "the second manager's vote");
-  t.true(votes(first, second));
+  await sim.runUntil(() => isVoter(first, second), 10_000, "the second manager's vote");
+  t.true(isVoter(first, second));
 });
 
 test.serial("learner: is not promoted if its node was demoted after joining", async (t) => {
@@ -91,19 +93,19 @@ test.serial("learner: is not promoted if its node was demoted after joining", as
   const cluster = new RaftCluster(sim);
   await cluster.form(1);
   const leader = cluster.leader();
-  let refused: string | undefined = "node-2";
-  promoteOn(leader, (nodeId) => (nodeId === refused ? "it is to be a worker" : undefined));
+  let demotedId: string | undefined = "node-2";
+  promoteOn(leader, (nodeId) => (nodeId === demotedId ? "it is to be a worker" : undefined));
 
-  const demoted = await admitUnseen(cluster, 2);
+  const demoted = await admitOffline(cluster, 2);
   await sim.finish(cluster.start(demoted, "join"));
-  const other = await admitUnseen(cluster, 3);
+  const other = await admitOffline(cluster, 3);
   await sim.finish(cluster.start(other, "join"));
-  await sim.runUntil(() => votes(leader, other), 10_000, "the other's vote");
-  t.false(votes(leader, demoted));
+  await sim.runUntil(() => isVoter(leader, other), 10_000, "the other's vote");
+  t.false(isVoter(leader, demoted));
 
-  refused = undefined;
+  demotedId = undefined;
   await sim.runUntil(
-    () => votes(leader, demoted),
+    () => isVoter(leader, demoted),
     10_000,
     "its vote, as it may be a manager again",
   );

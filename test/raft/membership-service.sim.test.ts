@@ -11,13 +11,13 @@ import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 const { SERVING, NOT_SERVING } = HealthCheckResponse_ServingStatus;
 
 /** Reports the given health services as serving. */
-function healthOf(parts: readonly string[]): Route {
+function healthOf(services: readonly string[]): Route {
   return serve(HealthService.Check, async ({ service }) => ({
-    status: parts.includes(service) ? SERVING : NOT_SERVING,
+    status: services.includes(service) ? SERVING : NOT_SERVING,
   }));
 }
 
-interface Cast {
+interface ClusterOptions {
   /** Names of the members that act as Docker managers. */
   readonly docker?: readonly string[];
   readonly refusal?: (nodeId: string) => string | undefined;
@@ -27,7 +27,7 @@ interface Cast {
 async function formCluster(
   sim: Simulation,
   size: number,
-  { docker = [], refusal = () => undefined }: Cast = {},
+  { docker = [], refusal = () => undefined }: ClusterOptions = {},
 ): Promise<RaftCluster> {
   const cluster: RaftCluster = new RaftCluster(sim, {}, undefined, (host, process, identity) => [
     healthOf(docker.includes(host.name) ? ["Raft"] : ["Raft", "Raft.Learner"]),
@@ -45,7 +45,7 @@ async function formCluster(
 }
 
 /** A joining manager that serves health checks and calls Join and Leave. */
-class Newcomer {
+class JoiningManager {
   readonly process: SimProcess;
   readonly #channel: (address: string) => Channel;
 
@@ -89,9 +89,9 @@ const membersOf = (host: RaftHost): readonly string[] =>
 test.serial("Join: a reachable manager becomes a member", async (t) => {
   const sim = new Simulation(1);
   const cluster = await formCluster(sim, 1);
-  const newcomer = new Newcomer(cluster, "fresh");
+  const joiner = new JoiningManager(cluster, "fresh");
 
-  const { raftId } = await sim.finish(newcomer.join(cluster.leader(), "fresh:2377"));
+  const { raftId } = await sim.finish(joiner.join(cluster.leader(), "fresh:2377"));
 
   t.true(raftId > 0n);
   t.deepEqual(membersOf(cluster.leader()), ["node-1 m1:2377", "node-fresh fresh:2377"]);
@@ -105,12 +105,12 @@ test.serial(
       nodeId === "node-former" ? "it is a worker" : undefined;
     const cluster = await formCluster(sim, 1, { refusal });
 
-    const former = new Newcomer(cluster, "former").join(cluster.leader(), "former:2377");
+    const former = new JoiningManager(cluster, "former").join(cluster.leader(), "former:2377");
     const error = await sim.finish(former.catch((cause: unknown) => cause));
     t.is(errorCodeOf(error), "permissionDenied");
     t.is(messageOf(error), "it is a worker");
 
-    await sim.finish(new Newcomer(cluster, "fresh").join(cluster.leader(), "fresh:2377"));
+    await sim.finish(new JoiningManager(cluster, "fresh").join(cluster.leader(), "fresh:2377"));
     t.deepEqual(membersOf(cluster.leader()), ["node-1 m1:2377", "node-fresh fresh:2377"]);
   },
 );
@@ -125,11 +125,11 @@ test.serial(
     const cluster = await formCluster(sim, 1);
     const leader = cluster.leader();
 
-    const ours = new Newcomer(cluster, "ours", { learns: true });
-    await sim.finish(ours.join(leader, "ours:2377"));
+    const skein = new JoiningManager(cluster, "ours", { learns: true });
+    await sim.finish(skein.join(leader, "ours:2377"));
     t.deepEqual(learnersOf(leader), ["node-ours"]);
 
-    await sim.finish(new Newcomer(cluster, "docker").join(leader, "docker:2377"));
+    await sim.finish(new JoiningManager(cluster, "docker").join(leader, "docker:2377"));
     t.deepEqual(learnersOf(leader), ["node-ours"]);
   },
 );
@@ -139,8 +139,8 @@ test.serial("Join: a manager joins as a voter if the cluster has a Docker manage
   const cluster = await formCluster(sim, 3, { docker: ["m2"] });
   const leader = cluster.leader();
 
-  const ours = new Newcomer(cluster, "ours", { learns: true });
-  await sim.finish(ours.join(leader, "ours:2377"));
+  const skein = new JoiningManager(cluster, "ours", { learns: true });
+  await sim.finish(skein.join(leader, "ours:2377"));
 
   t.true(membersOf(leader).includes("node-ours ours:2377"));
   t.deepEqual(learnersOf(leader), []);
@@ -149,23 +149,23 @@ test.serial("Join: a manager joins as a voter if the cluster has a Docker manage
 test.serial("Join: a wildcard address is replaced by the caller's source address", async (t) => {
   const sim = new Simulation(2);
   const cluster = await formCluster(sim, 1);
-  const newcomer = new Newcomer(cluster, "fresh");
+  const joiner = new JoiningManager(cluster, "fresh");
 
-  await sim.finish(newcomer.join(cluster.leader(), "0.0.0.0:2377"));
+  await sim.finish(joiner.join(cluster.leader(), "0.0.0.0:2377"));
 
   t.is(membersOf(cluster.leader())[1], "node-fresh fresh:2377");
 });
 
-for (const [why, name, addr] of [
+for (const [condition, name, addr] of [
   ["nobody answers at its address", "fresh", "elsewhere:2377"],
   ["it does not serve raft", "sick", "sick:2377"],
 ] as const) {
-  test.serial(`Join: a manager is not admitted when ${why}`, async (t) => {
+  test.serial(`Join: a manager is not admitted when ${condition}`, async (t) => {
     const sim = new Simulation(3);
     const cluster = await formCluster(sim, 1);
-    const newcomer = new Newcomer(cluster, name, { healthy: name !== "sick" });
+    const joiner = new JoiningManager(cluster, name, { healthy: name !== "sick" });
 
-    const error = await t.throwsAsync(sim.finish(newcomer.join(cluster.leader(), addr)));
+    const error = await t.throwsAsync(sim.finish(joiner.join(cluster.leader(), addr)));
 
     t.is(errorCodeOf(error), "failedPrecondition");
     t.regex(messageOf(error), /cannot reach it there/);
@@ -176,9 +176,9 @@ for (const [why, name, addr] of [
 test.serial("Join: two concurrent requests from one node create one member", async (t) => {
   const sim = new Simulation(4);
   const cluster = await formCluster(sim, 1);
-  const newcomer = new Newcomer(cluster, "fresh");
+  const joiner = new JoiningManager(cluster, "fresh");
 
-  const both = [1, 2].map(() => newcomer.join(cluster.leader(), "fresh:2377"));
+  const both = [1, 2].map(() => joiner.join(cluster.leader(), "fresh:2377"));
   const [one, two] = await sim.finish(Promise.all(both));
 
   t.is(one!.raftId, two!.raftId);
@@ -188,7 +188,7 @@ test.serial("Join: two concurrent requests from one node create one member", asy
 test.serial("Join: a member that moved keeps its id and gets its new address", async (t) => {
   const sim = new Simulation(5);
   const cluster = await formCluster(sim, 3);
-  const moved = new Newcomer(cluster, "moved", { nodeId: "node-3" });
+  const moved = new JoiningManager(cluster, "moved", { nodeId: "node-3" });
 
   const { raftId } = await sim.finish(moved.join(cluster.leader(), "moved:2377"));
 
@@ -199,11 +199,9 @@ test.serial("Join: a member that moved keeps its id and gets its new address", a
 test.serial("Join: a follower refuses and names the leader", async (t) => {
   const sim = new Simulation(6);
   const cluster = await formCluster(sim, 3);
-  const newcomer = new Newcomer(cluster, "fresh");
+  const joiner = new JoiningManager(cluster, "fresh");
 
-  const error = await t.throwsAsync(
-    sim.finish(newcomer.join(cluster.followers()[0]!, "fresh:2377")),
-  );
+  const error = await t.throwsAsync(sim.finish(joiner.join(cluster.followers()[0]!, "fresh:2377")));
 
   t.is(errorCodeOf(error), "unavailable");
   t.regex(messageOf(error), /node-1 at m1:2377/);
@@ -212,7 +210,7 @@ test.serial("Join: a follower refuses and names the leader", async (t) => {
 test.serial("Leave: removes the member and is idempotent", async (t) => {
   const sim = new Simulation(7);
   const cluster = await formCluster(sim, 3);
-  const caller = new Newcomer(cluster, "caller");
+  const caller = new JoiningManager(cluster, "caller");
 
   await sim.finish(caller.leave(cluster.leader(), 3n));
   await sim.finish(caller.leave(cluster.leader(), 3n));
@@ -228,7 +226,7 @@ test.serial("Leave: is rejected if it would break the quorum", async (t) => {
   const [first, second] = cluster.followers();
   cluster.kill(first!);
   await sim.advance(2000);
-  const caller = new Newcomer(cluster, "caller");
+  const caller = new JoiningManager(cluster, "caller");
 
   const error = await t.throwsAsync(sim.finish(caller.leave(leader, second!.raftId)));
 

@@ -162,13 +162,14 @@ test.serial(
 
       t.deepEqual(late.ledger.lines, cluster.leader().ledger.lines);
       t.true(late.ledger.restores >= 1);
-      const places = (host: RaftHost): number =>
+      const snapshotCount = (host: RaftHost): number =>
         new Set(
           [...host.disk.contents.keys()]
             .filter((key) => key.startsWith("raft/snapshot-data/"))
             .map((key) => key.split("/")[2]),
         ).size;
-      const keepsOne = (): boolean => [late, cluster.leader()].every((host) => places(host) === 1);
+      const keepsOne = (): boolean =>
+        [late, cluster.leader()].every((host) => snapshotCount(host) === 1);
       await sim.runUntil(keepsOne, 60_000, "one snapshot on each disk");
     });
   },
@@ -178,19 +179,19 @@ test.serial("RaftNode: a removed member stops and the cluster keeps working", as
   const sim = new Simulation(7);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
-  const gone = cluster.followers()[0]!;
+  const target = cluster.followers()[0]!;
 
-  await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
-  await sim.runUntil(() => gone.outcome !== undefined, 5000, "the end of the removed member");
+  await sim.finish(cluster.leader().running.removeMember(target.raftId, cluster.signal));
+  await sim.runUntil(() => target.outcome !== undefined, 5000, "the end of the removed member");
 
-  t.is(gone.outcome, "removed");
+  t.is(target.outcome, "removed");
   await sim.finish(cluster.propose(cluster.leader(), "still here"));
   t.deepEqual(
     cluster
       .leader()
       .running.status()
       .members.map(({ raftId }) => raftId)
-      .includes(gone.raftId),
+      .includes(target.raftId),
     false,
   );
 });
@@ -263,15 +264,15 @@ test.serial(
     const sim = new Simulation(13);
     const cluster = new RaftCluster(sim);
     await cluster.form(3);
-    const gone = cluster.followers()[0]!;
+    const target = cluster.followers()[0]!;
 
-    await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
+    await sim.finish(cluster.leader().running.removeMember(target.raftId, cluster.signal));
     await sim.advance(300);
-    t.true(gone.running.status().removed);
-    t.is(gone.outcome, undefined);
-    gone.life.abort();
+    t.true(target.running.status().removed);
+    t.is(target.outcome, undefined);
+    target.controller.abort();
     await sim.finish(Promise.resolve());
-    for (const host of cluster.hosts) host.life.abort();
+    for (const host of cluster.hosts) host.controller.abort();
     await sim.advance(9000);
     t.is(sim.pendingCount, 0);
   },
@@ -281,37 +282,37 @@ test.serial("RaftNode: a voter removed while offline stops after its restart", a
   const sim = new Simulation(14);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
-  const gone = cluster.followers()[0]!;
-  cluster.kill(gone);
+  const target = cluster.followers()[0]!;
+  cluster.kill(target);
   await sim.advance(2000);
-  await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
+  await sim.finish(cluster.leader().running.removeMember(target.raftId, cluster.signal));
   await sim.advance(10_000);
 
-  await cluster.restart(gone);
-  await sim.runUntil(() => gone.outcome !== undefined, 5000, "the end of the removed member");
+  await cluster.restart(target);
+  await sim.runUntil(() => target.outcome !== undefined, 5000, "the end of the removed member");
 
-  t.is(gone.outcome, "removed");
+  t.is(target.outcome, "removed");
 });
 
 test.serial("RaftNode: a learner removed while offline stops after its restart", async (t) => {
-  for (const knowsLog of [true, false]) {
+  for (const hasLog of [true, false]) {
     const sim = new Simulation(14);
     const cluster = new RaftCluster(sim);
     await cluster.form(3);
-    const gone = cluster.add(4);
-    await sim.finish(cluster.start(gone, "join"));
-    if (!knowsLog) cluster.isolate(gone);
-    await sim.finish(cluster.leader().running.addLearner(gone.member, cluster.signal));
+    const target = cluster.add(4);
+    await sim.finish(cluster.start(target, "join"));
+    if (!hasLog) cluster.isolate(target);
+    await sim.finish(cluster.leader().running.addLearner(target.member, cluster.signal));
     await sim.advance(1000);
-    cluster.kill(gone);
+    cluster.kill(target);
     cluster.network.links.heal();
-    await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
+    await sim.finish(cluster.leader().running.removeMember(target.raftId, cluster.signal));
     await sim.advance(10_000);
 
-    await cluster.restart(gone);
-    await sim.runUntil(() => gone.outcome !== undefined, 10_000, "the end of the removed member");
+    await cluster.restart(target);
+    await sim.runUntil(() => target.outcome !== undefined, 10_000, "the end of the removed member");
 
-    t.is(gone.outcome, "removed");
+    t.is(target.outcome, "removed");
   }
 });
 
@@ -377,16 +378,16 @@ test.serial(
     const sim = new Simulation(15);
     const cluster = new RaftCluster(sim);
     await cluster.form(3);
-    const sleeper = cluster.leader();
+    const pausedLeader = cluster.leader();
 
-    sleeper.process?.pause();
+    pausedLeader.process?.pause();
     await sim.advance(2000);
-    t.true(sleeper.running.status().leading);
-    cluster.isolate(sleeper);
-    sleeper.process?.resume();
+    t.true(pausedLeader.running.status().leading);
+    cluster.isolate(pausedLeader);
+    pausedLeader.process?.resume();
     await sim.advance(1300); // The stall has raised the election timeout.
 
-    t.false(sleeper.running.status().leading);
+    t.false(pausedLeader.running.status().leading);
   },
 );
 
@@ -446,21 +447,21 @@ test.serial(
     const cluster = new RaftCluster(sim);
     await cluster.form(1);
     const host = cluster.leader();
-    const heard: string[] = [];
+    const notifications: string[] = [];
     const stop = host.running.observe(({ leading, members }) => {
-      heard.push(`${leading} ${members.length}`);
+      notifications.push(`${leading} ${members.length}`);
     });
 
     await sim.finish(cluster.propose(host, "x"));
-    t.deepEqual(heard, []);
+    t.deepEqual(notifications, []);
     await cluster.admit(2);
     cluster.kill(cluster.host(2));
     await sim.runUntil(() => !host.running.status().leading, 3000, "the loss of the majority");
-    t.deepEqual(heard, ["true 2", "false 2"]);
+    t.deepEqual(notifications, ["true 2", "false 2"]);
     stop();
     await cluster.restart(cluster.host(2));
     await sim.runUntil(() => cluster.hasLeader(), 5000, "a leader");
-    t.is(heard.length, 2);
+    t.is(notifications.length, 2);
   },
 );
 
@@ -468,15 +469,15 @@ test.serial("RaftNode: a member that moved is reached at its new address", async
   const sim = new Simulation(20);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
-  const mover = cluster.followers()[0]!;
-  cluster.kill(mover);
-  mover.address = `${mover.name}:4000`;
-  await cluster.restart(mover);
-  await sim.finish(cluster.leader().running.updateMember(mover.member, cluster.signal));
+  const movedHost = cluster.followers()[0]!;
+  cluster.kill(movedHost);
+  movedHost.address = `${movedHost.name}:4000`;
+  await cluster.restart(movedHost);
+  await sim.finish(cluster.leader().running.updateMember(movedHost.member, cluster.signal));
   await sim.finish(cluster.propose(cluster.leader(), "to the new address"));
   await cluster.converge();
-  t.is(mover.ledger.lines.length, 1);
-  t.is(cluster.leader().running.memberOf(mover.raftId)?.address, "m2:4000");
+  t.is(movedHost.ledger.lines.length, 1);
+  t.is(cluster.leader().running.memberOf(movedHost.raftId)?.address, "m2:4000");
 });
 
 test.serial(
@@ -533,12 +534,12 @@ test.serial("RaftNode: forceNewCluster fails on a removed member", async (t) => 
   const sim = new Simulation(24);
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
-  const gone = cluster.followers()[0]!;
-  await sim.finish(cluster.leader().running.removeMember(gone.raftId, cluster.signal));
-  await sim.runUntil(() => gone.outcome !== undefined, 5000, "the end of the removed member");
-  cluster.kill(gone);
+  const target = cluster.followers()[0]!;
+  await sim.finish(cluster.leader().running.removeMember(target.raftId, cluster.signal));
+  await sim.runUntil(() => target.outcome !== undefined, 5000, "the end of the removed member");
+  cluster.kill(target);
 
-  const error = await t.throwsAsync(sim.finish(cluster.start(gone, "force")));
+  const error = await t.throwsAsync(sim.finish(cluster.start(target, "force")));
 
   t.is(errorCodeOf(error), "failedPrecondition");
 });
@@ -548,7 +549,7 @@ test.serial("RaftNode: stopping leaves no pending timers", async (t) => {
   const cluster = new RaftCluster(sim);
   await cluster.form(3);
 
-  for (const host of cluster.hosts) host.life.abort();
+  for (const host of cluster.hosts) host.controller.abort();
   await sim.advance(100);
 
   t.deepEqual(

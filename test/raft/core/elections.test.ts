@@ -4,7 +4,7 @@ import { Lab } from "../support/lab.ts";
 
 const role = (lab: Lab, id: number): string => lab.member(id).raft.view().role;
 const term = (lab: Lab, id: number): number => lab.member(id).raft.view().term;
-const NOTHING = new Uint8Array(0);
+const NO_CONTEXT = new Uint8Array(0);
 const types = (messages: readonly Message[]): string[] => messages.map(({ type }) => type);
 
 test("election: a follower without a leader campaigns after its timeout and wins", (t) => {
@@ -53,7 +53,7 @@ test("election: a vote is synced even if the write has no entries", (t) => {
   // Persist the term first, so that only the vote changes.
   lab
     .member(3)
-    .raft.step({ type: "heartbeatResponse", from: 2n, to: 3n, term: 2, context: NOTHING });
+    .raft.step({ type: "heartbeatResponse", from: 2n, to: 3n, term: 2, context: NO_CONTEXT });
   lab.collect(3);
   const request = {
     type: "voteRequest",
@@ -71,7 +71,7 @@ test("election: a vote is synced even if the write has no entries", (t) => {
 test("election: a member votes for one candidate per term and repeats that vote on request", (t) => {
   const lab = new Lab(3);
   const last = { term: 1, index: 1 };
-  const ask = (from: bigint): Message => ({
+  const voteRequest = (from: bigint): Message => ({
     type: "voteRequest",
     from,
     to: 3n,
@@ -79,12 +79,12 @@ test("election: a member votes for one candidate per term and repeats that vote 
     last,
     transfer: false,
   });
-  for (const candidate of [1n, 2n, 1n]) lab.member(3).raft.step(ask(candidate));
+  for (const candidate of [1n, 2n, 1n]) lab.member(3).raft.step(voteRequest(candidate));
   lab.collect(3);
-  const answers = lab.mail.map((message) =>
+  const responses = lab.inFlight.map((message) =>
     message.type === "voteResponse" ? [message.to, message.granted] : message.type,
   );
-  t.deepEqual(answers, [
+  t.deepEqual(responses, [
     [1n, true],
     [2n, false],
     [1n, true],
@@ -116,9 +116,9 @@ test("election: a candidate with an older log is rejected", (t) => {
   lab.elect(1);
   lab.propose(1, "a");
   lab.settle();
-  const late = lab.member(3).raft;
+  const voter = lab.member(3).raft;
   lab.tick(3, 30); // Expire the lease.
-  late.step({
+  voter.step({
     type: "voteRequest",
     from: 2n,
     to: 3n,
@@ -127,8 +127,8 @@ test("election: a candidate with an older log is rejected", (t) => {
     transfer: false,
   });
   lab.collect(3);
-  const answer = lab.mail.find(({ to, type }) => to === 2n && type === "voteResponse");
-  t.like(answer, { granted: false, term: 9 });
+  const response = lab.inFlight.find(({ to, type }) => to === 2n && type === "voteResponse");
+  t.like(response, { granted: false, term: 9 });
 });
 
 test("election: a follower that knows the leader of the term does not vote in it", (t) => {
@@ -152,7 +152,7 @@ test("election: a follower that knows the leader of the term does not vote in it
   });
   lab.collect(3);
   t.like(
-    lab.mail.find(({ type }) => type === "voteResponse"),
+    lab.inFlight.find(({ type }) => type === "voteResponse"),
     { granted: false },
   );
 });
@@ -172,18 +172,18 @@ test("election: only each voter's first response counts", (t) => {
   const { raft } = lab.member(1);
   raft.campaign();
   lab.collect(1);
-  const answer = (from: bigint, granted: boolean): Message => ({
+  const response = (from: bigint, granted: boolean): Message => ({
     type: "voteResponse",
     from,
     to: 1n,
     term: 2,
     granted,
   });
-  raft.step(answer(2n, false));
-  raft.step(answer(2n, true));
-  raft.step(answer(3n, true));
+  raft.step(response(2n, false));
+  raft.step(response(2n, true));
+  raft.step(response(3n, true));
   t.is(raft.view().role, "candidate");
-  raft.step(answer(4n, true));
+  raft.step(response(4n, true));
   t.is(raft.view().role, "leader");
 });
 
@@ -205,9 +205,9 @@ test("election: a higher term deposes the leader, and only leader messages set t
 
 test("election: a member outside the configuration does not campaign", (t) => {
   const lab = new Lab(3);
-  const stranger = lab.join(9n);
+  const nonMember = lab.join(9n);
   lab.tick(9, 50);
-  stranger.raft.campaign();
+  nonMember.raft.campaign();
   t.is(role(lab, 9), "follower");
 });
 
@@ -223,7 +223,7 @@ test("election: a member votes before it knows that it is a voter", (t) => {
     transfer: false,
   });
   lab.collect(9);
-  t.like(lab.mail[0], { type: "voteResponse", granted: true });
+  t.like(lab.inFlight[0], { type: "voteResponse", granted: true });
 });
 
 test("election: an unapplied committed membership change prevents campaigning", (t) => {
@@ -265,7 +265,7 @@ test("pre-vote: granting leaves the term, the vote and the election timer unchan
   lab.tick(2, 9);
   voter.step({ type: "preVoteRequest", from: 1n, to: 2n, term: 2, last: { term: 1, index: 1 } });
   lab.collect(2);
-  t.like(lab.mail[0], { type: "preVoteResponse", granted: true, term: 2 });
+  t.like(lab.inFlight[0], { type: "preVoteResponse", granted: true, term: 2 });
   t.is(term(lab, 2), 1);
   t.deepEqual(lab.member(2).disk.hardState, { term: 1, vote: undefined, commitIndex: 1 });
   lab.tick(2, 10);
@@ -314,7 +314,7 @@ test("lease: a candidate and its term are ignored while the leader is alive", (t
   lab.tick(3, 60);
   lab.settle();
   t.true(term(lab, 3) > 3);
-  lab.passes = ({ from, type }) => from !== 3n || type === "voteRequest";
+  lab.filter = ({ from, type }) => from !== 3n || type === "voteRequest";
   lab.member(3).raft.campaign();
   lab.settle();
   t.is(term(lab, 1), 2);
@@ -333,7 +333,7 @@ test("lease: expires without heartbeats, even on a member that cannot campaign",
     commitIndex: 0,
     context: new Uint8Array(0),
   });
-  const ask: Message = {
+  const voteRequest: Message = {
     type: "voteRequest",
     from: 2n,
     to: 9n,
@@ -341,10 +341,10 @@ test("lease: expires without heartbeats, even on a member that cannot campaign",
     last: { term: 2, index: 2 },
     transfer: false,
   };
-  joiner.step(ask);
+  joiner.step(voteRequest);
   t.is(term(lab, 9), 2);
   for (let ticks = 0; ticks < 35; ticks++) joiner.tick();
-  joiner.step(ask);
+  joiner.step(voteRequest);
   t.is(term(lab, 9), 3);
 });
 
@@ -355,10 +355,10 @@ test("lease: a member with a higher term makes the leader adopt that term", (t) 
   lab.tick(3, 60);
   lab.settle();
   lab.heal();
-  const stuck = term(lab, 3);
+  const higherTerm = term(lab, 3);
   lab.tick(1, 1);
   lab.settle();
-  t.true(term(lab, 1) >= stuck);
+  t.true(term(lab, 1) >= higherTerm);
   lab.tick(1, 40);
   lab.settle();
   t.is([1, 2, 3].filter((id) => role(lab, id) === "leader").length, 1);
@@ -371,7 +371,7 @@ test("pre-vote: a stale request is rejected with the current term", (t) => {
     .member(2)
     .raft.step({ type: "preVoteRequest", from: 3n, to: 2n, term: 1, last: { term: 1, index: 1 } });
   lab.collect(2);
-  t.like(lab.mail[0], { type: "preVoteResponse", granted: false, term: 2 });
+  t.like(lab.inFlight[0], { type: "preVoteResponse", granted: false, term: 2 });
 });
 
 test("check quorum: a leader steps down after an election timeout without a majority", (t) => {
@@ -407,17 +407,17 @@ test("check quorum: a newly added member counts as active", (t) => {
 });
 
 test("check quorum: after missed ticks, only new responses count", (t) => {
-  for (const cutOff of [false, true]) {
+  for (const partitioned of [false, true]) {
     const lab = new Lab(3);
     lab.elect(1); // Both followers are now recently active.
-    if (cutOff) lab.isolate(1);
+    if (partitioned) lab.isolate(1);
     lab.member(1).raft.ticksMissed();
     for (let ticks = 0; ticks < 5; ticks++) {
       t.is(role(lab, 1), "leader");
       lab.settle();
       lab.tick(1, 1);
     }
-    t.is(role(lab, 1), cutOff ? "follower" : "leader");
+    t.is(role(lab, 1), partitioned ? "follower" : "leader");
   }
 });
 
@@ -486,7 +486,7 @@ test("transfer: timeoutNow is sent only after the successor has caught up", (t) 
   leader.raft.propose([new Uint8Array([1])]);
   leader.raft.transferLeadership(2n);
   lab.collect(1);
-  t.false(types(lab.mail).includes("timeoutNow"));
+  t.false(types(lab.inFlight).includes("timeoutNow"));
 
   lab.settle();
   t.is(role(lab, 2), "leader");

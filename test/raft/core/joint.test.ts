@@ -17,7 +17,7 @@ const SWAP = (transition: JointChange["transition"]): JointChange => ({
   ],
 });
 
-function swapping(transition: JointChange["transition"]): Lab {
+function startSwap(transition: JointChange["transition"]): Lab {
   const lab = new Lab(3);
   lab.elect(1);
   lab.join(4n);
@@ -32,7 +32,7 @@ test("joint: a commit needs a majority of both voter sets", (t) => {
     [2, 3],
     [4, 5],
   ] as const) {
-    const lab = swapping("explicit");
+    const lab = startSwap("explicit");
     lab.isolate(...missing);
     lab.propose(1, "one majority is not enough");
     lab.settle();
@@ -45,7 +45,7 @@ test("joint: a commit needs a majority of both voter sets", (t) => {
 });
 
 test("joint: an election needs a majority of both voter sets", (t) => {
-  const lab = swapping("explicit");
+  const lab = startSwap("explicit");
   lab.isolate(1, 2);
   const { term } = lab.member(3).raft.view();
   lab.member(3).raft.step({ type: "timeoutNow", from: 1n, to: 3n, term });
@@ -59,7 +59,7 @@ test("joint: an election needs a majority of both voter sets", (t) => {
 });
 
 test("joint: a leader that reaches a majority of only one set steps down", (t) => {
-  const lab = swapping("explicit");
+  const lab = startSwap("explicit");
   lab.isolate(4, 5);
   for (let at = 0; at < 20; at++) {
     lab.tick(1, 1);
@@ -70,7 +70,7 @@ test("joint: a leader that reaches a majority of only one set steps down", (t) =
 
 test("joint: auto-leave ends the joint state, and the removed leader steps down", (t) => {
   for (const transition of ["auto", "implicit"] as const) {
-    const lab = swapping(transition);
+    const lab = startSwap(transition);
     for (const id of [3, 4, 5]) t.deepEqual(conf(lab, id), { voters: [3n, 4n, 5n] });
     t.not(role(lab, 1), "leader");
     t.is([3, 4, 5].filter((id) => role(lab, id) === "leader").length, 1);
@@ -78,7 +78,7 @@ test("joint: auto-leave ends the joint state, and the removed leader steps down"
 });
 
 test("joint: an explicit transition waits for LEAVE_JOINT", (t) => {
-  const lab = swapping("explicit");
+  const lab = startSwap("explicit");
   lab.propose(1, "meanwhile");
   lab.settle();
   t.like(conf(lab, 5), { outgoing: [1n, 2n, 3n] });
@@ -94,7 +94,7 @@ test("joint: auto-leave resumes after a failed leadership transfer", (t) => {
   lab.join(4n);
   lab.join(5n);
   lab.change(1, SWAP("auto"));
-  lab.passes = ({ type }) => type !== "timeoutNow";
+  lab.filter = ({ type }) => type !== "timeoutNow";
   lab.collect(1);
   lab.member(1).raft.transferLeadership(3n);
   lab.settle();
@@ -116,7 +116,7 @@ test("joint: a new leader completes the auto-leave", (t) => {
   lab.collect(1);
   lab.deliver();
   lab.isolate(1);
-  lab.mail = [];
+  lab.inFlight = [];
   for (const id of [2, 3]) lab.tick(id, 10);
   lab.member(3).raft.campaign();
   lab.settle();
@@ -125,7 +125,7 @@ test("joint: a new leader completes the auto-leave", (t) => {
 });
 
 test("joint: the joint configuration survives a restart", (t) => {
-  const lab = swapping("explicit");
+  const lab = startSwap("explicit");
   for (const id of [1, 2, 3, 4, 5]) {
     lab.member(id).compact(0);
     lab.member(id).crash(0);

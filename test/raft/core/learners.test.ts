@@ -78,7 +78,7 @@ test("learner: grants votes, since it may not have applied its promotion yet", (
     ...{ last, transfer: false },
   } as const);
   lab.collect(learner);
-  t.like(lab.mail.at(-1), { type: "voteResponse", granted: true });
+  t.like(lab.inFlight.at(-1), { type: "voteResponse", granted: true });
 });
 
 test("learner: counts towards the quorum after promotion", (t) => {
@@ -104,7 +104,7 @@ test("learner: a leader that demotes itself hands over to a voter", (t) => {
 test("learner: is never chosen as the successor of a removed leader", (t) => {
   const { lab, learner } = withLearner(3);
   // The learner acknowledges the removal first.
-  lab.passes = ({ type, from }) => type !== "heartbeatResponse" || from === BigInt(learner);
+  lab.filter = ({ type, from }) => type !== "heartbeatResponse" || from === BigInt(learner);
   lab.change(1, { kind: "remove", raftId: 1n });
   lab.settle();
   lab.heal();

@@ -54,7 +54,7 @@ test("membership: a new leader rejects changes until earlier entries are applied
   lab.deliver();
   const next = lab.member(2).raft;
   lab.isolate(1);
-  lab.mail = [];
+  lab.inFlight = [];
   lab.tick(3, 10); // Expire the lease.
   next.campaign();
   lab.collect(2);
@@ -83,7 +83,7 @@ test("membership: removing a voter can immediately commit pending entries", (t) 
   const change = { kind: "remove", raftId: 4n } as const;
   lab.change(1, change);
   lab.propose(1, "waits");
-  lab.passes = ({ from, to }) => (from === 1n && to === 2n ? true : from === 2n);
+  lab.filter = ({ from, to }) => (from === 1n && to === 2n ? true : from === 2n);
   // Three of four members have the removal. Only 1 and 2 have the next entry.
   const { term } = leader.raft.view();
   lab.collect(1);
@@ -118,7 +118,7 @@ test("membership: a removed leader rejects proposals and stays until a majority 
   const lab = new Lab(3);
   lab.elect(1);
   // The followers receive the removal but not its commit.
-  lab.passes = (message) =>
+  lab.filter = (message) =>
     !(message.type === "heartbeatRequest") &&
     !(message.type === "appendRequest" && message.commitIndex > 2);
   lab.change(1, { kind: "remove", raftId: 1n });
@@ -138,7 +138,7 @@ test("membership: a removed leader rejects proposals and stays until a majority 
 test("membership: a follower without the removal entry does not count as acknowledging it", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
-  lab.passes = ({ type, to }) => type !== "appendRequest" || to !== 3n;
+  lab.filter = ({ type, to }) => type !== "appendRequest" || to !== 3n;
   lab.change(1, { kind: "remove", raftId: 1n });
   lab.settle();
   for (let ticks = 0; ticks < 5; ticks++) {

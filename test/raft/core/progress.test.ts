@@ -19,8 +19,8 @@ test("Progress: next stays above match for any sequence of events", (t) => {
     t,
     fc.property(steps, (script) => {
       const progress = follower(5);
-      for (const [what, a, b] of script) {
-        drive(progress, what, a, b);
+      for (const [event, a, b] of script) {
+        drive(progress, event, a, b);
         if (progress.next <= progress.match) return false;
       }
       return true;
@@ -28,18 +28,18 @@ test("Progress: next stays above match for any sequence of events", (t) => {
   );
 });
 
-function drive(progress: Progress, what: string, a: number, b: number): void {
-  if (what === "send" && !progress.paused && progress.mayCarryEntries)
+function drive(progress: Progress, event: string, a: number, b: number): void {
+  if (event === "send" && !progress.paused && progress.mayCarryEntries)
     progress.onAppendSent(1, 10, a);
-  else if (what === "ack") {
+  else if (event === "ack") {
     progress.acknowledge(a);
     if (progress.mode === "probe") progress.becomeReplicate();
-  } else if (what === "reject") {
+  } else if (event === "reject") {
     if (progress.reject(a, b) && progress.mode === "replicate") progress.becomeProbe();
-  } else if (what === "probe") progress.becomeProbe();
-  else if (what === "snapshot") progress.becomeSnapshot(a);
-  else if (what === "sent" || what === "failed") progress.snapshotDone(what);
-  else if (what === "unpause") progress.unpause();
+  } else if (event === "probe") progress.becomeProbe();
+  else if (event === "snapshot") progress.becomeSnapshot(a);
+  else if (event === "sent" || event === "failed") progress.snapshotDone(event);
+  else if (event === "unpause") progress.unpause();
 }
 
 test("Progress: only a probe with entries pauses replication", (t) => {

@@ -18,9 +18,9 @@ const votersOf = (list: readonly unknown[]): Set<bigint> =>
 
 /** Naive reference: the highest index that more than half of the voters have reached. */
 function majorityIndexByDefinition(match: readonly number[]): number {
-  const held = (index: number): boolean =>
+  const isOnMajority = (index: number): boolean =>
     match.filter((own) => own >= index).length > match.length / 2;
-  return Math.max(0, ...match.filter(held));
+  return Math.max(0, ...match.filter(isOnMajority));
 }
 
 test("majorityIndex: agrees with its definition", (t) => {
@@ -136,8 +136,8 @@ test("joint elections: are decided exactly when no further vote can change the r
         const wins = (missing: boolean): boolean =>
           sets.every((set) => majorityHolds(set, (id) => votes.get(id) ?? missing));
         const expected: Tally = wins(false) ? "won" : wins(true) ? "pending" : "lost";
-        const found = tallyJointVotes({ voters, outgoing }, votes);
-        if (found !== expected) t.fail(`${ballot.join()} of ${show({ voters, outgoing })}`);
+        const actual = tallyJointVotes({ voters, outgoing }, votes);
+        if (actual !== expected) t.fail(`${ballot.join()} of ${show({ voters, outgoing })}`);
       }
     }
   }

@@ -41,12 +41,12 @@ test("read: responses to earlier heartbeats do not confirm a read", (t) => {
   lab.collect(1);
   lab.deliver(); // Deliver the heartbeats but not their responses.
   for (const id of [2, 3]) lab.collect(id);
-  const early = lab.mail.filter(({ type }) => type === "heartbeatResponse");
+  const early = lab.inFlight.filter(({ type }) => type === "heartbeatResponse");
   t.is(early.length, 2);
   read(leader, "r");
-  lab.mail = [];
+  lab.inFlight = [];
   lab.collect(1);
-  lab.mail = early;
+  lab.inFlight = early;
   lab.deliver();
   lab.collect(1);
   t.deepEqual(answers(leader), []);
@@ -64,7 +64,7 @@ test("read: reads of one turn share a round, and duplicate responses confirm no 
   const repeated = lab.log.filter(({ type }) => type === "heartbeatResponse");
   read(leader, "d");
   lab.collect(1);
-  lab.mail = repeated;
+  lab.inFlight = repeated;
   lab.deliver();
   lab.collect(1);
   t.deepEqual(answers(leader), []);
@@ -74,7 +74,7 @@ test("read: waits for the first commit of the term, even with a single voter", (
   const lab = new Lab(3);
   const leader = lab.member(1);
   leader.raft.campaign();
-  lab.passes = ({ type }) => type !== "appendRequest";
+  lab.filter = ({ type }) => type !== "appendRequest";
   lab.settle();
   t.is(leader.raft.view().role, "leader");
   t.true(read(leader, "early"));
@@ -86,16 +86,16 @@ test("read: waits for the first commit of the term, even with a single voter", (
   t.deepEqual(answers(leader), ["early@2"]);
 
   const single = new Lab(1);
-  const alone = single.member(1);
-  alone.raft.campaign();
-  single.mail.push(...alone.turn());
-  while (alone.writes.length > 0) alone.completeWrite();
-  t.is(alone.raft.view().role, "leader");
-  t.true(read(alone, "r"));
-  alone.turn(); // The first entry is not durable yet.
-  t.deepEqual(answers(alone), []);
+  const onlyVoter = single.member(1);
+  onlyVoter.raft.campaign();
+  single.inFlight.push(...onlyVoter.turn());
+  while (onlyVoter.writes.length > 0) onlyVoter.completeWrite();
+  t.is(onlyVoter.raft.view().role, "leader");
+  t.true(read(onlyVoter, "r"));
+  onlyVoter.turn(); // The first entry is not durable yet.
+  t.deepEqual(answers(onlyVoter), []);
   single.settle();
-  t.deepEqual(answers(alone), ["r@2"]);
+  t.deepEqual(answers(onlyVoter), ["r@2"]);
 });
 
 test("read: a follower forwards to the leader, and fails without a leader", (t) => {
@@ -149,7 +149,7 @@ test("read: in a joint state both sets must confirm", (t) => {
 /** Elects member 1 after expiring the lease that members honour at startup. */
 function electRestarted(lab: Lab): LabMember {
   for (const id of [2, 3]) lab.tick(id, 10);
-  lab.mail = [];
+  lab.inFlight = [];
   return lab.elect(1);
 }
 
@@ -181,7 +181,7 @@ test("lease reads: missed ticks and leadership transfers invalidate the lease", 
   lab.settle();
   t.deepEqual(answers(leader), ["r@2"]);
 
-  lab.passes = ({ type }) => type !== "timeoutNow";
+  lab.filter = ({ type }) => type !== "timeoutNow";
   leader.raft.transferLeadership(2n);
   lab.settle();
   lab.tick(1, 1);

@@ -17,17 +17,19 @@ import {
 import { holds } from "../../support/properties.ts";
 
 const IDS = [1n, 2n, 3n, 4n, 5n];
-const one: fc.Arbitrary<MembershipChange> = fc.record({
+const singleChange: fc.Arbitrary<MembershipChange> = fc.record({
   kind: fc.constantFrom("addVoter", "addLearner", "remove", "update"),
   raftId: fc.constantFrom(0n, ...IDS),
 });
 const joint: fc.Arbitrary<JointChange> = fc.record({
   transition: fc.constantFrom("auto", "implicit", "explicit"),
-  changes: fc.array(one, { maxLength: 4 }),
+  changes: fc.array(singleChange, { maxLength: 4 }),
 });
-const changes = fc.array(fc.oneof(one, joint, fc.constant(LEAVE_JOINT)), { maxLength: 12 });
+const changes = fc.array(fc.oneof(singleChange, joint, fc.constant(LEAVE_JOINT)), {
+  maxLength: 12,
+});
 
-const after = (
+const applyChanges = (
   conf: Parameters<typeof configurationOf>[0],
   ...steps: (MembershipChange | JointChange)[]
 ): Configuration =>
@@ -38,7 +40,7 @@ const after = (
   }, configurationOf(conf));
 
 /** True if `a` and `b` have disjoint quorums. */
-function canDecideApart(a: Voters, b: Voters): boolean {
+function haveDisjointQuorums(a: Voters, b: Voters): boolean {
   for (let bits = 0; bits < 2 ** IDS.length; bits++) {
     const inside = (id: bigint): boolean => (bits >> (Number(id) - 1)) % 2 === 1;
     if (isJointQuorum(a, inside) && isJointQuorum(b, (id) => !inside(id))) return true;
@@ -54,7 +56,7 @@ test("nextConfiguration: consecutive configurations never have disjoint quorums"
       for (const step of steps) {
         const next = nextConfiguration(from, step);
         if (!next.ok) continue;
-        if (canDecideApart(from, next.value)) return false;
+        if (haveDisjointQuorums(from, next.value)) return false;
         from = next.value;
       }
       return true;
@@ -113,14 +115,16 @@ test("nextConfiguration: changing several voters enters a joint state", (t) => {
       { kind: "remove", raftId: 1n },
     ],
   };
-  const between = after({ voters: [1n, 2n, 3n] }, swap);
-  t.deepEqual(confStateOf(between), {
+  const intermediate = applyChanges({ voters: [1n, 2n, 3n] }, swap);
+  t.deepEqual(confStateOf(intermediate), {
     voters: [2n, 3n, 4n],
     outgoing: [1n, 2n, 3n],
     autoLeave: true,
   });
-  t.deepEqual(membersOf(between), [1n, 2n, 3n, 4n]);
-  t.deepEqual(confStateOf(after(confStateOf(between), LEAVE_JOINT)), { voters: [2n, 3n, 4n] });
+  t.deepEqual(membersOf(intermediate), [1n, 2n, 3n, 4n]);
+  t.deepEqual(confStateOf(applyChanges(confStateOf(intermediate), LEAVE_JOINT)), {
+    voters: [2n, 3n, 4n],
+  });
 });
 
 test("nextConfiguration: a demoted voter becomes a learner only after the joint state ends", (t) => {
@@ -128,13 +132,13 @@ test("nextConfiguration: a demoted voter becomes a learner only after the joint 
     transition: "explicit",
     changes: [{ kind: "addLearner", raftId: 3n }],
   };
-  const between = after({ voters: [1n, 2n, 3n] }, demote);
-  t.deepEqual(confStateOf(between), {
+  const intermediate = applyChanges({ voters: [1n, 2n, 3n] }, demote);
+  t.deepEqual(confStateOf(intermediate), {
     voters: [1n, 2n],
     outgoing: [1n, 2n, 3n],
     learnersNext: [3n],
   });
-  t.deepEqual(confStateOf(after(confStateOf(between), LEAVE_JOINT)), {
+  t.deepEqual(confStateOf(applyChanges(confStateOf(intermediate), LEAVE_JOINT)), {
     voters: [1n, 2n],
     learners: [3n],
   });
@@ -142,14 +146,14 @@ test("nextConfiguration: a demoted voter becomes a learner only after the joint 
 
 test("nextConfiguration: rejects invalid changes with a reason", (t) => {
   const simple = configurationOf({ voters: [1n] });
-  const jointly = configurationOf({ voters: [1n], outgoing: [1n, 2n] });
+  const jointConfiguration = configurationOf({ voters: [1n], outgoing: [1n, 2n] });
   const unfinished = "an earlier change is not finished: the membership is joint";
   for (const [from, change, reason] of [
     [simple, LEAVE_JOINT, "there is no joint membership to leave"],
     [simple, { kind: "remove", raftId: 1n }, "it would remove the last voter"],
     [simple, { kind: "addLearner", raftId: 1n }, "it would remove the last voter"],
-    [jointly, { kind: "addVoter", raftId: 3n }, unfinished],
-    [jointly, { transition: "explicit", changes: [] }, unfinished],
+    [jointConfiguration, { kind: "addVoter", raftId: 3n }, unfinished],
+    [jointConfiguration, { transition: "explicit", changes: [] }, unfinished],
     [
       configurationOf({ voters: [] }),
       { transition: "implicit", changes: [{ kind: "addVoter", raftId: 1n }] },

@@ -23,7 +23,7 @@ function append(
 const START = { term: 1, index: 1 };
 const isAppend = (message: Message): message is AppendRequest => message.type === "appendRequest";
 const appendsTo = (lab: Lab, to: bigint): AppendRequest[] =>
-  lab.mail.filter(isAppend).filter((message) => message.to === to);
+  lab.inFlight.filter(isAppend).filter((message) => message.to === to);
 
 test("leader: appends a no-op entry on election, regardless of limits", (t) => {
   const lab = new Lab(3, { maxUncommittedBytes: 1 });
@@ -45,7 +45,7 @@ test("commit: entries of earlier terms are not committed by counting", (t) => {
   lab.tick(2, 40);
   lab.settle(); // Member 1 has the longer log and rejects member 2.
   const leader = lab.member(1);
-  lab.passes = () => false;
+  lab.filter = () => false;
   leader.crash(leader.writes.length);
   leader.raft.campaign();
   lab.collect(1);
@@ -72,12 +72,12 @@ test("commit: a follower commits only up to the last entry that the append match
 test("commit: a heartbeat's commit index is capped at the follower's match index", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
-  lab.passes = ({ to, type }) => to !== 3n || type !== "appendRequest";
+  lab.filter = ({ to, type }) => to !== 3n || type !== "appendRequest";
   lab.propose(1, "a", "b");
   lab.settle();
   lab.tick(1, 1);
   lab.collect(1);
-  const heartbeat = lab.mail.find(({ to, type }) => to === 3n && type === "heartbeatRequest");
+  const heartbeat = lab.inFlight.find(({ to, type }) => to === 3n && type === "heartbeatRequest");
   t.like(heartbeat, { commitIndex: 2 });
   lab.settle();
   t.is(lab.member(3).raft.view().commitIndex, 2);
@@ -90,7 +90,7 @@ test("append: a request below the commit index is acknowledged with the commit i
   raft.step(append(2, START, [entry(2, 2)], 3));
   raft.step(append(2, { term: 0, index: 0 }, [entry(1, 9)], 3));
   lab.collect(2);
-  const answers = lab.mail.map((message) =>
+  const answers = lab.inFlight.map((message) =>
     message.type === "appendResponse" ? message.index : 0,
   );
   t.deepEqual(answers, [3, 3, 3]);
@@ -140,12 +140,12 @@ test("leader: sends before its own write, commits without it, and applies only a
   const lab = new Lab(3);
   const leader = lab.elect(1);
   lab.propose(1, "fast");
-  lab.mail.push(...leader.turn());
+  lab.inFlight.push(...leader.turn());
   t.is(appendsTo(lab, 2n).length, 1);
   lab.deliver();
   for (const id of [2, 3]) lab.collect(id);
   lab.deliver();
-  lab.mail.push(...leader.turn());
+  lab.inFlight.push(...leader.turn());
   t.is(leader.raft.view().commitIndex, 3);
   t.is(leader.applied.at(-1), "", "a crash now would forget it here");
   while (leader.writes.length > 0) leader.completeWrite();
@@ -187,7 +187,7 @@ test("leader: probes a divergent follower once per term instead of once per entr
     ),
   );
   lab.collect(2);
-  lab.mail = [];
+  lab.inFlight = [];
   lab.isolate(2);
   // Skip a term, so that the two leaders have different terms.
   lab.member(1).raft.step({ type: "appendResponse", from: 3n, to: 1n, term: 3, index: 0 });
@@ -213,7 +213,7 @@ test("leader: probes a divergent follower once per term instead of once per entr
 test("leader: empty appends resume replication after a whole window is lost", (t) => {
   const lab = new Lab(3, { inflight: { maxMessages: 2, maxBytes: 1 << 20 }, maxMessageBytes: 1 });
   lab.elect(1);
-  lab.passes = ({ to, type }) => to !== 3n || type !== "appendRequest";
+  lab.filter = ({ to, type }) => to !== 3n || type !== "appendRequest";
   lab.propose(1, "a", "b", "c", "d");
   lab.settle();
   lab.heal();
@@ -248,7 +248,7 @@ test("limits: applying entries of earlier terms frees no extra quota", (t) => {
   lab.collect(1);
   lab.deliver();
   lab.isolate(1);
-  lab.mail = [];
+  lab.inFlight = [];
   lab.tick(3, 10);
   lab.elect(2);
   t.is(lab.member(2).applied.at(-2), "x".repeat(100));

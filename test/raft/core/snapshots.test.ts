@@ -4,7 +4,7 @@ import { Lab } from "../support/lab.ts";
 import { text } from "../support/lab-member.ts";
 
 /** Builds a cluster whose leader has compacted entries that member 3 still needs. */
-function behind(): Lab {
+function withLaggingFollower(): Lab {
   const lab = new Lab(3);
   lab.elect(1);
   lab.isolate(3);
@@ -17,7 +17,7 @@ function behind(): Lab {
 const isSnapshot = ({ type }: Message): boolean => type === "snapshotRequest";
 
 test("snapshot: is sent to a follower whose next entry is compacted", (t) => {
-  const lab = behind();
+  const lab = withLaggingFollower();
   lab.heal();
   lab.tick(1, 1);
   lab.settle();
@@ -30,7 +30,7 @@ test("snapshot: is sent to a follower whose next entry is compacted", (t) => {
 });
 
 test("snapshot: is not sent to an unresponsive follower", (t) => {
-  const lab = behind();
+  const lab = withLaggingFollower();
   for (let tick = 0; tick < 25; tick++) {
     lab.tick(1, 1);
     lab.settle();
@@ -38,7 +38,7 @@ test("snapshot: is not sent to an unresponsive follower", (t) => {
   lab.member(1).raft.reportUnreachable(3n);
   lab.propose(1, "news for all");
   lab.collect(1);
-  t.false(lab.mail.some(isSnapshot));
+  t.false(lab.inFlight.some(isSnapshot));
 
   lab.heal();
   lab.tick(1, 1);
@@ -47,8 +47,8 @@ test("snapshot: is not sent to an unresponsive follower", (t) => {
 });
 
 test("snapshot: replication pauses until the outcome is reported", (t) => {
-  const lab = behind();
-  lab.passes = (message) => !isSnapshot(message);
+  const lab = withLaggingFollower();
+  lab.filter = (message) => !isSnapshot(message);
   lab.tick(1, 1);
   lab.settle();
   const leader = lab.member(1).raft;
@@ -67,8 +67,8 @@ test("snapshot: replication pauses until the outcome is reported", (t) => {
 });
 
 test("snapshot: is resent after the timeout if no outcome is reported", (t) => {
-  const lab = behind();
-  lab.passes = (message) => !isSnapshot(message);
+  const lab = withLaggingFollower();
+  lab.filter = (message) => !isSnapshot(message);
   lab.tick(1, 1);
   lab.settle();
   lab.heal();
@@ -80,8 +80,8 @@ test("snapshot: is resent after the timeout if no outcome is reported", (t) => {
 });
 
 test("snapshot: replication resumes if the follower catches up another way", (t) => {
-  const lab = behind();
-  lab.passes = (message) => !isSnapshot(message);
+  const lab = withLaggingFollower();
+  lab.filter = (message) => !isSnapshot(message);
   lab.tick(1, 1);
   lab.settle();
   const leader = lab.member(1).raft;

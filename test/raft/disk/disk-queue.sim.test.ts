@@ -18,7 +18,7 @@ const write = (index: number): Write => ({
   last: { term: 1, index },
 });
 
-async function bench(): Promise<{
+async function setup(): Promise<{
   sim: Simulation;
   disk: SimDisk;
   storage: Storage;
@@ -41,9 +41,9 @@ async function bench(): Promise<{
 }
 
 test.serial("DiskQueue: writes that arrive during a write form the next batch", async (t) => {
-  const { sim, queue, batches } = await bench();
-  const life = new AbortController();
-  const run = queue.run(life.signal);
+  const { sim, queue, batches } = await setup();
+  const controller = new AbortController();
+  const run = queue.run(controller.signal);
   queue.push(write(1));
   await sim.advance(0);
   for (const index of [2, 3, 4]) queue.push(write(index));
@@ -51,27 +51,27 @@ test.serial("DiskQueue: writes that arrive during a write form the next batch", 
   await sim.advance(100);
   t.deepEqual(batches, [[1], [2, 3, 4]]);
   t.false(queue.busy);
-  life.abort();
+  controller.abort();
   await sim.finish(run);
 });
 
 test.serial("DiskQueue: a snapshot is stored after earlier writes", async (t) => {
-  const { sim, queue, batches } = await bench();
-  const life = new AbortController();
-  const run = queue.run(life.signal);
+  const { sim, queue, batches } = await setup();
+  const controller = new AbortController();
+  const run = queue.run(controller.signal);
   queue.push(write(1));
   const snapshot = { term: 1, index: 1, conf: { voters: [1n] }, data: new Uint8Array(1) };
   queue.pushSnapshot({ snapshot, compactTo: { term: 1, index: 1 } });
   await sim.advance(100);
   t.deepEqual(batches, [[1], []]);
-  life.abort();
+  controller.abort();
   await sim.finish(run);
 });
 
 test.serial("DiskQueue: a deferred commit index is flushed after a second", async (t) => {
-  const { sim, storage, queue } = await bench();
-  const life = new AbortController();
-  const run = queue.run(life.signal);
+  const { sim, storage, queue } = await setup();
+  const controller = new AbortController();
+  const run = queue.run(controller.signal);
   queue.push(write(1));
   await sim.advance(10);
   const hardState = { term: 1, vote: undefined, commitIndex: 1 };
@@ -82,28 +82,28 @@ test.serial("DiskQueue: a deferred commit index is flushed after a second", asyn
   t.is(await stored(), 0);
   await sim.advance(1000);
   t.is(await stored(), 1);
-  life.abort();
+  controller.abort();
   await sim.finish(run);
 });
 
 test.serial(
   "DiskQueue: a leader's snapshot is restored before the write is reported",
   async (t) => {
-    const { sim, queue, batches } = await bench();
-    const life = new AbortController();
-    const run = queue.run(life.signal);
+    const { sim, queue, batches } = await setup();
+    const controller = new AbortController();
+    const run = queue.run(controller.signal);
     const snapshot = { term: 1, index: 5, conf: { voters: [1n] }, data: new Uint8Array(1) };
     queue.push({ ...write(6), snapshot });
     queue.push(write(7));
     await sim.advance(100);
     t.deepEqual(batches, [[-5], [6, 7]]);
-    life.abort();
+    controller.abort();
     await sim.finish(run);
   },
 );
 
 test.serial("DiskQueue: a disk failure rejects the run and reports no write", async (t) => {
-  const { sim, disk, queue, batches } = await bench();
+  const { sim, disk, queue, batches } = await setup();
   disk.fail();
   const run = queue.run(new AbortController().signal);
   queue.push(write(1));
@@ -115,9 +115,9 @@ test.serial("DiskQueue: a disk failure rejects the run and reports no write", as
 test.serial(
   "DiskQueue: a commit index joins the next write, or is written immediately when idle",
   async (t) => {
-    const { sim, storage, queue, batches } = await bench();
-    const life = new AbortController();
-    const run = queue.run(life.signal);
+    const { sim, storage, queue, batches } = await setup();
+    const controller = new AbortController();
+    const run = queue.run(controller.signal);
     const commitOnly = (commitIndex: number): Write => ({
       ...write(1),
       hardState: { term: 1, vote: undefined, commitIndex },
@@ -143,7 +143,7 @@ test.serial(
     queue.push(commitOnly(2));
     await sim.advance(100);
     t.is(await storedCommit(), 2);
-    life.abort();
+    controller.abort();
     await sim.finish(run);
   },
 );

@@ -44,7 +44,7 @@ const snapshotAt = (index: number, term: number): Snapshot => ({
 });
 
 /** A log store on a simulated disk that can be reopened after a crash. */
-class Bench {
+class LogStoreFixture {
   readonly sim: Simulation;
   readonly disk: SimDisk;
   store!: LogStore;
@@ -56,14 +56,14 @@ class Bench {
     this.disk = new SimDisk(this.sim, "raft");
   }
 
-  static async fresh(seed = 1): Promise<Bench> {
-    const bench = new Bench(seed);
-    await bench.open();
-    await bench.do(bench.store.initialise({ identity: { raftId: 7n, introduced: [] } }));
-    return bench;
+  static async fresh(seed = 1): Promise<LogStoreFixture> {
+    const fixture = new LogStoreFixture(seed);
+    await fixture.open();
+    await fixture.run(fixture.store.initialise({ identity: { raftId: 7n, introduced: [] } }));
+    return fixture;
   }
 
-  do<T>(work: Promise<T>): Promise<T> {
+  run<T>(work: Promise<T>): Promise<T> {
     return this.sim.finish(work);
   }
 
@@ -79,22 +79,22 @@ class Bench {
     for (const process of this.sim.processes) process.kill();
     const process = this.sim.process(`opener ${this.#count++}`);
     this.storage = this.disk.open(process);
-    this.store = await this.do(LogStore.open(this.storage));
+    this.store = await this.run(LogStore.open(this.storage));
   }
 
   async write(...writes: Write[]): Promise<void> {
-    await this.do(this.store.write(writes));
+    await this.run(this.store.write(writes));
   }
 
   async snapshot(): Promise<Snapshot | undefined> {
     const found = this.store.openSnapshot();
     if (!found) return undefined;
-    const data = await this.do(readAll(found.reader));
-    await this.do(found.reader.close());
+    const data = await this.run(readAll(found.reader));
+    await this.run(found.reader.close());
     return { ...found.meta, data };
   }
 
-  get pieceKeys(): string[] {
+  get chunkKeys(): string[] {
     return [...this.disk.contents.keys()].filter((key) => key.startsWith("raft/snapshot-data/"));
   }
 
@@ -106,119 +106,119 @@ class Bench {
   }
 }
 
-async function readAll(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+async function readAll(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const parts: number[] = [];
-  for await (const piece of pieces) for (const byte of piece) parts.push(byte);
+  for await (const chunk of chunks) for (const byte of chunk) parts.push(byte);
   return Uint8Array.from(parts);
 }
 
 test.serial("LogStore: synced writes survive a power failure", async (t) => {
-  const bench = await Bench.fresh();
-  await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 1) }));
-  await bench.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 3) }));
+  const fixture = await LogStoreFixture.fresh();
+  await fixture.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 1) }));
+  await fixture.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 3) }));
 
-  await bench.open();
+  await fixture.open();
 
-  t.deepEqual(bench.store.hardState, { term: 2, vote: 7n, commitIndex: 3 });
-  t.is(bench.store.identity?.raftId, 7n);
-  const { entries } = bench.store.takeLog();
+  t.deepEqual(fixture.store.hardState, { term: 2, vote: 7n, commitIndex: 3 });
+  t.is(fixture.store.identity?.raftId, 7n);
+  const { entries } = fixture.store.takeLog();
   t.deepEqual(entries, [entry(1, 1), entry(2, 1), entry(3, 2)]);
 });
 
 test.serial("LogStore: entries recovered on open survive a later power failure", async (t) => {
   let found = 0;
   for (let seed = 1; seed <= 20; seed++) {
-    const bench = await Bench.fresh(seed);
-    bench.disk.options = { ...CALM_DISK, syncsOnOpen: false };
-    await bench.write(write({ entries: [entry(1, 1)], hardState: hardState(1, 1) }));
-    bench.disk.fill();
-    const written = bench.write(write({ entries: [entry(2, 1)] }));
+    const fixture = await LogStoreFixture.fresh(seed);
+    fixture.disk.options = { ...CALM_DISK, syncsOnOpen: false };
+    await fixture.write(write({ entries: [entry(1, 1)], hardState: hardState(1, 1) }));
+    fixture.disk.fill();
+    const written = fixture.write(write({ entries: [entry(2, 1)] }));
     await t.throwsAsync(written);
-    await t.throwsAsync(bench.reopen(), undefined, "opened on a full disk");
-    bench.disk.repair();
-    await bench.reopen();
-    const { terms } = bench;
+    await t.throwsAsync(fixture.reopen(), undefined, "opened on a full disk");
+    fixture.disk.repair();
+    await fixture.reopen();
+    const { terms } = fixture;
     if (terms.includes("2@1")) found++;
-    await bench.open();
-    t.is(bench.terms, terms, `seed ${seed}`);
+    await fixture.open();
+    t.is(fixture.terms, terms, `seed ${seed}`);
   }
   t.true(found > 0 && found < 20, `${found}`);
 });
 
 test.serial("LogStore: a conflicting entry replaces the tail of the log", async (t) => {
-  const bench = await Bench.fresh();
+  const fixture = await LogStoreFixture.fresh();
   const terms = [1, 2, 3, 4, 5].map((index) => entry(index, 1));
-  await bench.write(write({ entries: terms, hardState: hardState(1, 0) }));
-  await bench.write(write({ entries: [entry(6, 1)] }));
-  await bench.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 0) }));
-  await bench.open();
-  t.is(bench.terms, "1@1 2@1 3@2");
+  await fixture.write(write({ entries: terms, hardState: hardState(1, 0) }));
+  await fixture.write(write({ entries: [entry(6, 1)] }));
+  await fixture.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 0) }));
+  await fixture.open();
+  t.is(fixture.terms, "1@1 2@1 3@2");
 });
 
 test.serial("LogStore: several writes are merged into one equivalent batch", async (t) => {
-  const bench = await Bench.fresh();
-  const before = bench.sim.nowMs;
-  await bench.write(
+  const fixture = await LogStoreFixture.fresh();
+  const before = fixture.sim.nowMs;
+  await fixture.write(
     write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 0) }),
     write({ entries: [entry(2, 2), entry(3, 2)], hardState: hardState(2, 0) }),
     write({ entries: [entry(3, 3)], hardState: hardState(3, 1), mustSync: false }),
   );
-  t.true(bench.sim.nowMs - before <= bench.disk.options.syncMs);
-  await bench.open();
-  t.is(bench.terms, "1@1 2@2 3@3");
-  t.is(bench.store.hardState.term, 3);
+  t.true(fixture.sim.nowMs - before <= fixture.disk.options.syncMs);
+  await fixture.open();
+  t.is(fixture.terms, "1@1 2@2 3@3");
+  t.is(fixture.store.hardState.term, 3);
 });
 
 test.serial("LogStore: saving a snapshot drops the entries up to compactTo", async (t) => {
-  const bench = await Bench.fresh();
+  const fixture = await LogStoreFixture.fresh();
   for (let index = 1; index <= 10; index++) {
-    await bench.write(write({ entries: [entry(index, 1)], hardState: hardState(1, index) }));
+    await fixture.write(write({ entries: [entry(index, 1)], hardState: hardState(1, index) }));
   }
-  await bench.do(bench.store.saveSnapshot(snapshotAt(9, 1), { term: 1, index: 6 }));
+  await fixture.run(fixture.store.saveSnapshot(snapshotAt(9, 1), { term: 1, index: 6 }));
 
-  await bench.open();
+  await fixture.open();
 
-  const log = bench.store.takeLog();
+  const log = fixture.store.takeLog();
   t.is(log.compacted.index, 6);
   t.deepEqual(log.snapshot, { index: 9, term: 1, conf: { voters: [1n, 1n << 62n] } });
   t.deepEqual(
     log.entries.map(({ index }) => index),
     [7, 8, 9, 10],
   );
-  t.deepEqual(await bench.snapshot(), snapshotAt(9, 1));
-  t.false([...bench.disk.contents.keys()].some((key) => key.includes("0000000000000006")));
+  t.deepEqual(await fixture.snapshot(), snapshotAt(9, 1));
+  t.false([...fixture.disk.contents.keys()].some((key) => key.includes("0000000000000006")));
 });
 
 test.serial("LogStore: saving a snapshot raises the stored commit index", async (t) => {
-  const bench = await Bench.fresh();
-  await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 0) }));
-  await bench.do(bench.store.saveSnapshot(snapshotAt(2, 1), { term: 1, index: 1 }));
-  await bench.open();
-  t.is(bench.store.hardState.commitIndex, 2);
+  const fixture = await LogStoreFixture.fresh();
+  await fixture.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 0) }));
+  await fixture.run(fixture.store.saveSnapshot(snapshotAt(2, 1), { term: 1, index: 1 }));
+  await fixture.open();
+  t.is(fixture.store.hardState.commitIndex, 2);
 });
 
 test.serial("LogStore: a leader's snapshot replaces the log and older snapshots", async (t) => {
-  const bench = await Bench.fresh();
+  const fixture = await LogStoreFixture.fresh();
   const entries = Array.from({ length: 30 }, (_, at) => entry(at + 1, 1));
-  await bench.write(write({ entries, hardState: hardState(1, 0) }));
-  await bench.do(bench.store.saveSnapshot(snapshotAt(1, 1), { term: 1, index: 1 }));
-  await bench.write(write({ snapshot: snapshotAt(20, 3), hardState: hardState(3, 20) }));
-  await bench.do(bench.store.saveSnapshot(snapshotAt(15, 3), { term: 3, index: 14 }));
-  await bench.open();
-  t.is(bench.terms, "", "entries 21 to 30 were an older leader's");
-  t.deepEqual(await bench.snapshot(), snapshotAt(20, 3));
-  t.is(bench.pieceKeys.length, 1);
+  await fixture.write(write({ entries, hardState: hardState(1, 0) }));
+  await fixture.run(fixture.store.saveSnapshot(snapshotAt(1, 1), { term: 1, index: 1 }));
+  await fixture.write(write({ snapshot: snapshotAt(20, 3), hardState: hardState(3, 20) }));
+  await fixture.run(fixture.store.saveSnapshot(snapshotAt(15, 3), { term: 3, index: 14 }));
+  await fixture.open();
+  t.is(fixture.terms, "", "entries 21 to 30 were an older leader's");
+  t.deepEqual(await fixture.snapshot(), snapshotAt(20, 3));
+  t.is(fixture.chunkKeys.length, 1);
 });
 
 test.serial("LogStore: cannot be initialised twice", async (t) => {
-  const bench = await Bench.fresh();
+  const fixture = await LogStoreFixture.fresh();
   const error = await t.throwsAsync(
-    bench.do(bench.store.initialise({ identity: { raftId: 8n, introduced: [] } })),
+    fixture.run(fixture.store.initialise({ identity: { raftId: 8n, introduced: [] } })),
   );
   t.is(errorCodeOf(error), "alreadyExists");
 });
 
-const FULL_KEYS = [
+const CORRUPTION_CASES = [
   ["raft/identity", /the member's identity: its checksum/],
   ["raft/hard-state", /the hard state: its checksum/],
   ["raft/compacted", /the compaction mark: its checksum/],
@@ -228,53 +228,61 @@ const FULL_KEYS = [
   ["raft/log/0000000000000004", /entries from 4, record [12]/],
 ] as const;
 
-for (const [key, problem] of FULL_KEYS) {
+for (const [key, problem] of CORRUPTION_CASES) {
   test.serial(`LogStore: damage of ${key} is found, named, and what to do is said`, async (t) => {
-    for (const harm of ["rot", "tear"] as const) {
-      const bench = await Bench.fresh();
-      await fill(bench);
-      bench.disk[harm](key);
-      await refuses(t, bench, harm === "rot" ? problem : /damaged|is cut short|it is empty/);
+    for (const fault of ["rot", "tear"] as const) {
+      const fixture = await LogStoreFixture.fresh();
+      await fill(fixture);
+      fixture.disk[fault](key);
+      await assertDataLoss(
+        t,
+        fixture,
+        fault === "rot" ? problem : /damaged|is cut short|it is empty/,
+      );
     }
   });
 }
 
 test.serial("LogStore: a corrupt snapshot chunk is detected on read", async (t) => {
-  const bench = await Bench.fresh();
-  await fill(bench);
-  const [key = ""] = bench.pieceKeys;
-  bench.disk.rot(key);
-  const error = await t.throwsAsync(bench.snapshot());
+  const fixture = await LogStoreFixture.fresh();
+  await fill(fixture);
+  const [key = ""] = fixture.chunkKeys;
+  fixture.disk.rot(key);
+  const error = await t.throwsAsync(fixture.snapshot());
   t.is(errorCodeOf(error), "dataLoss");
   t.regex(messageOf(error), /piece 1 of 1 of the snapshot: its checksum/);
 });
 
 test.serial("LogStore: a missing batch is detected", async (t) => {
-  const bench = await Bench.fresh();
-  await fill(bench);
+  const fixture = await LogStoreFixture.fresh();
+  await fill(fixture);
   const key = "raft/log/0000000000000005";
-  await bench.do(bench.storage.batch([{ type: "del", key }], { sync: true }));
-  await refuses(t, bench, /entries 5 to 5: they are missing/);
+  await fixture.run(fixture.storage.batch([{ type: "del", key }], { sync: true }));
+  await assertDataLoss(t, fixture, /entries 5 to 5: they are missing/);
 });
 
 test.serial("LogStore: missing committed entries at the end are detected", async (t) => {
-  const bench = await Bench.fresh();
-  await fill(bench);
+  const fixture = await LogStoreFixture.fresh();
+  await fill(fixture);
   const key = "raft/log/0000000000000006";
-  await bench.do(bench.storage.batch([{ type: "del", key }], { sync: true }));
-  await refuses(t, bench, /entries 6 to 6: they were committed and are missing/);
+  await fixture.run(fixture.storage.batch([{ type: "del", key }], { sync: true }));
+  await assertDataLoss(t, fixture, /entries 6 to 6: they were committed and are missing/);
 });
 
 /** Stores a snapshot at index 3 and entries 4 to 6, one per batch. */
-async function fill(bench: Bench): Promise<void> {
+async function fill(fixture: LogStoreFixture): Promise<void> {
   for (let index = 1; index <= 6; index++) {
-    await bench.write(write({ entries: [entry(index, 1)], hardState: hardState(1, index) }));
+    await fixture.write(write({ entries: [entry(index, 1)], hardState: hardState(1, index) }));
   }
-  await bench.do(bench.store.saveSnapshot(snapshotAt(3, 1), { term: 1, index: 3 }));
+  await fixture.run(fixture.store.saveSnapshot(snapshotAt(3, 1), { term: 1, index: 3 }));
 }
 
-async function refuses(t: ExecutionContext, bench: Bench, problem: RegExp): Promise<void> {
-  const error = await t.throwsAsync(bench.open());
+async function assertDataLoss(
+  t: ExecutionContext,
+  fixture: LogStoreFixture,
+  problem: RegExp,
+): Promise<void> {
+  const error = await t.throwsAsync(fixture.open());
   t.is(errorCodeOf(error), "dataLoss");
   t.regex(messageOf(error), problem);
   t.regex(messageOf(error), /join anew/);
@@ -284,10 +292,10 @@ test.serial("LogStore: matches an array-based model for any sequence of writes",
   await holdsLater(
     t,
     fc.asyncProperty(scripts(12), async (script) => {
-      const bench = await Bench.fresh();
-      const expected = await replay(bench, script);
-      await bench.open();
-      t.is(bench.terms, expected);
+      const fixture = await LogStoreFixture.fresh();
+      const expected = await replay(fixture, script);
+      await fixture.open();
+      t.is(fixture.terms, expected);
     }),
     40,
   );
@@ -313,7 +321,7 @@ interface Step {
   readonly together: boolean;
 }
 
-async function replay(bench: Bench, script: readonly Step[]): Promise<string> {
+async function replay(fixture: LogStoreFixture, script: readonly Step[]): Promise<string> {
   let list: Entry[] = [];
   let base = 0;
   let pending: Write[] = [];
@@ -331,16 +339,21 @@ async function replay(bench: Bench, script: readonly Step[]): Promise<string> {
       pending.push(write({ entries: fresh, hardState: hardState(term, base) }));
     }
     if (step.together) continue;
-    await bench.write(...pending);
+    await fixture.write(...pending);
     pending = [];
     if (step.compact > 0 && list.length > step.compact) {
-      const kept = list[step.compact - 1]!;
-      await bench.do(bench.store.saveSnapshot(snapshotAt(kept.index, kept.term), kept));
-      base = kept.index;
+      const lastCompacted = list[step.compact - 1]!;
+      await fixture.run(
+        fixture.store.saveSnapshot(
+          snapshotAt(lastCompacted.index, lastCompacted.term),
+          lastCompacted,
+        ),
+      );
+      base = lastCompacted.index;
       list = list.slice(step.compact);
     }
   }
-  await bench.write(...pending);
+  await fixture.write(...pending);
   return list.map(({ index, term }) => `${index}@${term}`).join(" ");
 }
 
@@ -353,19 +366,19 @@ test.serial(
         scripts(8),
         fc.nat(),
         fc.constantFrom("rot", "tear", "damage"),
-        async (script, which, harm) => {
-          const bench = await Bench.fresh();
-          await replay(bench, script);
-          await bench.open();
-          const before = await stateOf(bench);
-          const keys = [...bench.disk.contents.keys()];
-          const key = keys[which % keys.length] ?? "";
-          bench.disk[harm](key);
+        async (script, keyIndex, fault) => {
+          const fixture = await LogStoreFixture.fresh();
+          await replay(fixture, script);
+          await fixture.open();
+          const before = await stateOf(fixture);
+          const keys = [...fixture.disk.contents.keys()];
+          const key = keys[keyIndex % keys.length] ?? "";
+          fixture.disk[fault](key);
           try {
-            await bench.open();
-            t.deepEqual(await stateOf(bench), before, `${harm} of ${key}`);
+            await fixture.open();
+            t.deepEqual(await stateOf(fixture), before, `${fault} of ${key}`);
           } catch (error) {
-            t.is(errorCodeOf(error), "dataLoss", `${harm} of ${key}: ${messageOf(error)}`);
+            t.is(errorCodeOf(error), "dataLoss", `${fault} of ${key}: ${messageOf(error)}`);
           }
         },
       ),
@@ -374,92 +387,92 @@ test.serial(
   },
 );
 
-async function stateOf(bench: Bench): Promise<unknown> {
-  const { hardState, identity } = bench.store;
-  return [hardState, identity, bench.store.peekLog(), await bench.snapshot()];
+async function stateOf(fixture: LogStoreFixture): Promise<unknown> {
+  const { hardState, identity } = fixture.store;
+  return [hardState, identity, fixture.store.peekLog(), await fixture.snapshot()];
 }
 
 /** Stages a snapshot of `size` bytes at `index`. */
-async function stage(bench: Bench, index: number, size: number): Promise<Snapshot> {
-  const writer = bench.store.stage();
+async function stage(fixture: LogStoreFixture, index: number, size: number): Promise<Snapshot> {
+  const writer = fixture.store.stage();
   const data = Uint8Array.from({ length: size }, (_, at) => (at * index) & 0xff);
   for (let at = 0; at < size; at += 100_000) {
-    await bench.do(writer.write(data.subarray(at, at + 100_000)));
+    await fixture.run(writer.write(data.subarray(at, at + 100_000)));
   }
   const { conf } = snapshotAt(index, 1);
-  const stored = await bench.do(writer.finish());
+  const stored = await fixture.run(writer.finish());
   return { index, term: 1, conf, data: new Uint8Array(0), stored };
 }
 
 test.serial("LogStore: a saved multi-chunk snapshot survives a power failure", async (t) => {
-  const bench = await Bench.fresh();
-  await bench.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 2) }));
-  const own = await stage(bench, 2, 650_000);
-  t.true(await bench.do(bench.store.saveSnapshot(own, { term: 1, index: 2 })));
-  await bench.open();
-  t.is((await bench.snapshot())?.data.length, 650_000);
-  t.is((await bench.snapshot())?.data[3], 6);
+  const fixture = await LogStoreFixture.fresh();
+  await fixture.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 2) }));
+  const local = await stage(fixture, 2, 650_000);
+  t.true(await fixture.run(fixture.store.saveSnapshot(local, { term: 1, index: 2 })));
+  await fixture.open();
+  t.is((await fixture.snapshot())?.data.length, 650_000);
+  t.is((await fixture.snapshot())?.data[3], 6);
 
-  const leaders = await stage(bench, 9, 300_000);
-  await bench.write(write({ snapshot: leaders, hardState: hardState(1, 9) }));
-  await bench.open();
-  t.is((await bench.snapshot())?.data.length, 300_000);
-  t.is(bench.pieceKeys.length, leaders.stored?.count ?? 0);
+  const fromLeader = await stage(fixture, 9, 300_000);
+  await fixture.write(write({ snapshot: fromLeader, hardState: hardState(1, 9) }));
+  await fixture.open();
+  t.is((await fixture.snapshot())?.data.length, 300_000);
+  t.is(fixture.chunkKeys.length, fromLeader.stored?.count ?? 0);
 });
 
 test.serial("LogStore: unused staged chunks are deleted", async (t) => {
-  const bench = await Bench.fresh();
-  await fill(bench);
+  const fixture = await LogStoreFixture.fresh();
+  await fill(fixture);
   // The power fails before the snapshot is saved.
-  await stage(bench, 6, 300_000);
-  t.true(bench.pieceKeys.length > 1);
-  await bench.open();
-  t.is(bench.pieceKeys.length, 1);
+  await stage(fixture, 6, 300_000);
+  t.true(fixture.chunkKeys.length > 1);
+  await fixture.open();
+  t.is(fixture.chunkKeys.length, 1);
   // The stored snapshot is newer.
-  const old = await stage(bench, 2, 300_000);
-  t.false(await bench.do(bench.store.saveSnapshot(old, { term: 1, index: 2 })));
-  t.is(bench.pieceKeys.length, 1);
+  const old = await stage(fixture, 2, 300_000);
+  t.false(await fixture.run(fixture.store.saveSnapshot(old, { term: 1, index: 2 })));
+  t.is(fixture.chunkKeys.length, 1);
   // A second snapshot arrives before the first is stored.
-  const [first, second] = [await stage(bench, 20, 300_000), await stage(bench, 30, 300_000)];
-  await bench.write(write({ snapshot: first }), write({ snapshot: second }));
-  t.is(bench.pieceKeys.length, second.stored?.count ?? 0);
-  t.is((await bench.snapshot())?.index, 30);
+  const [first, second] = [await stage(fixture, 20, 300_000), await stage(fixture, 30, 300_000)];
+  await fixture.write(write({ snapshot: first }), write({ snapshot: second }));
+  t.is(fixture.chunkKeys.length, second.stored?.count ?? 0);
+  t.is((await fixture.snapshot())?.index, 30);
 });
 
 test.serial(
   "LogStore: a superseded snapshot is retained until its last reader closes",
   async (t) => {
-    const bench = await Bench.fresh();
-    await fill(bench);
-    const readers = [bench.store.openSnapshot(), bench.store.openSnapshot()];
-    const newer = await stage(bench, 5, 300_000);
-    await bench.do(bench.store.saveSnapshot(newer, { term: 1, index: 5 }));
+    const fixture = await LogStoreFixture.fresh();
+    await fill(fixture);
+    const readers = [fixture.store.openSnapshot(), fixture.store.openSnapshot()];
+    const newer = await stage(fixture, 5, 300_000);
+    await fixture.run(fixture.store.saveSnapshot(newer, { term: 1, index: 5 }));
     const count = newer.stored?.count ?? 0;
     for (const found of readers) {
-      t.is(bench.pieceKeys.length, count + 1);
-      t.deepEqual(await bench.do(readAll(found!.reader)), snapshotAt(3, 1).data);
-      await bench.do(found!.reader.close());
+      t.is(fixture.chunkKeys.length, count + 1);
+      t.deepEqual(await fixture.run(readAll(found!.reader)), snapshotAt(3, 1).data);
+      await fixture.run(found!.reader.close());
     }
-    t.is(bench.pieceKeys.length, count);
+    t.is(fixture.chunkKeys.length, count);
   },
 );
 
 test.serial("LogStore: a missing or misplaced chunk throws an error that names it", async (t) => {
-  for (const harm of ["missing", "another"] as const) {
-    const bench = await Bench.fresh();
-    await fill(bench);
-    const newer = await stage(bench, 5, 600_000);
-    await bench.do(bench.store.saveSnapshot(newer, { term: 1, index: 5 }));
-    const [one = "", other = ""] = bench.pieceKeys;
-    const value = bench.disk.contents.get(other) ?? new Uint8Array(0);
+  for (const fault of ["missing", "another"] as const) {
+    const fixture = await LogStoreFixture.fresh();
+    await fill(fixture);
+    const newer = await stage(fixture, 5, 600_000);
+    await fixture.run(fixture.store.saveSnapshot(newer, { term: 1, index: 5 }));
+    const [one = "", other = ""] = fixture.chunkKeys;
+    const value = fixture.disk.contents.get(other) ?? new Uint8Array(0);
     const change =
-      harm === "missing"
+      fault === "missing"
         ? ({ type: "del", key: one } as const)
         : ({ type: "put", key: one, value } as const);
-    await bench.do(bench.storage.batch([change], { sync: true }));
-    const error = await t.throwsAsync(bench.snapshot());
+    await fixture.run(fixture.storage.batch([change], { sync: true }));
+    const error = await t.throwsAsync(fixture.snapshot());
     t.is(errorCodeOf(error), "dataLoss");
-    const problem = harm === "missing" ? "it is missing" : "in its place is another";
+    const problem = fault === "missing" ? "it is missing" : "in its place is another";
     t.true(
       messageOf(error).includes(`piece 1 of ${newer.stored?.count} of the snapshot: ${problem}`),
     );
@@ -467,9 +480,9 @@ test.serial("LogStore: a missing or misplaced chunk throws an error that names i
 });
 
 test.serial("LogStore: migrates a store in the first format", async (t) => {
-  const bench = await Bench.fresh();
-  await fill(bench);
-  const [key = ""] = bench.pieceKeys;
+  const fixture = await LogStoreFixture.fresh();
+  await fill(fixture);
+  const [key = ""] = fixture.chunkKeys;
   const del = (one: string) => ({ type: "del", key: one }) as const;
   const whole = {
     type: "put",
@@ -477,28 +490,32 @@ test.serial("LogStore: migrates a store in the first format", async (t) => {
     value: seal(snapshotAt(3, 1).data),
   } as const;
   const changes = [del("raft/format"), del("raft/snapshot-place"), del(key), whole];
-  await bench.do(bench.storage.batch(changes, { sync: true }));
+  await fixture.run(fixture.storage.batch(changes, { sync: true }));
 
   for (let round = 0; round < 2; round++) {
-    await bench.open();
-    t.is(bench.terms, "4@1 5@1 6@1");
-    t.deepEqual(await bench.snapshot(), snapshotAt(3, 1));
-    t.is(bench.pieceKeys.length, 1);
+    await fixture.open();
+    t.is(fixture.terms, "4@1 5@1 6@1");
+    t.deepEqual(await fixture.snapshot(), snapshotAt(3, 1));
+    t.is(fixture.chunkKeys.length, 1);
   }
 });
 
 test.serial(
   "LogStore: a lost batch is detected even if it leaves no gap in the indexes",
   async (t) => {
-    const bench = await Bench.fresh();
+    const fixture = await LogStoreFixture.fresh();
     const first = [1, 2, 3, 4, 5].map((index) => entry(index, 1));
-    await bench.write(write({ entries: first, hardState: hardState(1, 0) }));
-    await bench.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 0) }));
-    await bench.write(write({ entries: [entry(4, 2)] }));
+    await fixture.write(write({ entries: first, hardState: hardState(1, 0) }));
+    await fixture.write(write({ entries: [entry(3, 2)], hardState: hardState(2, 0) }));
+    await fixture.write(write({ entries: [entry(4, 2)] }));
     // As if the batch at 3 had been dropped from LevelDB's own log.
     const key = "raft/log/0000000000000003";
-    await bench.do(bench.storage.batch([{ type: "del", key }], { sync: true }));
-    await refuses(t, bench, /entry 3: it is of term 1, and .* was of term 2: a batch is missing/);
+    await fixture.run(fixture.storage.batch([{ type: "del", key }], { sync: true }));
+    await assertDataLoss(
+      t,
+      fixture,
+      /entry 3: it is of term 1, and .* was of term 2: a batch is missing/,
+    );
   },
 );
 
@@ -509,18 +526,18 @@ test.serial(
       ["raft/identity", /the member's identity: it is missing, and there is raft\//],
       ["raft/hard-state", /the hard state .*: it is missing/],
     ] as const) {
-      const bench = await Bench.fresh();
-      await bench.do(bench.storage.batch([{ type: "del", key }], { sync: true }));
-      await refuses(t, bench, problem);
+      const fixture = await LogStoreFixture.fresh();
+      await fixture.run(fixture.storage.batch([{ type: "del", key }], { sync: true }));
+      await assertDataLoss(t, fixture, problem);
     }
-    const bench = await Bench.fresh();
+    const fixture = await LogStoreFixture.fresh();
     const newer = {
       type: "put",
       key: "raft/format",
       value: seal(new Uint8Array(8).fill(1)),
     } as const;
-    await bench.do(bench.storage.batch([newer], { sync: true }));
-    const error = await t.throwsAsync(bench.open());
+    await fixture.run(fixture.storage.batch([newer], { sync: true }));
+    const error = await t.throwsAsync(fixture.open());
     t.regex(messageOf(error), /has layout \d+, and this version knows up to \d/);
   },
 );

@@ -53,7 +53,7 @@ test.serial(
     await cluster.form(3);
     const leader = cluster.leader();
     await sim.advance(1000);
-    const held = (): readonly (number | undefined)[] =>
+    const matchIndexes = (): readonly (number | undefined)[] =>
       leader.running
         .status()
         .members.filter(({ raftId }) => raftId !== leader.raftId)
@@ -61,14 +61,14 @@ test.serial(
     const before = leader.running.status().commitIndex;
 
     for (let count = 0; count < 3; count++) await sim.finish(cluster.propose(leader, `p${count}`));
-    t.deepEqual(held(), [before + 3, before]);
+    t.deepEqual(matchIndexes(), [before + 3, before]);
     await sim.advance(40);
-    t.deepEqual(held(), [before + 3, before + 3]);
+    t.deepEqual(matchIndexes(), [before + 3, before + 3]);
 
-    const [needed] = cluster.followers();
-    cluster.kill(needed!);
+    const [fastest] = cluster.followers();
+    cluster.kill(fastest!);
     await sim.finish(cluster.propose(leader, "without the first"));
     await sim.finish(cluster.propose(leader, "with the other at once"));
-    t.deepEqual(held(), [before + 3, before + 5]);
+    t.deepEqual(matchIndexes(), [before + 3, before + 5]);
   },
 );

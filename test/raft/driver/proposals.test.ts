@@ -15,7 +15,7 @@ const notLeader = new OperationalError("unavailable", "not the leader");
 
 test("Proposals: a proposal keeps its local value and resolves with its index", async (t) => {
   const proposals = new Proposals(1000);
-  const outcomes = ["a", "b"].map((what) => proposals.propose(text(what), what, NEVER));
+  const outcomes = ["a", "b"].map((payload) => proposals.propose(text(payload), payload, NEVER));
   t.deepEqual(
     proposals.queuedPayloads().map(({ local }) => local),
     ["a", "b"],
@@ -88,12 +88,12 @@ test("Proposals: the byte limit exempts the first proposal, and settled proposal
   proposals.take(entry(1, 1))?.resolve(1);
   await big;
 
-  const gone = new AbortController();
-  const given = proposals.propose(new Uint8Array(10), undefined, gone.signal);
-  gone.abort();
+  const controller = new AbortController();
+  const cancelled = proposals.propose(new Uint8Array(10), undefined, controller.signal);
+  controller.abort();
   proposals.tick();
   proposals.tick();
-  await t.throwsAsync(given);
+  await t.throwsAsync(cancelled);
   proposals.queuedPayloads();
   void proposals.propose(text("x"), undefined, NEVER);
   t.is(proposals.queuedPayloads().length, 1);

@@ -16,7 +16,7 @@ const heartbeat: Message = {
 };
 
 interface Lab {
-  readonly link: PeerConnection;
+  readonly connection: PeerConnection;
   readonly failures: string[];
   /** Unhandled errors. */
   readonly logged: string[];
@@ -37,7 +37,7 @@ function lab(unary: Channel["unary"], onAnswer: () => void): Lab {
       throw new TypeError("Cannot redefine property: end");
     },
   };
-  const link = new PeerConnection({
+  const connection = new PeerConnection({
     self: 1n,
     channel,
     clock: realClock,
@@ -47,18 +47,18 @@ function lab(unary: Channel["unary"], onAnswer: () => void): Lab {
     onFormerManagers: () => undefined,
     onFailure: (error) => failures.push((error as Error).message),
   });
-  return { link, failures, logged };
+  return { connection, failures, logged };
 }
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test("PeerConnection: reports a failed call even if closing its channel throws", async (t) => {
-  const { link, failures, logged } = lab(
+  const { connection, failures, logged } = lab(
     () => Promise.reject(new OperationalError("unavailable", "connection lost")),
     () => t.fail("no call succeeded"),
   );
 
-  link.send(heartbeat);
+  connection.send(heartbeat);
   await turn();
 
   t.deepEqual(failures, ["connection lost"]);
@@ -66,14 +66,14 @@ test("PeerConnection: reports a failed call even if closing its channel throws",
 });
 
 test("PeerConnection: reports an unexpected exception as a connection failure", async (t) => {
-  const { link, failures } = lab(
+  const { connection, failures } = lab(
     () => Promise.resolve({} as never), // The response has no fields.
     () => {
       throw new TypeError("a bug");
     },
   );
 
-  link.send(heartbeat);
+  connection.send(heartbeat);
   await turn();
 
   t.deepEqual(failures, ["a bug"]);

@@ -38,7 +38,7 @@ export class Checker {
         const key = JSON.stringify(conf, (_, value: unknown) =>
           typeof value === "bigint" ? String(value) : value,
         );
-        this.#once(this.#memberships, record.index, key, "membership");
+        this.#assertUnique(this.#memberships, record.index, key, "membership");
       }
     };
   }
@@ -53,7 +53,7 @@ export class Checker {
     const isVote = message.type === "voteResponse" && message.granted;
     if (isVote) {
       assert(disk.hardState.term >= message.term, "a vote left before it was durable");
-      this.#once(this.#votes, `${member.id}@${message.term}`, message.to, "vote");
+      this.#assertUnique(this.#votes, `${member.id}@${message.term}`, message.to, "vote");
     }
     if (message.type === "appendResponse" && !message.hint) {
       const sameTerm = message.term === disk.hardState.term;
@@ -83,7 +83,11 @@ export class Checker {
   /** True if `member` has applied the removal of `other` and left any joint state. */
   knowsRemoved(member: LabMember, other: RaftId): boolean {
     const { applied, raft } = member;
-    if (!applied.some((what) => what.startsWith("<") && what.includes(`remove ${other}`)))
+    if (
+      !applied.some(
+        (description) => description.startsWith("<") && description.includes(`remove ${other}`),
+      )
+    )
       return false;
     return !membersOf(raft.view().configuration).includes(other);
   }
@@ -95,7 +99,7 @@ export class Checker {
       const at = disk.entries[entry.index - disk.compacted.index - 2];
       previous = at?.term ?? disk.compacted.term;
       const content = `${entry.type} ${new TextDecoder().decode(entry.data)} after ${previous}`;
-      this.#once(this.#entries, `${entry.index}@${entry.term}`, content, "entry");
+      this.#assertUnique(this.#entries, `${entry.index}@${entry.term}`, content, "entry");
     }
   }
 
@@ -105,12 +109,12 @@ export class Checker {
     let at = this.#checkedUpTo.get(id) ?? 0;
     if (at > applied.length) at = 0;
     for (; at < applied.length; at++) {
-      const what = applied[at] ?? "";
+      const description = applied[at] ?? "";
       const term = appliedIds[at]?.term ?? 0;
-      if (at === this.history.length) this.#onFirstApplied(member, what, term);
+      if (at === this.history.length) this.#onFirstApplied(member, description, term);
       assert(
-        this.history[at] === what && this.#terms[at] === term,
-        `${id} applied ${what} at ${at + 1}, others ${this.history[at]}`,
+        this.history[at] === description && this.#terms[at] === term,
+        `${id} applied ${description} at ${at + 1}, others ${this.history[at]}`,
       );
     }
     this.#checkedUpTo.set(id, at);
@@ -120,22 +124,22 @@ export class Checker {
     }
   }
 
-  #onFirstApplied(member: LabMember, what: string, term: number): void {
+  #onFirstApplied(member: LabMember, description: string, term: number): void {
     const index = this.history.length + 1;
-    this.history.push(what);
+    this.history.push(description);
     this.#terms.push(term);
-    this.digest = `${this.digest.slice(-200)}${what}`;
+    this.digest = `${this.digest.slice(-200)}${description}`;
     const accepted = this.#accepted.get(`${index}@${term}`);
     assert(
-      accepted === undefined || accepted === what,
-      `${accepted} was proposed, ${what} applied`,
+      accepted === undefined || accepted === description,
+      `${accepted} was proposed, ${description} applied`,
     );
     if (!this.#churn) this.#checkDurable(member, index, term);
   }
 
   /** An applied entry must be durable on a majority. */
   #checkDurable(member: LabMember, index: number, term: number): void {
-    const holds = (id: RaftId): boolean => {
+    const hasEntry = (id: RaftId): boolean => {
       const disk = this.#all.get(id)?.disk;
       if (!disk) return false;
       if (index <= disk.compacted.index) return true;
@@ -143,14 +147,14 @@ export class Checker {
     };
     const { configuration } = member.raft.view();
     assert(
-      isJointQuorum(configuration, holds),
+      isJointQuorum(configuration, hasEntry),
       `entry ${index} is applied and not durable on a majority`,
     );
   }
 
   /** Election safety and leader completeness: one leader per term, with all applied entries. */
   #onLeader(leader: LabMember, term: number): void {
-    this.#once(this.#leaders, term, leader.id, "leader of term");
+    this.#assertUnique(this.#leaders, term, leader.id, "leader of term");
     const { log } = leader.raft;
     for (let index = log.firstIndex; index <= this.history.length; index++) {
       assert(
@@ -160,11 +164,11 @@ export class Checker {
     }
   }
 
-  #once<K, V>(seen: Map<K, V>, key: K, value: V, what: string): void {
+  #assertUnique<K, V>(seen: Map<K, V>, key: K, value: V, description: string): void {
     const known = seen.get(key);
     assert(
       known === undefined || known === value,
-      `${what} ${String(key)}: ${String(known)} and ${String(value)}`,
+      `${description} ${String(key)}: ${String(known)} and ${String(value)}`,
     );
     seen.set(key, value);
   }

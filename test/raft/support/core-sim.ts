@@ -13,7 +13,7 @@ import { Checker } from "./checker.ts";
 import { encodeChange, LabDisk, LabMember, text } from "./lab-member.ts";
 
 /** Fault probabilities and maximum message delay, drawn from the seed. */
-export interface Climate {
+export interface FaultRates {
   readonly drop: number;
   readonly duplicate: number;
   readonly delay: number;
@@ -33,7 +33,7 @@ const FAULTS = [
 const FAULTY_STEPS = 1500;
 const HEALED_STEPS = 6000;
 
-const CALM: Climate = {
+const NO_FAULTS: FaultRates = {
   drop: 0,
   duplicate: 0,
   delay: 2,
@@ -45,8 +45,8 @@ const CALM: Climate = {
   transfer: 0,
 };
 
-function drawClimate(prng: Prng): Climate {
-  const maybe = (most: number): number => (prng.chance(0.3) ? 0 : prng.unit() * most);
+function drawFaultRates(prng: Prng): FaultRates {
+  const maybe = (max: number): number => (prng.chance(0.3) ? 0 : prng.unit() * max);
   return {
     drop: maybe(0.3),
     duplicate: maybe(0.3),
@@ -82,22 +82,22 @@ export class CoreSim {
   readonly #members = new Map<RaftId, LabMember>();
   readonly #checker: Checker;
   readonly #removed = new Set<RaftId>();
-  #mail: { readonly message: Message; readonly dueAt: number }[] = [];
+  #inFlight: { readonly message: Message; readonly dueAt: number }[] = [];
   #side = new Map<RaftId, number>();
   #oneWay = false;
-  #climate: Climate;
+  #rates: FaultRates;
   #now = 0;
   #proposals = 0;
   #reads = 0;
   /** Minimum index that each read must return, by context. */
-  readonly #mustSee = new Map<string, number>();
+  readonly #minReadIndex = new Map<string, number>();
 
   constructor(seed: number) {
     this.#prng = new Prng(seed);
-    this.#climate = drawClimate(this.#prng);
+    this.#rates = drawFaultRates(this.#prng);
     this.#options = drawOptions(this.#prng);
     const size = 1 + this.#prng.below(5);
-    this.#checker = new Checker({ churn: this.#climate.churn > 0 });
+    this.#checker = new Checker({ churn: this.#rates.churn > 0 });
     const voters = Array.from({ length: size }, (_, at) => BigInt(at + 1));
     for (const id of voters) {
       const disk = new LabDisk();
@@ -122,11 +122,11 @@ export class CoreSim {
 
   /** Runs the `raft-core` profile. */
   play(run: SimRun): void {
-    run.kinds = FAULTS.filter((kind) => this.#climate[kind] > 0);
-    const calm = Object.fromEntries(
+    run.kinds = FAULTS.filter((kind) => this.#rates[kind] > 0);
+    const disabled = Object.fromEntries(
       FAULTS.filter((kind) => !run.allows(0, kind)).map((k) => [k, 0]),
     );
-    this.#climate = { ...this.#climate, ...calm };
+    this.#rates = { ...this.#rates, ...disabled };
     let steps = 0;
     while (steps < FAULTY_STEPS && run.nextStep() !== undefined) steps++;
     this.run(steps, HEALED_STEPS);
@@ -149,7 +149,7 @@ export class CoreSim {
 
   #step(): void {
     this.#now++;
-    this.#cause();
+    this.#injectEvents();
     this.#deliver();
     // Leases assume that all clocks run at the same rate.
     const allTick = this.#prng.chance(0.1);
@@ -164,11 +164,11 @@ export class CoreSim {
   }
 
   /** Injects this step's faults and client requests. */
-  #cause(): void {
-    const { crash, partition, compact, churn, transfer } = this.#climate;
+  #injectEvents(): void {
+    const { crash, partition, compact, churn, transfer } = this.#rates;
     const prng = this.#prng;
     const ids = [...this.#members.keys()];
-    const member = this.#must(prng.pick(ids));
+    const member = this.#member(prng.pick(ids));
     if (prng.chance(crash)) {
       member.crash(prng.below(member.writes.length + 1));
       this.#checker.onRestart(member);
@@ -184,15 +184,18 @@ export class CoreSim {
   /** A read must cover every entry already applied on any member. */
   #read(member: LabMember): void {
     const context = `r${this.#reads++}`;
-    this.#mustSee.set(context, this.#checker.history.length);
+    this.#minReadIndex.set(context, this.#checker.history.length);
     member.raft.readIndex(text(context));
   }
 
   #checkReads(member: LabMember): void {
     for (const { context, index } of member.reads.splice(0)) {
       const name = new TextDecoder().decode(context);
-      const least = this.#mustSee.get(name) ?? 0;
-      assert(index >= least, `read ${name} at ${member.id} got ${index}, and ${least} was applied`);
+      const minIndex = this.#minReadIndex.get(name) ?? 0;
+      assert(
+        index >= minIndex,
+        `read ${name} at ${member.id} got ${index}, and ${minIndex} was applied`,
+      );
       this.readsAnswered++;
     }
   }
@@ -223,41 +226,41 @@ export class CoreSim {
 
   #drawChange(): MembershipChange | JointChange {
     const prng = this.#prng;
-    const one = (raftId: number): MembershipChange => {
+    const drawSingle = (raftId: number): MembershipChange => {
       const kind = prng.pick(["addVoter", "addVoter", "addLearner", "remove"] as const);
       return { kind, raftId: BigInt(raftId) };
     };
-    if (prng.chance(0.5)) return one(1 + prng.below(7));
+    if (prng.chance(0.5)) return drawSingle(1 + prng.below(7));
     if (prng.chance(0.3)) return LEAVE_JOINT;
     const ids = prng.shuffle([1, 2, 3, 4, 5, 6, 7]).slice(0, prng.below(4));
     const transition = prng.pick(["auto", "implicit", "explicit"] as const);
-    return { transition, changes: ids.map(one) };
+    return { transition, changes: ids.map(drawSingle) };
   }
 
   #add(id: RaftId, disk: LabDisk): void {
     const options = {
       ...this.#options,
       prng: new Prng(this.#prng.uint32()),
-      trace: this.#checker.tracer(() => this.#must(id)),
+      trace: this.#checker.tracer(() => this.#member(id)),
     };
     this.#members.set(id, new LabMember(id, options, disk));
   }
 
   #work(member: LabMember): void {
     if (this.#prng.chance(0.2)) return; // Let several steps accumulate in one Ready.
-    this.#post(member, member.turn());
-    if (this.#prng.chance(this.#climate.slowDisk)) return;
-    while (member.writes.length > 0) this.#post(member, member.completeWrite());
+    this.#send(member, member.turn());
+    if (this.#prng.chance(this.#rates.slowDisk)) return;
+    while (member.writes.length > 0) this.#send(member, member.completeWrite());
   }
 
-  #post(member: LabMember, messages: readonly Message[]): void {
-    const { drop, duplicate, delay } = this.#climate;
+  #send(member: LabMember, messages: readonly Message[]): void {
+    const { drop, duplicate, delay } = this.#rates;
     for (const message of messages) {
       this.#checker.onSent(member, message);
       const copies = this.#prng.chance(duplicate) ? 2 : 1;
       for (let copy = 0; copy < copies; copy++) {
         if (this.#prng.chance(drop)) continue;
-        this.#mail.push({ message, dueAt: this.#now + this.#prng.below(delay) });
+        this.#inFlight.push({ message, dueAt: this.#now + this.#prng.below(delay) });
       }
       // The transport's report may be wrong or missing.
       if (message.type === "snapshotRequest" && this.#prng.chance(0.8)) {
@@ -267,8 +270,8 @@ export class CoreSim {
   }
 
   #deliver(): void {
-    const due = this.#mail.filter(({ dueAt }) => dueAt <= this.#now);
-    this.#mail = this.#mail.filter(({ dueAt }) => dueAt > this.#now);
+    const due = this.#inFlight.filter(({ dueAt }) => dueAt <= this.#now);
+    this.#inFlight = this.#inFlight.filter(({ dueAt }) => dueAt > this.#now);
     for (const { message } of due) {
       const to = this.#members.get(message.to);
       if (!to || this.#isCut(message)) continue;
@@ -292,7 +295,7 @@ export class CoreSim {
   }
 
   #heal(): void {
-    this.#climate = CALM;
+    this.#rates = NO_FAULTS;
     this.#side = new Map();
     this.#oneWay = false;
   }
@@ -301,10 +304,10 @@ export class CoreSim {
   #converged(payload: string): boolean {
     const { history, members } = this.#checker;
     if (!history.includes(payload)) return false;
-    return members.every((id) => this.#must(id).applied.length === history.length);
+    return members.every((id) => this.#member(id).applied.length === history.length);
   }
 
-  #must(id: RaftId): LabMember {
+  #member(id: RaftId): LabMember {
     const member = this.#members.get(id);
     assert(member, `no member ${id}`);
     return member;

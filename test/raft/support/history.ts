@@ -45,7 +45,7 @@ export class History {
   }
 
   /** After convergence, all acknowledged proposals and no rejected ones must be applied. */
-  checkPromises(): void {
+  checkOutcomes(): void {
     for (const [payload, index] of this.#acknowledged) {
       assert(this.#applied.get(index) === payload, `${payload} was acknowledged at ${index}`);
     }

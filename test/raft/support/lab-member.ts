@@ -111,7 +111,7 @@ export class LabMember {
     for (const entry of committed) this.#apply(entry);
     const last = committed.at(-1);
     if (last) this.raft.applied(last.index, committed);
-    return messages.map((message) => this.#fill(message));
+    return messages.map((message) => this.#attachSnapshot(message));
   }
 
   /** Completes the oldest write and returns the messages that were waiting for it. */
@@ -152,7 +152,7 @@ export class LabMember {
     }
   }
 
-  #fill(message: Outgoing): Message {
+  #attachSnapshot(message: Outgoing): Message {
     if (message.type !== "snapshotOrder") return message;
     // Like the driver, replace a snapshot from before the receiver joined.
     const { snapshot: stored } = this.disk;
@@ -181,23 +181,25 @@ export function text(value: string): Uint8Array {
 
 /** Encodes a change as text: `addVoter 3` or `joint auto: addVoter 3, remove 1`. */
 export function encodeChange(change: MembershipChange | JointChange): Uint8Array {
-  const one = ({ kind, raftId }: MembershipChange): string => `${kind} ${raftId}`;
-  if ("kind" in change) return text(one(change));
-  return text(`joint ${change.transition}: ${change.changes.map(one).join(", ")}`);
+  const formatSingle = ({ kind, raftId }: MembershipChange): string => `${kind} ${raftId}`;
+  if ("kind" in change) return text(formatSingle(change));
+  return text(`joint ${change.transition}: ${change.changes.map(formatSingle).join(", ")}`);
 }
 
 /** Empty data is the entry that leaves a joint state. */
 export function decodeChange(data: Uint8Array): MembershipChange | JointChange {
-  const written = new TextDecoder().decode(data);
-  if (written === "") return { transition: "auto", changes: [] };
-  const one = (part: string): MembershipChange => {
+  const encoded = new TextDecoder().decode(data);
+  if (encoded === "") return { transition: "auto", changes: [] };
+  const parseSingle = (part: string): MembershipChange => {
     const [kind, raftId] = part.split(" ");
     return { kind: kind as MembershipChange["kind"], raftId: BigInt(raftId ?? "0") };
   };
-  const joint = /^joint (\w+): (.*)$/.exec(written);
-  if (!joint) return one(written);
+  const joint = /^joint (\w+): (.*)$/.exec(encoded);
+  if (!joint) return parseSingle(encoded);
   const changes =
-    joint[2] === "" ? [] : must(joint[2], "joint change without a list").split(", ").map(one);
+    joint[2] === ""
+      ? []
+      : must(joint[2], "joint change without a list").split(", ").map(parseSingle);
   return { transition: joint[1] as JointChange["transition"], changes };
 }
 

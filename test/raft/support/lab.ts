@@ -10,9 +10,9 @@ export class Lab {
   readonly #options: Partial<RaftOptions>;
   readonly #trace: ((id: RaftId, record: TraceRecord) => void) | undefined;
   /** Undelivered messages, in send order. */
-  mail: Message[] = [];
+  inFlight: Message[] = [];
   /** Delivery filter. Messages that fail it are dropped. */
-  passes: (message: Message) => boolean = () => true;
+  filter: (message: Message) => boolean = () => true;
   /** Every message that was delivered. */
   readonly log: Message[] = [];
 
@@ -55,8 +55,8 @@ export class Lab {
   collect(id: number): void {
     const member = this.member(id);
     for (;;) {
-      this.mail.push(...member.turn());
-      while (member.writes.length > 0) this.mail.push(...member.completeWrite());
+      this.inFlight.push(...member.turn());
+      while (member.writes.length > 0) this.inFlight.push(...member.completeWrite());
       if (!member.raft.hasReady) return;
     }
   }
@@ -65,7 +65,7 @@ export class Lab {
   settle(): void {
     for (let round = 0; round < 10_000; round++) {
       for (const id of this.members.keys()) this.collect(Number(id));
-      if (this.mail.length === 0) return;
+      if (this.inFlight.length === 0) return;
       this.deliver();
     }
     throw new Error("the cluster does not settle");
@@ -73,10 +73,10 @@ export class Lab {
 
   /** Delivers the currently queued messages. */
   deliver(): void {
-    const { mail } = this;
-    this.mail = [];
-    for (const message of mail) {
-      if (!this.passes(message)) continue;
+    const { inFlight } = this;
+    this.inFlight = [];
+    for (const message of inFlight) {
+      if (!this.filter(message)) continue;
       this.log.push(message);
       const to = this.members.get(message.to);
       to?.raft.step(message);
@@ -117,10 +117,10 @@ export class Lab {
   /** Partitions `ids` from the other members. */
   isolate(...ids: number[]): void {
     const cut = new Set(ids.map(BigInt));
-    this.passes = ({ from, to }) => cut.has(from) === cut.has(to);
+    this.filter = ({ from, to }) => cut.has(from) === cut.has(to);
   }
 
   heal(): void {
-    this.passes = () => true;
+    this.filter = () => true;
   }
 }

@@ -6,7 +6,7 @@ import { History } from "./history.ts";
 import { RaftCluster, type RaftHost } from "./raft-cluster.ts";
 
 /** Fault rates per second of virtual time, drawn from the seed. */
-interface Weather {
+interface FaultRates {
   readonly kill: number;
   readonly pause: number;
   readonly partition: number;
@@ -19,8 +19,8 @@ interface Weather {
   readonly proposalEveryMs: number;
 }
 
-function drawWeather(prng: Prng): Weather {
-  const maybe = (most: number): number => (prng.chance(0.4) ? 0 : prng.unit() * most);
+function drawFaultRates(prng: Prng): FaultRates {
+  const maybe = (max: number): number => (prng.chance(0.4) ? 0 : prng.unit() * max);
   return {
     kill: maybe(0.5),
     pause: maybe(0.5),
@@ -48,7 +48,7 @@ export class NodeSim {
   readonly history = new History();
   /** Forked per step, so that skipping a step does not affect the others. */
   #prng: Prng;
-  readonly #weather: Weather;
+  readonly #rates: FaultRates;
   readonly #pending = new Set<Promise<void>>();
   #proposals = 0;
   #stale: string | undefined;
@@ -57,7 +57,7 @@ export class NodeSim {
   constructor(seed: number) {
     this.sim = new Simulation(seed);
     this.#prng = this.sim.fork("weather");
-    this.#weather = drawWeather(this.#prng);
+    this.#rates = drawFaultRates(this.#prng);
     const limits = {
       snapshotInterval: this.#prng.pick([20, 100, 10_000]),
       keptEntries: this.#prng.pick([0, 5, 50]),
@@ -69,11 +69,11 @@ export class NodeSim {
 
   async run(run: SimRun): Promise<void> {
     await this.cluster.form(1 + this.#prng.below(5));
-    run.kinds = FAULTS.filter((kind) => this.#weather[kind] > 0);
-    this.#spoil();
+    run.kinds = FAULTS.filter((kind) => this.#rates[kind] > 0);
+    this.#enableFaults();
     for (let step = run.nextStep(); step !== undefined && step <= STEPS; step = run.nextStep()) {
       this.#prng = this.sim.fork(`step ${step}`);
-      this.#cause(run, step);
+      this.#injectEvents(run, step);
       await this.sim.advance(STEP_MS);
       this.history.check(this.cluster);
       this.#checkAlive();
@@ -84,14 +84,14 @@ export class NodeSim {
     await this.#proposeUntilDone("last");
     await this.cluster.converge(30_000);
     this.history.check(this.cluster);
-    this.history.checkPromises();
+    this.history.checkOutcomes();
     run.count("proposals", this.#proposals);
     run.count("members", this.cluster.hosts.length);
     run.fingerprint = this.sim.trace.fingerprint;
   }
 
-  #spoil(): void {
-    const { lossProbability, stallProbability, skew } = this.#weather;
+  #enableFaults(): void {
+    const { lossProbability, stallProbability, skew } = this.#rates;
     const { links } = this.cluster.network;
     links.options = { ...links.options, lossProbability };
     for (const host of this.cluster.hosts) {
@@ -100,7 +100,7 @@ export class NodeSim {
     }
   }
 
-  #cause(run: SimRun, step: number): void {
+  #injectEvents(run: SimRun, step: number): void {
     const prng = this.#prng;
     const host = prng.pick(this.cluster.hosts);
     const faults: Readonly<Record<(typeof FAULTS)[number], () => void>> = {
@@ -112,20 +112,20 @@ export class NodeSim {
       transfer: () => this.#transfer(host),
     };
     for (const kind of FAULTS) {
-      if (!prng.chance((this.#weather[kind] * STEP_MS) / 1000)) continue;
+      if (!prng.chance((this.#rates[kind] * STEP_MS) / 1000)) continue;
       if (!run.allows(step, kind)) continue;
       run.happened(step, this.sim.nowMs, `${kind} ${host.name}`);
       run.count(kind);
       faults[kind]();
     }
-    if (prng.chance(STEP_MS / this.#weather.proposalEveryMs)) this.#propose(host);
-    if (prng.chance(STEP_MS / this.#weather.proposalEveryMs)) this.#read(host);
+    if (prng.chance(STEP_MS / this.#rates.proposalEveryMs)) this.#propose(host);
+    if (prng.chance(STEP_MS / this.#rates.proposalEveryMs)) this.#read(host);
   }
 
   #propose(host: RaftHost): void {
     if (!host.node) return;
     const payload = `p${this.#proposals++}`;
-    this.#follow(
+    this.#runInBackground(
       this.cluster.propose(host, payload).then(
         (index) => this.history.acknowledge(payload, index),
         (error: unknown) => {
@@ -140,11 +140,12 @@ export class NodeSim {
   #read(host: RaftHost): void {
     const { node } = host;
     if (!node) return;
-    const least = this.history.newestAcknowledged;
-    this.#follow(
+    const minIndex = this.history.newestAcknowledged;
+    this.#runInBackground(
       node.readIndex(this.cluster.signal).then(() => {
         const { appliedIndex } = node.status();
-        if (appliedIndex < least) this.#stale ??= `${host.name} shows ${appliedIndex} of ${least}`;
+        if (appliedIndex < minIndex)
+          this.#stale ??= `${host.name} shows ${appliedIndex} of ${minIndex}`;
         else this.readsAnswered++;
       }),
     );
@@ -160,7 +161,7 @@ export class NodeSim {
 
   #restart(host: RaftHost): void {
     if (host.node || host.outcome === "removed") return;
-    this.#follow(this.cluster.start(host, "restart"));
+    this.#runInBackground(this.cluster.start(host, "restart"));
   }
 
   #pause(host: RaftHost): void {
@@ -188,7 +189,7 @@ export class NodeSim {
 
   #transfer(host: RaftHost): void {
     if (!host.node) return;
-    this.#follow(host.node.transferLeadership(this.cluster.signal));
+    this.#runInBackground(host.node.transferLeadership(this.cluster.signal));
   }
 
   #change(): void {
@@ -197,30 +198,30 @@ export class NodeSim {
     const members = leader.running.status().members;
     if (this.#prng.chance(0.5) && members.length > 1) {
       const { raftId } = this.#prng.pick(members);
-      this.#follow(leader.running.removeMember(raftId, this.cluster.signal));
+      this.#runInBackground(leader.running.removeMember(raftId, this.cluster.signal));
     } else if (this.cluster.hosts.length < MAX_HOSTS) {
       const host = this.cluster.add(this.cluster.hosts.length + 1);
       const admit = async (): Promise<void> => {
         await this.cluster.start(host, "join");
         await leader.running.addMember(host.member, this.cluster.signal);
       };
-      this.#follow(admit());
+      this.#runInBackground(admit());
     }
   }
 
   /** Runs `work` in the background. Rejections are expected under faults. */
-  #follow(work: Promise<void>): void {
-    const quiet = work.catch(() => undefined);
-    this.#pending.add(quiet);
-    void quiet.then(() => this.#pending.delete(quiet));
+  #runInBackground(work: Promise<void>): void {
+    const handled = work.catch(() => undefined);
+    this.#pending.add(handled);
+    void handled.then(() => this.#pending.delete(handled));
   }
 
   /** Throws if a live member stopped for any reason other than removal. */
   #checkAlive(): void {
     for (const { outcome, name, process } of this.cluster.hosts) {
       if (outcome === undefined || outcome === "removed" || process?.isAlive === false) continue;
-      const why = typeof outcome === "string" ? outcome : messageOf(outcome.error);
-      throw new Error(`${name} has stopped: ${why}`);
+      const reason = typeof outcome === "string" ? outcome : messageOf(outcome.error);
+      throw new Error(`${name} has stopped: ${reason}`);
     }
   }
 

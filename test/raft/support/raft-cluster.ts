@@ -35,10 +35,10 @@ export class Ledger implements StateMachine {
     return [text(JSON.stringify(plain))];
   }
 
-  async restore(_index: number, pieces: AsyncIterable<Uint8Array>): Promise<Membership> {
+  async restore(_index: number, chunks: AsyncIterable<Uint8Array>): Promise<Membership> {
     const decoder = new TextDecoder();
     let json = "";
-    for await (const piece of pieces) json += decoder.decode(piece, { stream: true });
+    for await (const chunk of chunks) json += decoder.decode(chunk, { stream: true });
     const plain = JSON.parse(json) as {
       lines: string[];
       members: { raftId: string; nodeId: string; address: string }[];
@@ -63,7 +63,7 @@ export class RaftHost {
   node: RaftNode | undefined;
   ledger = new Ledger();
   outcome: RunOutcome | { readonly error: unknown } | undefined;
-  life = new AbortController();
+  controller = new AbortController();
 
   constructor(raftId: number, sim: Simulation) {
     this.raftId = BigInt(raftId);
@@ -81,7 +81,7 @@ export class RaftHost {
   }
 }
 
-type MoreRoutes = (host: RaftHost, process: SimProcess, identity: Identity) => readonly Route[];
+type ExtraRoutes = (host: RaftHost, process: SimProcess, identity: Identity) => readonly Route[];
 
 /** Raft members on simulated hosts. */
 export class RaftCluster {
@@ -91,18 +91,18 @@ export class RaftCluster {
   /** If set, newly started members do not serve CompareEpochs, like the first release. */
   isOfFirstRelease = false;
   readonly #options: Partial<RaftNodeOptions>;
-  readonly #moreRoutes: MoreRoutes;
+  readonly #extraRoutes: ExtraRoutes;
 
   constructor(
     sim: Simulation,
     options: Partial<RaftNodeOptions> = {},
     network?: NetworkOptions,
-    moreRoutes: MoreRoutes = () => [],
+    extraRoutes: ExtraRoutes = () => [],
   ) {
     this.sim = sim;
     this.network = new SimNetwork(sim, network);
     this.#options = options;
-    this.#moreRoutes = moreRoutes;
+    this.#extraRoutes = extraRoutes;
   }
 
   /** Never aborts. Created per call, so that listeners do not pile up on one signal. */
@@ -144,8 +144,8 @@ export class RaftCluster {
   /** Starts a member in a new process on the host's disk. */
   async start(
     host: RaftHost,
-    how: "bootstrap" | "join" | "restart" | "force",
-    own: Partial<RaftNodeOptions> = {},
+    mode: "bootstrap" | "join" | "restart" | "force",
+    overrides: Partial<RaftNodeOptions> = {},
   ): Promise<void> {
     const process = this.sim.process(host.name);
     const identity = {
@@ -156,7 +156,7 @@ export class RaftCluster {
     host.process = process;
     host.ledger = new Ledger();
     host.outcome = undefined;
-    host.life = new AbortController();
+    host.controller = new AbortController();
     const options: RaftNodeOptions = {
       storage: host.disk.open(process),
       clock: process.clock,
@@ -165,15 +165,15 @@ export class RaftCluster {
       dialer: this.network.dialer(process, () => identity),
       stateMachine: host.ledger,
       ...this.#options,
-      ...own,
+      ...overrides,
     };
-    const node = await this.#make(host, how, options);
+    const node = await this.#make(host, mode, options);
     host.node = node;
     this.network.listen(process, host.member.address, {
-      routes: [...this.#routesOf(node), ...this.#moreRoutes(host, process, identity)],
+      routes: [...this.#routesOf(node), ...this.#extraRoutes(host, process, identity)],
       identity: () => identity,
     });
-    node.run(host.life.signal).then(
+    node.run(host.controller.signal).then(
       (outcome) => (host.outcome = outcome),
       (error: unknown) => (host.outcome = { error }),
     );
@@ -185,10 +185,10 @@ export class RaftCluster {
     return routes.filter(({ method }) => !method.path.endsWith("CompareEpochs"));
   }
 
-  #make(host: RaftHost, how: string, options: RaftNodeOptions): Promise<RaftNode> {
-    if (how === "bootstrap") return RaftNode.bootstrap(options, host.member);
-    if (how === "force") return RaftNode.forceNewCluster(options, host.member);
-    if (how === "restart") return RaftNode.restart(options);
+  #make(host: RaftHost, mode: string, options: RaftNodeOptions): Promise<RaftNode> {
+    if (mode === "bootstrap") return RaftNode.bootstrap(options, host.member);
+    if (mode === "force") return RaftNode.forceNewCluster(options, host.member);
+    if (mode === "restart") return RaftNode.restart(options);
     const members = this.leader()
       .running.status()
       .members.map((member) => memberToWire(member));
@@ -239,8 +239,8 @@ export class RaftCluster {
     await this.sim.runUntil(
       () => {
         if (!this.hasLeader()) return false;
-        const want = this.leader();
-        const { appliedIndex, commitIndex, members } = want.running.status();
+        const leader = this.leader();
+        const { appliedIndex, commitIndex, members } = leader.running.status();
         if (appliedIndex !== commitIndex) return false;
         return members.every(({ raftId }) => {
           const { node, outcome } = this.host(Number(raftId));

@@ -6,11 +6,11 @@ import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
 import { Lab } from "./lab.ts";
 import { text, type LabMember } from "./lab-member.ts";
 import {
-  wordsOfLog,
-  wordsOfMessage,
-  wordsOfProgress,
-  wordsOfState,
-  wordsOfTrace,
+  formatLog,
+  formatMessage,
+  formatProgress,
+  formatState,
+  formatTrace,
 } from "./scenario-words.ts";
 
 type Command = (words: readonly string[]) => void;
@@ -18,35 +18,35 @@ type Command = (words: readonly string[]) => void;
 /** Runs scenario commands on a `Lab` and returns their output. */
 export class ScenarioLab {
   #lab = new Lab(0);
-  #said: string[] = [];
+  #output: string[] = [];
   readonly #commands: Readonly<Record<string, Command>>;
 
   constructor() {
     this.#commands = {
       ...this.#cluster(),
       ...this.#requests(),
-      ...this.#mail(),
+      ...this.#network(),
       ...this.#disks(),
-      ...this.#questions(),
+      ...this.#queries(),
     };
   }
 
   run(line: string): readonly string[] {
     const [name = "", ...words] = line.split(" ");
     const command = must(this.#commands[name], `There is no command ${name}`);
-    this.#said = [];
+    this.#output = [];
     command(words);
     for (const member of this.#lab.members.values()) {
       for (const { context, index } of member.reads.splice(0)) {
-        const question = new TextDecoder().decode(context);
-        this.#said.push(`  ${member.id} may read ${question} at ${index}`);
+        const readId = new TextDecoder().decode(context);
+        this.#output.push(`  ${member.id} may read ${readId} at ${index}`);
       }
     }
-    return this.#said;
+    return this.#output;
   }
 
-  #say(...lines: readonly string[]): void {
-    this.#said.push(...lines);
+  #print(...lines: readonly string[]): void {
+    this.#output.push(...lines);
   }
 
   #member(word: string | undefined): LabMember {
@@ -58,10 +58,10 @@ export class ScenarioLab {
     return {
       cluster: ([size, ...options]) => {
         this.#lab = new Lab(Number(size), optionsOf(options), (id, record) => {
-          const words = wordsOfTrace(id, record);
-          if (words !== undefined) this.#said.push(words);
+          const words = formatTrace(id, record);
+          if (words !== undefined) this.#output.push(words);
         });
-        this.#said = []; // Omit the initial role changes.
+        this.#output = []; // Omit the initial role changes.
       },
       join: ([id]) => void this.#lab.join(BigInt(id ?? "")),
       tick: ([id, count]) => this.#lab.tick(Number(id), Number(count ?? 1)),
@@ -76,20 +76,21 @@ export class ScenarioLab {
   /** Commands for client requests and transport reports. */
   #requests(): Readonly<Record<string, Command>> {
     return {
-      propose: ([id, ...payloads]) => this.#say(said(this.#lab.propose(Number(id), ...payloads))),
+      propose: ([id, ...payloads]) =>
+        this.#print(formatResult(this.#lab.propose(Number(id), ...payloads))),
       change: ([id, ...words]) =>
-        this.#say(said(this.#lab.change(Number(id), changeOf(words.join(" "))))),
+        this.#print(formatResult(this.#lab.change(Number(id), changeOf(words.join(" "))))),
       forward: ([id, ...payloads]) => {
         const outcome = this.#member(id).raft.forward(payloads.map(text));
-        if (!outcome.ok) this.#say(`refused: ${outcome.error.code}`);
+        if (!outcome.ok) this.#print(`refused: ${outcome.error.code}`);
       },
       forget: ([id]) => {
-        if (!this.#member(id).raft.forgetLeader()) this.#say("refused");
+        if (!this.#member(id).raft.forgetLeader()) this.#print("refused");
       },
       transfer: ([id, to]) => this.#member(id).raft.transferLeadership(BigInt(to ?? "")),
-      read: ([id, question]) => {
-        const asked = this.#member(id).raft.readIndex(text(question ?? ""));
-        if (!asked.ok) this.#say(`refused: ${asked.error.code}`);
+      read: ([id, readId]) => {
+        const asked = this.#member(id).raft.readIndex(text(readId ?? ""));
+        if (!asked.ok) this.#print(`refused: ${asked.error.code}`);
       },
       feed: ([id]) => this.#member(id).raft.flushDeferred(),
       unreachable: ([id, peer]) => this.#member(id).raft.reportUnreachable(BigInt(peer ?? "")),
@@ -102,34 +103,34 @@ export class ScenarioLab {
   }
 
   /** Commands that deliver, drop and duplicate messages. */
-  #mail(): Readonly<Record<string, Command>> {
+  #network(): Readonly<Record<string, Command>> {
     const pick = (words: readonly string[]): Message[] => {
-      const picked = this.#lab.mail.filter((message) => matches(message, words));
-      this.#lab.mail = this.#lab.mail.filter((message) => !matches(message, words));
+      const picked = this.#lab.inFlight.filter((message) => matches(message, words));
+      this.#lab.inFlight = this.#lab.inFlight.filter((message) => !matches(message, words));
       return picked;
     };
     return {
       settle: () => this.#lab.settle(),
       turn: ([id]) => {
-        const before = this.#lab.mail.length;
-        this.#lab.mail.push(...this.#member(id).turn());
-        this.#say(...this.#lab.mail.slice(before).map(wordsOfMessage));
+        const before = this.#lab.inFlight.length;
+        this.#lab.inFlight.push(...this.#member(id).turn());
+        this.#print(...this.#lab.inFlight.slice(before).map(formatMessage));
       },
       collect: ([id]) => {
-        const before = this.#lab.mail.length;
+        const before = this.#lab.inFlight.length;
         this.#lab.collect(Number(id));
-        this.#say(...this.#lab.mail.slice(before).map(wordsOfMessage));
+        this.#print(...this.#lab.inFlight.slice(before).map(formatMessage));
       },
       mail: (words) =>
-        this.#say(...this.#lab.mail.filter((m) => matches(m, words)).map(wordsOfMessage)),
-      lose: (words) => this.#say(`${pick(words).length} lost`),
+        this.#print(...this.#lab.inFlight.filter((m) => matches(m, words)).map(formatMessage)),
+      lose: (words) => this.#print(`${pick(words).length} lost`),
       deliver: (words) => {
-        const rest = this.#lab.mail.filter((message) => !matches(message, words));
+        const rest = this.#lab.inFlight.filter((message) => !matches(message, words));
         const picked = pick(words);
-        this.#lab.mail = picked;
+        this.#lab.inFlight = picked;
         this.#lab.deliver();
-        this.#lab.mail.push(...rest);
-        this.#say(`${picked.length} delivered`);
+        this.#lab.inFlight.push(...rest);
+        this.#print(`${picked.length} delivered`);
       },
       hand: ([id, , ...words]) => {
         this.#member(id).raft.step(appendOf(BigInt(id ?? ""), words.join(" ")));
@@ -137,7 +138,7 @@ export class ScenarioLab {
       repeat: (words) => {
         const old = this.#lab.log.filter((message) => matches(message, words));
         for (const message of old) this.#member(String(message.to)).raft.step(message);
-        this.#say(`${old.length} delivered again`);
+        this.#print(`${old.length} delivered again`);
       },
     };
   }
@@ -146,33 +147,33 @@ export class ScenarioLab {
     return {
       write: ([id]) => {
         const promises = this.#member(id).completeWrite();
-        this.#lab.mail.push(...promises);
-        this.#say(...promises.map(wordsOfMessage));
+        this.#lab.inFlight.push(...promises);
+        this.#print(...promises.map(formatMessage));
       },
-      crash: ([id, kept]) => {
-        this.#member(id).crash(Number(kept ?? 0));
+      crash: ([id, keepCount]) => {
+        this.#member(id).crash(Number(keepCount ?? 0));
       },
-      compact: ([id, kept]) => this.#member(id).compact(Number(kept ?? 0)),
+      compact: ([id, keepCount]) => this.#member(id).compact(Number(keepCount ?? 0)),
     };
   }
 
-  #questions(): Readonly<Record<string, Command>> {
+  #queries(): Readonly<Record<string, Command>> {
     return {
       state: (ids) => {
         const all = [...this.#lab.members.values()];
         const asked = ids.length > 0 ? ids.map((id) => this.#member(id)) : all;
-        this.#say(...asked.map(wordsOfState));
+        this.#print(...asked.map(formatState));
       },
-      progress: ([id]) => this.#say(...wordsOfProgress(this.#member(id))),
-      disk: ([id]) => this.#say(wordsOfLog(this.#member(id))),
-      applied: ([id]) => this.#say(this.#member(id).applied.slice(1).join(", ") || "nothing"),
+      progress: ([id]) => this.#print(...formatProgress(this.#member(id))),
+      disk: ([id]) => this.#print(formatLog(this.#member(id))),
+      applied: ([id]) => this.#print(this.#member(id).applied.slice(1).join(", ") || "nothing"),
     };
   }
 }
 
 /** True if the formatted message contains the phrase, such as `1 to 2`. */
 function matches(message: Message, words: readonly string[]): boolean {
-  return wordsOfMessage(message).includes(words.join(" "));
+  return formatMessage(message).includes(words.join(" "));
 }
 
 /** Parses `from 3 term 3 after 1.1 entries 2.3:z 3.3:y commit 1`. */
@@ -182,11 +183,11 @@ function appendOf(to: bigint, words: string): Message {
   const entries = must(list, words)
     .split(" ")
     .map((word) => {
-      const [, at, of, data] = must(/^(\d+)\.(\d+):(.*)$/.exec(word), word);
+      const [, at, entryTerm, data] = must(/^(\d+)\.(\d+):(.*)$/.exec(word), word);
       return {
         type: "normal" as const,
         index: Number(at),
-        term: Number(of),
+        term: Number(entryTerm),
         data: text(must(data, word)),
       };
     });
@@ -201,26 +202,26 @@ function appendOf(to: bigint, words: string): Message {
   };
 }
 
-type Answer = ReturnType<Lab["propose"]>;
+type ProposeResult = ReturnType<Lab["propose"]>;
 
-function said(answer: Answer): string {
-  if (answer.ok) return `appended at ${answer.value.firstIndex}.${answer.value.term}`;
-  const { error } = answer;
+function formatResult(result: ProposeResult): string {
+  if (result.ok) return `appended at ${result.value.firstIndex}.${result.value.term}`;
+  const { error } = result;
   return error.code === "invalidChange" ? `refused: ${error.reason}` : `refused: ${error.code}`;
 }
 
 /** Parses `addVoter 4`, `explicit: addVoter 4, remove 1` or `leave`. */
 function changeOf(words: string): MembershipChange | JointChange {
   if (words === "leave") return LEAVE_JOINT;
-  const one = (part: string): MembershipChange => {
+  const parseSingle = (part: string): MembershipChange => {
     const [kind, raftId] = part.trim().split(" ");
     return { kind: kind as MembershipChange["kind"], raftId: BigInt(raftId ?? "") };
   };
   const [transition, changes] = words.split(":");
-  if (changes === undefined) return one(words);
+  if (changes === undefined) return parseSingle(words);
   return {
     transition: transition as JointChange["transition"],
-    changes: changes.split(",").map(one),
+    changes: changes.split(",").map(parseSingle),
   };
 }
 

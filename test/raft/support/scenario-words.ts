@@ -5,40 +5,40 @@ import type { LabMember } from "./lab-member.ts";
 
 const decoder = new TextDecoder();
 
-function place({ term, index }: EntryId): string {
+function formatEntryId({ term, index }: EntryId): string {
   return `${index}.${term}`;
 }
 
-function words({ type, data }: Entry): string {
+function formatPayload({ type, data }: Entry): string {
   if (data.length === 0) return type === "normal" ? "-" : "<leave>";
   const text = decoder.decode(data);
   return type === "normal" ? text : `<${text}>`;
 }
 
 function entries(list: readonly Entry[]): string {
-  return list.map((entry) => `${place(entry)} ${words(entry)}`).join(", ");
+  return list.map((entry) => `${formatEntryId(entry)} ${formatPayload(entry)}`).join(", ");
 }
 
 function body(message: Message): string {
   switch (message.type) {
     case "appendRequest": {
       const { previous, commitIndex } = message;
-      return `append after ${place(previous)} [${entries(message.entries)}] commit ${commitIndex}`;
+      return `append after ${formatEntryId(previous)} [${entries(message.entries)}] commit ${commitIndex}`;
     }
     case "appendResponse": {
       const { hint, index } = message;
-      return hint ? `refuses what follows ${index}, hint ${place(hint)}` : `holds ${index}`;
+      return hint ? `refuses what follows ${index}, hint ${formatEntryId(hint)}` : `holds ${index}`;
     }
     case "snapshotRequest":
-      return `snapshot ${place(message.snapshot)}`;
+      return `snapshot ${formatEntryId(message.snapshot)}`;
     case "heartbeatRequest":
       return `heartbeat commit ${message.commitIndex}${context(message.context)}`;
     case "heartbeatResponse":
       return `alive${context(message.context)}`;
     case "voteRequest":
-      return `vote? last ${place(message.last)}${message.transfer ? " for a transfer" : ""}`;
+      return `vote? last ${formatEntryId(message.last)}${message.transfer ? " for a transfer" : ""}`;
     case "preVoteRequest":
-      return `pre-vote? last ${place(message.last)}`;
+      return `pre-vote? last ${formatEntryId(message.last)}`;
     case "voteResponse":
       return `vote ${message.granted ? "granted" : "refused"}`;
     case "preVoteResponse":
@@ -64,17 +64,17 @@ function context(bytes: Uint8Array): string {
   return ` round ${new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0)}`;
 }
 
-export function wordsOfMessage(message: Message): string {
+export function formatMessage(message: Message): string {
   return `${message.from} to ${message.to}, term ${message.term}: ${body(message)}`;
 }
 
 /** Returns undefined for records that transcripts omit. */
-export function wordsOfTrace(id: bigint, record: TraceRecord): string | undefined {
+export function formatTrace(id: bigint, record: TraceRecord): string | undefined {
   switch (record.kind) {
     case "role": {
-      const after = record.leader !== undefined && record.role === "follower";
-      const whom = after ? ` of ${record.leader}` : "";
-      return `  ${id} is ${record.role}${whom} in term ${record.term}`;
+      const hasLeader = record.leader !== undefined && record.role === "follower";
+      const leaderSuffix = hasLeader ? ` of ${record.leader}` : "";
+      return `  ${id} is ${record.role}${leaderSuffix} in term ${record.term}`;
     }
     case "leaseKept":
       return `  ${id} hears its leader and ignores ${record.candidate}`;
@@ -95,7 +95,7 @@ export function wordsOfTrace(id: bigint, record: TraceRecord): string | undefine
   }
 }
 
-export function wordsOfState({ id, raft, disk }: LabMember): string {
+export function formatState({ id, raft, disk }: LabMember): string {
   const { role, term, leader, commitIndex, appliedIndex } = raft.view();
   const { firstIndex, lastIndex, stableIndex } = raft.log;
   const { term: durableTerm, vote } = disk.hardState;
@@ -106,14 +106,14 @@ export function wordsOfState({ id, raft, disk }: LabMember): string {
   );
 }
 
-export function wordsOfProgress({ raft }: LabMember): readonly string[] {
+export function formatProgress({ raft }: LabMember): readonly string[] {
   return [...raft.followers].map(([id, { mode, match, next, paused, inflightCount }]) => {
     const flow = `${inflightCount} in flight${paused ? ", paused" : ""}`;
     return `${id}: ${mode} match ${match} next ${next}, ${flow}`;
   });
 }
 
-export function wordsOfLog({ raft, disk }: LabMember): string {
+export function formatLog({ raft, disk }: LabMember): string {
   const compacted = raft.log.firstIndex > 1 ? `(up to ${raft.log.firstIndex - 1}) ` : "";
   return `${compacted}${entries(disk.entries)}`;
 }

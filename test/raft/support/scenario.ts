@@ -12,7 +12,7 @@ export interface Difference {
   readonly line: number;
   readonly command: string;
   readonly expected: readonly string[];
-  readonly said: readonly string[];
+  readonly actual: readonly string[];
 }
 
 export interface Outcome {
@@ -28,10 +28,10 @@ export function runScenario(text: string, run: (command: string) => readonly str
   for (const { head, command, line, expected } of parse(text)) {
     lines.push(...head);
     if (command === undefined) continue;
-    const said = run(command);
-    lines.push(...said);
-    if (said.join("\n") !== expected.join("\n")) {
-      differences.push({ line, command, expected, said });
+    const actual = run(command);
+    lines.push(...actual);
+    if (actual.join("\n") !== expected.join("\n")) {
+      differences.push({ line, command, expected, actual });
     }
   }
   return { differences, rewritten: `${lines.join("\n").trimEnd()}\n` };

@@ -14,18 +14,18 @@ const snapshotMessage = (data: Uint8Array, index = 9): RaftpbMessage =>
     snapshot: { term: 2, index, conf: { voters: [1n, 2n] }, data },
   });
 
-async function* cut(data: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
+async function* splitEvery(data: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < data.length; at += size) yield data.subarray(at, at + size);
 }
 
 async function* stream(
-  pieces: Iterable<RaftpbMessage> | AsyncIterable<RaftpbMessage>,
+  chunks: Iterable<RaftpbMessage> | AsyncIterable<RaftpbMessage>,
 ): AsyncGenerator<{ message: RaftpbMessage }> {
-  for await (const message of pieces) yield { message };
+  for await (const message of chunks) yield { message };
 }
 
-async function read(pieces: AsyncIterable<{ message: RaftpbMessage }>): Promise<RaftpbMessage> {
-  const { message, data } = await joinMessage(pieces);
+async function read(chunks: AsyncIterable<{ message: RaftpbMessage }>): Promise<RaftpbMessage> {
+  const { message, data } = await joinMessage(chunks);
   const parts: Uint8Array[] = [];
   for await (const part of data) parts.push(part);
   if (!message.snapshot) return message;
@@ -41,8 +41,8 @@ test("snapshots: round-trip through splitMessage and joinMessage", async (t) => 
       fc.integer({ min: 1, max: 20 }),
       async (data, size) => {
         const head = snapshotMessage(new Uint8Array(0));
-        const pieces = splitMessage(head, cut(data, size));
-        t.deepEqual(await read(stream(pieces)), snapshotMessage(data));
+        const chunks = splitMessage(head, splitEvery(data, size));
+        t.deepEqual(await read(stream(chunks)), snapshotMessage(data));
       },
     ),
   );
@@ -51,9 +51,9 @@ test("snapshots: round-trip through splitMessage and joinMessage", async (t) => 
 test("snapshots: every chunk repeats the message's other fields, as Docker's managers expect", async (t) => {
   const head = snapshotMessage(new Uint8Array(0));
   let count = 0;
-  for await (const piece of splitMessage(head, cut(new Uint8Array(10), 4))) {
-    t.deepEqual({ ...piece, snapshot: { ...piece.snapshot, data: new Uint8Array(0) } }, head);
-    t.true((piece.snapshot?.data.length ?? 0) > 0);
+  for await (const chunk of splitMessage(head, splitEvery(new Uint8Array(10), 4))) {
+    t.deepEqual({ ...chunk, snapshot: { ...chunk.snapshot, data: new Uint8Array(0) } }, head);
+    t.true((chunk.snapshot?.data.length ?? 0) > 0);
     count++;
   }
   t.is(count, 3);
@@ -68,12 +68,12 @@ test("joinMessage: rejects chunks of different messages and an empty stream", as
   const one = snapshotMessage(new Uint8Array(3));
   const other = snapshotMessage(new Uint8Array(3), 10);
   const vote = messageToWire({ type: "timeoutNow", from: 1n, to: 2n, term: 3 });
-  for (const pieces of [
+  for (const chunks of [
     [one, other],
     [one, vote],
     [vote, vote],
   ]) {
-    await t.throwsAsync(read(stream(pieces)), { message: /pieces of one snapshot/ });
+    await t.throwsAsync(read(stream(chunks)), { message: /pieces of one snapshot/ });
   }
   await t.throwsAsync(read(stream([])), { message: /empty/ });
 });
