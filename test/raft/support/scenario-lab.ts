@@ -11,7 +11,7 @@ import {
   formatProgress,
   formatState,
   formatTrace,
-} from "./scenario-words.ts";
+} from "./scenario-format.ts";
 
 type Command = (words: readonly string[]) => void;
 
