@@ -1,11 +1,10 @@
 #!/usr/bin/env node
 import { setMaxListeners } from "node:events";
-import { stopFreezing } from "../src/base/object/deep-freeze.ts";
 import { errorCodeOf } from "../src/base/errors.ts";
-import { daemonCommand } from "../src/node/daemon-options.ts";
-import { runDaemon } from "../src/node/run-daemon.ts";
-import { describeFailure } from "../src/node/failure.ts";
+import { stopFreezing } from "../src/base/object/deep-freeze.ts";
 import { SKEIN_VERSION } from "../src/base/version.ts";
+import { daemonCommand } from "../src/node/daemon-options.ts";
+import { describeFailure, runDaemon } from "../src/node/run-daemon.ts";
 import { printFatalError } from "../src/system/real/log.ts";
 
 // Many loops and streams share one abort signal, which would trigger Node's leak warning.

@@ -1,45 +1,35 @@
 import { arch, cpus, hostname, release, totalmem } from "node:os";
 import type {
+  ClusterChange,
   HostInfo,
   InitRequest,
   JoinRequest,
   NodeControl,
   NodeStatus,
-  ClusterChange,
 } from "../api/node-control.ts";
 import { InvariantError } from "../base/assert.ts";
 import { OperationalError, errorCodeOf, messageOf } from "../base/errors.ts";
 import { NodeRole, type ClusterSpec } from "../model/generated/types.ts";
 import type { NodeCredentials } from "../rpc/credentials.ts";
 import { dialAnonymously } from "../rpc/dialer.ts";
+import { SerialQueue } from "../system/async/serial-queue.ts";
 import type { CertificateInfo } from "../system/certificates.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { StorageFailure } from "../system/storage/storage.ts";
-import { SerialQueue } from "../system/async/serial-queue.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
-import { announceStop } from "./membership/announce-stop.ts";
-import { RetryTimer } from "./retry-timer.ts";
-import { ChangeFeed } from "./manager/change-feed.ts";
-import { DEFAULT_CLUSTER_SPEC, type InitialObjects } from "./manager/initial-objects.ts";
+import { initAddresses, joinAddresses } from "./addresses.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
 import { ENGINE_MISSING_HINT, engineMissingMessage, openEngine } from "./engine/engine-choice.ts";
-import { enrolWithAny } from "./membership/enrol.ts";
-import { createCluster } from "./membership/create-cluster.ts";
+import { ChangeFeed } from "./manager/change-feed.ts";
 import {
   checkManagersDown,
   checkQuorumLost,
   forcedClusterState,
 } from "./manager/force-new-cluster.ts";
-import {
-  clearTasks,
-  leaveFromDisk,
-  leaveRaft,
-  refuseLeaveWithoutForce,
-} from "./membership/leave.ts";
-import { initAddresses, joinAddresses } from "./machine-addresses.ts";
-import type { Member } from "./membership/member.ts";
-import { statusOf } from "./membership/phase.ts";
+import { DEFAULT_CLUSTER_SPEC, type InitialObjects } from "./manager/initial-objects.ts";
+import { announceStop } from "./membership/announce-stop.ts";
+import { createCluster } from "./membership/create-cluster.ts";
 import {
   IN_SWARM,
   LEAVING_LOCKED,
@@ -49,12 +39,22 @@ import {
   PREPARING,
   WORKER,
 } from "./membership/docker-errors.ts";
+import { enrolWithAny } from "./membership/enrol.ts";
+import {
+  clearTasks,
+  leaveFromDisk,
+  leaveRaft,
+  refuseLeaveWithoutForce,
+} from "./membership/leave.ts";
+import type { Member } from "./membership/member.ts";
+import { statusOf } from "./membership/phase.ts";
 import {
   endMember,
   runMember,
   type DaemonDeps,
   type RunningMember,
 } from "./membership/start-member.ts";
+import { RetryTimer } from "./retry-timer.ts";
 import type { NodeState } from "./state/state-file.ts";
 
 /** What a node needs to start as a member. */

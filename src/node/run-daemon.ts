@@ -1,18 +1,19 @@
 import { dirname } from "node:path";
-import { ApiServer } from "../api/server.ts";
 import { mutualTls } from "../api/http/tls.ts";
+import { ApiServer } from "../api/server.ts";
 import { OperationalError, messageOf } from "../base/errors.ts";
 import { x509Certificates } from "../security/certificates.ts";
 import { untilAborted } from "../system/async/deadline.ts";
+import type { Context } from "../system/context.ts";
+import type { Log } from "../system/log.ts";
 import { realClock } from "../system/real/clock.ts";
 import { realEntropy } from "../system/real/entropy.ts";
-import type { Log } from "../system/log.ts";
-import { realLog } from "../system/real/log.ts";
 import { makeDirectories } from "../system/real/files.ts";
+import { realLog } from "../system/real/log.ts";
 import { notifyReady } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
-import { Daemon } from "./daemon.ts";
 import type { DaemonOptions } from "./daemon-options.ts";
+import { Daemon } from "./daemon.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
 import { ENGINE_MISSING_HINT } from "./engine/engine-choice.ts";
 import { chooseEngine, writeEngine, type EngineKind } from "./engine/engine-kind.ts";
@@ -32,6 +33,8 @@ export async function runDaemon(
   const log = realLog({ level: options.logLevel });
   exitOnUncaught(log);
   captureLibraryLogs(log);
+  const certificates = x509Certificates(realClock);
+  const context: Context = { clock: realClock, entropy: realEntropy, log, certificates };
   await createParentDirectories(options);
   const directory = await StateDirectory.open(options.stateDirectory);
   try {
@@ -42,13 +45,10 @@ export async function runDaemon(
       log.warn("this node does not support overlay networks", { reason: networkLack });
     }
     const daemon = new Daemon({
+      ...context,
       options,
       environment,
-      log,
       directory,
-      clock: realClock,
-      entropy: realEntropy,
-      certificates: x509Certificates(realClock),
       engineKind,
       networkLack,
       ...(isChanged && {
@@ -57,15 +57,13 @@ export async function runDaemon(
       }),
     });
     const tls = options.tls && (await mutualTls(options.tls));
+    const { allowedHosts, socketGroup } = options;
     let markStarted = (): void => undefined;
     const started = new Promise<void>((resolve) => (markStarted = resolve));
     // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
     // cluster.
     const api = await ApiServer.open(
-      {
-        ...{ node: daemon, clock: realClock, entropy: realEntropy, log, started },
-        ...{ allowedHosts: options.allowedHosts, socketGroup: options.socketGroup },
-      },
+      { ...context, node: daemon, started, allowedHosts, socketGroup },
       options.hosts,
       tls,
     );
@@ -126,4 +124,10 @@ async function clearEngineChange(
       error,
     });
   }
+}
+
+/** Formats a fatal error: the message for an operational error, the stack trace for a bug. */
+export function describeFailure(error: unknown): string {
+  if (error instanceof OperationalError) return error.message;
+  return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

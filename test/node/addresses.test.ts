@@ -1,6 +1,9 @@
 import test from "ava";
-import { sourceAddressFor } from "../../src/node/machine-addresses.ts";
-import { resolveAddresses, type MachineAddress } from "../../src/node/addresses.ts";
+import {
+  resolveAddresses,
+  sourceAddressFor,
+  type MachineAddress,
+} from "../../src/node/addresses.ts";
 
 const on = (name: string, address: string, internal = false): MachineAddress => ({
   interface: name,

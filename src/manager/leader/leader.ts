@@ -1,20 +1,73 @@
+import { Condition } from "../../system/async/condition.ts";
+import { childController } from "../../system/async/deadline.ts";
+import type { Context } from "../../system/context.ts";
+import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
 import { allocation } from "./loops/allocation.ts";
+import { delayedStarts } from "./loops/delayed-starts.ts";
 import { drains } from "./loops/drains.ts";
 import { enforcement } from "./loops/enforcement.ts";
-import { watchAddresses } from "./watch-addresses.ts";
-import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
 import { networkKeys } from "./loops/network-keys.ts";
 import { orphans } from "./loops/orphans.ts";
 import { reaping } from "./loops/reaping.ts";
-import { runReconciler, type Reconciler } from "./reconciler.ts";
-import { replicaCounts } from "./loops/replicas.ts";
 import { replacements } from "./loops/replacements.ts";
+import { replicaCounts } from "./loops/replicas.ts";
 import { runScheduling } from "./loops/scheduling.ts";
-import { delayedStarts } from "./loops/delayed-starts.ts";
 import { updates } from "./loops/updates.ts";
+import { runReconciler, type Reconciler } from "./reconciler.ts";
+import { watchAddresses } from "./watch-addresses.ts";
 
 const FIRST_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 5000;
+/** Delay before `lead` restarts after a failure. */
+const RESTART_MS = 500;
+
+export interface LeadershipSource {
+  /** True while this member leads and has applied everything before its term. */
+  leading(): boolean;
+  /** Calls `listener` when leadership may have changed. Returns a function that unsubscribes. */
+  observe(listener: () => void): () => void;
+}
+
+/**
+ * Runs `lead` whenever this member is the leader, and aborts it when leadership is lost. Each run
+ * finishes before the next starts, so two runs never write concurrently.
+ */
+export async function followLeadership(
+  source: LeadershipSource,
+  lead: (signal: AbortSignal) => Promise<void>,
+  { clock, log }: Pick<Context, "clock" | "log">,
+  signal: AbortSignal,
+): Promise<void> {
+  const leadership = new Condition();
+  let currentRun: AbortController | undefined;
+  const onChange = (): void => {
+    if (!source.leading()) currentRun?.abort(new Error("leadership lost"));
+    leadership.changed();
+  };
+  const stopObserving = source.observe(onChange);
+  try {
+    while (!signal.aborted) {
+      if (!source.leading()) {
+        await leadership.wait(signal);
+        continue;
+      }
+      const { controller, release } = childController(signal);
+      currentRun = controller;
+      log.info("leading");
+      try {
+        await lead(controller.signal);
+      } catch (error) {
+        if (!controller.signal.aborted) log.error("leader failed", { error });
+      }
+      currentRun = undefined;
+      release();
+      log.info("no longer leading");
+      if (source.leading()) await clock.sleep(RESTART_MS, signal);
+    }
+  } finally {
+    stopObserving();
+  }
+}
 
 /**
  * Runs the control loops until `signal` aborts. A failed loop restarts with backoff, which is safe

@@ -1,7 +1,6 @@
 import { LocalEngine } from "../../api/engine/local-engine.ts";
 import { ContainerServer } from "../../api/remote/container-server.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
@@ -16,7 +15,7 @@ export interface ContainerAccess {
 export function openContainers(
   engineKind: EngineKind,
   { dockerSocket, remoteContainers = true }: DaemonOptions,
-  { clock, log }: { readonly clock: Clock; readonly log: Log },
+  { clock, log }: Pick<Context, "clock" | "log">,
 ): ContainerAccess | undefined {
   if (engineKind !== "docker" || !remoteContainers) return undefined;
   const engine = new LocalEngine(dockerSocket, clock);

@@ -1,55 +1,53 @@
 import { OperationalError } from "../../base/errors.ts";
-import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
-import { controlRoutes } from "../../manager/control-api/control.ts";
 import {
   createCertificateAuthority,
   type CertificateAuthority,
 } from "../../manager/ca/certificate-authority.ts";
 import { Demotions } from "../../manager/ca/demotions.ts";
-import { runRootRotation } from "../../manager/ca/root-rotation.ts";
 import { runRoleReconciliation, type Membership } from "../../manager/ca/role-reconciliation.ts";
-import { runLeader } from "../../manager/leader/leader.ts";
-import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
+import { runRootRotation } from "../../manager/ca/root-rotation.ts";
+import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
+import { controlRoutes } from "../../manager/control-api/control.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
-import { createOverlays, type Overlays } from "../../manager/overlays/overlays.ts";
+import { followLeadership, runLeader } from "../../manager/leader/leader.ts";
 import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
+import { createOverlays, type Overlays } from "../../manager/overlays/overlays.ts";
 import { createPassages, type Passages } from "../../manager/passages/passages.ts";
+import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import {
   NodeRole,
   makePeer,
   makeWeightedPeer,
   type WeightedPeer,
 } from "../../model/generated/types.ts";
+import type { RunOutcome } from "../../raft/driver/driver.ts";
 import { runLearnerPromotion } from "../../raft/learner-promotion.ts";
 import { membershipRoutes } from "../../raft/membership-service.ts";
-import type { RunOutcome } from "../../raft/driver/driver.ts";
-import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftNode } from "../../raft/node.ts";
 import type { RaftLimits } from "../../raft/options.ts";
+import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import { explainUnsafeRemoval } from "../../raft/removal.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
+import { childController, withDeadline } from "../../system/async/deadline.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
+import { StallMonitor } from "../../system/async/stall-monitor.ts";
 import type { Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childController, withDeadline } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer, Route } from "../../system/rpc.ts";
-import { StallMonitor } from "../../system/async/stall-monitor.ts";
-import { runConcurrently } from "../../system/async/run-concurrently.ts";
-import { writeInitialObjects, type InitialObjects } from "./initial-objects.ts";
+import { runEngineGossip, type GossipSeams } from "../engine/engine-gossip.ts";
+import type { MemberFiles } from "../state/member-files.ts";
+import { followAutolock } from "./autolock.ts";
+import { followCompactionSettings } from "./compaction-settings.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { demoteOthers } from "./force-new-cluster.ts";
 import { healthRoutes } from "./health.ts";
-import { LeaderLink } from "./leader-link.ts";
-import { followAutolock } from "./autolock.ts";
-import { followCompactionSettings } from "./compaction-settings.ts";
-import { runEngineGossip, type GossipSeams } from "../engine/engine-gossip.ts";
-import { followLeadership } from "../leadership.ts";
+import { writeInitialObjects, type InitialObjects } from "./initial-objects.ts";
+import { LeaderLink, withFollowerReads } from "./leader-link.ts";
 import { localChannel } from "./local-channel.ts";
-import type { MemberFiles } from "../state/member-files.ts";
-import { withFollowerReads } from "./follower-reads.ts";
 
 export interface ManagerDeps {
   readonly clock: Clock;

@@ -1,34 +1,28 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { makeJoinRequest } from "../../model/generated/types.ts";
+import { corruptionError } from "../../raft/disk/records.ts";
 import type { RunOutcome } from "../../raft/driver/driver.ts";
 import { RaftNode } from "../../raft/node.ts";
-import { corruptionError } from "../../raft/disk/records.ts";
 import type { EpochOptions, RaftLimits, RaftNodeOptions, RaftTiming } from "../../raft/options.ts";
-import type { RpcTransport, RpcListener } from "../../rpc/rpc-transport.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
-import type { Certificates } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
+import type { RpcListener, RpcTransport } from "../../rpc/rpc-transport.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import { newRaftId, type Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
+import { newRaftId } from "../../system/entropy.ts";
 import type { Dialer } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
-import type { InitialObjects } from "./initial-objects.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";
+import { checkEpoch, epochOfManager } from "../newest-cluster.ts";
+import type { MemberFiles } from "../state/member-files.ts";
+import type { NodeState } from "../state/state-file.ts";
 import { healthRoutes } from "./health.ts";
+import type { InitialObjects } from "./initial-objects.ts";
 import { lostNodes } from "./lost-nodes.ts";
 import { Manager } from "./manager.ts";
-import type { MemberFiles } from "../state/member-files.ts";
-import { epochOfManager, checkEpoch } from "../newest-cluster.ts";
-import type { NodeState } from "../state/state-file.ts";
 
-export interface ManagerLifeDeps {
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
-  readonly certificates: Certificates;
+export interface ManagerLifeDeps extends Context {
   readonly dialer: Dialer;
   readonly directory: MemberFiles;
   readonly carrier: RpcTransport;

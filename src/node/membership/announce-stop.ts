@@ -1,8 +1,7 @@
 import { messageOf } from "../../base/errors.ts";
 import { makeAnnounceStopRequest } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { AgentsService } from "../../wire/generated/services.ts";
 
@@ -12,7 +11,7 @@ const ANNOUNCE_MS = 1_000;
 /** Notifies the managers of a planned stop, so that they wait for this node to return. */
 export async function announceStop(
   dialManager: () => Channel,
-  { clock, log }: { readonly clock: Clock; readonly log: Log },
+  { clock, log }: Pick<Context, "clock" | "log">,
 ): Promise<void> {
   try {
     const channel = dialManager();

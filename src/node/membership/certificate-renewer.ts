@@ -7,21 +7,15 @@ import {
   type NodeRole,
 } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
-import type { CertificateInfo, Certificates } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
-import type { Channel } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { CertificateInfo } from "../../system/certificates.ts";
+import type { Context } from "../../system/context.ts";
+import type { Channel } from "../../system/rpc.ts";
 import { NodeCAService } from "../../wire/generated/services.ts";
 import { renewalInMs, renewalRetryInMs } from "../../worker/task/renewal.ts";
 
-export interface RenewerDeps {
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
-  readonly certificates: Certificates;
+export interface RenewerDeps extends Context {
   /** Dials any manager. The renewer closes the channel. */
   readonly dial: () => Channel;
   /** Makes new credentials durable. */

@@ -1,16 +1,13 @@
-import { initialNetworks } from "./initial-networks.ts";
-import { makeInitialObjects, type InitialObjects } from "../manager/initial-objects.ts";
 import type { InitRequest } from "../../api/node-control.ts";
 import { NodeRole, makeRootCA } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
-import {
-  newRootRecord,
-  type CertificateInfo,
-  type Certificates,
-} from "../../system/certificates.ts";
-import { newId, type Entropy } from "../../system/entropy.ts";
+import { newRootRecord, type CertificateInfo } from "../../system/certificates.ts";
+import type { Context } from "../../system/context.ts";
+import { newId } from "../../system/entropy.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
+import { makeInitialObjects, type InitialObjects } from "../manager/initial-objects.ts";
+import { initialNetworks } from "./initial-networks.ts";
 
 /** Initial objects of a new cluster and the credentials of its first manager. */
 export interface CreatedCluster {
@@ -26,7 +23,7 @@ const DEFAULT_EXPIRY_MS = 2160 * 3_600_000;
 /** Generates the root CA, the first certificate and the initial objects. Writes nothing to disk. */
 export async function createCluster(
   request: InitRequest,
-  { certificates, entropy }: { readonly certificates: Certificates; readonly entropy: Entropy },
+  { certificates, entropy }: Pick<Context, "certificates" | "entropy">,
 ): Promise<CreatedCluster> {
   const [clusterId, nodeId] = [newId(entropy), newId(entropy)];
   const root = await certificates.createRoot();

@@ -7,9 +7,10 @@ import {
   makeNodeCertificateStatusRequest,
   type NodeSpec_Availability,
 } from "../../model/generated/types.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import { retry } from "../../system/async/retry.ts";
 import type { Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/async/deadline.ts";
 import { digestText } from "../../system/join-token.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
@@ -93,24 +94,16 @@ export async function enrolWithAny(
  * Retries while a reachable manager is unavailable, as during an election. Connection errors fail
  * immediately.
  */
-async function retryWhileUnavailable<T>(
+function retryWhileUnavailable<T>(
   clock: Clock,
   signal: AbortSignal,
   call: () => Promise<T>,
 ): Promise<T> {
-  for (;;) {
-    try {
-      return await call();
-    } catch (error) {
-      const mayPass = errorCodeOf(error) === "unavailable" && !isUnreached(error);
-      if (!mayPass || signal.aborted) throw error;
-      await clock.sleep(RETRY_MS, signal);
-    }
-  }
-}
-
-function isUnreached(error: unknown): boolean {
-  return reasonOf(error) === "unreachable";
+  const backoff = (error: unknown): number | undefined =>
+    errorCodeOf(error) === "unavailable" && reasonOf(error) !== "unreachable"
+      ? RETRY_MS
+      : undefined;
+  return retry({ clock, signal, backoff }, call);
 }
 
 async function fetchRoot(enrolment: Enrolment, signal: AbortSignal): Promise<string> {

@@ -1,18 +1,15 @@
 import { OperationalError } from "../../base/errors.ts";
 import { makeLeaveRequest, makeRaftMember } from "../../model/generated/types.ts";
 import type { RaftStatus } from "../../raft/status.ts";
-import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import type { Log } from "../../system/log.ts";
+import { retry } from "../../system/async/retry.ts";
+import type { Context } from "../../system/context.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
-import type { Member } from "./member.ts";
 import type { StateDirectory } from "../state/state-directory.ts";
+import type { Member } from "./member.ts";
 
-interface Deps {
-  readonly clock: Clock;
-  readonly log: Log;
-}
+type Deps = Pick<Context, "clock" | "log">;
 
 const LEAVE_MS = 5_000;
 const LEAVE_RETRY_MS = 100;
@@ -59,18 +56,17 @@ export async function leaveRaft(
   try {
     await withDeadline(clock, LEAVE_MS, signal, async (deadline) => {
       if (status.leading) await manager.transferLeadership();
-      for (;;) {
+      // Retry until a new leader is elected and in contact with a quorum.
+      await retry({ clock, signal: deadline, backoff: () => LEAVE_RETRY_MS }, async () => {
         try {
           await manager
             .agentChannel()
             .unary(RaftMembershipService.Leave, request, { signal: deadline });
-          return;
         } catch (error) {
-          if (manager.status().removed) return; // The removal succeeded, but its response was lost.
-          if (deadline.aborted) throw error;
-          await clock.sleep(LEAVE_RETRY_MS, deadline);
+          // The removal may have succeeded even though its response was lost.
+          if (!manager.status().removed) throw error;
         }
-      }
+      });
     });
   } catch (error) {
     log.warn("failed to leave the raft group: remove this node on another manager", { error });

@@ -6,41 +6,35 @@ import {
   type NodeDescription,
   type SessionMessage,
 } from "../../model/generated/types.ts";
-import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
+import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { RpcTransport } from "../../rpc/rpc-transport.ts";
-import type { CertificateInfo, Certificates } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
-import type { Channel, Dialer } from "../../system/rpc.ts";
-import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { CertificateInfo } from "../../system/certificates.ts";
+import type { Context } from "../../system/context.ts";
+import type { Channel, Dialer } from "../../system/rpc.ts";
+import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import { runAgent } from "../../worker/agent/agent.ts";
 import type { CarriedNetworks } from "../../worker/agent/carried-networks.ts";
 import { HeldObjects } from "../../worker/agent/dependency-store.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
-import type { InitialObjects } from "../manager/initial-objects.ts";
-import { CertificateRenewer } from "./certificate-renewer.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";
-import { ManagerLife } from "../manager/open-raft.ts";
+import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { Manager } from "../manager/manager.ts";
-import type { MemberFiles } from "../state/member-files.ts";
-import { MemberState } from "./member-state.ts";
-import { epochOfCluster, epochOfLog } from "./epochs.ts";
+import { ManagerLife } from "../manager/open-raft.ts";
 import { newestClusterOnly } from "../newest-cluster.ts";
+import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { CertificateRenewer } from "./certificate-renewer.ts";
+import { epochOfCluster, epochOfLog } from "./epochs.ts";
+import { MemberState } from "./member-state.ts";
 import { keepAgentRunning } from "./run-member.ts";
 
-export interface MemberDeps {
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
-  readonly certificates: Certificates;
+export interface MemberDeps extends Context {
   readonly directory: MemberFiles;
   readonly carrier: RpcTransport;
   readonly engine: Engine;

@@ -1,13 +1,12 @@
 import { OperationalError } from "../../base/errors.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 
 const RETRY_MS = 5_000;
 
 /** Restarts the agent after an unexpected exception. The agent resumes from its journal. */
 export async function keepAgentRunning(
   run: (signal: AbortSignal) => Promise<void>,
-  { clock, log }: { readonly clock: Clock; readonly log: Log },
+  { clock, log }: Pick<Context, "clock" | "log">,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {

@@ -8,8 +8,8 @@ import {
   makeListServicesResponse,
   makeService,
 } from "../../../src/model/generated/types.ts";
+import { withFollowerReads } from "../../../src/node/manager/leader-link.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
-import { withFollowerReads } from "../../../src/node/manager/follower-reads.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { serve, type Channel } from "../../../src/system/rpc.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
