@@ -10,28 +10,25 @@ import type {
 import { InvariantError } from "../base/assert.ts";
 import { OperationalError, errorCodeOf, messageOf } from "../base/errors.ts";
 import { NodeRole, type ClusterSpec } from "../model/generated/types.ts";
-import type { NodeCredentials } from "../rpc/credentials.ts";
-import { dialAnonymously } from "../rpc/dialer.ts";
+import { Condition } from "../system/async/condition.ts";
 import { SerialQueue } from "../system/async/serial-queue.ts";
-import type { CertificateInfo } from "../system/certificates.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { StorageFailure } from "../system/storage/storage.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
-import { initAddresses, joinAddresses } from "./addresses.ts";
+import { initAddresses } from "./addresses.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
-import { ENGINE_MISSING_HINT, engineMissingMessage, openEngine } from "./engine/engine-choice.ts";
+import { ENGINE_MISSING_HINT, engineMissingMessage } from "./engine/engine-choice.ts";
 import { ChangeFeed } from "./manager/change-feed.ts";
 import {
   checkManagersDown,
   checkQuorumLost,
   forcedClusterState,
 } from "./manager/force-new-cluster.ts";
-import { DEFAULT_CLUSTER_SPEC, type InitialObjects } from "./manager/initial-objects.ts";
+import { DEFAULT_CLUSTER_SPEC } from "./manager/initial-objects.ts";
 import { announceStop } from "./membership/announce-stop.ts";
-import { createCluster } from "./membership/create-cluster.ts";
+import { leadsNewCluster, prepareInit } from "./membership/create-cluster.ts";
 import {
-  IN_SWARM,
   LEAVING_LOCKED,
   LOCKED,
   NOT_JOINED_YET,
@@ -39,116 +36,93 @@ import {
   PREPARING,
   WORKER,
 } from "./membership/docker-errors.ts";
-import { enrolWithAny } from "./membership/enrol.ts";
+import { isVoter, prepareJoin } from "./membership/enrol.ts";
 import {
-  clearTasks,
-  leaveFromDisk,
   leaveRaft,
   refuseLeaveWithoutForce,
+  removeRunningMember,
+  removeStoppedMember,
 } from "./membership/leave.ts";
+import type { MemberOptions } from "./membership/member-deps.ts";
 import type { Member } from "./membership/member.ts";
-import { statusOf } from "./membership/phase.ts";
+import { checkOutside, phaseStatus, type Phase } from "./membership/phase.ts";
 import {
-  endMember,
-  runMember,
+  loadMember,
+  startMember,
+  stopMember,
   type DaemonDeps,
   type RunningMember,
 } from "./membership/start-member.ts";
 import { RetryTimer } from "./retry-timer.ts";
 import type { NodeState } from "./state/state-file.ts";
 
-/** What a node needs to start as a member. */
-type Membership = Pick<Member, "state" | "credentials" | "facts" | "knownManagers">;
-
-/** How long `init` waits to lead its cluster of one. */
-const FOUND_MS = 15_000;
-const LOOK_MS = 20;
+/** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */
+const READY_TIMEOUT_MS = 15_000;
 
 /**
- * The node behind the API: in no cluster, or a member of one. `init`, `join` and `leave` take turns,
- * and each is a success only when what it promises is durable.
+ * The node behind the API. Membership changes (`init`, `join`, `leave`, `unlock`) run one at a time
+ * and succeed only once their result is durable.
  */
 export class Daemon implements NodeControl {
   readonly defaultClusterSpec: ClusterSpec = DEFAULT_CLUSTER_SPEC;
   readonly #deps: DaemonDeps;
   readonly #changes = new ChangeFeed();
-  #running: RunningMember | undefined;
-  /** What this node is part of, as long as its keys are locked. */
-  #locked: NodeState | undefined;
-  /** What this node is part of, while that cannot start. */
-  #stopped: NodeState | undefined;
-  #error = "";
-  /** Shown until a manager that is started again works. */
+  readonly #transitions = new SerialQueue();
+  readonly #progress = new Condition();
+  readonly #retryTimer: RetryTimer;
+  #phase: Phase = { kind: "outside" };
+  /** The failure that caused the latest retry. Cleared when the manager is up again. */
   #lastError = "";
-  readonly #turns = new SerialQueue();
-  readonly #backoff: RetryTimer;
 
   constructor(deps: DaemonDeps) {
     this.#deps = deps;
-    this.#backoff = new RetryTimer(deps.clock, () => void this.#turns.run(() => this.#retry()));
+    const onTimer = (): void => void this.#transitions.run(() => this.#retry());
+    this.#retryTimer = new RetryTimer(deps.clock, onTimer);
   }
 
-  /** Starts the membership that the state directory describes, if any. In state `error` where that fails. */
+  /** Starts the membership in the state directory, if any. Failures are retried in the background. */
   async resume(): Promise<void> {
     const { directory, log } = this.#deps;
-    this.#stopped = undefined;
+    let state: NodeState | undefined;
     try {
-      const state = await directory.load();
-      this.#stopped = state;
-      if (state && !(await directory.isLocked())) {
-        await this.#takeUp(state);
+      state = await directory.load();
+      if (!state) {
+        this.#phase = { kind: "outside" };
         return;
       }
-      this.#error = "";
-      this.#stopped = undefined;
-      this.#locked = state;
-      if (!state) return;
       const { nodeId } = state;
-      log.warn("this manager is locked: unlock it with the swarm's key", { nodeId });
+      if (await directory.isLocked()) {
+        this.#phase = { kind: "locked", state };
+        log.warn("this manager is locked: unlock it with the swarm's key", { nodeId });
+        return;
+      }
+      const options = await loadMember(this.#deps, state);
+      log.info("member of a cluster", { nodeId });
+      this.#start(options);
     } catch (error) {
       if (error instanceof InvariantError) throw error;
-      this.#error = messageOf(error);
-      // The disk may get room, the clock may be set, files may be restored.
-      const retryInMs = this.#backoff.schedule();
+      this.#phase = { kind: "failed", error: messageOf(error), state };
+      // The operator may free disk space, correct the clock or restore files.
+      const retryInMs = this.#retryTimer.schedule();
       log.error("this node's membership cannot start", { error, retryInMs });
     }
   }
 
-  /** Starts a membership again that ended with its disk, or could not start. */
-  async #retry(): Promise<void> {
-    if (this.#error === "") return;
-    this.#lastError = this.#error;
-    await this.#endRunning();
-    await this.resume();
-  }
-
-  async #takeUp(state: NodeState): Promise<void> {
-    const { directory, certificates, log } = this.#deps;
-    const credentials = await directory.loadCredentials();
-    const facts = await certificates.inspect(credentials.certificate, credentials.root);
-    log.info("member of a cluster", { nodeId: state.nodeId });
-    this.#start(state, credentials, facts);
-  }
-
-  /** Ends the membership's work, not the membership: containers run on. */
+  /** Shuts down without leaving the swarm. Containers keep running. */
   async stop(): Promise<void> {
-    this.#backoff.cancel();
-    const running = this.#running;
+    this.#retryTimer.cancel();
+    const running = this.#detachMember("outside");
     if (!running) return;
-    this.#running = undefined;
-    // A leader hands over first, so that the cluster hardly notices.
+    // Transferring leadership first saves the cluster an election timeout.
     await running.member.manager?.transferLeadership();
     await announceStop(() => running.member.dialManager(), this.#deps);
-    await endMember(running);
+    await stopMember(running);
   }
 
   status(): NodeStatus {
-    const error = this.#error || (this.#isManager() ? this.#lastError : "");
-    const isLocked = this.#locked !== undefined;
-    const status = statusOf(this.#running?.member, error, isLocked, this.#stopped);
+    const status = phaseStatus(this.#phase, this.#lastError);
     if (this.#running?.member.isEngineMissing !== true) return status;
-    const missing = engineMissingMessage(this.#deps.options.dockerSocket);
-    return { ...status, warning: `${missing}: ${ENGINE_MISSING_HINT}` };
+    return { ...status, warning: this.#engineWarning() };
   }
 
   host(): HostInfo {
@@ -164,13 +138,12 @@ export class Daemon implements NodeControl {
   }
 
   control(): Channel {
-    const manager = this.#running?.member.manager;
-    if (manager) return manager.control();
-    if (this.#locked) throw new OperationalError("unavailable", LOCKED);
-    throw new OperationalError(
-      "unavailable",
-      this.status().localState === "inactive" ? NO_SWARM : this.#isManager() ? PREPARING : WORKER,
-    );
+    const member = this.#running?.member;
+    if (member?.manager) return member.manager.control();
+    this.#checkUnlocked();
+    if (this.status().localState === "inactive")
+      throw new OperationalError("unavailable", NO_SWARM);
+    throw new OperationalError("unavailable", member?.hasManagerRole ? PREPARING : WORKER);
   }
 
   watch(listener: (change: ClusterChange) => void): () => void {
@@ -191,315 +164,232 @@ export class Daemon implements NodeControl {
   }
 
   init(request: InitRequest, signal: AbortSignal): Promise<string> {
-    return this.#turns.run(async () => {
-      if (this.#locked && request.forceNewCluster)
-        throw new OperationalError("unavailable", LOCKED);
-      if (request.forceNewCluster && this.#running) {
-        const { member } = this.#running;
-        return this.#goOnAlone(member, request, signal, member);
+    return this.#transitions.run(async () => {
+      const current = request.forceNewCluster ? await this.#currentMembership() : undefined;
+      if (current) {
+        await this.#forceNewCluster(current, request, signal);
+        return current.state.nodeId;
       }
-      if (request.forceNewCluster && this.#stopped) {
-        return this.#goOnAlone(await this.#readMembership(this.#stopped), request, signal);
-      }
-      this.#refuseMember();
+      checkOutside(this.#phase);
       await this.#checkEngine(signal);
-      const { directory } = this.#deps;
-      const { listen, advertise } = initAddresses(request.listenAddress, request.advertiseAddress);
-      const founded = await createCluster({ ...request, advertiseAddress: advertise }, this.#deps);
-      const state: NodeState = {
-        version: 1,
-        phase: "joining",
-        nodeId: founded.nodeId,
-        clusterId: founded.clusterId,
-        listenAddress: listen,
-        advertiseAddress: advertise,
-        managers: [advertise],
-      };
-      return this.#undoneUnless(async () => {
-        await directory.save(state);
-        await directory.saveCredentials(founded.credentials);
-        this.#start(state, founded.credentials, founded.facts, {
-          initialObjects: founded.initialObjects,
-        });
-        await this.#untilFounded(signal);
-        await this.#becomeMember();
-        return founded.nodeId;
+      const options = await prepareInit(request, this.#deps);
+      await this.#withRollback(options, async () => {
+        this.#start(options);
+        await this.#until(leadsNewCluster, signal);
+        await this.#running?.member.becomeMember();
       });
+      return options.state.nodeId;
     });
   }
 
   join(request: JoinRequest, signal: AbortSignal): Promise<void> {
-    return this.#turns.run(async () => {
-      this.#refuseMember();
-      const token = parseJoinToken(request.joinToken);
+    return this.#transitions.run(async () => {
+      checkOutside(this.#phase);
+      const { digest } = parseJoinToken(request.joinToken);
       if (request.remoteAddresses.length === 0) {
         throw new OperationalError("invalidArgument", "at least 1 RemoteAddr is required to join");
       }
       await this.#checkEngine(signal);
-      const { listenAddress, advertiseAddress, remoteAddresses: managers } = request;
-      const own = await joinAddresses(listenAddress, advertiseAddress, managers);
-      const { certificates, directory } = this.#deps;
-      const { csr, key } = await certificates.createRequest();
-      const how = { ...this.#deps, dialer: { anonymous: dialAnonymously } };
-      const enrolled = await enrolWithAny(request, token.digest, csr, how, signal);
-      const credentials = { root: enrolled.rootPem, certificate: enrolled.certificatePem, key };
-      const facts = await certificates.inspect(credentials.certificate, credentials.root);
-      const state: NodeState = {
-        version: 1,
-        phase: "joining",
-        nodeId: enrolled.nodeId,
-        clusterId: facts.organization,
-        listenAddress: own.listen,
-        advertiseAddress: own.advertise,
-        managers,
-      };
-      await this.#undoneUnless(async () => {
-        await directory.save(state);
-        await directory.saveCredentials(credentials);
-        // From here on the cluster may count on this node: a manager that is admitted and forgets it
-        // would leave the others waiting for a vote that never comes.
-        await directory.save({ ...state, phase: "member" });
-        this.#start({ ...state, phase: "member" }, credentials, facts);
-        await this.#untilJoined(facts, signal);
+      const options = await prepareJoin(request, digest, this.#deps, signal);
+      await this.#withRollback(options, async () => {
+        // Commit before starting: a manager that is admitted and then discards its membership
+        // would count towards the quorum but never vote.
+        const state: NodeState = { ...options.state, phase: "member" };
+        await this.#deps.directory.save(state);
+        this.#start({ ...options, state });
+        if (options.facts.role === NodeRole.MANAGER) await this.#until(isVoter, signal);
       });
     });
   }
 
   leave({ force }: { readonly force: boolean }, signal: AbortSignal): Promise<void> {
-    return this.#turns.run(async () => {
-      if (this.#locked) return this.#leaveLocked(this.#locked, force, signal);
-      const running = this.#running;
-      if (!running && this.#error !== "") return this.#leaveFromDisk(this.#stopped, signal);
-      if (!running) throw new OperationalError("unavailable", "This node is not part of a swarm");
-      const { member, engine, carried } = running;
-      if (member.manager && !force) refuseLeaveWithoutForce(member.manager.status());
-      if (member.manager) await leaveRaft(member, this.#deps, signal);
-      this.#running = undefined;
-      running.life.abort();
-      await running.ended;
-      try {
-        await clearTasks(engine, this.#deps, signal);
-        await carried?.networks.clear(signal);
-        await engine.close();
-        await this.#deps.directory.removeMembership();
-      } catch (error) {
-        // Its files are still there: the next leave goes on from them.
-        this.#stopped = member.state;
-        this.#error = messageOf(error);
-        throw error;
-      }
-      this.#error = this.#lastError = "";
+    return this.#transitions.run(async () => {
+      const phase = this.#phase;
+      // A locked node cannot authenticate, so it cannot notify the cluster.
+      if (phase.kind === "locked" && !force)
+        throw new OperationalError("unavailable", LEAVING_LOCKED);
+      if (this.#running) await this.#leaveRunning(this.#running, force, signal);
+      else if (phase.kind === "locked" || phase.kind === "failed") {
+        await removeStoppedMember(phase.state, this.#deps, signal);
+      } else throw new OperationalError("unavailable", "This node is not part of a swarm");
+      this.#phase = { kind: "outside" };
+      this.#lastError = "";
       this.#deps.log.info("left the cluster");
     });
   }
 
-  /** Nobody else can be told: the keys that would prove who asks are locked. */
-  async #leaveLocked(locked: NodeState, force: boolean, signal: AbortSignal): Promise<void> {
-    if (!force) throw new OperationalError("unavailable", LEAVING_LOCKED);
-    await this.#leaveFromDisk(locked, signal);
-  }
-
-  /** `state` is undefined where the disk does not show it. */
-  async #leaveFromDisk(state: NodeState | undefined, signal: AbortSignal): Promise<void> {
-    const { engineKind, options } = this.#deps;
-    const engine = state && openEngine(engineKind, state.nodeId, options, this.#deps);
-    await leaveFromDisk(engine, this.#deps, signal);
-    this.#locked = this.#stopped = undefined;
-    this.#error = this.#lastError = "";
-  }
-
-  /** What is on disk, though the certificate may have expired: a new cluster issues another one. */
-  async #readMembership(state: NodeState): Promise<Membership> {
-    const { directory, certificates } = this.#deps;
-    const credentials = await directory.loadCredentials();
-    const { certificate, root } = credentials;
-    const facts = await certificates.inspect(certificate, root, { allowExpired: true });
-    return { state, credentials, facts, knownManagers: state.managers };
-  }
-
   unlock(unlockKey: string, signal: AbortSignal): Promise<boolean> {
-    return this.#turns.run(async () => {
-      const state = this.#locked;
-      if (!state) throw new OperationalError("failedPrecondition", "swarm is not locked");
+    return this.#transitions.run(async () => {
+      if (this.#phase.kind !== "locked")
+        throw new OperationalError("failedPrecondition", "swarm is not locked");
       if (!(await this.#deps.directory.unlock(parseUnlockKey(unlockKey)))) return false;
-      this.#locked = undefined;
+      this.#phase = { kind: "outside" };
       await this.resume();
-      // Its cluster may have been replaced meanwhile: then it is a manager for a moment only, and has no log.
+      // If the cluster was replaced while this node was locked, it ends up with no manager or log.
       await this.#until(
-        ({ manager, state: { raftId } }) => manager !== undefined || raftId === undefined,
+        ({ manager, state }) => manager !== undefined || state.raftId === undefined,
         signal,
       );
       return true;
     });
   }
 
-  /** Makes a cluster of this manager forceNewCluster, from its disk. As before where that fails. */
-  async #goOnAlone(
-    { state, facts, credentials, knownManagers }: Membership,
+  get #running(): RunningMember | undefined {
+    return "running" in this.#phase ? this.#phase.running : undefined;
+  }
+
+  async #leaveRunning(running: RunningMember, force: boolean, signal: AbortSignal): Promise<void> {
+    const { member } = running;
+    if (member.manager && !force) refuseLeaveWithoutForce(member.manager.status());
+    if (member.manager) await leaveRaft(member, this.#deps, signal);
+    this.#detachMember("leaving");
+    try {
+      await removeRunningMember(running, this.#deps, signal);
+    } catch (error) {
+      // The files still exist, so the next `leave` can finish the job.
+      this.#phase = { kind: "failed", error: messageOf(error), state: member.state };
+      throw error;
+    }
+  }
+
+  /** Accepts an expired certificate, because the forced cluster issues a new one. */
+  async #currentMembership(): Promise<MemberOptions | undefined> {
+    this.#checkUnlocked();
+    if (this.#running) return this.#running.member;
+    if (this.#phase.kind !== "failed" || !this.#phase.state) return undefined;
+    return loadMember(this.#deps, this.#phase.state, { allowExpired: true });
+  }
+
+  /** Restarts this node as the only manager. Resumes the previous membership if that fails. */
+  async #forceNewCluster(
+    { state, facts, credentials }: MemberOptions,
     { listenAddress, advertiseAddress }: InitRequest,
     signal: AbortSignal,
-    running?: Member,
-  ): Promise<string> {
+  ): Promise<void> {
     const { directory, log } = this.#deps;
-    if (running?.manager) checkQuorumLost(running.manager.status());
-    const moved =
+    const member = this.#running?.member;
+    if (member?.manager) checkQuorumLost(member.manager.status());
+    const addresses =
       advertiseAddress === "" ? undefined : initAddresses(listenAddress, advertiseAddress);
-    const forceNewCluster = forcedClusterState(state, knownManagers, moved);
+    const next = forcedClusterState(state, member?.knownManagers ?? [], addresses);
     const isReplaced = state.raftId === undefined && state.replacedLog !== undefined;
-    if (facts.role !== NodeRole.MANAGER || isReplaced) {
-      return this.#goBack(running, forceNewCluster, signal);
-    }
-    log.warn("going on as the only manager of this swarm", { nodeId: state.nodeId });
-    await this.#endRunning();
+    if (facts.role !== NodeRole.MANAGER || isReplaced) return this.#restoreReplaced(next, signal);
+    log.warn("forcing a new cluster with this node as the only manager", { nodeId: state.nodeId });
+    await this.#stopMember();
     try {
-      await directory.save(forceNewCluster);
-      this.#start(forceNewCluster, credentials, facts, { forceNewCluster: true });
-      await this.#until((member) => member.manager?.isNewClusterReady() === true, signal);
-      return state.nodeId;
+      await directory.save(next);
+      this.#start({ state: next, credentials, facts, forceNewCluster: true });
+      await this.#until(leadsNewCluster, signal);
     } catch (error) {
-      await this.#endRunning();
-      try {
-        await directory.save(state);
-      } finally {
-        await this.resume(); // A full disk must not make the node forget its swarm.
-      }
+      await this.#stopMember();
+      // Resume even if the disk is full, so that the node stays in its swarm.
+      await directory.save(state).finally(() => this.resume());
       throw error;
     }
   }
 
-  /** Forces a new cluster from the log of one that was replaced while this worker was a manager there. */
-  async #goBack(
-    member: Member | undefined,
-    forceNewCluster: NodeState,
-    signal: AbortSignal,
-  ): Promise<string> {
-    if (forceNewCluster.replacedLog === undefined)
-      throw new OperationalError("unavailable", WORKER);
-    if (member) checkManagersDown(member);
-    this.#deps.log.warn("forcing a new cluster from the log of the one that was replaced", {
-      path: forceNewCluster.replacedLog,
-    });
-    await this.#endRunning();
-    try {
-      await this.#deps.directory.restoreReplaced(forceNewCluster);
-    } finally {
-      await this.resume();
-    }
-    if (this.#locked) throw new OperationalError("unavailable", LOCKED);
-    await this.#until(({ manager }) => manager?.isNewClusterReady() === true, signal);
-    return forceNewCluster.nodeId;
+  /** Forces a new cluster from the log that this node archived when its cluster was replaced. */
+  async #restoreReplaced(next: NodeState, signal: AbortSignal): Promise<void> {
+    const { directory, log } = this.#deps;
+    if (next.replacedLog === undefined) throw new OperationalError("unavailable", WORKER);
+    if (this.#running) checkManagersDown(this.#running.member);
+    log.warn("forcing a new cluster from an archived log", { path: next.replacedLog });
+    await this.#stopMember();
+    await directory.restoreReplaced(next).finally(() => this.resume());
+    this.#checkUnlocked();
+    await this.#until(leadsNewCluster, signal);
   }
 
-  async #endRunning(): Promise<void> {
+  #start(options: MemberOptions): void {
+    const running = startMember(this.#deps, options, {
+      onStatusChange: () => this.#progress.changed(),
+      onManager: (manager) => {
+        this.#lastError = "";
+        return this.#changes.follow(manager);
+      },
+    });
+    this.#phase = { kind: "member", running };
+    void this.#supervise(running);
+  }
+
+  async #supervise(running: RunningMember): Promise<void> {
+    const error = await running.ended;
+    if (error === undefined) return;
+    this.#phase = { kind: "failed", error: messageOf(error), running: this.#running };
+    this.#progress.changed();
+    this.#deps.log.error("this node's membership failed", { error });
+    if (!(error instanceof StorageFailure)) return;
+    // An `init` or `join` in progress reports the failure and rolls back. No retry is needed then.
+    await this.#transitions.idle();
+    if (this.#running !== running) return;
+    const retryInMs = this.#retryTimer.schedule();
+    this.#deps.log.info("disk failure, retrying later", { retryInMs });
+  }
+
+  async #retry(): Promise<void> {
+    if (this.#phase.kind !== "failed") return;
+    this.#lastError = this.#phase.error;
+    await this.#stopMember();
+    await this.resume();
+  }
+
+  /** Hides the member from the API and returns it for the caller to stop. Keeps a failure visible. */
+  #detachMember(kind: "outside" | "leaving"): RunningMember | undefined {
     const running = this.#running;
-    this.#running = undefined;
-    if (running) await endMember(running);
+    if (this.#phase.kind === "member") this.#phase = { kind };
+    if (this.#phase.kind === "failed") this.#phase = { ...this.#phase, running: undefined };
+    return running;
   }
 
-  #start(
-    state: NodeState,
-    credentials: NodeCredentials,
-    facts: CertificateInfo,
-    begin: { readonly initialObjects?: InitialObjects; readonly forceNewCluster?: boolean } = {},
-  ): void {
-    this.#error = "";
-    this.#stopped = undefined;
-    const running = runMember(this.#deps, { state, credentials, facts, ...begin }, (manager) => {
-      this.#lastError = "";
-      return this.#changes.follow(manager);
-    });
-    this.#running = running;
-    void running.ended.then((error) => {
-      if (error === undefined) return;
-      this.#error = messageOf(error);
-      this.#deps.log.error("this node cannot go on", { error });
-      if (error instanceof StorageFailure) this.#diskFailed(running.member);
-    });
+  async #stopMember(): Promise<void> {
+    const running = this.#detachMember("outside");
+    if (running) await stopMember(running);
   }
 
-  /** After `init` or `join`, if one is in progress: it reports to its caller, and undoes what it did. */
-  #diskFailed(member: Member): void {
-    void this.#turns.idle().then(() => {
-      if (this.#running?.member !== member) return;
-      const retryInMs = this.#backoff.schedule();
-      this.#deps.log.info("the disk is opened again later", { retryInMs });
-    });
-  }
-
-  async #untilFounded(signal: AbortSignal): Promise<void> {
-    await this.#until((member) => {
-      const manager = member.manager;
-      return manager?.status().leading === true && manager.isInitialized();
-    }, signal);
-  }
-
-  /** A worker is one as soon as it is certified; a manager once it has a vote. */
-  async #untilJoined(facts: CertificateInfo, signal: AbortSignal): Promise<void> {
-    if (facts.role !== NodeRole.MANAGER) return;
-    await this.#until((member) => {
-      const status = member.manager?.status();
-      return (
-        status?.members.some(({ nodeId, learner }) => nodeId === facts.nodeId && !learner) ===
-          true && status.leaderId !== undefined
-      );
-    }, signal);
-  }
-
-  async #until(done: (member: Member) => boolean, signal: AbortSignal): Promise<void> {
+  async #until(isReady: (member: Member) => boolean, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    const deadlineMs = clock.monotonicMs() + FOUND_MS;
+    const deadlineMs = clock.monotonicMs() + READY_TIMEOUT_MS;
     for (;;) {
       const member = this.#running?.member;
-      if (member && done(member)) return;
-      const fault = this.#error || member?.fault;
+      if (member && isReady(member)) return;
+      const fault = this.#phase.kind === "failed" ? this.#phase.error : member?.fault;
       if (fault) throw new OperationalError("unavailable", fault);
-      if (signal.aborted || clock.monotonicMs() > deadlineMs) {
-        throw new OperationalError("deadlineExceeded", NOT_JOINED_YET);
-      }
-      await clock.sleep(LOOK_MS, signal);
+      const ms = deadlineMs - clock.monotonicMs();
+      if (signal.aborted || ms <= 0) throw new OperationalError("deadlineExceeded", NOT_JOINED_YET);
+      await this.#progress.wait(signal, { clock, ms });
     }
   }
 
-  async #becomeMember(): Promise<void> {
-    await this.#running?.member.becomeMember();
-  }
-
-  /** Runs `work`; when it fails nothing of it stays: nobody was told that it had happened. */
-  async #undoneUnless<T>(work: () => Promise<T>): Promise<T> {
+  /** Saves a new membership and runs `start`. Removes the membership again if either fails. */
+  async #withRollback(options: MemberOptions, start: () => Promise<void>): Promise<void> {
+    const { directory } = this.#deps;
     try {
-      return await work();
+      await directory.save(options.state);
+      await directory.saveCredentials(options.credentials);
+      await start();
     } catch (error) {
-      const running = this.#running;
-      // It may have been admitted without hearing of it: it goes on trying.
-      if (errorCodeOf(error) === "deadlineExceeded" && running?.member.state.phase === "member") {
-        throw error;
-      }
-      this.#running = undefined;
-      if (running) await endMember(running);
-      await this.#deps.directory.removeMembership();
-      this.#error = "";
+      // After a timeout the node may already be admitted, so the join continues in the background.
+      const isCommitted = this.#running?.member.state.phase === "member";
+      if (errorCodeOf(error) === "deadlineExceeded" && isCommitted) throw error;
+      await this.#stopMember();
+      await directory.removeMembership();
+      this.#phase = { kind: "outside" };
       throw error;
     }
   }
 
-  /** A new node that cannot run tasks is reported to its operator, not to the swarm. */
+  #checkUnlocked(): void {
+    if (this.#phase.kind === "locked") throw new OperationalError("unavailable", LOCKED);
+  }
+
+  /** Keeps a node that cannot run tasks from entering a swarm. */
   async #checkEngine(signal: AbortSignal): Promise<void> {
     if (this.#deps.engineKind !== "docker") return;
     if ((await this.askEngine("/info", signal)) !== undefined) return;
-    const missing = engineMissingMessage(this.#deps.options.dockerSocket);
-    throw new OperationalError("unavailable", `${missing}: ${ENGINE_MISSING_HINT}`);
+    throw new OperationalError("unavailable", this.#engineWarning());
   }
 
-  #refuseMember(): void {
-    if (!this.#running && !this.#locked && this.#error === "") return;
-    // The disk does not show whether it is part of a cluster.
-    if (!this.#running && !this.#locked && !this.#stopped) {
-      throw new OperationalError("unavailable", this.#error);
-    }
-    throw new OperationalError("unavailable", IN_SWARM);
-  }
-
-  #isManager(): boolean {
-    return this.#running?.member.facts.role === NodeRole.MANAGER;
+  #engineWarning(): string {
+    return `${engineMissingMessage(this.#deps.options.dockerSocket)}: ${ENGINE_MISSING_HINT}`;
   }
 }

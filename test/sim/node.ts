@@ -1,20 +1,22 @@
 import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
-import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
   makeEngineDescription,
   type NodeDescription,
 } from "../../src/model/generated/types.ts";
+import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import {
   DEFAULT_CLUSTER_SPEC,
   type InitialObjects,
 } from "../../src/node/manager/initial-objects.ts";
-import { enrol } from "../../src/node/membership/enrol.ts";
 import { createCluster } from "../../src/node/membership/create-cluster.ts";
+import { enrol } from "../../src/node/membership/enrol.ts";
 import { clearTasks, leaveRaft } from "../../src/node/membership/leave.ts";
+import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
 import { Member } from "../../src/node/membership/member.ts";
+import { runMember } from "../../src/node/membership/run-member.ts";
 import type { NodeState } from "../../src/node/state/state-file.ts";
 import { FAST_TIMING, type RaftLimits } from "../../src/raft/options.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
@@ -60,12 +62,12 @@ export async function runNode(
   network: SimNetwork,
   bootstrap: Bootstrap | undefined,
   limits: Partial<RaftLimits>,
-  onStart: (life: RunningNode) => void,
+  onStart: (node: RunningNode) => void,
 ): Promise<void> {
   const { clock, entropy, log } = process;
   // Aborted only by `leave`: a killed process gets no signal.
-  const life = new AbortController();
-  const { signal } = life;
+  const controller = new AbortController();
+  const { signal } = controller;
   const certificates = new SimCertificates(clock, entropy);
   const directory = new SimFiles(machine, process);
   const engine = machine.engine.connect(process);
@@ -77,21 +79,19 @@ export async function runNode(
     membership.credentials.certificate,
     membership.credentials.root,
   );
-  const member = new Member(
-    {
-      ...{ clock, entropy, log, certificates, directory, engine },
-      carrier: network.carrier(process),
-      timing: FAST_TIMING,
-      limits,
-      describe: async (signal) => describeSkein(await engine.describe(signal)),
-    },
-    { ...membership, facts },
-  );
-  const running = member.run(signal);
+  const deps: MemberDeps = {
+    ...{ clock, entropy, log, certificates, directory, engine },
+    transport: network.carrier(process),
+    timing: FAST_TIMING,
+    limits,
+    describe: async (signal) => describeSkein(await engine.describe(signal)),
+  };
+  const member = new Member(deps, { ...membership, facts });
+  const running = runMember(deps, member, signal);
   const leave = async (): Promise<void> => {
     const unlimited = new AbortController().signal;
     if (member.manager) await leaveRaft(member, { clock, log }, unlimited);
-    life.abort();
+    controller.abort();
     await running;
     await clearTasks(engine, { clock, log }, unlimited);
     await directory.forget();

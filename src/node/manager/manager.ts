@@ -1,192 +1,193 @@
-import { OperationalError } from "../../base/errors.ts";
-import {
-  createCertificateAuthority,
-  type CertificateAuthority,
-} from "../../manager/ca/certificate-authority.ts";
+import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { Demotions } from "../../manager/ca/demotions.ts";
-import { runRoleReconciliation, type Membership } from "../../manager/ca/role-reconciliation.ts";
-import { runRootRotation } from "../../manager/ca/root-rotation.ts";
-import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
-import { controlRoutes } from "../../manager/control-api/control.ts";
-import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
-import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
 import { followLeadership, runLeader } from "../../manager/leader/leader.ts";
-import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
-import { createOverlays, type Overlays } from "../../manager/overlays/overlays.ts";
-import { createPassages, type Passages } from "../../manager/passages/passages.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
-import {
-  NodeRole,
-  makePeer,
-  makeWeightedPeer,
-  type WeightedPeer,
-} from "../../model/generated/types.ts";
 import type { RunOutcome } from "../../raft/driver/driver.ts";
-import { runLearnerPromotion } from "../../raft/learner-promotion.ts";
-import { membershipRoutes } from "../../raft/membership-service.ts";
-import type { RaftNode } from "../../raft/node.ts";
-import type { RaftLimits } from "../../raft/options.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
-import { explainUnsafeRemoval } from "../../raft/removal.ts";
 import type { RaftStatus } from "../../raft/status.ts";
-import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
+import type { RpcListener } from "../../rpc/rpc-transport.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
-import { StallMonitor } from "../../system/async/stall-monitor.ts";
-import type { Certificates } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
-import type { Channel, Dialer, Route } from "../../system/rpc.ts";
-import { runEngineGossip, type GossipSeams } from "../engine/engine-gossip.ts";
-import type { MemberFiles } from "../state/member-files.ts";
+import type { Wake } from "../../system/async/wake.ts";
+import type { Channel, Route } from "../../system/rpc.ts";
+import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
+import { runEngineGossip } from "../engine/engine-gossip.ts";
+import type { NodeState } from "../state/state-file.ts";
 import { followAutolock } from "./autolock.ts";
 import { followCompactionSettings } from "./compaction-settings.ts";
-import { runDeadManagers } from "./dead-managers.ts";
 import { demoteOthers } from "./force-new-cluster.ts";
 import { healthRoutes } from "./health.ts";
-import { writeInitialObjects, type InitialObjects } from "./initial-objects.ts";
-import { LeaderLink, withFollowerReads } from "./leader-link.ts";
-import { localChannel } from "./local-channel.ts";
+import { writeInitialObjects } from "./initial-objects.ts";
+import { LeaderLink } from "./leader-link.ts";
+import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps.ts";
+import { openRaft } from "./open-raft.ts";
+import { ManagerServices } from "./services.ts";
 
-export interface ManagerDeps {
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
-  readonly dialer: Dialer;
-  readonly certificates: Certificates;
-  readonly nodeId: string;
-  readonly clusterId: string;
-  readonly store: ReplicatedStore;
-  readonly raft: RaftNode;
-  /** Where this manager keeps its keys. */
-  readonly directory: Pick<MemberFiles, "setUnlockKey" | "rotateDataKeys">;
-  /** On the manager that makes a cluster: its first objects. */
-  readonly initialObjects?: InitialObjects | undefined;
-  /** How long another manager may be out of reach before it is demoted; absent: for ever. */
-  readonly deadManagerMs?: number | undefined;
-  /** The other managers are lost for ever: their nodes are to be workers, if they come back at all. */
-  readonly forceNewCluster: boolean;
-  /** Where this manager listens and where others reach it, `host:port` each. */
-  readonly listenAddress: string;
-  readonly advertiseAddress: string;
-  /** Absent where Docker Engines as workers are left to themselves. */
-  readonly gossip?: GossipSeams | undefined;
-  /** Called when nodes may do less than before: open calls have to be checked again. */
-  readonly onRevoked: () => void;
-  /** What of raft's limits this process has been given; the cluster's spec does not change it. */
-  readonly limits?: Partial<RaftLimits>;
+const TRANSFER_TIMEOUT_MS = 2000;
+const RESTART_MS = 1000;
+/** How long a removed manager waits for its worker certificate. */
+const ROLE_CHANGE_MS = 3000;
+
+/** The node that a manager runs on. Implemented by `Member`. */
+export interface ManagerHost {
+  readonly state: NodeState;
+  readonly hasManagerRole: boolean;
+  readonly certificateChanged: Wake;
+  managerOptions(): ManagerOptions;
+  saveRaftId(raftId: bigint): Promise<void>;
+  /** Publishes the manager to the rest of the node. Returns a function that detaches it. */
+  attachManager(handle: ManagerHandle): () => void;
+  setFault(message: string): void;
+  removeRaftLog(): Promise<void>;
+  archiveRaftLog(newerCluster: NewerCluster): Promise<void>;
+  retireRaftLog(signal: AbortSignal): Promise<void>;
 }
 
-/** Agents take any manager alike. Source: swarmkit remotes. */
-const PEER_WEIGHT = 10;
-const TRANSFER_TIMEOUT_MS = 2000;
+export interface ManagerHandle {
+  readonly manager: Manager;
+  readonly server: RpcListener;
+  /** Closes the cluster port and the raft log. */
+  close(): Promise<void>;
+}
 
-/**
- * A manager, made of its parts and of seams forceNewCluster: the daemon gives it the real world, the simulator
- * a virtual one. It replicates always; while it leads it also decides, serves agents and signs.
- */
+/** Runs a manager whenever the node's certificate has that role, and restarts it after failures. */
+export async function runManager(
+  context: ManagerContext,
+  host: ManagerHost,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, log, directory } = context;
+  while (!signal.aborted) {
+    if (!host.hasManagerRole) {
+      // A worker certificate is issued only after the member has left the raft group.
+      await host.retireRaftLog(signal);
+      if (signal.aborted) return;
+      await directory.setUnlockKey(undefined); // Workers start without a key.
+      await host.certificateChanged.wait(signal);
+      continue;
+    }
+    const { controller, release } = childController(signal);
+    const demotion = abortWhenDemoted(host, controller);
+    try {
+      await runOnce(context, host, controller.signal);
+      host.setFault("");
+    } catch (error) {
+      if (controller.signal.aborted) continue;
+      // A restart cannot fix data loss or a disk that rejects writes.
+      if (error instanceof StorageFailure || errorCodeOf(error) === "dataLoss") throw error;
+      host.setFault(messageOf(error));
+      log.error("this node's manager failed", { error, retryInMs: RESTART_MS });
+      await clock.sleep(RESTART_MS, signal);
+    } finally {
+      controller.abort();
+      release();
+      await demotion;
+    }
+  }
+}
+
+async function abortWhenDemoted(host: ManagerHost, controller: AbortController): Promise<void> {
+  while (!controller.signal.aborted) {
+    await host.certificateChanged.wait(controller.signal);
+    if (!host.hasManagerRole) controller.abort();
+  }
+}
+
+async function runOnce(
+  context: ManagerContext,
+  host: ManagerHost,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, log } = context;
+  const handle = await openManager({ ...context, ...host.managerOptions() }, host.state, signal);
+  const { manager } = handle;
+  const { raftId } = manager.status();
+  await host.saveRaftId(raftId);
+  const detach = host.attachManager(handle);
+  try {
+    const outcome = await manager.run(signal).finally(() => handle.close());
+    if (outcome === "stopped") return;
+    if (outcome === "removed") log.info("removed from the managers", { raftId: String(raftId) });
+  } finally {
+    detach();
+  }
+  if (manager.newerCluster) await host.archiveRaftLog(manager.newerCluster);
+  else await host.removeRaftLog();
+  // A worker certificate normally arrives and aborts `signal`. If not, the node may already have
+  // been promoted again, so it requests admission once more.
+  await clock.sleep(ROLE_CHANGE_MS, signal);
+}
+
+/** Opens the cluster port before the raft log, because the leader dials back to admit a member. */
+export async function openManager(
+  deps: ManagerContext & ManagerOptions,
+  state: NodeState,
+  signal: AbortSignal,
+): Promise<ManagerHandle> {
+  const { clock, log } = deps;
+  const { nodeId, clusterId, listenAddress, advertiseAddress } = state;
+  let manager: Manager | undefined;
+  let storage: Storage | undefined;
+  const server = await deps.transport.listen(listenAddress, {
+    credentials: deps.credentials(),
+    organization: clusterId,
+    routes: healthRoutes(),
+    isRemoved: (id) => manager?.isRemoved(id) === true,
+    isDemoted: (id, issuedAtMs) => manager?.isDemoted(id, issuedAtMs) === true,
+    log: log.child("rpc"),
+    clock,
+  });
+  const close = async (): Promise<void> => {
+    await server.close();
+    await storage?.close();
+  };
+  try {
+    storage = await deps.directory.openRaft({ begun: state.raftId !== undefined, log });
+    const { raft, store } = await openRaft(deps, state, storage, signal);
+    const identity = { nodeId, clusterId, listenAddress, advertiseAddress };
+    const onRevoked = (): void => server.recheckCalls();
+    manager = new Manager({ ...deps, ...identity, store, raft, onRevoked });
+    server.addRoutes(manager.routes);
+    return { manager, server, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** Replicates the store. While it is the leader, it also runs the services and control loops. */
 export class Manager {
   /** Routes of the cluster port. */
   readonly routes: readonly Route[];
   readonly #deps: ManagerDeps;
   readonly #link: LeaderLink;
-  readonly #local: Channel;
-  #follower: { readonly leader: Channel; readonly channel: Channel } | undefined;
-  readonly #agents: Channel;
-  readonly #stalls: StallMonitor;
-  readonly #outage: LeaderOutage;
-  readonly #dispatcher: Dispatcher;
-  readonly #overlays: Overlays;
-  readonly #authority: CertificateAuthority;
-  readonly #logs: LogBroker;
-  readonly #passages: Passages;
+  readonly #services: ManagerServices;
   readonly #demotions: Demotions;
-  /** Whether the nodes of managers that are lost are still managers in the store. */
+  /** True until a forced cluster has demoted the former managers in the store. */
   #mustDemoteOthers: boolean;
 
   constructor(deps: ManagerDeps) {
+    const { clock, store, raft, dialer } = deps;
     this.#deps = deps;
     this.#mustDemoteOthers = deps.forceNewCluster;
-    const { clock, entropy, log, certificates, store, raft, dialer, nodeId, clusterId } = deps;
-    this.#stalls = new StallMonitor(clock);
-    this.#outage = new LeaderOutage(clock);
     this.#link = new LeaderLink(raft, dialer, clock);
-    this.#overlays = createOverlays({ store, clock });
-    this.#dispatcher = createDispatcher({
-      stops: this.#overlays.stops,
-      ...{ store, clock, entropy, nodeId },
-      log: log.child("dispatcher"),
-      managers: () => this.#peers(),
-      stallMs: () => this.#stalls.lateMs(),
-      isLost: (id) => raft.status().members.some((one) => one.nodeId === id && !one.reachable),
-      leaderlessMs: () => this.#outage.lengthMs(),
-      tookOver: () => raft.tookOver,
-    });
-    this.#authority = createCertificateAuthority({ ...deps, log: log.child("ca") });
-    this.#logs = createLogBroker({ store, clock, entropy });
-    this.#passages = createPassages({ store, clock, entropy });
+    this.#services = new ManagerServices(deps, this.#link);
     this.#demotions = new Demotions({ store, clock, isLeader: () => raft.leading });
-    const members = (): RaftStatus["members"] => raft.status().members;
-    const control = controlRoutes({ store, clock, entropy, certificates, members });
-    const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
-    this.#local = localChannel(
-      [
-        ...control,
-        ...this.#logs.readerRoutes,
-        ...this.#overlays.readerRoutes,
-        ...this.#passages.openerRoutes,
-        ...this.#authority.routes,
-      ],
-      self,
-    );
-    const leaderRoutes = [
-      ...this.#dispatcher.routes,
-      ...this.#overlays.routes,
-      ...this.#logs.readerRoutes,
-      ...this.#logs.agentRoutes,
-      ...this.#passages.openerRoutes,
-      ...this.#passages.agentRoutes,
-      ...this.#authority.routes,
-      ...attachmentRoutes({ store, clock, entropy }),
-      ...membershipRoutes({
-        ...{ node: raft, dialer, clock, entropy, log },
-        refusal: (id) => this.#checkAdmission(id),
-      }),
-    ];
-    this.routes = [
-      ...raft.routes(),
-      ...healthRoutes(),
-      // Control calls are not forwarded: other managers call the leader directly.
-      ...leadersOnly(control, () => raft.leading),
-      ...forwardToLeader(leaderRoutes, () => this.#link.address()),
-    ];
-    this.#agents = localChannel(this.routes, self);
+    this.routes = this.#services.routes;
   }
 
   get store(): ReplicatedStore {
     return this.#deps.store;
   }
 
-  /**
-   * The cluster's Control and Logs services: the leader's, and for reads this manager's own. The same
-   * channel as long as the leader is the same.
-   */
+  /** Returns the channel that the HTTP API uses for the Control and Logs services. */
   control(): Channel {
-    const { clock, raft } = this.#deps;
-    const local = this.#local;
-    const leader = this.#link.channel(local);
-    if (leader === local) return local;
-    if (this.#follower?.leader !== leader) {
-      const barrier = (signal: AbortSignal): Promise<void> => raft.readIndex(signal);
-      this.#follower = { leader, channel: withFollowerReads({ clock, leader, local, barrier }) };
-    }
-    return this.#follower.channel;
+    return this.#link.controlChannel(this.#services.local);
   }
 
-  /** The way for this node's own agent, to this manager or through it to the one that leads. */
+  /** Returns the channel for this node's own agent. Followers forward its calls to the leader. */
   agentChannel(): Channel {
-    return this.#agents;
+    return this.#services.agentChannel;
   }
 
   /**
@@ -208,7 +209,7 @@ export class Manager {
     return this.#deps.store.view((tx) => tx.clusters.get(this.#deps.clusterId) !== undefined);
   }
 
-  /** Returns true once a forced cluster has a leader and has demoted the former managers. */
+  /** Returns true once this manager leads an initialized cluster and has demoted former managers. */
   isNewClusterReady(): boolean {
     return this.#deps.raft.leading && this.isInitialized() && !this.#mustDemoteOthers;
   }
@@ -232,7 +233,7 @@ export class Manager {
     this.#deps.raft.learnEpoch(cluster);
   }
 
-  /** The cluster that has replaced this manager's; absent while none has. */
+  /** The forced cluster that replaced this one, if any. */
   get newerCluster(): NewerCluster | undefined {
     return this.#deps.raft.newerCluster;
   }
@@ -241,71 +242,63 @@ export class Manager {
     return this.#deps.raft.status();
   }
 
-  /** Works until `signal` aborts or the others have removed this member. */
-  async run(signal: AbortSignal): Promise<RunOutcome> {
-    const { raft, store, clock, log } = this.#deps;
-    const { controller, release } = childController(signal);
-    const life = controller.signal;
-    store.connect(raft, life);
-    const unfollow = followCompactionSettings(
-      store,
-      this.#deps.clusterId,
-      raft,
-      this.#deps.limits ?? {},
-    );
-    const unwatch = this.#demotions.watch(this.#deps.onRevoked);
-    const stopMeasuring = raft.observe(({ leaderId }) => this.#outage.observe(leaderId));
+  /** Runs until `parent` aborts, this member is removed or its cluster is replaced. */
+  async run(parent: AbortSignal): Promise<RunOutcome> {
+    const { raft, store, clusterId, limits = {}, onRevoked, onStatusChange } = this.#deps;
+    const { controller, release } = childController(parent);
+    const { signal } = controller;
+    store.connect(raft, signal);
+    const subscriptions = [
+      followCompactionSettings(store, clusterId, raft, limits),
+      this.#demotions.watch(onRevoked),
+      raft.observe(({ leaderId }) => this.#services.outage.observe(leaderId)),
+      ...(onStatusChange ? [raft.observe(onStatusChange), store.onCommit(onStatusChange)] : []),
+    ];
     const leadership = {
       leading: () => raft.leading,
       observe: (listener: () => void) => raft.observe(listener),
     };
-    const outcome = raft.run(life).finally(() => controller.abort());
+    const outcome = raft.run(signal).finally(() => controller.abort());
     try {
       const [result] = await Promise.all([
         outcome,
-        this.#stalls.run(life),
+        this.#services.stalls.run(signal),
         followAutolock(
-          { ...this.#deps, files: this.#deps.directory, barrier: (until) => raft.readIndex(until) },
-          life,
+          { ...this.#deps, files: this.#deps.directory, barrier: (inner) => raft.readIndex(inner) },
+          signal,
         ),
-        this.#gossip(life),
-        followLeadership(leadership, (reign) => this.#lead(reign), { clock, log }, life),
+        this.#runGossip(signal),
+        followLeadership(
+          leadership,
+          (leaderSignal) => this.#lead(leaderSignal),
+          this.#deps,
+          signal,
+        ),
       ]);
       return result;
     } finally {
       // Another loop may have failed: raft must end before its storage is closed.
       controller.abort();
       await outcome.catch(() => undefined);
-      stopMeasuring();
-      unwatch();
-      unfollow();
+      for (const unsubscribe of subscriptions) unsubscribe();
       this.#link.close();
       release();
     }
   }
 
-  async #lead(reign: AbortSignal): Promise<void> {
+  async #lead(leaderSignal: AbortSignal): Promise<void> {
     const { store, initialObjects, nodeId } = this.#deps;
     if (initialObjects) await writeInitialObjects(store, initialObjects);
     if (this.#mustDemoteOthers) await demoteOthers(store, nodeId);
     this.#mustDemoteOthers = false;
-    await runConcurrently(reign, [
-      // Must subscribe first, to defer task stops before the dispatcher sees the commit.
-      (signal) => this.#overlays.run(signal),
-      (signal) => this.#dispatcher.run(signal),
-      (signal) => this.#logs.run(signal),
-      (signal) => this.#passages.run(signal),
-      (signal) => this.#authority.run(signal),
-      (signal) => runRootRotation({ ...this.#deps, log: this.#deps.log.child("ca") }, signal),
-      (signal) => runRoleReconciliation({ ...this.#deps, membership: this.#membership() }, signal),
-      (signal) =>
-        runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
-      (signal) => runDeadManagers(this.#deps, signal),
+    this.#deps.onStatusChange?.();
+    await runConcurrently(leaderSignal, [
+      ...this.#services.leaderLoops(),
       (signal) => runLeader(this.#deps, signal),
     ]);
   }
 
-  async #gossip(signal: AbortSignal): Promise<void> {
+  async #runGossip(signal: AbortSignal): Promise<void> {
     const { gossip: seams, raft, log } = this.#deps;
     if (!seams) return;
     const managers = (): readonly string[] => raft.status().members.map(({ address }) => address);
@@ -313,44 +306,6 @@ export class Manager {
     await runEngineGossip(
       { ...this.#deps, seams, managers, leading, log: log.child("gossip") },
       signal,
-    );
-  }
-
-  #membership(): Membership {
-    const { raft } = this.#deps;
-    return {
-      members: () => raft.status().members,
-      whyNotRemove: (raftId) => explainUnsafeRemoval(raft.status().members, raftId),
-      remove: (raftId, signal) => raft.removeMember(raftId, signal),
-      transferLeadership: (signal) => raft.transferLeadership(signal),
-    };
-  }
-
-  /** Checks the role in the store, because a manager certificate stays valid after demotion. */
-  #checkAdmission(nodeId: string): string | undefined {
-    if (!this.status().leading)
-      throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
-    return this.#checkManagerRole(nodeId);
-  }
-
-  /**
-   * Also rejects a node with a pending demotion: it would count towards the quorum and then leave.
-   */
-  #checkManagerRole(nodeId: string): string | undefined {
-    const node = this.#deps.store.view((tx) => tx.nodes.get(nodeId));
-    if (!node) return `Node ${nodeId} was removed from the swarm, or never was part of it`;
-    const staysManager = node.spec?.desiredRole !== NodeRole.WORKER;
-    if (node.role === NodeRole.MANAGER && staysManager) return undefined;
-    return `Node ${nodeId} is a worker: "skein node promote ${nodeId}" makes it a manager`;
-  }
-
-  /** A replaced cluster points its agents to the newer one, whose address they may not know. */
-  #peers(): readonly WeightedPeer[] {
-    const { raft } = this.#deps;
-    const newer = raft.newerCluster?.address ?? "";
-    const managers = newer === "" ? raft.status().members : [{ nodeId: "", address: newer }];
-    return managers.map(({ nodeId, address }) =>
-      makeWeightedPeer({ peer: makePeer({ nodeId, addr: address }), weight: PEER_WEIGHT }),
     );
   }
 }

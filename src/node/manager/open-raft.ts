@@ -2,122 +2,43 @@ import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { makeJoinRequest } from "../../model/generated/types.ts";
 import { corruptionError } from "../../raft/disk/records.ts";
-import type { RunOutcome } from "../../raft/driver/driver.ts";
 import { RaftNode } from "../../raft/node.ts";
-import type { EpochOptions, RaftLimits, RaftNodeOptions, RaftTiming } from "../../raft/options.ts";
-import type { NodeCredentials } from "../../rpc/credentials.ts";
-import type { RpcListener, RpcTransport } from "../../rpc/rpc-transport.ts";
+import type { EpochOptions, RaftNodeOptions } from "../../raft/options.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import type { Context } from "../../system/context.ts";
 import { newRaftId } from "../../system/entropy.ts";
-import type { Dialer } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
-import type { GossipSeams } from "../engine/engine-gossip.ts";
 import { checkEpoch, epochOfManager } from "../newest-cluster.ts";
-import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState } from "../state/state-file.ts";
-import { healthRoutes } from "./health.ts";
-import type { InitialObjects } from "./initial-objects.ts";
 import { lostNodes } from "./lost-nodes.ts";
-import { Manager } from "./manager.ts";
+import type { ManagerContext, ManagerOptions } from "./manager-deps.ts";
 
-export interface ManagerLifeDeps extends Context {
-  readonly dialer: Dialer;
-  readonly directory: MemberFiles;
-  readonly carrier: RpcTransport;
-  readonly timing: RaftTiming;
-  readonly limits?: Partial<RaftLimits>;
-  readonly credentials: () => NodeCredentials;
-  /** Managers that could admit this one, `host:port` each. */
-  readonly managers: () => readonly string[];
-  /** Set where this node makes a cluster. */
-  readonly initialObjects?: InitialObjects | undefined;
-  readonly deadManagerMs?: number | undefined;
-  readonly gossip?: GossipSeams | undefined;
-  /** Stores the managers that a forced cluster has given up. */
-  readonly saveFormerManagers: (addresses: readonly string[]) => void;
-  /** This manager is to go on forceNewCluster: the others are lost for ever. */
-  readonly forceNewCluster: boolean;
-}
-
-/** A call to a manager that may or may not be the leader, or there. */
+/** Timeout of one Join call, which may be forwarded to the leader. */
 const JOIN_MS = 10_000;
 const JOIN_RETRY_MS = 500;
 
-/** One life of this node as a manager: its port, its raft member and what it leads with. */
-export class ManagerLife {
-  readonly manager: Manager;
-  readonly server: RpcListener;
-  readonly #storage: Storage;
-
-  private constructor(manager: Manager, server: RpcListener, storage: Storage) {
-    this.manager = manager;
-    this.server = server;
-    this.#storage = storage;
-  }
-
-  /**
-   * Listens, finds or makes this node's raft member, and is ready to run. A member that is new asks
-   * the cluster to admit it first, which dials back: so the port is open before.
-   */
-  static async begin(
-    deps: ManagerLifeDeps,
-    state: NodeState,
-    signal: AbortSignal,
-  ): Promise<{ readonly life: ManagerLife; readonly raftId: bigint }> {
-    const { clock, log, credentials } = deps;
-    let manager: Manager | undefined;
-    const server = await deps.carrier.listen(state.listenAddress, {
-      credentials: credentials(),
-      organization: state.clusterId,
-      routes: healthRoutes(),
-      isRemoved: (nodeId) => manager?.isRemoved(nodeId) === true,
-      isDemoted: (nodeId, issuedAtMs) => manager?.isDemoted(nodeId, issuedAtMs) === true,
-      log: log.child("rpc"),
-      clock,
-    });
-    let storage: Storage | undefined;
-    try {
-      storage = await deps.directory.openRaft({ begun: state.raftId !== undefined, log });
-      const store = new ReplicatedStore({ ...deps, log: log.child("store") });
-      const epochs = {
-        ...epochsOf(state),
-        onFormerManagers: deps.saveFormerManagers,
-        lostNodes: () => lostNodes(store, state.advertiseAddress),
-      };
-      const options = { ...deps, epochs, storage, stateMachine: store };
-      const raft = await openRaftNode(deps, state, options, signal);
-      const { nodeId, clusterId, listenAddress, advertiseAddress } = state;
-      const own = { nodeId, clusterId, listenAddress, advertiseAddress };
-      const onRevoked = (): void => server.recheckCalls();
-      manager = new Manager({ ...deps, ...own, store, raft, onRevoked });
-      server.addRoutes(manager.routes);
-      return { life: new ManagerLife(manager, server, storage), raftId: raft.raftId };
-    } catch (error) {
-      await server.close();
-      await storage?.close();
-      throw error;
-    }
-  }
-
-  async run(signal: AbortSignal): Promise<RunOutcome> {
-    try {
-      return await this.manager.run(signal);
-    } finally {
-      await this.server.close();
-      await this.#storage.close();
-    }
-  }
-}
-
-function epochsOf(state: NodeState): Omit<EpochOptions, "lostNodes" | "onFormerManagers"> {
-  const { seenEpoch = 0, formerManagers = [], clusterId, advertiseAddress } = state;
-  return { seenEpoch, formerManagers, organization: clusterId, address: advertiseAddress };
+/** Restarts this node's raft member from `storage`, or bootstraps or joins a group if it is empty. */
+export async function openRaft(
+  deps: ManagerContext & ManagerOptions,
+  state: NodeState,
+  storage: Storage,
+  signal: AbortSignal,
+): Promise<{ readonly raft: RaftNode; readonly store: ReplicatedStore }> {
+  const store = new ReplicatedStore({ ...deps, log: deps.log.child("store") });
+  const epochs: EpochOptions = {
+    seenEpoch: state.seenEpoch ?? 0,
+    formerManagers: state.formerManagers ?? [],
+    organization: state.clusterId,
+    address: state.advertiseAddress,
+    onFormerManagers: deps.saveFormerManagers,
+    lostNodes: () => lostNodes(store, state.advertiseAddress),
+  };
+  const options = { ...deps, epochs, storage, stateMachine: store };
+  return { raft: await openRaftNode(deps, state, options, signal), store };
 }
 
 async function openRaftNode(
-  deps: ManagerLifeDeps,
+  deps: ManagerContext & ManagerOptions,
   state: NodeState,
   options: RaftNodeOptions,
   signal: AbortSignal,
@@ -154,7 +75,7 @@ function checkOwner(state: NodeState, raftId: bigint): void {
 
 /** Tries the managers in turn until one admits this node to the raft group. */
 async function requestAdmission(
-  deps: ManagerLifeDeps,
+  deps: ManagerContext & ManagerOptions,
   { advertiseAddress: address, seenEpoch = 0 }: NodeState,
   signal: AbortSignal,
 ): Promise<Parameters<typeof RaftNode.join>[1]> {

@@ -6,8 +6,12 @@ import { newRootRecord, type CertificateInfo } from "../../system/certificates.t
 import type { Context } from "../../system/context.ts";
 import { newId } from "../../system/entropy.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
+import { initAddresses } from "../addresses.ts";
 import { makeInitialObjects, type InitialObjects } from "../manager/initial-objects.ts";
+import type { NodeState } from "../state/state-file.ts";
 import { initialNetworks } from "./initial-networks.ts";
+import type { MemberOptions } from "./member-deps.ts";
+import type { Member } from "./member.ts";
 
 /** Initial objects of a new cluster and the credentials of its first manager. */
 export interface CreatedCluster {
@@ -45,4 +49,27 @@ export async function createCluster(
   const facts = await certificates.inspect(certificate, root.certificate);
   const credentials = { root: root.certificate, certificate, key };
   return { nodeId, clusterId, credentials, facts, initialObjects };
+}
+
+/** Resolves the node's addresses and creates a cluster in memory. */
+export async function prepareInit(request: InitRequest, context: Context): Promise<MemberOptions> {
+  const { listen, advertise } = initAddresses(request.listenAddress, request.advertiseAddress);
+  const { nodeId, clusterId, ...cluster } = await createCluster(
+    { ...request, advertiseAddress: advertise },
+    context,
+  );
+  const state: NodeState = {
+    version: 1,
+    phase: "joining",
+    nodeId,
+    clusterId,
+    listenAddress: listen,
+    advertiseAddress: advertise,
+    managers: [advertise],
+  };
+  return { ...cluster, state };
+}
+
+export function leadsNewCluster({ manager }: Member): boolean {
+  return manager?.isNewClusterReady() === true;
 }

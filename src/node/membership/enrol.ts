@@ -7,13 +7,19 @@ import {
   makeNodeCertificateStatusRequest,
   type NodeSpec_Availability,
 } from "../../model/generated/types.ts";
+import { dialAnonymously } from "../../rpc/dialer.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { retry } from "../../system/async/retry.ts";
 import type { Certificates } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
+import type { Context } from "../../system/context.ts";
 import { digestText } from "../../system/join-token.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
+import { joinAddresses } from "../addresses.ts";
+import type { NodeState } from "../state/state-file.ts";
+import type { MemberOptions } from "./member-deps.ts";
+import type { Member } from "./member.ts";
 
 /** Parameters of a node's first certificate request. */
 export interface Enrolment {
@@ -38,6 +44,32 @@ export interface EnrolmentResult {
 const CALL_MS = 5_000;
 const JOIN_MS = 20_000;
 const RETRY_MS = 100;
+
+/** Resolves the node's addresses and obtains its first certificate. Writes nothing to disk. */
+export async function prepareJoin(
+  request: JoinRequest,
+  rootDigest: string,
+  { clock, certificates }: Context,
+  signal: AbortSignal,
+): Promise<MemberOptions> {
+  const { listenAddress, advertiseAddress, remoteAddresses: managers } = request;
+  const { listen, advertise } = await joinAddresses(listenAddress, advertiseAddress, managers);
+  const { csr, key } = await certificates.createRequest();
+  const deps = { clock, certificates, dialer: { anonymous: dialAnonymously } };
+  const result = await enrolWithAny(request, rootDigest, csr, deps, signal);
+  const credentials = { root: result.rootPem, certificate: result.certificatePem, key };
+  const facts = await certificates.inspect(credentials.certificate, credentials.root);
+  const state: NodeState = {
+    version: 1,
+    phase: "joining",
+    nodeId: result.nodeId,
+    clusterId: facts.organization,
+    listenAddress: listen,
+    advertiseAddress: advertise,
+    managers,
+  };
+  return { state, credentials, facts };
+}
 
 /**
  * Obtains this node's first certificate with a join token. Fetches the root certificate over an
@@ -162,4 +194,11 @@ async function requestCertificate(
     // Avoids a busy loop if the server does not long-poll.
     await clock.sleep(RETRY_MS, signal);
   }
+}
+
+/** A manager's join is complete once it is a voter and knows the leader. */
+export function isVoter({ manager, facts }: Member): boolean {
+  const status = manager?.status();
+  if (status?.leaderId === undefined) return false;
+  return status.members.some(({ nodeId, learner }) => nodeId === facts.nodeId && !learner);
 }

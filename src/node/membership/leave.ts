@@ -6,8 +6,10 @@ import { retry } from "../../system/async/retry.ts";
 import type { Context } from "../../system/context.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
-import type { StateDirectory } from "../state/state-directory.ts";
+import { openEngine } from "../engine/engine-choice.ts";
+import type { NodeState } from "../state/state-file.ts";
 import type { Member } from "./member.ts";
+import type { DaemonDeps, RunningMember } from "./start-member.ts";
 
 type Deps = Pick<Context, "clock" | "log">;
 
@@ -73,16 +75,32 @@ export async function leaveRaft(
   }
 }
 
-/** Leaves without notifying the cluster. `engine` is undefined if the node id is unknown. */
-export async function leaveFromDisk(
-  engine: Engine | undefined,
-  deps: Deps & { readonly directory: StateDirectory },
+/** Stops the member, then removes its tasks, networks and files. */
+export async function removeRunningMember(
+  { controller, ended, engine, hostNetworks }: RunningMember,
+  deps: DaemonDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  if (engine) await clearTasks(engine, deps, signal);
-  await engine?.close();
+  controller.abort();
+  await ended;
+  await clearTasks(engine, deps, signal);
+  await hostNetworks?.networks.clear(signal);
+  await engine.close();
   await deps.directory.removeMembership();
-  deps.log.info("left the cluster");
+}
+
+/** Removes the tasks and files of a member that cannot start. Without `state`, only the files. */
+export async function removeStoppedMember(
+  state: NodeState | undefined,
+  deps: DaemonDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  if (state) {
+    const engine = openEngine(deps.engineKind, state.nodeId, deps.options, deps);
+    await clearTasks(engine, deps, signal);
+    await engine.close();
+  }
+  await deps.directory.removeMembership();
 }
 
 /** Stops and removes all of this node's tasks. Logs failures. */

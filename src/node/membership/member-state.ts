@@ -1,19 +1,22 @@
-import type { Log } from "../../system/log.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
+import type { Log } from "../../system/log.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState } from "../state/state-file.ts";
+import type { MemberDeps } from "./member-deps.ts";
 
 /** A member's state file, and the raft log that belongs to it. Changes are visible at once and written in order. */
 export class MemberState {
   readonly #directory: MemberFiles;
   readonly #log: Log;
+  readonly #onChange: (() => void) | undefined;
   readonly #writes = new SerialQueue();
   #current: NodeState;
 
-  constructor(current: NodeState, deps: { readonly directory: MemberFiles; readonly log: Log }) {
+  constructor(current: NodeState, deps: Pick<MemberDeps, "directory" | "log" | "onStatusChange">) {
     this.#current = current;
     this.#directory = deps.directory;
     this.#log = deps.log;
+    this.#onChange = deps.onStatusChange;
   }
 
   get current(): NodeState {
@@ -22,6 +25,7 @@ export class MemberState {
 
   async change(change: Partial<NodeState>): Promise<void> {
     this.#current = { ...this.#current, ...change };
+    this.#onChange?.();
     await this.#writes.run(() => this.#directory.save(this.#current));
   }
 

@@ -1,66 +1,22 @@
 import { OperationalError, errorCodeOf, reasonOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
-import {
-  NodeRole,
-  makeNodeTLSInfo,
-  type NodeDescription,
-  type SessionMessage,
-} from "../../model/generated/types.ts";
-import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
+import { NodeRole, type SessionMessage } from "../../model/generated/types.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
-import type { RpcTransport } from "../../rpc/rpc-transport.ts";
-import { childController } from "../../system/async/deadline.ts";
-import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
-import type { Context } from "../../system/context.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
-import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
-import { runAgent } from "../../worker/agent/agent.ts";
-import type { CarriedNetworks } from "../../worker/agent/carried-networks.ts";
+import { StorageFailure } from "../../system/storage/storage.ts";
 import { HeldObjects } from "../../worker/agent/dependency-store.ts";
-import type { PassageServer } from "../../worker/agent/passages.ts";
-import type { Engine } from "../../worker/engine/engine.ts";
-import type { GossipSeams } from "../engine/engine-gossip.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
-import type { Manager } from "../manager/manager.ts";
-import { ManagerLife } from "../manager/open-raft.ts";
+import type { ManagerOptions } from "../manager/manager-deps.ts";
+import type { Manager, ManagerHandle, ManagerHost } from "../manager/manager.ts";
 import { newestClusterOnly } from "../newest-cluster.ts";
-import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { CertificateRenewer } from "./certificate-renewer.ts";
 import { epochOfCluster, epochOfLog } from "./epochs.ts";
+import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { MemberState } from "./member-state.ts";
-import { keepAgentRunning } from "./run-member.ts";
-
-export interface MemberDeps extends Context {
-  readonly directory: MemberFiles;
-  readonly carrier: RpcTransport;
-  readonly engine: Engine;
-  /** Absent where this node carries none. */
-  readonly networks?: CarriedNetworks | undefined;
-  /** Absent where this host's containers are not to be reached through managers. */
-  readonly passages?: PassageServer | undefined;
-  readonly timing: RaftTiming;
-  readonly limits?: Partial<RaftLimits>;
-  readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
-  /** Description while the engine does not answer; absent where the engine is part of this process. */
-  readonly describeWithoutEngine?: () => NodeDescription;
-  /** Set if the engine's kind was changed; called once all tasks that were assigned before are rejected. */
-  readonly onEarlierTasksRejected?: (() => void) | undefined;
-  /** Told of each life of this node as a manager; what it gives is called when that life ends. */
-  readonly onManager?: (manager: Manager) => () => void;
-  /** How long another manager may be out of reach before this one, leading, demotes it. */
-  readonly deadManagerMs?: number | undefined;
-  /** For Docker Engines as workers; absent where managers leave them to themselves. */
-  readonly gossip?: GossipSeams | undefined;
-}
-
-/** How long a manager that could not start waits before it tries again. */
-const MANAGER_RETRY_MS = 1000;
-/** How long a manager that was removed waits for its certificate as a worker. */
-const ROLE_CHANGE_MS = 3000;
 
 /** The managers count as down after this long without a session. */
 const CONTACT_MS = 10_000;
@@ -74,16 +30,19 @@ const REMOVED =
  * This node's view of its cluster: state, certificate, known managers and address. It starts
  * nothing; `runMember` runs the loops that update it.
  */
-export class Member {
+export class Member implements ManagerHost {
   /** Secrets and configs assigned to this node, in memory only. */
   readonly dependencies = new HeldObjects();
-  readonly #deps: MemberDeps;
-  readonly #keeper: CertificateRenewer;
-  readonly #dialer: Dialer;
-  readonly #agentDialer: Pick<Dialer, "certified">;
-  readonly #roleChanged = new Wake();
+  readonly renewer: CertificateRenewer;
+  readonly dialer: Dialer;
+  /** Rejects managers of a replaced cluster. */
+  readonly agentDialer: Pick<Dialer, "certified">;
+  readonly certificateChanged = new Wake();
   /** Set when the agent must send a new node description. */
-  readonly #described = new Wake();
+  readonly descriptionChanged = new Wake();
+  /** True if the engine did not respond to the latest `describe` call. */
+  isEngineMissing = false;
+  readonly #deps: MemberDeps;
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
   #initialObjects: InitialObjects | undefined;
   readonly #prng: Prng;
@@ -94,34 +53,23 @@ export class Member {
    */
   #newerCluster: NewerCluster | undefined;
   #managers: readonly { readonly nodeId: string; readonly address: string }[] = [];
-  #life: ManagerLife | undefined;
+  #managerHandle: ManagerHandle | undefined;
   #fault = "";
   #address: string | undefined;
   #isRemoved = false;
-  #isEngineMissing = false;
   /** Set if a key rotation finds that the raft log or journal no longer accepts writes. */
   #diskFailure: StorageFailure | undefined;
   readonly #diskFailed = new Wake();
   /** Time of the last contact with a manager of the newest cluster; Infinity during a session. */
   #lastContactMs = -Infinity;
 
-  constructor(
-    deps: MemberDeps,
-    begin: {
-      readonly state: NodeState;
-      readonly credentials: NodeCredentials;
-      readonly facts: CertificateInfo;
-      readonly initialObjects?: InitialObjects;
-      /** Go on as the only manager, once. */
-      readonly forceNewCluster?: boolean;
-    },
-  ) {
+  constructor(deps: MemberDeps, options: MemberOptions) {
     this.#deps = deps;
-    this.#state = new MemberState(begin.state, deps);
-    this.#initialObjects = begin.initialObjects;
-    this.#forceNewCluster = begin.forceNewCluster ?? begin.state.forcesNewCluster ?? false;
+    this.#state = new MemberState(options.state, deps);
+    this.#initialObjects = options.initialObjects;
+    this.#forceNewCluster = options.forceNewCluster ?? options.state.forcesNewCluster ?? false;
     this.#prng = deps.entropy.prng();
-    this.#keeper = new CertificateRenewer(
+    this.renewer = new CertificateRenewer(
       {
         ...deps,
         log: deps.log.child("certificate"),
@@ -129,13 +77,13 @@ export class Member {
         save: (credentials) => this.#saveCredentials(credentials),
         onRenewed: () => this.#onRenewed(),
       },
-      begin.credentials,
-      begin.facts,
+      options.credentials,
+      options.facts,
     );
-    this.#dialer = deps.carrier.dialer(() => this.#keeper.credentials);
-    this.#agentDialer = newestClusterOnly({
-      dialer: this.#dialer,
-      seenEpoch: () => this.#state.current.seenEpoch ?? 0,
+    this.dialer = deps.transport.dialer(() => this.renewer.credentials);
+    this.agentDialer = newestClusterOnly({
+      dialer: this.dialer,
+      seenEpoch: () => this.state.seenEpoch ?? 0,
       onEpoch: (cluster) => this.#onEpoch(cluster),
     });
   }
@@ -146,20 +94,20 @@ export class Member {
 
   /** Identity and role in the current certificate. */
   get facts(): CertificateInfo {
-    return this.#keeper.facts;
+    return this.renewer.facts;
+  }
+
+  get hasManagerRole(): boolean {
+    return this.facts.role === NodeRole.MANAGER;
   }
 
   get credentials(): NodeCredentials {
-    return this.#keeper.credentials;
-  }
-
-  get rootCertificate(): string {
-    return this.#keeper.credentials.root;
+    return this.renewer.credentials;
   }
 
   /** Undefined unless this node is running as a manager. */
   get manager(): Manager | undefined {
-    return this.#life?.manager;
+    return this.#managerHandle?.manager;
   }
 
   /** Reason why this node cannot perform its role, or "". */
@@ -170,11 +118,6 @@ export class Member {
   /** This node's IP address as seen by the managers. Undefined before the first session. */
   get address(): string | undefined {
     return this.#address;
-  }
-
-  /** True if the engine did not respond to the latest `describe` call. */
-  get isEngineMissing(): boolean {
-    return this.#isEngineMissing;
   }
 
   /** Managers from the latest session message. */
@@ -190,8 +133,7 @@ export class Member {
 
   /** True if a session is open or ended recently. */
   get hasManagers(): boolean {
-    const contactMs = this.#lastContactMs;
-    return this.#deps.clock.monotonicMs() - contactMs < CONTACT_MS;
+    return this.#deps.clock.monotonicMs() - this.#lastContactMs < CONTACT_MS;
   }
 
   /** Commits `init`: from now on a restart resumes the membership instead of discarding it. */
@@ -199,126 +141,47 @@ export class Member {
     await this.#state.change({ phase: "member" });
   }
 
-  /** Dials with this node's certificate. The caller closes the channel. */
-  dial(address: string): Channel {
-    return this.#dialer.certified(address);
-  }
-
-  /** Works until `signal` aborts. Containers run on. Throws when this node cannot go on. */
-  async run(signal: AbortSignal): Promise<void> {
-    const tasks = await this.#deps.directory.openTasks();
-    try {
-      await runConcurrently(signal, [
-        (inner) => this.#runManager(inner),
-        (inner) => this.#keeper.run(inner),
-        (inner) => this.#failWithDisk(inner),
-        (inner) => keepAgentRunning((again) => this.#runAgent(tasks, again), this.#deps, inner),
-      ]);
-    } finally {
-      await tasks.close();
-    }
-  }
-
-  /** The engine may have ended or started. */
-  describeAgain(): void {
-    this.#described.set();
-  }
-
-  #runAgent(storage: Storage, signal: AbortSignal): Promise<void> {
-    const { describeWithoutEngine: withoutEngine } = this.#deps;
-    const deps = {
-      ...this.#deps,
-      dialer: this.#agentDialer,
-      managers: this.#state.current.managers,
-      ownManager: () => this.#life?.manager.agentChannel() ?? this.#dialNewest(),
-      storage,
-      held: this.dependencies,
-      describe: (until: AbortSignal) => this.#describe(until),
-      describeWithoutEngine: withoutEngine && (() => this.#withTlsInfo(withoutEngine())),
-      described: this.#described,
-      onSession: (message: SessionMessage) => this.#onSessionMessage(message),
-      onNoSession: (error: unknown) => this.#onSessionError(error),
+  managerOptions(): ManagerOptions {
+    return {
+      dialer: this.dialer,
+      credentials: () => this.credentials,
+      managers: () => this.#managerAddresses(),
+      initialObjects: this.#initialObjects,
+      forceNewCluster: this.#forceNewCluster,
+      saveFormerManagers: (addresses) => void this.#state.addFormerManagers(addresses),
     };
-    return runAgent(deps, signal);
   }
 
-  /** One life as a manager after the other, for as long as the certificate says so. */
-  async #runManager(signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#deps;
-    while (!signal.aborted) {
-      if (this.#keeper.facts.role !== NodeRole.MANAGER) {
-        // A worker's certificate is issued only once its member has left the group.
-        await this.#endMembership(signal);
-        if (signal.aborted) return;
-        await this.#deps.directory.setUnlockKey(undefined); // Workers start without a key.
-        await this.#roleChanged.wait(signal);
-        continue;
-      }
-      const { controller, release } = childController(signal);
-      const watch = this.#endWhenDemoted(controller);
-      try {
-        await this.#runManagerOnce(controller.signal);
-        this.#fault = "";
-      } catch (error) {
-        if (!controller.signal.aborted) {
-          if (isFatal(error)) throw error;
-          this.#fault = error instanceof Error ? error.message : String(error);
-          log.error("this node's manager failed", { error, retryInMs: MANAGER_RETRY_MS });
-          await clock.sleep(MANAGER_RETRY_MS, signal);
-        }
-      } finally {
-        controller.abort();
-        release();
-        await watch;
-      }
-    }
-  }
-
-  async #runManagerOnce(signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#deps;
-    const { life, raftId } = await ManagerLife.begin(
-      {
-        ...this.#deps,
-        dialer: this.#dialer,
-        credentials: () => this.#keeper.credentials,
-        managers: () => this.#addresses(),
-        initialObjects: this.#initialObjects,
-        forceNewCluster: this.#forceNewCluster,
-        saveFormerManagers: (formerManagers) => void this.#state.addFormerManagers(formerManagers),
-      },
-      this.#state.current,
-      signal,
-    );
+  /** Also records that a requested new cluster has been forced, so that it happens only once. */
+  async saveRaftId(raftId: bigint): Promise<void> {
     this.#forceNewCluster = false;
-    if (this.#state.current.raftId === undefined || this.#state.current.forcesNewCluster === true) {
+    if (this.state.raftId === undefined || this.state.forcesNewCluster === true) {
       await this.#state.change({ raftId: String(raftId), forcesNewCluster: false });
     }
-    this.#life = life;
-    // The agent may have found a newer one while it began.
-    const { seenEpoch: epoch = 0 } = this.#state.current;
-    life.manager.learnEpoch({ epoch, address: this.#newerCluster?.address ?? "" });
-    // They may have been renewed while it began.
-    life.server.setCredentials(this.#keeper.credentials);
-    this.#fault = "";
-    const ended = this.#deps.onManager?.(life.manager);
-    try {
-      const outcome = await life.run(signal);
-      if (outcome === "stopped") return;
-      if (outcome === "removed") log.info("removed from the managers", { raftId: String(raftId) });
-    } finally {
-      ended?.();
-      this.#life = undefined;
-    }
-    const { newerCluster } = life.manager;
-    if (newerCluster) await this.#archiveRaftLog(newerCluster);
-    else await this.#removeRaftLog();
-    // A worker's certificate follows and ends this life; where none comes, the node may have been
-    // promoted again before it noticed, and asks to be admitted once more.
-    await clock.sleep(ROLE_CHANGE_MS, signal);
+  }
+
+  attachManager(handle: ManagerHandle): () => void {
+    this.#managerHandle = handle;
+    // While the manager was opening, the agent may have found a newer cluster and the
+    // certificate may have been renewed.
+    const { seenEpoch: epoch = 0 } = this.state;
+    handle.manager.learnEpoch({ epoch, address: this.#newerCluster?.address ?? "" });
+    handle.server.setCredentials(this.credentials);
+    this.setFault("");
+    const onStopped = this.#deps.onManager?.(handle.manager);
+    return () => {
+      onStopped?.();
+      this.#managerHandle = undefined;
+    };
+  }
+
+  setFault(message: string): void {
+    this.#fault = message;
+    this.#deps.onStatusChange?.();
   }
 
   /** The cluster exists by now. If this node is promoted again, it must join, not create a new cluster. */
-  async #removeRaftLog(): Promise<void> {
+  async removeRaftLog(): Promise<void> {
     this.#initialObjects = undefined;
     await this.#state.removeRaftLog();
   }
@@ -327,27 +190,23 @@ export class Member {
    * Discards or archives the log after a demotion. Compares epochs first, because the worker
    * certificate may arrive before the manager notices that its cluster was replaced.
    */
-  async #endMembership(signal: AbortSignal): Promise<void> {
+  async retireRaftLog(signal: AbortSignal): Promise<void> {
     const managers = (): readonly string[] => this.#managers.map(({ address }) => address);
-    const deps = { ...this.#deps, dialer: this.#dialer, managers };
-    const found = this.#state.current.raftId === undefined ? 0 : await epochOfCluster(deps, signal);
+    const deps = { ...this.#deps, dialer: this.dialer, managers };
+    const found = this.state.raftId === undefined ? 0 : await epochOfCluster(deps, signal);
     if (signal.aborted) return;
-    const epoch = Math.max(found, this.#state.current.seenEpoch ?? 0);
-    if (
-      this.#state.current.raftId !== undefined &&
-      epoch > 0 &&
-      (await epochOfLog(this.#deps)) < epoch
-    ) {
-      await this.#archiveRaftLog({ epoch, address: "" });
-    } else await this.#removeRaftLog();
+    const epoch = Math.max(found, this.state.seenEpoch ?? 0);
+    if (this.state.raftId !== undefined && epoch > 0 && (await epochOfLog(this.#deps)) < epoch) {
+      await this.archiveRaftLog({ epoch, address: "" });
+    } else await this.removeRaftLog();
   }
 
   /** Keeps the log of a replaced cluster: it may hold writes that the newer one does not have. */
-  async #archiveRaftLog({ epoch, address }: NewerCluster): Promise<void> {
+  async archiveRaftLog({ epoch, address }: NewerCluster): Promise<void> {
     const { log } = this.#deps;
     this.#initialObjects = undefined;
     const found = address === "" ? this.#newerCluster?.address : address;
-    const managers = found === undefined || found === "" ? this.#addresses() : [found];
+    const managers = found === undefined || found === "" ? this.#managerAddresses() : [found];
     this.#newerCluster = { epoch, address: found ?? "" };
     this.#lastContactMs = Math.max(this.#lastContactMs, this.#deps.clock.monotonicMs());
     this.#managers = [];
@@ -359,51 +218,23 @@ export class Member {
   }
 
   /** Dials the newer cluster for a former manager, whose agent may know only the old managers. */
-  #dialNewest(): Channel | undefined {
+  dialNewerCluster(): Channel | undefined {
     const address = this.#newerCluster?.address ?? "";
-    return address === "" ? undefined : this.#agentDialer.certified(address);
+    return address === "" ? undefined : this.agentDialer.certified(address);
   }
 
   async #onEpoch(cluster: NewerCluster): Promise<void> {
-    if (cluster.epoch <= (this.#state.current.seenEpoch ?? 0)) return;
+    if (cluster.epoch <= (this.state.seenEpoch ?? 0)) return;
     await this.#state.change({ seenEpoch: cluster.epoch });
     this.#newerCluster = cluster;
-    this.#life?.manager.learnEpoch(cluster);
+    this.manager?.learnEpoch(cluster);
   }
 
-  async #endWhenDemoted(life: AbortController): Promise<void> {
-    while (!life.signal.aborted) {
-      await this.#roleChanged.wait(life.signal);
-      if (this.#keeper.facts.role !== NodeRole.MANAGER) life.abort();
-    }
-  }
-
-  async #describe(signal: AbortSignal): Promise<NodeDescription> {
-    try {
-      const description = await this.#deps.describe(signal);
-      this.#isEngineMissing = false;
-      return this.#withTlsInfo(description);
-    } catch (error) {
-      this.#isEngineMissing = this.#deps.describeWithoutEngine !== undefined && !signal.aborted;
-      throw error;
-    }
-  }
-
-  /** Shows which root this node trusts. */
-  #withTlsInfo(description: NodeDescription): NodeDescription {
-    const { issuerSubject, issuerPublicKey } = this.#keeper.facts;
-    const tlsInfo = makeNodeTLSInfo({
-      trustRoot: new TextEncoder().encode(this.rootCertificate),
-      certIssuerSubject: issuerSubject,
-      certIssuerPublicKey: issuerPublicKey,
-    });
-    return { ...description, tlsInfo };
-  }
-
-  #onSessionError(error: unknown): void {
+  onSessionError(error: unknown): void {
     if (this.#lastContactMs === Infinity) this.#lastContactMs = this.#deps.clock.monotonicMs();
     if (this.#isRemoved || !this.#isRemoval(error)) return;
     this.#isRemoved = true;
+    this.#deps.onStatusChange?.();
     this.#deps.log.error("this node was removed from the swarm", { reason: REMOVED });
   }
 
@@ -411,58 +242,56 @@ export class Member {
   #isRemoval(error: unknown): boolean {
     const [code, reason] = [errorCodeOf(error), reasonOf(error)];
     if (code === "permissionDenied") return reason === "nodeRemoved";
-    return (
-      code === "notFound" && reason === "unknownNode" && (this.#state.current.seenEpoch ?? 0) > 0
-    );
+    return code === "notFound" && reason === "unknownNode" && (this.state.seenEpoch ?? 0) > 0;
   }
 
-  #onSessionMessage(message: SessionMessage): void {
+  onSessionMessage(message: SessionMessage): void {
     this.#isRemoved = false;
     this.#lastContactMs = Infinity;
-    if (!this.#life) this.#newerCluster = undefined;
+    if (!this.#managerHandle) this.#newerCluster = undefined;
     const address = message.node?.status?.addr ?? "";
     if (address !== "") this.#address = address;
     this.#managers = message.managers.flatMap(({ peer }) =>
       peer ? [{ nodeId: peer.nodeId, address: peer.addr }] : [],
     );
-    this.#keeper.onSessionMessage(message.node, new TextDecoder().decode(message.rootCa));
+    this.renewer.onSessionMessage(message.node, new TextDecoder().decode(message.rootCa));
   }
 
-  #addresses(): readonly string[] {
+  #managerAddresses(): readonly string[] {
     const addresses = this.#managers.map(({ address }) => address);
-    return addresses.length > 0 ? addresses : this.#state.current.managers;
+    return addresses.length > 0 ? addresses : this.state.managers;
   }
 
   /** Dials a manager of the newest cluster; the caller closes the channel. */
   dialManager(): Channel {
-    const own = this.#life?.manager.agentChannel();
-    if (own) return own;
-    const { advertiseAddress } = this.#state.current;
-    const others = this.#addresses().filter((address) => address !== advertiseAddress);
+    const local = this.manager?.agentChannel();
+    if (local) return local;
+    const { advertiseAddress } = this.state;
+    const others = this.#managerAddresses().filter((address) => address !== advertiseAddress);
     if (others.length === 0) {
       throw new OperationalError("unavailable", "This node has no manager address to contact");
     }
     // Pick at random, since any one manager may be down. Skip replaced clusters, whose managers
     // would issue a certificate for the wrong cluster.
-    return this.#agentDialer.certified(this.#prng.pick(others));
+    return this.agentDialer.certified(this.#prng.pick(others));
   }
 
   async #saveCredentials(credentials: NodeCredentials): Promise<void> {
     await this.#deps.directory.saveCredentials(credentials);
-    await this.#renewDataKeys();
+    await this.#rotateDataKeys();
   }
 
   #onRenewed(): void {
-    this.#life?.server.setCredentials(this.#keeper.credentials);
-    this.#roleChanged.set();
-    this.#described.set();
+    this.#managerHandle?.server.setCredentials(this.renewer.credentials);
+    this.certificateChanged.set();
+    this.descriptionChanged.set();
   }
 
   /**
    * Runs with every certificate renewal. A failed rotation completes when the stores are next
    * opened.
    */
-  async #renewDataKeys(): Promise<void> {
+  async #rotateDataKeys(): Promise<void> {
     try {
       await this.#deps.directory.rotateDataKeys();
     } catch (error) {
@@ -476,13 +305,8 @@ export class Member {
   /**
    * Rejects after a disk failure. The renewer would only retry, but the stores must be reopened.
    */
-  async #failWithDisk(signal: AbortSignal): Promise<void> {
+  async throwOnDiskFailure(signal: AbortSignal): Promise<void> {
     await this.#diskFailed.wait(signal);
     if (this.#diskFailure) throw this.#diskFailure;
   }
-}
-
-/** Retrying cannot fix data loss or a disk that rejects writes. */
-function isFatal(error: unknown): boolean {
-  return error instanceof StorageFailure || errorCodeOf(error) === "dataLoss";
 }

@@ -1,7 +1,24 @@
 import type { NodeStatus } from "../../api/node-control.ts";
-import type { Member } from "./member.ts";
-import { LOCKED } from "./docker-errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { IN_SWARM, LOCKED } from "./docker-errors.ts";
+import type { Member } from "./member.ts";
+import type { RunningMember } from "./start-member.ts";
+
+/** The daemon's relation to a swarm. */
+export type Phase =
+  | { readonly kind: "outside" }
+  | { readonly kind: "locked"; readonly state: NodeState }
+  | { readonly kind: "member"; readonly running: RunningMember }
+  | { readonly kind: "leaving" }
+  | {
+      readonly kind: "failed";
+      readonly error: string;
+      /** Set if the member could not start or leave, but its state file is readable. */
+      readonly state?: NodeState | undefined;
+      /** Set if the member failed after it started. Its engine is still open. */
+      readonly running?: RunningMember | undefined;
+    };
 
 const OUTSIDE: NodeStatus = {
   localState: "inactive",
@@ -13,22 +30,38 @@ const OUTSIDE: NodeStatus = {
   remoteManagers: [],
 };
 
-/** What this node is to its cluster, as `info` shows it. */
-export function statusOf(
-  member: Member | undefined,
-  error: string,
-  isLocked: boolean,
-  stopped: NodeState | undefined,
-): NodeStatus {
-  if (isLocked) return { ...OUTSIDE, localState: "locked", error: LOCKED };
-  if (!member && error === "") return OUTSIDE;
-  if (!member) {
-    const { nodeId, clusterId } = stopped ?? OUTSIDE;
-    return { ...OUTSIDE, localState: "error", error, nodeId, clusterId };
+/** Returns the status for `info`. A restarting manager reports `lastError` until it is up. */
+export function phaseStatus(phase: Phase, lastError: string): NodeStatus {
+  switch (phase.kind) {
+    case "outside":
+    case "leaving":
+      return OUTSIDE;
+    case "locked":
+      return { ...OUTSIDE, localState: "locked", error: LOCKED };
+    case "member": {
+      const { member } = phase.running;
+      return memberStatus(member, member.hasManagerRole ? lastError : "");
+    }
+    case "failed": {
+      if (phase.running) return memberStatus(phase.running.member, phase.error);
+      const { nodeId, clusterId } = phase.state ?? OUTSIDE;
+      return { ...OUTSIDE, localState: "error", error: phase.error, nodeId, clusterId };
+    }
   }
+}
+
+/** Throws unless the node is free to create or join a swarm. */
+export function checkOutside(phase: Phase): void {
+  if (phase.kind === "outside") return;
+  // Without a readable state file it is unknown whether the node is in a swarm.
+  const isUnknown = phase.kind === "failed" && !phase.running && !phase.state;
+  throw new OperationalError("unavailable", isUnknown ? phase.error : IN_SWARM);
+}
+
+export function memberStatus(member: Member, error: string): NodeStatus {
   const { state, manager, fault, managers } = member;
   const failed = error !== "" || (fault !== "" && !manager);
-  const known =
+  const remoteManagers =
     managers.length > 0 ? managers : state.managers.map((address) => ({ nodeId: "", address }));
   return {
     localState: failed ? "error" : state.phase === "joining" ? "pending" : "active",
@@ -38,7 +71,7 @@ export function statusOf(
     controlAvailable: manager !== undefined,
     error: error || (manager ? "" : fault),
     ...(state.replacedLog !== undefined && { warning: replacedWarning(state.replacedLog) }),
-    remoteManagers: known,
+    remoteManagers,
   };
 }
 

@@ -1,7 +1,42 @@
 import { OperationalError } from "../../base/errors.ts";
+import {
+  makeNodeTLSInfo,
+  type NodeDescription,
+  type SessionMessage,
+} from "../../model/generated/types.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Context } from "../../system/context.ts";
+import type { Storage } from "../../system/storage/storage.ts";
+import { runAgent } from "../../worker/agent/agent.ts";
+import { runManager } from "../manager/manager.ts";
+import type { MemberDeps } from "./member-deps.ts";
+import type { Member } from "./member.ts";
 
 const RETRY_MS = 5_000;
+
+/**
+ * Runs the manager, certificate renewal and the agent side by side until `parent` aborts or one of
+ * them fails. Containers keep running afterwards.
+ */
+export async function runMember(
+  deps: MemberDeps,
+  member: Member,
+  parent: AbortSignal,
+): Promise<void> {
+  const journal = await deps.directory.openTasks();
+  const agent = (signal: AbortSignal): Promise<void> =>
+    runMemberAgent(deps, member, journal, signal);
+  try {
+    await runConcurrently(parent, [
+      (signal) => runManager(deps, member, signal),
+      (signal) => member.renewer.run(signal),
+      (signal) => member.throwOnDiskFailure(signal),
+      (signal) => keepAgentRunning(agent, deps, signal),
+    ]);
+  } finally {
+    await journal.close();
+  }
+}
 
 /** Restarts the agent after an unexpected exception. The agent resumes from its journal. */
 export async function keepAgentRunning(
@@ -18,4 +53,55 @@ export async function keepAgentRunning(
       await clock.sleep(RETRY_MS, signal);
     }
   }
+}
+
+function runMemberAgent(
+  deps: MemberDeps,
+  member: Member,
+  storage: Storage,
+  signal: AbortSignal,
+): Promise<void> {
+  const { describeWithoutEngine: withoutEngine } = deps;
+  const agentDeps = {
+    ...deps,
+    dialer: member.agentDialer,
+    managers: member.state.managers,
+    ownManager: () => member.manager?.agentChannel() ?? member.dialNewerCluster(),
+    storage,
+    held: member.dependencies,
+    describe: (inner: AbortSignal) => describe(deps, member, inner),
+    describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),
+    described: member.descriptionChanged,
+    onSession: (message: SessionMessage) => member.onSessionMessage(message),
+    onNoSession: (error: unknown) => member.onSessionError(error),
+  };
+  return runAgent(agentDeps, signal);
+}
+
+async function describe(
+  deps: MemberDeps,
+  member: Member,
+  signal: AbortSignal,
+): Promise<NodeDescription> {
+  try {
+    const description = await deps.describe(signal);
+    member.isEngineMissing = false;
+    return withTlsInfo(member, description);
+  } catch (error) {
+    member.isEngineMissing = deps.describeWithoutEngine !== undefined && !signal.aborted;
+    throw error;
+  }
+}
+
+/** Adds the trusted root and the issuer, which the leader uses to track a root rotation. */
+function withTlsInfo(
+  { credentials, facts }: Member,
+  description: NodeDescription,
+): NodeDescription {
+  const tlsInfo = makeNodeTLSInfo({
+    trustRoot: new TextEncoder().encode(credentials.root),
+    certIssuerSubject: facts.issuerSubject,
+    certIssuerPublicKey: facts.issuerPublicKey,
+  });
+  return { ...description, tlsInfo };
 }

@@ -1,0 +1,52 @@
+import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
+import type { RaftNode } from "../../raft/node.ts";
+import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
+import type { NodeCredentials } from "../../rpc/credentials.ts";
+import type { RpcTransport } from "../../rpc/rpc-transport.ts";
+import type { Context } from "../../system/context.ts";
+import type { Dialer } from "../../system/rpc.ts";
+import type { GossipSeams } from "../engine/engine-gossip.ts";
+import type { MemberFiles } from "../state/member-files.ts";
+import type { NodeState } from "../state/state-file.ts";
+import type { InitialObjects } from "./initial-objects.ts";
+
+/** Dependencies that stay the same across restarts of this node's manager. */
+export interface ManagerContext extends Context {
+  readonly directory: MemberFiles;
+  readonly transport: RpcTransport;
+  readonly timing: RaftTiming;
+  /** Overrides raft's defaults and the cluster spec. */
+  readonly limits?: Partial<RaftLimits>;
+  /** The leader demotes managers that are unreachable for this long. Default: never. */
+  readonly deadManagerMs?: number | undefined;
+  /** If absent, this manager does not join the Docker Engine gossip. */
+  readonly gossip?: GossipSeams | undefined;
+  /** Called when the node's state, raft status or store may have changed. Must be cheap. */
+  readonly onStatusChange?: () => void;
+}
+
+/** Inputs of one start of the manager. */
+export interface ManagerOptions {
+  readonly dialer: Dialer;
+  readonly credentials: () => NodeCredentials;
+  /** Managers that can admit this node, as `host:port`. */
+  readonly managers: () => readonly string[];
+  /** Set on the node that creates the cluster. */
+  readonly initialObjects?: InitialObjects | undefined;
+  /** Makes this node the only raft member and demotes the other managers. */
+  readonly forceNewCluster: boolean;
+  /** Persists the addresses of the managers that a forced cluster has abandoned. */
+  readonly saveFormerManagers: (addresses: readonly string[]) => void;
+}
+
+/** Dependencies of a manager whose port and log are open. */
+export interface ManagerDeps
+  extends
+    Omit<ManagerContext, "transport" | "timing">,
+    Pick<ManagerOptions, "dialer" | "initialObjects" | "forceNewCluster">,
+    Pick<NodeState, "nodeId" | "clusterId" | "listenAddress" | "advertiseAddress"> {
+  readonly store: ReplicatedStore;
+  readonly raft: RaftNode;
+  /** Called when a node loses permissions, so that open calls are authorized again. */
+  readonly onRevoked: () => void;
+}

@@ -1,0 +1,163 @@
+import { OperationalError } from "../../base/errors.ts";
+import {
+  createCertificateAuthority,
+  type CertificateAuthority,
+} from "../../manager/ca/certificate-authority.ts";
+import { runRoleReconciliation, type Membership } from "../../manager/ca/role-reconciliation.ts";
+import { runRootRotation } from "../../manager/ca/root-rotation.ts";
+import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
+import { controlRoutes } from "../../manager/control-api/control.ts";
+import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
+import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
+import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
+import { createOverlays, type Overlays } from "../../manager/overlays/overlays.ts";
+import { createPassages, type Passages } from "../../manager/passages/passages.ts";
+import {
+  NodeRole,
+  makePeer,
+  makeWeightedPeer,
+  type WeightedPeer,
+} from "../../model/generated/types.ts";
+import { runLearnerPromotion } from "../../raft/learner-promotion.ts";
+import { membershipRoutes } from "../../raft/membership-service.ts";
+import { explainUnsafeRemoval } from "../../raft/removal.ts";
+import type { RaftStatus } from "../../raft/status.ts";
+import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
+import { StallMonitor } from "../../system/async/stall-monitor.ts";
+import type { Channel, Route } from "../../system/rpc.ts";
+import { runDeadManagers } from "./dead-managers.ts";
+import { healthRoutes } from "./health.ts";
+import type { LeaderLink } from "./leader-link.ts";
+import { localChannel } from "./local-channel.ts";
+import type { ManagerDeps } from "./manager-deps.ts";
+
+/** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
+const PEER_WEIGHT = 10;
+
+/** A manager's gRPC services and their routes. */
+export class ManagerServices {
+  readonly routes: readonly Route[];
+  /** In-process channel for the HTTP API. It does not forward to the leader. */
+  readonly local: Channel;
+  /** In-process channel to `routes`. */
+  readonly agentChannel: Channel;
+  readonly stalls: StallMonitor;
+  readonly outage: LeaderOutage;
+  readonly #dispatcher: Dispatcher;
+  readonly #overlays: Overlays;
+  readonly #authority: CertificateAuthority;
+  readonly #logs: LogBroker;
+  readonly #passages: Passages;
+  readonly #deps: ManagerDeps;
+
+  constructor(deps: ManagerDeps, link: LeaderLink) {
+    this.#deps = deps;
+    const { clock, entropy, log, certificates, store, raft, dialer, nodeId, clusterId } = deps;
+    this.stalls = new StallMonitor(clock);
+    this.outage = new LeaderOutage(clock);
+    this.#overlays = createOverlays({ store, clock });
+    this.#dispatcher = createDispatcher({
+      stops: this.#overlays.stops,
+      ...{ store, clock, entropy, nodeId },
+      log: log.child("dispatcher"),
+      managers: () => this.#peers(),
+      stallMs: () => this.stalls.lateMs(),
+      isLost: (id) => raft.status().members.some((peer) => peer.nodeId === id && !peer.reachable),
+      leaderlessMs: () => this.outage.lengthMs(),
+      tookOver: () => raft.tookOver,
+    });
+    this.#authority = createCertificateAuthority({ ...deps, log: log.child("ca") });
+    this.#logs = createLogBroker({ store, clock, entropy });
+    this.#passages = createPassages({ store, clock, entropy });
+    const members = (): RaftStatus["members"] => raft.status().members;
+    const control = controlRoutes({ store, clock, entropy, certificates, members });
+    const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
+    this.local = localChannel(
+      [
+        ...control,
+        ...this.#logs.readerRoutes,
+        ...this.#overlays.readerRoutes,
+        ...this.#passages.openerRoutes,
+        ...this.#authority.routes,
+      ],
+      self,
+    );
+    const leaderRoutes = [
+      ...this.#dispatcher.routes,
+      ...this.#overlays.routes,
+      ...this.#logs.readerRoutes,
+      ...this.#logs.agentRoutes,
+      ...this.#passages.openerRoutes,
+      ...this.#passages.agentRoutes,
+      ...this.#authority.routes,
+      ...attachmentRoutes({ store, clock, entropy }),
+      ...membershipRoutes({
+        ...{ node: raft, dialer, clock, entropy, log },
+        refusal: (id) => this.#checkAdmission(id),
+      }),
+    ];
+    this.routes = [
+      ...raft.routes(),
+      ...healthRoutes(),
+      // Control calls are not forwarded: other managers call the leader directly.
+      ...leadersOnly(control, () => raft.leading),
+      ...forwardToLeader(leaderRoutes, () => link.address()),
+    ];
+    this.agentChannel = localChannel(this.routes, self);
+  }
+
+  /** Returns the service loops that run only on the leader, in start order. */
+  leaderLoops(): readonly ((signal: AbortSignal) => Promise<void>)[] {
+    return [
+      // Must subscribe first, to defer task stops before the dispatcher sees the commit.
+      (signal) => this.#overlays.run(signal),
+      (signal) => this.#dispatcher.run(signal),
+      (signal) => this.#logs.run(signal),
+      (signal) => this.#passages.run(signal),
+      (signal) => this.#authority.run(signal),
+      (signal) => runRootRotation({ ...this.#deps, log: this.#deps.log.child("ca") }, signal),
+      (signal) => runRoleReconciliation({ ...this.#deps, membership: this.#membership() }, signal),
+      (signal) =>
+        runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
+      (signal) => runDeadManagers(this.#deps, signal),
+    ];
+  }
+
+  #membership(): Membership {
+    const { raft } = this.#deps;
+    return {
+      members: () => raft.status().members,
+      whyNotRemove: (raftId) => explainUnsafeRemoval(raft.status().members, raftId),
+      remove: (raftId, signal) => raft.removeMember(raftId, signal),
+      transferLeadership: (signal) => raft.transferLeadership(signal),
+    };
+  }
+
+  /** Checks the role in the store, because a manager certificate stays valid after demotion. */
+  #checkAdmission(nodeId: string): string | undefined {
+    if (!this.#deps.raft.status().leading)
+      throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
+    return this.#checkManagerRole(nodeId);
+  }
+
+  /**
+   * Also rejects a node with a pending demotion: it would count towards the quorum and then leave.
+   */
+  #checkManagerRole(nodeId: string): string | undefined {
+    const node = this.#deps.store.view((tx) => tx.nodes.get(nodeId));
+    if (!node) return `Node ${nodeId} was removed from the swarm, or never was part of it`;
+    const staysManager = node.spec?.desiredRole !== NodeRole.WORKER;
+    if (node.role === NodeRole.MANAGER && staysManager) return undefined;
+    return `Node ${nodeId} is a worker: "skein node promote ${nodeId}" makes it a manager`;
+  }
+
+  /** A replaced cluster points its agents to the newer one, whose address they may not know. */
+  #peers(): readonly WeightedPeer[] {
+    const { raft } = this.#deps;
+    const newer = raft.newerCluster?.address ?? "";
+    const managers = newer === "" ? raft.status().members : [{ nodeId: "", address: newer }];
+    return managers.map(({ nodeId, address }) =>
+      makeWeightedPeer({ peer: makePeer({ nodeId, addr: address }), weight: PEER_WEIGHT }),
+    );
+  }
+}

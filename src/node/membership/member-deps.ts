@@ -1,0 +1,35 @@
+import type { NodeDescription } from "../../model/generated/types.ts";
+import type { NodeCredentials } from "../../rpc/credentials.ts";
+import type { CertificateInfo } from "../../system/certificates.ts";
+import type { CarriedNetworks } from "../../worker/agent/carried-networks.ts";
+import type { PassageServer } from "../../worker/agent/passages.ts";
+import type { Engine } from "../../worker/engine/engine.ts";
+import type { InitialObjects } from "../manager/initial-objects.ts";
+import type { ManagerContext } from "../manager/manager-deps.ts";
+import type { Manager } from "../manager/manager.ts";
+import type { NodeState } from "../state/state-file.ts";
+
+export interface MemberDeps extends ManagerContext {
+  readonly engine: Engine;
+  /** Absent if this node does not support overlay networks. */
+  readonly networks?: CarriedNetworks | undefined;
+  /** Absent if managers may not access this host's containers. */
+  readonly passages?: PassageServer | undefined;
+  readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
+  /** Fallback description while the engine is down. Absent for in-process engines. */
+  readonly describeWithoutEngine?: () => NodeDescription;
+  /** Set after an engine change. Called once all tasks assigned before the change are rejected. */
+  readonly onEarlierTasksRejected?: (() => void) | undefined;
+  /** Called whenever the manager starts. The returned function is called when it stops. */
+  readonly onManager?: (manager: Manager) => () => void;
+}
+
+/** The data that a member starts from: produced by `init` or `join`, or read from disk. */
+export interface MemberOptions {
+  readonly state: NodeState;
+  readonly credentials: NodeCredentials;
+  readonly facts: CertificateInfo;
+  readonly initialObjects?: InitialObjects | undefined;
+  /** Applies only to the first start of the manager. */
+  readonly forceNewCluster?: boolean | undefined;
+}
