@@ -31,7 +31,9 @@ test("daemon options: the TLS flags configure mutual TLS", async (t) => {
 
   t.is((await optionsOf())?.tls, undefined);
   t.deepEqual((await optionsOf("--tlsverify", ...files))?.tls, {
-    ...{ ca: "ca.pem", certificate: "cert.pem", key: "key.pem" },
+    ca: "ca.pem",
+    certificate: "cert.pem",
+    key: "key.pem",
   });
 });
 

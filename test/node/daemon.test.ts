@@ -41,11 +41,20 @@ async function boot(number: number, path: string): Promise<Machine> {
   const directory = await StateDirectory.open(path);
   const daemon = new Daemon({
     options: {
-      ...{ stateDirectory: path, hosts: [], engine: "process", dockerSocket: "", labels: {} },
-      ...{ hostname: `m${number}`, logLevel: "silent", memoryDirectory: `${path}/memory` },
+      stateDirectory: path,
+      hosts: [],
+      engine: "process",
+      dockerSocket: "",
+      labels: {},
+      hostname: `m${number}`,
+      logLevel: "silent",
+      memoryDirectory: `${path}/memory`,
       raft: { tickMs: 50, heartbeatTicks: 1, electionTicks: 5 },
     },
-    ...{ directory, clock: realClock, entropy: realEntropy, engineKind: "process" },
+    directory,
+    clock: realClock,
+    entropy: realEntropy,
+    engineKind: "process",
     environment: { PATH: "/usr/bin:/bin" },
     log: realLog({ level: "silent" }),
     certificates: x509Certificates(realClock),

@@ -28,7 +28,9 @@ function recordingLog(): {
   const warnings: [string, LogFields | undefined][] = [];
   const quiet = (): void => undefined;
   const log: Log = {
-    ...{ debug: quiet, info: quiet, error: quiet },
+    debug: quiet,
+    info: quiet,
+    error: quiet,
     warn: (message, fields) => warnings.push([message, fields]),
     child: () => log,
   };
@@ -36,13 +38,21 @@ function recordingLog(): {
 }
 
 const entry = (index: number): Entry => ({
-  ...{ index, term: 1, type: "normal" },
+  index,
+  term: 1,
+  type: "normal",
   data: Uint8Array.from({ length: 700 }, (_, at) => (at * index) % 251),
 });
 
 const write = (fields: Partial<Write>): Write => ({
-  ...{ hardState: undefined, entries: [], snapshot: undefined, mustSync: true },
-  ...{ promises: [], ownVotes: [], term: 1, last: { term: 0, index: 0 } },
+  hardState: undefined,
+  entries: [],
+  snapshot: undefined,
+  mustSync: true,
+  promises: [],
+  ownVotes: [],
+  term: 1,
+  last: { term: 0, index: 0 },
   ...fields,
 });
 

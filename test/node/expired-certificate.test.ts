@@ -40,25 +40,36 @@ async function oldDirectory(
   const directory = await StateDirectory.open(path);
   const daemon = new Daemon({
     options: {
-      ...{ stateDirectory: path, hosts: [], engine: "process", dockerSocket: "", labels: {} },
-      ...{ hostname: "old", logLevel: "silent", memoryDirectory: `${path}/memory` },
+      stateDirectory: path,
+      hosts: [],
+      engine: "process",
+      dockerSocket: "",
+      labels: {},
+      hostname: "old",
+      logLevel: "silent",
+      memoryDirectory: `${path}/memory`,
       raft: { tickMs: 50, heartbeatTicks: 1, electionTicks: 5 },
     },
-    ...{ directory, clock, entropy: realEntropy, engineKind: "process", environment: {} },
-    ...{ log: realLog({ level: "silent" }), certificates: x509Certificates(clock) },
+    directory,
+    clock,
+    entropy: realEntropy,
+    engineKind: "process",
+    environment: {},
+    log: realLog({ level: "silent" }),
+    certificates: x509Certificates(clock),
   });
   const request = {
-    ...{
-      listenAddress: address,
-      advertiseAddress: address,
-      availability: NodeSpec_Availability.ACTIVE,
-    },
+    listenAddress: address,
+    advertiseAddress: address,
+    availability: NodeSpec_Availability.ACTIVE,
     spec: {
       ...daemon.defaultClusterSpec,
       encryptionConfig: makeEncryptionConfig({ autoLockManagers: autolock }),
     },
-    ...{ defaultAddressPool: [], subnetSize: 24 },
-    ...{ dataPathPort: 4789, forceNewCluster: false },
+    defaultAddressPool: [],
+    subnetSize: 24,
+    dataPathPort: 4789,
+    forceNewCluster: false,
   };
   await daemon.init(request, never);
   const spec = makeServiceSpec({
@@ -108,7 +119,9 @@ test.serial("expired certificate: a manager starts in state error, and can leave
 
 async function forceNewCluster(t: ExecutionContext, skeind: Skeind): Promise<void> {
   const forced = await call(skeind, "POST", "/swarm/init", {
-    ...{ ListenAddr: address, AdvertiseAddr: address, ForceNewCluster: true },
+    ListenAddr: address,
+    AdvertiseAddr: address,
+    ForceNewCluster: true,
   });
   t.is(forced?.status, 200, JSON.stringify(forced));
   const { body } = await untilResponse(skeind, "/services", ({ status }) => status === 200);

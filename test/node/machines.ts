@@ -116,12 +116,20 @@ export class Machine {
     const directory = await StateDirectory.open(this.path);
     const daemon = new Daemon({
       options: {
-        ...{ stateDirectory: this.path, hosts: [], engine: "process", dockerSocket: "" },
-        ...{ hostname: this.name, labels: {}, logLevel: LOG_LEVEL },
+        stateDirectory: this.path,
+        hosts: [],
+        engine: "process",
+        dockerSocket: "",
+        hostname: this.name,
+        labels: {},
+        logLevel: LOG_LEVEL,
         memoryDirectory: `${this.path}/memory`,
         raft: { tickMs: 50, heartbeatTicks: 1, electionTicks: 10 },
       },
-      ...{ directory, clock: this.#clock, entropy: realEntropy, engineKind: "process" },
+      directory,
+      clock: this.#clock,
+      entropy: realEntropy,
+      engineKind: "process",
       environment: { PATH: "/usr/bin:/bin" },
       log: realLog({ level: LOG_LEVEL }).child(this.name),
       certificates: x509Certificates(realClock),
@@ -140,9 +148,12 @@ export class Machine {
 
   init(change: Partial<Parameters<Daemon["init"]>[0]> = {}): Promise<string> {
     const request = {
-      ...{ listenAddress: this.address, advertiseAddress: this.address },
+      listenAddress: this.address,
+      advertiseAddress: this.address,
       availability: NodeSpec_Availability.ACTIVE,
-      ...{ defaultAddressPool: [], subnetSize: 24, dataPathPort: 4789 },
+      defaultAddressPool: [],
+      subnetSize: 24,
+      dataPathPort: 4789,
       forceNewCluster: false,
       spec: this.daemon.defaultClusterSpec,
       ...change,
@@ -182,7 +193,9 @@ export class Machine {
     return retryOnConflict(async () => {
       const { id: clusterId, meta, spec } = await this.cluster();
       const request = makeUpdateClusterRequest({
-        ...{ clusterId, clusterVersion: meta?.version, rotation: makeKeyRotation(rotation) },
+        clusterId,
+        clusterVersion: meta?.version,
+        rotation: makeKeyRotation(rotation),
         spec: { ...spec!, ...change(spec!) },
       });
       await this.control(ControlService.UpdateCluster, request);

@@ -80,7 +80,12 @@ export async function runNode(
     membership.credentials.root,
   );
   const deps: MemberDeps = {
-    ...{ clock, entropy, log, certificates, directory, engine },
+    clock,
+    entropy,
+    log,
+    certificates,
+    directory,
+    engine,
     transport: network.carrier(process),
     timing: FAST_TIMING,
     limits,
@@ -218,7 +223,12 @@ async function join(
   };
   const { nodeId, rootPem, certificatePem } = await enrol(
     {
-      ...{ dialer, remote, token, csr, checkRoot, clock: process.clock },
+      dialer,
+      remote,
+      token,
+      csr,
+      checkRoot,
+      clock: process.clock,
       availability: NodeSpec_Availability.ACTIVE,
     },
     new AbortController().signal,

@@ -49,7 +49,8 @@ export function openNetworks(
   const proxy = new MeshProxy(log);
   const proxied = new ProxyProtocolMesh({ clock, log });
   const names: NameServer = new NameServer({
-    ...{ clock, log },
+    clock,
+    log,
     names: () => networks.names,
     asker: (networkId, address, signal) => networks.asker(networkId, address, signal),
     mayTell: (addresses, signal) => networks.mayTell(addresses, signal),

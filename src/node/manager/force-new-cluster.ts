@@ -49,7 +49,8 @@ export function forcedClusterState(
   const former = [...knownManagers, ...state.managers, ...(state.formerManagers ?? [])];
   return {
     ...state,
-    ...{ listenAddress, advertiseAddress },
+    listenAddress,
+    advertiseAddress,
     managers: [advertiseAddress],
     formerManagers: [...new Set(former)].filter((each) => !ownAddresses.has(each)),
   };

@@ -58,7 +58,10 @@ export class ManagerServices {
     this.#overlays = createOverlays({ store, clock });
     this.#dispatcher = createDispatcher({
       stops: this.#overlays.stops,
-      ...{ store, clock, entropy, nodeId },
+      store,
+      clock,
+      entropy,
+      nodeId,
       log: log.child("dispatcher"),
       managers: () => this.#peers(),
       stallMs: () => this.stalls.lateMs(),
@@ -92,7 +95,11 @@ export class ManagerServices {
       ...this.#authority.routes,
       ...attachmentRoutes({ store, clock, entropy }),
       ...membershipRoutes({
-        ...{ node: raft, dialer, clock, entropy, log },
+        node: raft,
+        dialer,
+        clock,
+        entropy,
+        log,
         refusal: (id) => this.#checkAdmission(id),
       }),
     ];

@@ -38,7 +38,10 @@ export async function createCluster(
   const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
   const initialObjects = makeInitialObjects({
     ...request,
-    ...{ clusterId, nodeId, certificate: bytes(certificate), vxlanUdpPort: request.dataPathPort },
+    clusterId,
+    nodeId,
+    certificate: bytes(certificate),
+    vxlanUdpPort: request.dataPathPort,
     networks: initialNetworks(entropy),
     unlockKeys:
       request.spec.encryptionConfig?.autoLockManagers === true

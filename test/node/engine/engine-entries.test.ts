@@ -59,7 +59,11 @@ function node(id: string, last: number, engine: boolean): Node {
 
 function task(id: string, nodeId: string, network: typeof BACK, address: string): Task {
   return makeTask({
-    ...{ id, nodeId, serviceId: "service", slot: 1, desiredState: TaskState.RUNNING },
+    id,
+    nodeId,
+    serviceId: "service",
+    slot: 1,
+    desiredState: TaskState.RUNNING,
     serviceAnnotations: makeAnnotations({ name: "web" }),
     status: makeTaskStatus({ state: TaskState.RUNNING }),
     spec: makeTaskSpec(),

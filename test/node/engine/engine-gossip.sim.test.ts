@@ -32,7 +32,9 @@ async function startGossip(network: SimGossipNetwork, sim: Simulation) {
   const store = new LocalStore(process);
   const key = (lamportTime: number, byte: number): ReturnType<typeof makeEncryptionKey> =>
     makeEncryptionKey({
-      ...{ subsystem: "networking:gossip", lamportTime, key: new Uint8Array(16).fill(byte) },
+      subsystem: "networking:gossip",
+      lamportTime,
+      key: new Uint8Array(16).fill(byte),
     });
   const networkBootstrapKeys = [key(3, 3), key(1, 1), key(2, 2)];
   await store.write((tx) => {
@@ -43,7 +45,10 @@ async function startGossip(network: SimGossipNetwork, sim: Simulation) {
   const controller = new AbortController();
   const running = runEngineGossip(
     {
-      ...{ store, clock, entropy, log },
+      store,
+      clock,
+      entropy,
+      log,
       seams: { network: network.of(process, "10.0.0.1"), cipher: simGossipCipher },
       listenAddress: "0.0.0.0:2377",
       advertiseAddress: MANAGER,

@@ -19,11 +19,22 @@ async function startLoop(deadManagerMs: number | undefined, names: readonly stri
   });
   const unreachable = new Set<string>();
   const status = (): RaftStatus => ({
-    ...{ raftId: 1n, role: "leader", term: 2, leaderId: 1n, leading: true, removed: false },
-    ...{ commitIndex: 1, appliedIndex: 1 },
+    raftId: 1n,
+    role: "leader",
+    term: 2,
+    leaderId: 1n,
+    leading: true,
+    removed: false,
+    commitIndex: 1,
+    appliedIndex: 1,
     members: names.map((nodeId, index) => ({
-      ...{ raftId: BigInt(index + 1), nodeId, address: nodeId, leader: index === 0 },
-      ...{ reachable: !unreachable.has(nodeId), learner: false, matchIndex: 1 },
+      raftId: BigInt(index + 1),
+      nodeId,
+      address: nodeId,
+      leader: index === 0,
+      reachable: !unreachable.has(nodeId),
+      learner: false,
+      matchIndex: 1,
     })),
   });
   const controller = new AbortController();

@@ -21,8 +21,13 @@ import { realLog } from "../../../src/system/real/log.ts";
 
 const log = realLog({ level: "silent" });
 const STATE: NodeState = {
-  ...{ version: 1, phase: "member", nodeId: "n1", clusterId: "c1", raftId: "12" },
-  ...{ listenAddress: "0.0.0.0:2377", advertiseAddress: "192.0.2.1:2377" },
+  version: 1,
+  phase: "member",
+  nodeId: "n1",
+  clusterId: "c1",
+  raftId: "12",
+  listenAddress: "0.0.0.0:2377",
+  advertiseAddress: "192.0.2.1:2377",
   managers: ["192.0.2.1:2377"],
 };
 const { raftId: _none, ...WORKER } = STATE;
