@@ -1,0 +1,48 @@
+import { OperationalError } from "../../src/base/errors.ts";
+import type { InitialObjects } from "../../src/node/manager/initial-objects.ts";
+import type { ManagerOptions } from "../../src/node/manager/manager-deps.ts";
+import type { MemberFiles } from "../../src/node/state/member-files.ts";
+import type { RpcTransport } from "../../src/rpc/rpc-transport.ts";
+
+/** `MemberFiles` as released: two methods had other names, and logs were never archived. */
+export interface ReleasedFiles extends Omit<
+  MemberFiles,
+  "rotateDataKeys" | "removeRaftLog" | "archiveRaftLog"
+> {
+  rotateRaftKey(): Promise<void>;
+  forgetRaft(): Promise<void>;
+}
+
+export type ReleasedDeps<Deps> = Omit<Deps, "directory" | "transport"> & {
+  readonly directory: ReleasedFiles | MemberFiles;
+  readonly carrier: RpcTransport;
+};
+
+export interface ReleasedStart {
+  readonly seed?: InitialObjects | undefined;
+  readonly alone?: boolean;
+}
+
+export function adaptStart({
+  seed,
+  alone = false,
+}: ReleasedStart): Pick<ManagerOptions, "initialObjects" | "forceNewCluster"> {
+  return { initialObjects: seed, forceNewCluster: alone };
+}
+
+export function adaptFiles(files: ReleasedFiles | MemberFiles): MemberFiles {
+  if ("rotateDataKeys" in files) return files;
+  return {
+    save: (state) => files.save(state),
+    saveCredentials: (credentials) => files.saveCredentials(credentials),
+    openRaft: (options) => files.openRaft(options),
+    openTasks: () => files.openTasks(),
+    setUnlockKey: (key) => files.setUnlockKey(key),
+    rotateDataKeys: () => files.rotateRaftKey(),
+    removeRaftLog: () => files.forgetRaft(),
+    archiveRaftLog: () =>
+      Promise.reject(
+        new OperationalError("unimplemented", "This directory cannot archive a raft log"),
+      ),
+  };
+}
