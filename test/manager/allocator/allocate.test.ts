@@ -24,7 +24,7 @@ import {
   allocateTask,
   isServiceAllocated,
 } from "../../../src/manager/allocator/allocate.ts";
-import { Scene, wantedNetwork } from "./scene.ts";
+import { Scene, unallocatedNetwork } from "./scene.ts";
 
 const AT = timestampOf(5);
 const HOST_80 = makePortConfig({
@@ -44,15 +44,15 @@ function taskOf({ id, spec }: Service, taskId: string): Task {
   return makeTask({ id: taskId, serviceId: id, spec: spec?.task, endpoint });
 }
 
-function given(service: Service, scene: Scene): Service {
-  const result = allocateService(service, scene.book, scene);
+function addService(service: Service, scene: Scene): Service {
+  const result = allocateService(service, scene.allocator, scene);
   if (!result.ok) throw new Error(result.error);
   scene.putService(result.value);
   return result.value;
 }
 
-function pending(task: Task, service: Service | undefined, scene: Scene): Task {
-  const result = allocateTask(task, service, scene.book, scene, AT);
+function addTask(task: Task, service: Service | undefined, scene: Scene): Task {
+  const result = allocateTask(task, service, scene.allocator, scene, AT);
   if (!result.ok) throw new Error(result.error);
   scene.putTask(result.value);
   return result.value;
@@ -62,7 +62,7 @@ test("allocateTask: a new task becomes PENDING with its ports in the endpoint", 
   const spec = makeEndpointSpec({ ports: [HOST_80] });
   const task = makeTask({ id: "t", endpoint: makeEndpoint({ spec }) });
 
-  const result = pending(task, undefined, new Scene());
+  const result = addTask(task, undefined, new Scene());
 
   t.is(result.status?.state, TaskState.PENDING);
   t.is(result.status?.message, "pending task scheduling");
@@ -71,41 +71,43 @@ test("allocateTask: a new task becomes PENDING with its ports in the endpoint", 
 
 test("allocateService: is idempotent and releases ports removed from the spec", (t) => {
   const scene = new Scene();
-  const service = given(serviceOn([], makeEndpointSpec({ ports: [HOST_80] })), scene);
+  const service = addService(serviceOn([], makeEndpointSpec({ ports: [HOST_80] })), scene);
 
   t.deepEqual(service.endpoint?.ports, [HOST_80]);
-  t.is(given(service, scene), service);
-  t.deepEqual(given({ ...service, spec: makeServiceSpec() }, scene).endpoint?.ports, []);
+  t.is(addService(service, scene), service);
+  t.deepEqual(addService({ ...service, spec: makeServiceSpec() }, scene).endpoint?.ports, []);
   const plain = makeService({ id: "plain", spec: makeServiceSpec() });
-  t.is(given(plain, scene), plain);
+  t.is(addService(plain, scene), plain);
 });
 
 test("allocateService: a dynamic port keeps its number across updates", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
+  scene.addNetwork(unallocatedNetwork("mesh", [], { ingress: true }));
   const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
-  const service = given(serviceOn([], endpoint), scene);
+  const service = addService(serviceOn([], endpoint), scene);
 
   t.is(service.endpoint?.ports[0]?.publishedPort, 30_000);
   const more = [...endpoint.ports, makePortConfig({ targetPort: 81 })];
   const changed = { ...service, spec: makeServiceSpec({ endpoint: { ...endpoint, ports: more } }) };
-  t.false(isServiceAllocated(changed, scene.book));
-  const numbers = given(changed, scene).endpoint?.ports.map(({ publishedPort }) => publishedPort);
+  t.false(isServiceAllocated(changed, scene.allocator));
+  const numbers = addService(changed, scene).endpoint?.ports.map(
+    ({ publishedPort }) => publishedPort,
+  );
   t.deepEqual(numbers, [30_000, 30_001]);
 });
 
 test("allocateService: skips ports of other services and fails when the range is exhausted", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
+  scene.addNetwork(unallocatedNetwork("mesh", [], { ingress: true }));
   const all = Array.from({ length: 2767 }, (_, at) =>
     makePortConfig({ targetPort: 80, publishedPort: 30_000 + at }),
   );
   scene.putService({ ...serviceOn([], makeEndpointSpec({ ports: all })), id: "greedy" });
   const any = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
 
-  const last = given({ ...serviceOn([], any), id: "a" }, scene);
+  const last = addService({ ...serviceOn([], any), id: "a" }, scene);
   t.is(last.endpoint?.ports[0]?.publishedPort, 32_767);
-  const none = allocateService({ ...serviceOn([], any), id: "b" }, scene.book, scene);
+  const none = allocateService({ ...serviceOn([], any), id: "b" }, scene.allocator, scene);
   t.like(none, {
     ok: false,
     error: "no tcp port from 30000 to 32767 is free: specify a published port",
@@ -114,16 +116,16 @@ test("allocateService: skips ports of other services and fails when the range is
 
 test("allocation: a service gets a virtual IP and a task gets an address on each network", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
-  const back = scene.addNetwork(wantedNetwork("back"));
+  scene.addNetwork(unallocatedNetwork("mesh", [], { ingress: true }));
+  const back = scene.addNetwork(unallocatedNetwork("back"));
   const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
-  const service = given(serviceOn(["back"], endpoint), scene);
+  const service = addService(serviceOn(["back"], endpoint), scene);
 
   t.deepEqual(
     service.endpoint?.virtualIps.map(({ networkId, addr }) => `${networkId} ${addr}`),
     ["mesh 10.0.0.2/24", "back 10.0.1.2/24"],
   );
-  const task = pending(taskOf(service, "t"), service, scene);
+  const task = addTask(taskOf(service, "t"), service, scene);
   t.deepEqual(
     task.networks.map(({ network, addresses }) => [network?.id, addresses]),
     [
@@ -137,69 +139,69 @@ test("allocation: a service gets a virtual IP and a task gets an address on each
 
 test("allocateService: a DNS round-robin service gets no virtual IP", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("back"));
+  scene.addNetwork(unallocatedNetwork("back"));
   const endpoint = makeEndpointSpec({ mode: EndpointSpec_ResolutionMode.DNSRR });
-  t.deepEqual(given(serviceOn(["back"], endpoint), scene).endpoint, undefined);
+  t.deepEqual(addService(serviceOn(["back"], endpoint), scene).endpoint, undefined);
 });
 
 test("allocateService: leaving a network releases only that network's virtual IP", (t) => {
   const scene = new Scene();
-  for (const id of ["a", "b"]) scene.addNetwork(wantedNetwork(id));
-  const both = given(serviceOn(["a", "b"]), scene);
-  const one = given({ ...both, spec: serviceOn(["b"]).spec }, scene);
+  for (const id of ["a", "b"]) scene.addNetwork(unallocatedNetwork(id));
+  const both = addService(serviceOn(["a", "b"]), scene);
+  const one = addService({ ...both, spec: serviceOn(["b"]).spec }, scene);
 
   t.deepEqual(one.endpoint?.virtualIps, both.endpoint?.virtualIps.slice(1));
-  t.false(scene.book.isTaken("a", "10.0.0.2/24"));
-  t.true(scene.book.isTaken("b", "10.0.1.2/24"));
+  t.false(scene.allocator.isTaken("a", "10.0.0.2/24"));
+  t.true(scene.allocator.isTaken("b", "10.0.1.2/24"));
 });
 
 test("allocateTask: a failure names the full network and releases partial allocations", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("wide"));
-  scene.addNetwork(wantedNetwork("narrow", ["192.0.2.0/29"]));
-  const service = given(serviceOn(["wide", "narrow"]), scene);
-  for (let at = 0; at < 4; at++) pending(taskOf(service, `t${at}`), service, scene);
-  const before = scene.book.freeCount("wide");
+  scene.addNetwork(unallocatedNetwork("wide"));
+  scene.addNetwork(unallocatedNetwork("narrow", ["192.0.2.0/29"]));
+  const service = addService(serviceOn(["wide", "narrow"]), scene);
+  for (let at = 0; at < 4; at++) addTask(taskOf(service, `t${at}`), service, scene);
+  const before = scene.allocator.freeCount("wide");
 
-  const result = allocateTask(taskOf(service, "late"), service, scene.book, scene, AT);
+  const result = allocateTask(taskOf(service, "late"), service, scene.allocator, scene, AT);
 
   t.like(result, { ok: false });
   t.regex(
     result.ok ? "" : result.error,
     /^no address is free on network narrow \(192.0.2.0\/29\):/,
   );
-  t.is(scene.book.freeCount("wide"), before);
-  const over = makeTaskStatus({ state: TaskState.FAILED });
-  scene.putTask({ ...scene.tasks.get("t1")!, status: over });
-  t.true(allocateTask(taskOf(service, "late"), service, scene.book, scene, AT).ok);
+  t.is(scene.allocator.freeCount("wide"), before);
+  const failedStatus = makeTaskStatus({ state: TaskState.FAILED });
+  scene.putTask({ ...scene.tasks.get("t1")!, status: failedStatus });
+  t.true(allocateTask(taskOf(service, "late"), service, scene.allocator, scene, AT).ok);
 });
 
 test("allocateTask: fails for an ingress port if there is no ingress network", (t) => {
   const scene = new Scene();
   const endpoint = makeEndpointSpec({ ports: [makePortConfig({ publishedPort: 80 })] });
-  const service = given(serviceOn([], endpoint), scene);
-  const result = allocateTask(taskOf(service, "t"), service, scene.book, scene, AT);
+  const service = addService(serviceOn([], endpoint), scene);
+  const result = allocateTask(taskOf(service, "t"), service, scene.allocator, scene, AT);
   t.regex(result.ok ? "" : result.error, /^there is no ingress network/);
 });
 
 test("allocateTask: addresses from uncommitted transactions are reclaimed", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("narrow", ["192.0.2.0/29"]));
+  scene.addNetwork(unallocatedNetwork("narrow", ["192.0.2.0/29"]));
   const service = { ...serviceOn(["narrow"]), id: "" };
   for (let round = 0; round < 10; round++) {
-    t.true(allocateTask(taskOf(service, `t${round}`), service, scene.book, scene, AT).ok);
+    t.true(allocateTask(taskOf(service, `t${round}`), service, scene.allocator, scene, AT).ok);
   }
 });
 
 test("allocateNode: attaches ingress and the tasks' networks, and detaches unused networks", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("mesh", [], { ingress: true }));
-  scene.addNetwork(wantedNetwork("back"));
-  const service = given(serviceOn(["back"]), scene);
-  const task = pending(taskOf(service, "t"), service, scene);
+  scene.addNetwork(unallocatedNetwork("mesh", [], { ingress: true }));
+  scene.addNetwork(unallocatedNetwork("back"));
+  const service = addService(serviceOn(["back"]), scene);
+  const task = addTask(taskOf(service, "t"), service, scene);
   scene.putNode(makeNode({ id: "n" }));
-  const settle = (keeps: boolean): readonly string[] => {
-    const { node } = allocateNode(scene.nodes.get("n")!, scene.book, scene, () => keeps);
+  const settle = (keepUnused: boolean): readonly string[] => {
+    const { node } = allocateNode(scene.nodes.get("n")!, scene.allocator, scene, () => keepUnused);
     scene.putNode(node);
     return node.attachments.map(({ network, addresses }) => `${network?.id} ${addresses.join()}`);
   };
@@ -210,22 +212,22 @@ test("allocateNode: attaches ingress and the tasks' networks, and detaches unuse
   scene.removeTask("t");
   t.deepEqual(settle(true), ["mesh 10.0.0.2/24", "back 10.0.1.4/24"]);
   t.deepEqual(settle(false), ["mesh 10.0.0.2/24"]);
-  t.false(scene.book.isTaken("back", "10.0.1.4"));
+  t.false(scene.allocator.isTaken("back", "10.0.1.4"));
 });
 
 test("allocateTask: leaves addresses free for nodes that are not attached yet", (t) => {
   const scene = new Scene();
-  scene.addNetwork(wantedNetwork("back", ["192.0.2.0/28"])); // 13 usable addresses.
+  scene.addNetwork(unallocatedNetwork("back", ["192.0.2.0/28"])); // 13 usable addresses.
   for (const id of ["n1", "n2", "n3"]) scene.putNode(makeNode({ id }));
   const service = serviceOn(["back"]);
   let count = 0;
-  while (allocateTask(taskOf(service, `t${count}`), service, scene.book, scene, AT).ok) {
+  while (allocateTask(taskOf(service, `t${count}`), service, scene.allocator, scene, AT).ok) {
     scene.putTask({
       ...makeTask({ id: `t${count}` }),
-      networks: [{ ...pending(taskOf(service, `t${count}`), service, scene).networks[0]! }],
+      networks: [{ ...addTask(taskOf(service, `t${count}`), service, scene).networks[0]! }],
     });
     count++;
     if (count > 20) break;
   }
-  t.is(scene.book.freeCount("back"), 3);
+  t.is(scene.allocator.freeCount("back"), 3);
 });

@@ -28,14 +28,14 @@ export class Scene implements AllocationView {
         ),
       ),
   });
-  book: AddressAllocator;
+  allocator: AddressAllocator;
 
   constructor() {
-    this.book = this.newBook();
+    this.allocator = this.rebuildAllocator();
   }
 
   /** Rebuilds the allocator from the objects, as a new leader does. */
-  newBook(): AddressAllocator {
+  rebuildAllocator(): AddressAllocator {
     const all = <T>(objects: ReadonlyMap<string, T>): { all(): readonly T[] } => ({
       all: () => [...objects.values()],
     });
@@ -48,52 +48,52 @@ export class Scene implements AllocationView {
   }
 
   addNetwork(network: Network): Network {
-    const given = allocateNetwork(network, [...this.networks.values()], undefined);
-    if (!given.ok) throw new Error(given.error);
-    this.networks.set(network.id, given.value);
-    this.book.onNetworkChange({ before: undefined, after: given.value });
-    return given.value;
+    const result = allocateNetwork(network, [...this.networks.values()], undefined);
+    if (!result.ok) throw new Error(result.error);
+    this.networks.set(network.id, result.value);
+    this.allocator.onNetworkChange({ before: undefined, after: result.value });
+    return result.value;
   }
 
   putTask(task: Task): void {
     const before = this.tasks.get(task.id);
     this.tasks.set(task.id, task);
-    this.book.onTaskChange({ before, after: task });
+    this.allocator.onTaskChange({ before, after: task });
   }
 
   removeTask(id: string): void {
     const before = this.tasks.get(id);
     this.tasks.delete(id);
-    this.book.onTaskChange({ before, after: undefined });
+    this.allocator.onTaskChange({ before, after: undefined });
   }
 
   putService(service: Service): void {
     const before = this.#services.get(service.id);
     this.#services.set(service.id, service);
-    this.book.onServiceChange({ before, after: service });
+    this.allocator.onServiceChange({ before, after: service });
   }
 
   removeService(id: string): void {
     const before = this.#services.get(id);
     this.#services.delete(id);
-    this.book.onServiceChange({ before, after: undefined });
+    this.allocator.onServiceChange({ before, after: undefined });
   }
 
   putNode(node: Node): void {
     const before = this.nodes.get(node.id);
     this.nodes.set(node.id, node);
-    this.book.onNodeChange({ before, after: node });
+    this.allocator.onNodeChange({ before, after: node });
   }
 
   removeNode(id: string): void {
     const before = this.nodes.get(id);
     this.nodes.delete(id);
-    this.book.onNodeChange({ before, after: undefined });
+    this.allocator.onNodeChange({ before, after: undefined });
   }
 }
 
 /** Builds an unallocated network. Subnets are in CIDR notation. */
-export function wantedNetwork(
+export function unallocatedNetwork(
   id: string,
   subnets: readonly string[] = [],
   spec: Partial<NetworkSpec> = {},

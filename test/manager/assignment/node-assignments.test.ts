@@ -25,14 +25,14 @@ const LOOKUP: Lookup = {
   config: (id) => makeConfig({ id }),
 };
 
-interface Shape {
+interface TaskOptions {
   readonly state?: TaskState;
   readonly desired?: TaskState;
   readonly secrets?: readonly string[];
   readonly configs?: readonly string[];
 }
 
-function task(id: string, shape: Shape = {}): Task {
+function task(id: string, shape: TaskOptions = {}): Task {
   const { state = TaskState.ASSIGNED, desired = TaskState.RUNNING } = shape;
   const container = makeContainerSpec({
     secrets: (shape.secrets ?? []).map((secretId) => makeSecretReference({ secretId })),
@@ -58,7 +58,7 @@ function describe(changes: readonly AssignmentChange[]): readonly string[] {
     .toSorted();
 }
 
-function told(...tasks: readonly Task[]): NodeAssignments {
+function syncedAssignments(...tasks: readonly Task[]): NodeAssignments {
   const assignments = new NodeAssignments();
   for (const each of tasks) assignments.put(each, LOOKUP);
   assignments.take(Infinity);
@@ -80,28 +80,31 @@ test("NodeAssignments: sends each referenced secret and config once", (t) => {
 });
 
 test("NodeAssignments: does not send a task before it is ASSIGNED", (t) => {
-  const assignments = told();
+  const assignments = syncedAssignments();
   assignments.put(task("a", { state: TaskState.PENDING }), LOOKUP);
 
   t.false(assignments.changed);
 });
 
 test("NodeAssignments: does not echo status changes to the agent", (t) => {
-  const assignments = told(task("a"));
+  const assignments = syncedAssignments(task("a"));
   assignments.put({ ...task("a", { state: TaskState.RUNNING }), meta: makeMeta() }, LOOKUP);
 
   t.false(assignments.changed);
 });
 
 test("NodeAssignments: sends a new desired state for a running task", (t) => {
-  const assignments = told(task("a", { state: TaskState.RUNNING }));
+  const assignments = syncedAssignments(task("a", { state: TaskState.RUNNING }));
   assignments.put(task("a", { state: TaskState.RUNNING, desired: TaskState.SHUTDOWN }), LOOKUP);
 
   t.deepEqual(describe(assignments.take(Infinity)), ["+task/a"]);
 });
 
 test("NodeAssignments: removes a secret when no active task uses it", (t) => {
-  const assignments = told(task("a", { secrets: ["s"] }), task("b", { secrets: ["s"] }));
+  const assignments = syncedAssignments(
+    task("a", { secrets: ["s"] }),
+    task("b", { secrets: ["s"] }),
+  );
 
   assignments.put(task("a", { secrets: ["s"], state: TaskState.FAILED }), LOOKUP);
   t.deepEqual(describe(assignments.take(Infinity)), []);
@@ -114,7 +117,7 @@ test("NodeAssignments: removes a secret when no active task uses it", (t) => {
 });
 
 test("NodeAssignments: a task added and removed between sends results in a removal", (t) => {
-  const assignments = told();
+  const assignments = syncedAssignments();
   assignments.put(task("a", { configs: ["k"] }), LOOKUP);
   assignments.remove("a");
 
@@ -132,8 +135,8 @@ test("NodeAssignments: changes beyond the limit remain queued", (t) => {
 
 test("NodeAssignments: skips missing and driver-backed secrets", (t) => {
   const assignments = new NodeAssignments();
-  const driven = makeSecret({ id: "d", spec: makeSecretSpec({ driver: makeDriver() }) });
-  const lookup: Lookup = { ...LOOKUP, secret: (id) => (id === "d" ? driven : undefined) };
+  const driverSecret = makeSecret({ id: "d", spec: makeSecretSpec({ driver: makeDriver() }) });
+  const lookup: Lookup = { ...LOOKUP, secret: (id) => (id === "d" ? driverSecret : undefined) };
   assignments.put(task("a", { secrets: ["d", "gone"] }), lookup);
 
   t.deepEqual(describe(assignments.take(Infinity)), ["+task/a"]);
@@ -149,7 +152,7 @@ const shapes = fc.record({
   ),
   desired: fc.constantFrom(TaskState.RUNNING, TaskState.SHUTDOWN),
 });
-const wishes = fc.array(
+const histories = fc.array(
   fc.record({
     id: fc.constantFrom("a", "b", "c", "d"),
     shape: fc.option(shapes, { nil: undefined }),
@@ -163,34 +166,34 @@ test("NodeAssignments: incremental changes produce the same set as a complete me
     NAMES.filter((_, index) => (id.charCodeAt(0) + index) % 2 === 0);
   holds(
     t,
-    fc.property(wishes, (history) => {
+    fc.property(histories, (history) => {
       const assignments = new NodeAssignments();
-      const truth = new Map<string, Task>();
+      const model = new Map<string, Task>();
       const agent = new Set<string>();
-      const tell = (limit: number): void => {
-        for (const word of describe(assignments.take(limit))) {
-          if (word.startsWith("+")) agent.add(word.slice(1));
-          else agent.delete(word.slice(1));
+      const sync = (limit: number): void => {
+        for (const change of describe(assignments.take(limit))) {
+          if (change.startsWith("+")) agent.add(change.slice(1));
+          else agent.delete(change.slice(1));
         }
       };
       for (const { id, shape, take } of history) {
-        const known = truth.get(id);
+        const previous = model.get(id);
         if (shape === undefined) {
-          truth.delete(id);
+          model.delete(id);
           assignments.remove(id);
         } else {
-          const state = Math.max(shape.state, known?.status?.state ?? 0) as TaskState;
-          const now = task(id, { ...shape, state, secrets: secretsOf(id) });
-          truth.set(id, now);
-          assignments.put(now, LOOKUP);
+          const state = Math.max(shape.state, previous?.status?.state ?? 0) as TaskState;
+          const current = task(id, { ...shape, state, secrets: secretsOf(id) });
+          model.set(id, current);
+          assignments.put(current, LOOKUP);
         }
-        tell(take);
+        sync(take);
       }
-      tell(Infinity);
+      sync(Infinity);
 
       const fresh = new NodeAssignments();
-      for (const each of truth.values()) fresh.put(each, LOOKUP);
-      const expected = describe(fresh.take(Infinity)).map((word) => word.slice(1));
+      for (const each of model.values()) fresh.put(each, LOOKUP);
+      const expected = describe(fresh.take(Infinity)).map((change) => change.slice(1));
       t.deepEqual([...agent].toSorted(), expected);
     }),
   );

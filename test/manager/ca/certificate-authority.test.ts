@@ -61,7 +61,7 @@ class Scene {
   readonly client = this.sim.process("n1");
   readonly certificates = new PlainCertificates();
   readonly #leadership = new AbortController();
-  #life: Promise<void> = Promise.resolve();
+  #running: Promise<void> = Promise.resolve();
   readonly #run: (signal: AbortSignal) => Promise<void>;
 
   private constructor() {
@@ -98,12 +98,12 @@ class Scene {
   }
 
   lead(): void {
-    this.#life = this.#run(this.#leadership.signal);
+    this.#running = this.#run(this.#leadership.signal);
   }
 
   async stepDown(): Promise<void> {
     this.#leadership.abort();
-    await this.sim.finish(this.#life);
+    await this.sim.finish(this.#running);
   }
 
   /** Ends leadership without waiting for the signer to stop. */

@@ -34,9 +34,9 @@ test("crossSignedRoot: lets a node that trusts only the old root verify new cert
   const sign = (): Promise<string> => certificates.sign(next, csr, SUBJECT, VALIDITY_MS);
   const root = makeRootCA({ caCert: bytes(next.certificate) });
   const manager = nodeOf(next.certificate, (await sign()) + crossSigned);
-  const away = nodeOf(old.certificate, "");
+  const offlineNode = nodeOf(old.certificate, "");
 
-  const found = await crossSignedRoot(certificates, root, [away, manager]);
+  const found = await crossSignedRoot(certificates, root, [offlineNode, manager]);
 
   t.is(found, crossSigned);
   const renewed = await sign();

@@ -29,7 +29,7 @@ class Scene {
     return scene;
   }
 
-  async give(id: string, role: NodeRole): Promise<void> {
+  async setRole(id: string, role: NodeRole): Promise<void> {
     await this.store.write((tx) => tx.update("node", { ...tx.nodes.get(id)!, role }));
   }
 
@@ -43,17 +43,17 @@ test.serial("Demotions: a manager certificate is rejected after the grace period
   t.false(scene.isDemoted("m2"));
   t.true(scene.isDemoted("w1"), "a demotion from before this manager's start has no grace period");
 
-  await scene.give("m2", WORKER);
+  await scene.setRole("m2", WORKER);
   await scene.sim.advance(DEMOTION_GRACE_MS - 1000);
   // Other node updates do not extend the grace period.
-  await scene.give("m2", WORKER);
+  await scene.setRole("m2", WORKER);
   t.false(scene.isDemoted("m2"));
   t.is(scene.revocations, 0);
   await scene.sim.advance(1001);
   t.true(scene.isDemoted("m2"));
   t.is(scene.revocations, 1);
 
-  await scene.give("m2", MANAGER);
+  await scene.setRole("m2", MANAGER);
   t.false(scene.isDemoted("m2"), "promoted again, it is accepted at once");
   scene.stop();
   t.is(scene.sim.pendingCount, 0);
@@ -63,12 +63,12 @@ test.serial(
   "Demotions: a promotion or the end of the watch cancels the grace period",
   async (t) => {
     const scene = await Scene.begin();
-    await scene.give("m2", WORKER);
-    await scene.give("m2", MANAGER);
+    await scene.setRole("m2", WORKER);
+    await scene.setRole("m2", MANAGER);
     await scene.sim.advance(DEMOTION_GRACE_MS * 2);
     t.is(scene.revocations, 0);
 
-    await scene.give("m2", WORKER);
+    await scene.setRole("m2", WORKER);
     scene.stop();
     t.is(scene.sim.pendingCount, 0);
   },

@@ -24,7 +24,7 @@ class Scene implements Membership {
   removable = true;
   #members = ["m1", "m2", "m3"].map((nodeId, index) => ({ nodeId, raftId: BigInt(index + 1) }));
   readonly #controller = new AbortController();
-  #life: Promise<void> = Promise.resolve();
+  #running: Promise<void> = Promise.resolve();
 
   static async begin(): Promise<Scene> {
     const scene = new Scene();
@@ -34,15 +34,15 @@ class Scene implements Membership {
         tx.create("node", makeNode({ id, role, spec: makeNodeSpec({ desiredRole: role }) }));
       }
     });
-    scene.store.onCommit(({ changes }) => scene.#note(changes));
+    scene.store.onCommit(({ changes }) => scene.#record(changes));
     const { clock, log } = scene.#process;
     const deps = { store: scene.store, clock, log, nodeId: "m1", membership: scene };
-    scene.#life = runRoleReconciliation(deps, scene.#controller.signal);
+    scene.#running = runRoleReconciliation(deps, scene.#controller.signal);
     await scene.sim.advance(10);
     return scene;
   }
 
-  #note(changes: readonly Change[]): void {
+  #record(changes: readonly Change[]): void {
     for (const { kind, object } of changes) {
       if (kind !== "node" || object.role !== object.spec?.desiredRole) continue;
       this.done.push(`${object.id} is ${object.role}`);
@@ -67,7 +67,7 @@ class Scene implements Membership {
     this.#controller.abort();
   }
 
-  async want(id: string, desiredRole: NodeRole): Promise<void> {
+  async setDesiredRole(id: string, desiredRole: NodeRole): Promise<void> {
     await this.store.write((tx) => {
       tx.update("node", { ...tx.nodes.get(id)!, spec: makeNodeSpec({ desiredRole }) });
     });
@@ -75,13 +75,13 @@ class Scene implements Membership {
 
   async stop(): Promise<void> {
     this.#controller.abort();
-    await this.sim.finish(this.#life);
+    await this.sim.finish(this.#running);
   }
 }
 
 test.serial("role reconciliation: a promoted node gets its role at once", async (t) => {
   const scene = await Scene.begin();
-  await scene.want("w1", MANAGER);
+  await scene.setDesiredRole("w1", MANAGER);
   await scene.sim.advance(10);
 
   t.deepEqual(scene.done, [`w1 is ${MANAGER}`]);
@@ -94,7 +94,7 @@ test.serial(
   async (t) => {
     const scene = await Scene.begin();
     await scene.sim.advance(10);
-    await scene.want("m2", WORKER);
+    await scene.setDesiredRole("m2", WORKER);
     await scene.sim.advance(10);
 
     t.deepEqual(scene.done, ["removed member 2", `m2 is ${WORKER}`]);
@@ -106,7 +106,7 @@ test.serial("role reconciliation: a demotion waits while it would lose the quoru
   const scene = await Scene.begin();
   scene.removable = false;
   await scene.sim.advance(10);
-  await scene.want("m2", WORKER);
+  await scene.setDesiredRole("m2", WORKER);
   await scene.sim.advance(5_000);
   t.deepEqual(scene.done, []);
 
@@ -169,8 +169,8 @@ test.serial(
         else tx.create("node", node);
       }
     });
-    await scene.want("w1", MANAGER);
-    await scene.want("w2", MANAGER);
+    await scene.setDesiredRole("w1", MANAGER);
+    await scene.setDesiredRole("w2", MANAGER);
     await scene.sim.advance(10);
 
     const stateOf = (id: string): IssuanceStatus_State | undefined =>

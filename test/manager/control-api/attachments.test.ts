@@ -14,7 +14,7 @@ import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { ResourceAllocatorService } from "../../../src/wire/generated/services.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
 import { node } from "../../support/build.ts";
-import { wantedNetwork } from "../allocator/scene.ts";
+import { unallocatedNetwork } from "../allocator/scene.ts";
 import { FROZEN_CLOCK, testStore } from "../support/test-store.ts";
 import { refusal } from "./control-scene.ts";
 
@@ -31,12 +31,12 @@ async function newScene(): Promise<Scene> {
   const { store } = testStore();
   await store.update((tx) => {
     for (const id of ["n1", "n2"]) tx.create("node", node(id));
-    tx.create("network", wantedNetwork("open", ["10.0.1.0/24"], { attachable: true }));
-    tx.create("network", wantedNetwork("closed", ["10.0.2.0/24"]));
+    tx.create("network", unallocatedNetwork("open", ["10.0.1.0/24"], { attachable: true }));
+    tx.create("network", unallocatedNetwork("closed", ["10.0.2.0/24"]));
   });
   const entropy = new SimEntropy(new Prng(7));
   const routes = attachmentRoutes({ store, clock: FROZEN_CLOCK, entropy });
-  const as = (nodeId: string): ReturnType<typeof localChannel> =>
+  const channelOf = (nodeId: string): ReturnType<typeof localChannel> =>
     localChannel(routes, { nodeId, role: NodeRole.WORKER, organization: "c" });
   return {
     store,
@@ -44,10 +44,10 @@ async function newScene(): Promise<Scene> {
       const config = makeNetworkAttachmentConfig({ target, aliases: ["visitor"] });
       const request = makeAttachNetworkRequest({ config, containerId });
       const method = ResourceAllocatorService.AttachNetwork;
-      return (await as(nodeId).unary(method, request, { signal: NEVER })).attachmentId;
+      return (await channelOf(nodeId).unary(method, request, { signal: NEVER })).attachmentId;
     },
     detach: (nodeId, attachmentId) =>
-      as(nodeId).unary(
+      channelOf(nodeId).unary(
         ResourceAllocatorService.DetachNetwork,
         makeDetachNetworkRequest({ attachmentId }),
         { signal: NEVER },

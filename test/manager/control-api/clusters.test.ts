@@ -84,17 +84,17 @@ async function update(
 test("GetCluster and ListClusters: responses contain no keys", async (t) => {
   const scene = await sceneOf();
 
-  const got = await clusterOf(scene);
+  const cluster = await clusterOf(scene);
   const { clusters } = await scene.call(ControlService.ListClusters, makeListClustersRequest());
   const updated = await update(scene, {});
 
-  for (const shown of [got, clusters[0], updated]) {
+  for (const response of [cluster, clusters[0], updated]) {
     const bytes = (_: string, value: unknown): unknown =>
       value instanceof Uint8Array ? new TextDecoder().decode(value) : value;
-    t.false(JSON.stringify(shown, bytes).includes(SECRET));
-    t.deepEqual(shown?.rootCa?.joinTokens, TOKENS);
-    t.true(shown?.rootCa?.rootRotation !== undefined);
-    t.is(shown?.subnetSize, 24);
+    t.false(JSON.stringify(response, bytes).includes(SECRET));
+    t.deepEqual(response?.rootCa?.joinTokens, TOKENS);
+    t.true(response?.rootCa?.rootRotation !== undefined);
+    t.is(response?.subnetSize, 24);
   }
 });
 
@@ -126,38 +126,39 @@ test("UpdateCluster: rotates only the requested join token", async (t) => {
 const CA = (fields: Parameters<typeof makeCAConfig>[0]): Partial<ClusterSpec> => ({
   caConfig: makeCAConfig(fields),
 });
-const REFUSED: readonly (readonly [string, Partial<ClusterSpec>, Partial<KeyRotation>?])[] = [
+const INVALID_UPDATES: readonly (readonly [string, Partial<ClusterSpec>, Partial<KeyRotation>?])[] =
   [
-    "invalidArgument: minimum certificate expiry time is: 1h0m0s",
-    CA({ nodeCertExpiry: durationOf(60_000) }),
-  ],
-  [
-    "invalidArgument: heartbeat time period cannot be a negative duration",
-    { dispatcher: makeDispatcherConfig({ heartbeatPeriod: durationOf(-1) }) },
-  ],
-  [
-    "invalidArgument: if a signing CA key is provided, the signing CA cert must also be provided",
-    CA({ signingCaKey: new Uint8Array([1]) }),
-  ],
-  [
-    "invalidArgument: modification of cluster name is not allowed",
-    { annotations: makeAnnotations({ name: "other" }) },
-  ],
-  [
-    "unimplemented: external certificate authorities are not supported yet",
-    CA({ externalCas: [makeExternalCA({ protocol: ExternalCA_CAProtocol.CFSSL })] }),
-  ],
-  [
-    "unimplemented: CAConfig.SigningCAKey: a root certificate without its key needs an external certificate authority, which is not supported yet",
-    CA({ signingCaCert: secret }),
-  ],
-  [
-    "invalidArgument: CAConfig.SigningCACert: Not a root certificate",
-    CA({ signingCaCert: bytes("-----BEGIN CERTIFICATE-----"), signingCaKey: secret }),
-  ],
-];
+    [
+      "invalidArgument: minimum certificate expiry time is: 1h0m0s",
+      CA({ nodeCertExpiry: durationOf(60_000) }),
+    ],
+    [
+      "invalidArgument: heartbeat time period cannot be a negative duration",
+      { dispatcher: makeDispatcherConfig({ heartbeatPeriod: durationOf(-1) }) },
+    ],
+    [
+      "invalidArgument: if a signing CA key is provided, the signing CA cert must also be provided",
+      CA({ signingCaKey: new Uint8Array([1]) }),
+    ],
+    [
+      "invalidArgument: modification of cluster name is not allowed",
+      { annotations: makeAnnotations({ name: "other" }) },
+    ],
+    [
+      "unimplemented: external certificate authorities are not supported yet",
+      CA({ externalCas: [makeExternalCA({ protocol: ExternalCA_CAProtocol.CFSSL })] }),
+    ],
+    [
+      "unimplemented: CAConfig.SigningCAKey: a root certificate without its key needs an external certificate authority, which is not supported yet",
+      CA({ signingCaCert: secret }),
+    ],
+    [
+      "invalidArgument: CAConfig.SigningCACert: Not a root certificate",
+      CA({ signingCaCert: bytes("-----BEGIN CERTIFICATE-----"), signingCaKey: secret }),
+    ],
+  ];
 
-for (const [index, [text, spec, rotation]] of REFUSED.entries()) {
+for (const [index, [text, spec, rotation]] of INVALID_UPDATES.entries()) {
   test(`UpdateCluster: refusal ${index + 1}: ${text}`, async (t) => {
     const scene = await sceneOf();
     const before = scene.store.appliedIndex;
@@ -171,13 +172,13 @@ test("UpdateCluster: autolock creates an unlock key that is stable until rotated
   const scene = await sceneOf();
   const keyAfter = async (locks: boolean, rotation: Partial<KeyRotation> = {}): Promise<string> => {
     const encryptionConfig = makeEncryptionConfig({ autoLockManagers: locks });
-    const shown = await update(scene, { encryptionConfig }, rotation);
-    t.deepEqual(shown?.unlockKeys, []);
+    const response = await update(scene, { encryptionConfig }, rotation);
+    t.deepEqual(response?.unlockKeys, []);
     const { unlockKeys } = scene.store.view((tx) => tx.clusters.get("c")) ?? STORED;
     t.deepEqual(unlockKeys[0], STORED.unlockKeys[0], "the key of another subsystem is kept");
-    const own = unlockKeys.filter(({ subsystem }) => subsystem === "swarm-manager");
-    t.is(own.length, locks ? 1 : 0);
-    return Buffer.from(own[0]?.key ?? []).toString("hex");
+    const managerKeys = unlockKeys.filter(({ subsystem }) => subsystem === "swarm-manager");
+    t.is(managerKeys.length, locks ? 1 : 0);
+    return Buffer.from(managerKeys[0]?.key ?? []).toString("hex");
   };
 
   t.is(await keyAfter(false, { managerUnlockKey: true }), "");

@@ -20,7 +20,7 @@ import {
 import { ControlService } from "../../../src/wire/generated/services.ts";
 import { ControlScene, refusal, serviceSpec } from "./control-scene.ts";
 
-function named(name: string, spec: Partial<NetworkSpec> = {}): NetworkSpec {
+function networkSpec(name: string, spec: Partial<NetworkSpec> = {}): NetworkSpec {
   return makeNetworkSpec({ annotations: makeAnnotations({ name }), ...spec });
 }
 
@@ -37,7 +37,7 @@ const subnet = (text: string): Partial<NetworkSpec> => ({
 
 test("CreateNetwork: returns the allocated network, which ListNetworks then includes", async (t) => {
   const scene = new ControlScene();
-  const back = await create(scene, named("back"));
+  const back = await create(scene, networkSpec("back"));
   t.is(back.ipam?.configs[0]?.subnet, "10.0.0.0/24");
   t.is(back.driverState?.name, "overlay");
   const { networks } = await scene.call(ControlService.ListNetworks, makeListNetworksRequest());
@@ -50,9 +50,9 @@ test("CreateNetwork: returns the allocated network, which ListNetworks then incl
 test("CreateNetwork: only the first of concurrent requests for a name or subnet succeeds", async (t) => {
   const scene = new ControlScene();
   const outcomes = await Promise.allSettled([
-    create(scene, named("a", subnet("10.7.0.0/16"))),
-    create(scene, named("b", subnet("10.7.3.0/24"))),
-    create(scene, named("a")),
+    create(scene, networkSpec("a", subnet("10.7.0.0/16"))),
+    create(scene, networkSpec("b", subnet("10.7.3.0/24"))),
+    create(scene, networkSpec("a")),
   ]);
   t.deepEqual(
     outcomes.map((each) => (each.status === "rejected" ? String(each.reason) : "created")),
@@ -64,32 +64,35 @@ test("CreateNetwork: only the first of concurrent requests for a name or subnet 
   );
 });
 
-const REFUSED: readonly (readonly [string, NetworkSpec])[] = [
-  ["invalidArgument: name must be valid as a DNS name component", named("a b")],
+const INVALID_SPECS: readonly (readonly [string, NetworkSpec])[] = [
+  ["invalidArgument: name must be valid as a DNS name component", networkSpec("a b")],
   [
     "invalidArgument: ingress network cannot be attachable",
-    named("a", { ingress: true, attachable: true }),
+    networkSpec("a", { ingress: true, attachable: true }),
   ],
-  ["invalidArgument: ipam configuration: invalid subnet 10.1.2", named("a", subnet("10.1.2"))],
+  [
+    "invalidArgument: ipam configuration: invalid subnet 10.1.2",
+    networkSpec("a", subnet("10.1.2")),
+  ],
   [
     "invalidArgument: driver name: if driver is specified name is required",
-    named("a", { driverConfig: makeDriver() }),
+    networkSpec("a", { driverConfig: makeDriver() }),
   ],
-  ["alreadyExists: ingress network (ID) is already present", named("b", { ingress: true })],
+  ["alreadyExists: ingress network (ID) is already present", networkSpec("b", { ingress: true })],
 ];
 
-for (const [text, spec] of REFUSED) {
+for (const [text, spec] of INVALID_SPECS) {
   test(`CreateNetwork: ${text}`, async (t) => {
     const scene = new ControlScene();
-    const { id } = await create(scene, named("mesh", { ingress: true }));
+    const { id } = await create(scene, networkSpec("mesh", { ingress: true }));
     t.is((await refusal(create(scene, spec))).replace(id, "ID"), text);
   });
 }
 
 test("RemoveNetwork: fails while a service uses the network", async (t) => {
   const scene = new ControlScene();
-  const back = await create(scene, named("back"));
-  const mesh = await create(scene, named("mesh", { ingress: true }));
+  const back = await create(scene, networkSpec("back"));
+  const mesh = await create(scene, networkSpec("mesh", { ingress: true }));
   const networks = [makeNetworkAttachmentConfig({ target: back.id })];
   const container = makeContainerSpec({ image: "app:1" });
   const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });

@@ -182,19 +182,19 @@ test("UpdateNode: rejects demoting the last manager or one needed for quorum", a
     update(scene, nodeId, { desiredRole: NodeRole.WORKER });
 
   scene.members = [member("m1"), member("m2", { reachable: false }), member("m3")];
-  const risky = await refusal(demote("m3"));
-  const sound = await demote("m2");
+  const quorumError = await refusal(demote("m3"));
+  const demotedNode = await demote("m2");
   scene.members = [member("m1"), member("m3")];
   await demote("m3");
   const last = await refusal(demote("m1"));
 
   t.is(
-    risky,
+    quorumError,
     "failedPrecondition: can't remove member from the raft: this would result in a loss of quorum " +
       "(of the 2 managers that would remain 1 can be reached and 2 are needed; not reachable: host-m2. " +
       "Start them again, or demote those first)",
   );
-  t.is(sound?.spec?.desiredRole, NodeRole.WORKER);
+  t.is(demotedNode?.spec?.desiredRole, NodeRole.WORKER);
   t.is(last, "failedPrecondition: attempting to demote the last manager of the swarm");
   const promoted = await update(scene, "w1", { desiredRole: NodeRole.MANAGER });
   t.is(promoted?.spec?.desiredRole, NodeRole.MANAGER);

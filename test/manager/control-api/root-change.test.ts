@@ -68,16 +68,20 @@ test("root rotation: each new forceRotate value starts one rotation and keeps th
   const scene = await Scene.begin();
   const { rootCa: before } = scene.stored;
 
-  const begun = await scene.update({ forceRotate: 1 });
-  t.deepEqual(begun.caCert, before.caCert);
-  t.deepEqual(begun.caKey, before.caKey);
-  t.deepEqual(begun.joinTokens, before.joinTokens, "join tokens still refer to the current root");
-  t.is(begun.lastForcedRotation, 1);
-  const next = begun.rootRotation;
+  const rotatingRoot = await scene.update({ forceRotate: 1 });
+  t.deepEqual(rotatingRoot.caCert, before.caCert);
+  t.deepEqual(rotatingRoot.caKey, before.caKey);
+  t.deepEqual(
+    rotatingRoot.joinTokens,
+    before.joinTokens,
+    "join tokens still refer to the current root",
+  );
+  t.is(rotatingRoot.lastForcedRotation, 1);
+  const next = rotatingRoot.rootRotation;
   t.notDeepEqual(next?.caCert, before.caCert);
   await scene.control.certificates.inspectRoot(text(next?.caCert), text(next?.caKey));
 
-  t.deepEqual(await scene.update({ forceRotate: 1 }), begun, "the same value is a no-op");
+  t.deepEqual(await scene.update({ forceRotate: 1 }), rotatingRoot, "the same value is a no-op");
   const again = await scene.update({ forceRotate: 2 });
   t.notDeepEqual(again.rootRotation?.caCert, next?.caCert);
   t.deepEqual(again.caCert, before.caCert);
@@ -86,40 +90,43 @@ test("root rotation: each new forceRotate value starts one rotation and keeps th
 test("root rotation: a supplied root starts a rotation, and supplying the current root cancels it", async (t) => {
   const scene = await Scene.begin();
   const { rootCa: before } = scene.stored;
-  const own = await scene.control.certificates.createRoot();
-  const asked = { signingCaCert: bytes(own.certificate), signingCaKey: bytes(own.key) };
+  const customRoot = await scene.control.certificates.createRoot();
+  const config = {
+    signingCaCert: bytes(customRoot.certificate),
+    signingCaKey: bytes(customRoot.key),
+  };
 
-  const begun = await scene.update(asked);
-  t.is(text(begun.rootRotation?.caCert), own.certificate);
-  t.is(text(begun.rootRotation?.caKey), own.key);
+  const rotatingRoot = await scene.update(config);
+  t.is(text(rotatingRoot.rootRotation?.caCert), customRoot.certificate);
+  t.is(text(rotatingRoot.rootRotation?.caKey), customRoot.key);
   t.deepEqual(scene.stored.config?.signingCaKey, new Uint8Array(0), "the spec stores no key");
-  t.deepEqual(await scene.update(asked), begun, "repeating the request is a no-op");
-  t.deepEqual(await scene.update({}), begun, "other settings do not affect the rotation");
+  t.deepEqual(await scene.update(config), rotatingRoot, "repeating the request is a no-op");
+  t.deepEqual(await scene.update({}), rotatingRoot, "other settings do not affect the rotation");
 
   const { caCert: signingCaCert, caKey: signingCaKey } = before;
-  const back = await scene.update({ signingCaCert, signingCaKey });
-  t.deepEqual(back, { ...before, rootRotation: undefined }, "the rotation is cancelled");
+  const restoredRoot = await scene.update({ signingCaCert, signingCaKey });
+  t.deepEqual(restoredRoot, { ...before, rootRotation: undefined }, "the rotation is cancelled");
 });
 
 test("root rotation: a mismatched key is rejected and not included in the error", async (t) => {
   const scene = await Scene.begin();
   const { rootCa: before } = scene.stored;
-  const [own, other] = [
+  const [customRoot, other] = [
     await scene.control.certificates.createRoot(),
     await scene.control.certificates.createRoot(),
   ];
-  const refused = await refusal(
-    scene.update({ signingCaCert: bytes(own.certificate), signingCaKey: bytes(other.key) }),
+  const error = await refusal(
+    scene.update({ signingCaCert: bytes(customRoot.certificate), signingCaKey: bytes(other.key) }),
   );
-  t.regex(refused, /^invalidArgument: CAConfig.SigningCACert: .*key is not its certificate's/);
-  t.false(refused.includes(other.key.trim()));
+  t.regex(error, /^invalidArgument: CAConfig.SigningCACert: .*key is not its certificate's/);
+  t.false(error.includes(other.key.trim()));
   t.deepEqual(scene.stored.rootCa, before);
 });
 
 test("root rotation: cannot start while a node still trusts an earlier root", async (t) => {
   const scene = await Scene.begin();
   const { rootCa } = scene.stored;
-  const believes = (trustRoot: Uint8Array, hostname = "worker-7"): Promise<unknown> => {
+  const setTrustRoot = (trustRoot: Uint8Array, hostname = "worker-7"): Promise<unknown> => {
     const tlsInfo = makeNodeTLSInfo({ trustRoot });
     const description = makeNodeDescription({ hostname, tlsInfo });
     return scene.control.store.update((tx) => {
@@ -128,7 +135,7 @@ test("root rotation: cannot start while a node still trusts an earlier root", as
     });
   };
   await scene.control.store.update((tx) => tx.create("node", makeNode({ id: "n7" })));
-  await believes(bytes("an older root"));
+  await setTrustRoot(bytes("an older root"));
 
   t.is(
     await refusal(scene.update({ forceRotate: 1 })),
@@ -136,9 +143,9 @@ test("root rotation: cannot start while a node still trusts an earlier root", as
       "one. Wait until the node is back, or remove it from the swarm",
   );
   t.deepEqual(await scene.update({}), rootCa, "other settings can be changed");
-  await believes(bytes("an older root"), "");
+  await setTrustRoot(bytes("an older root"), "");
   t.regex(await refusal(scene.update({ forceRotate: 1 })), /yet: n7 has not received/);
-  await believes(bytes(text(rootCa.caCert).replaceAll("\n", "\r\n")));
+  await setTrustRoot(bytes(text(rootCa.caCert).replaceAll("\n", "\r\n")));
   t.truthy((await scene.update({ forceRotate: 1 })).rootRotation);
 });
 
@@ -146,18 +153,20 @@ test("root rotation: rejects a root that expires soon or reuses the current key"
   const x509 = x509Certificates(realClock);
   const [root, next] = [await x509.createRoot(), await x509.createRoot()];
   const rootCa = makeRootCA({ caCert: bytes(root.certificate), caKey: bytes(root.key) });
-  const ask = (clock: typeof realClock, { certificate, key } = next): Promise<unknown> =>
+  const rotateTo = (clock: typeof realClock, { certificate, key } = next): Promise<unknown> =>
     rootFor(
       { certificates: x509, clock },
       { rootCa, nodes: [] },
       makeCAConfig({ signingCaCert: bytes(certificate), signingCaKey: bytes(key) }),
     );
   const later = { ...realClock, wallMs: () => Date.now() + 19.5 * 365 * 24 * 3_600_000 };
-  await t.throwsAsync(ask(later), { message: /expires too soon: .* another year/ });
+  await t.throwsAsync(rotateTo(later), { message: /expires too soon: .* another year/ });
   // A different certificate for the same key.
   const renewed = { certificate: await x509.crossSign(next, root.certificate), key: root.key };
-  await t.throwsAsync(ask(realClock, renewed), { message: /key of the current root/ });
+  await t.throwsAsync(rotateTo(realClock, renewed), { message: /key of the current root/ });
   const two = { certificate: root.certificate + next.certificate, key: next.key };
-  await t.throwsAsync(ask(realClock, two), { message: /cannot contain multiple certificates/ });
-  await t.notThrowsAsync(ask(realClock));
+  await t.throwsAsync(rotateTo(realClock, two), {
+    message: /cannot contain multiple certificates/,
+  });
+  await t.notThrowsAsync(rotateTo(realClock));
 });

@@ -43,13 +43,13 @@ test("CreateSecret: stores the data but never returns it", async (t) => {
   const scene = new ControlScene();
 
   const created = await create(scene, spec("key", { data: bytes("hush") }));
-  const got = await scene.call(
+  const response = await scene.call(
     ControlService.GetSecret,
     makeGetSecretRequest({ secretId: created.id }),
   );
   const listed = await scene.call(ControlService.ListSecrets, makeListSecretsRequest());
 
-  for (const secret of [created, got.secret, listed.secrets[0]]) {
+  for (const secret of [created, response.secret, listed.secrets[0]]) {
     t.is(secret?.spec?.annotations?.name, "key");
     t.is(secret?.spec?.data.length, 0);
   }
@@ -61,7 +61,7 @@ test("CreateSecret: stores the data but never returns it", async (t) => {
 
 const NAME_RULE =
   "invalidArgument: invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]";
-const REFUSED: readonly (readonly [text: string, secret: SecretSpec])[] = [
+const INVALID_SPECS: readonly (readonly [text: string, secret: SecretSpec])[] = [
   ["invalidArgument: name must be provided", spec("")],
   [NAME_RULE, spec("a".repeat(65))],
   [NAME_RULE, spec("-a")],
@@ -86,9 +86,9 @@ const REFUSED: readonly (readonly [text: string, secret: SecretSpec])[] = [
   ],
 ];
 
-for (const [index, [text, wrong]] of REFUSED.entries()) {
+for (const [index, [text, invalidSpec]] of INVALID_SPECS.entries()) {
   test(`CreateSecret: refusal ${index + 1}: ${text}`, async (t) => {
-    t.is(await refusal(create(new ControlScene(), wrong)), text);
+    t.is(await refusal(create(new ControlScene(), invalidSpec)), text);
   });
 }
 
@@ -116,11 +116,11 @@ test("CreateConfig: rejects oversized data and a duplicate name", async (t) => {
     await refusal(createConfig(scene, "site", bytes("y"))),
     "alreadyExists: config site already exists",
   );
-  const got = await scene.call(
+  const response = await scene.call(
     ControlService.GetConfig,
     makeGetConfigRequest({ configId: config?.id ?? "" }),
   );
-  t.is(got.config?.spec?.data.length, 1_023_999);
+  t.is(response.config?.spec?.data.length, 1_023_999);
 });
 
 test("ListSecrets: matches any name or id filter and all label filters", async (t) => {
@@ -145,10 +145,10 @@ test("ListSecrets: matches any name or id filter and all label filters", async (
 test("UpdateSecret: allows only label changes and rejects a stale version", async (t) => {
   const scene = new ControlScene();
   const secret = await create(scene, spec("key", { data: bytes("hush") }));
-  const update = (wanted: SecretSpec, version = secret.meta?.version) =>
+  const update = (newSpec: SecretSpec, version = secret.meta?.version) =>
     scene.call(
       ControlService.UpdateSecret,
-      makeUpdateSecretRequest({ secretId: secret.id, secretVersion: version, spec: wanted }),
+      makeUpdateSecretRequest({ secretId: secret.id, secretVersion: version, spec: newSpec }),
     );
   const labelled = (fields: Partial<SecretSpec>): SecretSpec =>
     spec("key", { annotations: makeAnnotations({ name: "key", labels: { a: "1" } }), ...fields });

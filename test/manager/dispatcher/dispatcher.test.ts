@@ -60,7 +60,7 @@ test.serial(
     scene.lead();
     const agent = scene.worker("n1");
     await agent.register();
-    await agent.beat();
+    await agent.heartbeat();
 
     await scene.sim.advance(2_900);
     t.is(scene.stateOf("n1"), "READY");
@@ -68,7 +68,7 @@ test.serial(
 
     t.is(scene.stateOf("n1"), "DOWN");
     t.is(errorCodeOf(agent.sessionOutcome), "notFound");
-    t.is(errorCodeOf(await t.throwsAsync(agent.beat())), "notFound");
+    t.is(errorCodeOf(await t.throwsAsync(agent.heartbeat())), "notFound");
   },
 );
 
@@ -87,7 +87,7 @@ test.serial(
 
     const periods: number[] = [];
     for (let beats = 0; beats < 20; beats++) {
-      const periodMs = await agent.beat();
+      const periodMs = await agent.heartbeat();
       periods.push(periodMs);
       await scene.sim.advance(periodMs);
     }
@@ -105,21 +105,21 @@ test.serial(
     await scene.addNode("n1");
     await scene.addNode("n2");
     scene.lead();
-    const [back, gone] = [scene.worker("n1"), scene.worker("n2")];
-    await back.register();
-    await gone.register();
+    const [returningAgent, lostAgent] = [scene.worker("n1"), scene.worker("n2")];
+    await returningAgent.register();
+    await lostAgent.register();
 
-    back.disconnect();
-    gone.disconnect();
+    returningAgent.disconnect();
+    lostAgent.disconnect();
     await scene.sim.advance(1_500); // Long enough for a daemon restart.
     t.is(scene.stateOf("n2"), "READY");
-    const session = back.sessionId;
-    await back.register();
+    const session = returningAgent.sessionId;
+    await returningAgent.register();
     await scene.sim.advance(600);
 
     t.is(scene.stateOf("n2"), "DOWN");
     t.is(scene.stateOf("n1"), "READY");
-    t.is(back.sessionId, session, "the session is resumed");
+    t.is(returningAgent.sessionId, session, "the session is resumed");
   },
 );
 
@@ -148,7 +148,7 @@ test.serial("dispatcher: pausing the manager does not mark nodes DOWN", async (t
   await scene.sim.advance(10_000);
   scene.manager.resume();
   await scene.sim.advance(100);
-  await agent.beat();
+  await agent.heartbeat();
 
   t.is(scene.stateOf("n1"), "READY");
 });
@@ -166,7 +166,7 @@ test.serial("dispatcher: registering again replaces the session", async (t) => {
   t.not(newer.sessionId, older.sessionId);
   await scene.sim.advance(5);
   t.is(errorCodeOf(older.sessionOutcome), "aborted");
-  t.is(errorCodeOf(await t.throwsAsync(older.beat())), "invalidArgument");
+  t.is(errorCodeOf(await t.throwsAsync(older.heartbeat())), "invalidArgument");
   t.is(scene.stateOf("n1"), "READY");
 });
 
@@ -176,10 +176,10 @@ test.serial("dispatcher: repeated registrations are rate-limited", async (t) => 
   scene.lead();
   for (let times = 0; times < 3; times++) await scene.worker("n1").register();
 
-  const refused = await t.throwsAsync(scene.worker("n1").register());
+  const error = await t.throwsAsync(scene.worker("n1").register());
   await scene.sim.advance(8_000);
 
-  t.is(errorCodeOf(refused), "unavailable");
+  t.is(errorCodeOf(error), "unavailable");
   await t.notThrowsAsync(scene.worker("n1").register());
 });
 
@@ -213,7 +213,7 @@ test.serial(
     await scene.sim.advance(1_000);
     t.deepEqual(states(), ["READY", "READY", "UNKNOWN", "DOWN"]);
     for (let beats = 0; beats < 4; beats++) {
-      for (const agent of agents) await agent.beat();
+      for (const agent of agents) await agent.heartbeat();
       await scene.sim.advance(1_800);
     }
     t.deepEqual(states(), ["READY", "READY", "UNKNOWN", "DOWN"]);
@@ -372,7 +372,7 @@ test.serial("dispatcher: defers a stop request until the task is released", asyn
   await agent.register();
   agent.listen();
   await scene.sim.advance(20);
-  const told = (): readonly (number | undefined)[] =>
+  const desiredStates = (): readonly (number | undefined)[] =>
     agent.assignments.flatMap(({ changes }) =>
       changes.map(({ assignment }) => assignment?.task?.desiredState),
     );
@@ -382,18 +382,18 @@ test.serial("dispatcher: defers a stop request until the task is released", asyn
     tx.update("task", { ...tx.tasks.get("t1")!, desiredState: TaskState.SHUTDOWN });
   });
   await scene.sim.advance(100);
-  t.deepEqual(told(), [TaskState.RUNNING]);
+  t.deepEqual(desiredStates(), [TaskState.RUNNING]);
   agent.disconnect();
   agent.assignments.length = 0;
   await agent.register();
   agent.listen();
   await scene.sim.advance(100);
-  t.deepEqual(told(), [TaskState.RUNNING], "still deferred after a reconnect");
+  t.deepEqual(desiredStates(), [TaskState.RUNNING], "still deferred after a reconnect");
 
   scene.held.delete("t1");
   scene.release("t1");
   await scene.sim.advance(20);
-  t.deepEqual(told(), [TaskState.RUNNING, TaskState.SHUTDOWN]);
+  t.deepEqual(desiredStates(), [TaskState.RUNNING, TaskState.SHUTDOWN]);
 });
 
 test.serial("dispatcher: sends a task's secret in the same message as the task", async (t) => {

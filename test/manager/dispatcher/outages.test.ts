@@ -105,7 +105,7 @@ test.serial(
     }
 
     await stopped.announceStop();
-    await stopped.beat();
+    await stopped.heartbeat();
     for (const agent of agents) agent.disconnect();
 
     const states = (): readonly string[] =>

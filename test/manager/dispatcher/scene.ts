@@ -48,7 +48,7 @@ export class ManagerHost {
   readonly process: SimProcess;
   readonly #dispatcher: Dispatcher;
   #leadership: AbortController | undefined;
-  #life: Promise<void> = Promise.resolve();
+  #running: Promise<void> = Promise.resolve();
 
   constructor(scene: Scene, name: string, options: Partial<DispatcherOptions>) {
     this.process = scene.sim.process(name);
@@ -74,23 +74,23 @@ export class ManagerHost {
       },
       options,
     );
-    const own = identity(name, NodeRole.MANAGER);
-    const dialer = scene.network.dialer(this.process, () => own);
+    const self = identity(name, NodeRole.MANAGER);
+    const dialer = scene.network.dialer(this.process, () => self);
     const routes = forwardToLeader(this.#dispatcher.routes, () => {
       if (this.#leadership?.signal.aborted === false) return "self";
       return scene.leader === undefined ? undefined : dialer.certified(`${scene.leader}:2377`);
     });
-    scene.network.listen(this.process, `${name}:2377`, { routes, identity: () => own });
+    scene.network.listen(this.process, `${name}:2377`, { routes, identity: () => self });
   }
 
   lead(): void {
     this.#leadership = new AbortController();
-    this.#life = this.#dispatcher.run(this.#leadership.signal);
+    this.#running = this.#dispatcher.run(this.#leadership.signal);
   }
 
   stepDown(): Promise<void> {
     this.#leadership?.abort();
-    return this.#life;
+    return this.#running;
   }
 }
 
@@ -260,7 +260,7 @@ export class WireAgent {
   }
 
   /** Sends a heartbeat and returns the next period in milliseconds. */
-  async beat(sessionId = this.sessionId): Promise<number> {
+  async heartbeat(sessionId = this.sessionId): Promise<number> {
     const { period } = await this.#scene.sim.finish(
       this.channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest({ sessionId }), {
         signal: this.#calls.signal,

@@ -47,7 +47,7 @@ function anyService(id: string, prng: Prng): Service {
 async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
   const services = cluster.store.view((tx) => tx.services.all());
   const nodeId = prng.pick(NODE_IDS);
-  const known = cluster.store.view((tx) => tx.nodes.get(nodeId));
+  const storedNode = cluster.store.view((tx) => tx.nodes.get(nodeId));
   const service = services.length > 0 ? prng.pick(services) : undefined;
   switch (prng.below(10)) {
     case 0:
@@ -68,20 +68,23 @@ async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
       }
       return;
     case 5:
-      if (known) await cluster.nodeDies(nodeId);
+      if (storedNode) await cluster.killNode(nodeId);
       return;
     case 6:
-      if (known) await cluster.nodeReturns(nodeId);
+      if (storedNode) await cluster.reviveNode(nodeId);
       return;
     case 7: {
       const availability = prng.pick(Object.values(NodeSpec_Availability));
-      if (known) {
-        await cluster.setNode(nodeId, (one) => ({ ...one, spec: makeNodeSpec({ availability }) }));
+      if (storedNode) {
+        await cluster.setNode(nodeId, (current) => ({
+          ...current,
+          spec: makeNodeSpec({ availability }),
+        }));
       }
       return;
     }
     case 8:
-      if (known && prng.chance(0.3)) {
+      if (storedNode && prng.chance(0.3)) {
         cluster.agents.unplug(nodeId);
         await cluster.sim.finish(cluster.store.update((tx) => tx.remove("node", nodeId)));
       }
@@ -95,17 +98,17 @@ async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
 
 /** Leaves some nodes down permanently, restores the others and returns the restored ids. */
 async function settle(cluster: TestCluster, prng: Prng): Promise<readonly string[]> {
-  cluster.agents.endOf = () => undefined;
+  cluster.agents.exitState = () => undefined;
   const alive = prng.shuffle(NODE_IDS).slice(0, prng.between(1, NODE_IDS.length));
   for (const id of NODE_IDS) {
-    const known = cluster.store.view((tx) => tx.nodes.get(id));
+    const storedNode = cluster.store.view((tx) => tx.nodes.get(id));
     if (!alive.includes(id)) {
-      if (known) await cluster.nodeDies(id);
+      if (storedNode) await cluster.killNode(id);
       continue;
     }
-    if (known) await cluster.setNode(id, (one) => ({ ...one, spec: makeNodeSpec() }));
+    if (storedNode) await cluster.setNode(id, (current) => ({ ...current, spec: makeNodeSpec() }));
     else await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node(id))));
-    await cluster.nodeReturns(id);
+    await cluster.reviveNode(id);
   }
   return alive;
 }
@@ -119,7 +122,7 @@ test.serial("leader: all services converge to their specs after random faults", 
     const { prng } = cluster.sim;
     cluster.agents.stepMs = 1 + prng.below(100);
     const faults = cluster.sim.fork("faults");
-    cluster.agents.endOf = () =>
+    cluster.agents.exitState = () =>
       faults.chance(0.3) ? faults.pick([TaskState.FAILED, TaskState.COMPLETE]) : undefined;
 
     for (let step = 0; step < 40; step++) {
@@ -145,17 +148,20 @@ test.serial("leader: all services converge to their specs after random faults", 
       );
     }
     // Tasks on dead nodes never stop, so they are never reaped.
-    const left = cluster.store.view((tx) =>
+    const remaining = cluster.store.view((tx) =>
       tx.tasks.all().filter(({ nodeId }) => alive.includes(nodeId)),
     );
-    const places = new Map<string, number>();
-    for (const task of left) {
-      const place = `${task.serviceId} ${task.slot > 0 ? task.slot : task.nodeId}`;
-      places.set(place, (places.get(place) ?? 0) + 1);
+    const countsBySlot = new Map<string, number>();
+    for (const task of remaining) {
+      const slotKey = `${task.serviceId} ${task.slot > 0 ? task.slot : task.nodeId}`;
+      countsBySlot.set(slotKey, (countsBySlot.get(slotKey) ?? 0) + 1);
       const service = cluster.store.view((tx) => tx.services.get(task.serviceId));
       t.not(service, undefined, `seed ${seed}: nothing is left of removed services`);
     }
-    t.true(Math.max(0, ...places.values()) <= HISTORY_LIMIT, `seed ${seed}: history is short`);
+    t.true(
+      Math.max(0, ...countsBySlot.values()) <= HISTORY_LIMIT,
+      `seed ${seed}: history is short`,
+    );
     t.deepEqual(cluster.violations, []);
   });
 });
@@ -168,7 +174,7 @@ test.serial("leader: a simulation is deterministic for a fixed seed", async (t) 
     );
     await cluster.createService(webService(9));
     await cluster.sim.advance(50);
-    await cluster.nodeDies("n2");
+    await cluster.killNode("n2");
     await cluster.setState("n3", NodeStatus_State.UNKNOWN);
     await cluster.sim.advance(2000);
     return JSON.stringify(cluster.store.view((tx) => tx.tasks.all()));

@@ -20,12 +20,12 @@ const spec = (options: Partial<TaskSpec>): { task: TaskSpec } => ({
   task: makeTaskSpec({ container: makeContainerSpec({ image: "app:1" }), ...options }),
 });
 
-function ofService(cluster: TestCluster): string {
+function serviceExplanation(cluster: TestCluster): string {
   const nowMs = cluster.process.clock.wallMs();
   return cluster.store.view((tx) => explainService(tx, "web", nowMs)).join("\n");
 }
 
-function ofNewest(cluster: TestCluster): string {
+function newestTaskExplanation(cluster: TestCluster): string {
   const id = newestOf(cluster.tasks("web"))?.id ?? "";
   const nowMs = cluster.process.clock.wallMs();
   return cluster.store.view((tx) => explainTask(tx, id, nowMs)).join("\n");
@@ -38,28 +38,40 @@ test.serial("explain: a pending task shows the failed filter and its node count"
   await cluster.sim.advance(3000);
 
   t.regex(
-    ofNewest(cluster),
+    newestTaskExplanation(cluster),
     /^Task web\.\d \(\S+\) has waited for a node for \d.* s: no suitable node \(scheduling constraints not satisfied on 3 nodes\): node\.labels\.a==c on 3 nodes\.\nIt will be scheduled as soon as a change/,
   );
-  t.regex(ofService(cluster), /web runs 0 of 2 replicas\.\n2 tasks are waiting: no suitable node/);
+  t.regex(
+    serviceExplanation(cluster),
+    /web runs 0 of 2 replicas\.\n2 tasks are waiting: no suitable node/,
+  );
 });
 
 test.serial("explain: a moved task and its replacement both name the drained node", async (t) => {
   const cluster = new TestCluster(1, [node("n1"), node("n2")]);
   await cluster.createService(webService(1));
-  await cluster.runsUntil("web", 1);
+  await cluster.waitForRunning("web", 1);
   const [old] = cluster.running("web");
-  await cluster.setNode(old?.nodeId ?? "", (one) => ({
-    ...one,
-    spec: { ...one.spec!, availability: NodeSpec_Availability.DRAIN },
+  await cluster.setNode(old?.nodeId ?? "", (current) => ({
+    ...current,
+    spec: { ...current.spec!, availability: NodeSpec_Availability.DRAIN },
   }));
   await cluster.sim.advance(3000);
 
   const name = `host-${old?.nodeId}`;
-  t.true(ofNewest(cluster).includes(`because task ${old?.id} had to move: ${name} is drained.`));
+  t.true(
+    newestTaskExplanation(cluster).includes(
+      `because task ${old?.id} had to move: ${name} is drained.`,
+    ),
+  );
   const nowMs = cluster.process.clock.wallMs();
-  const ofOld = cluster.store.view((tx) => explainTask(tx, old?.id ?? "", nowMs)).join("\n");
-  t.true(ofOld.includes(`asked to stop because ${name} is drained. Task `), ofOld);
+  const oldExplanation = cluster.store
+    .view((tx) => explainTask(tx, old?.id ?? "", nowMs))
+    .join("\n");
+  t.true(
+    oldExplanation.includes(`asked to stop because ${name} is drained. Task `),
+    oldExplanation,
+  );
 });
 
 test.serial("explain: a failing task shows its restart count and remaining delay", async (t) => {
@@ -69,19 +81,22 @@ test.serial("explain: a failing task shows its restart count and remaining delay
     delay: durationOf(4000),
     maxAttempts: 2,
   });
-  cluster.agents.endOf = () => TaskState.FAILED;
+  cluster.agents.exitState = () => TaskState.FAILED;
   await cluster.createService(webService(1, { spec: spec({ restart }) }));
   await cluster.sim.advance(1000);
   t.regex(
-    ofNewest(cluster),
+    newestTaskExplanation(cluster),
     /created because task \S+ ended on host-n1 as failed: restart 1 of 2\./,
   );
-  t.regex(ofNewest(cluster), /It starts in 3(\.\d)? s, when its restart delay is over\./);
+  t.regex(
+    newestTaskExplanation(cluster),
+    /It starts in 3(\.\d)? s, when its restart delay is over\./,
+  );
 
   await cluster.sim.advance(30_000);
-  t.regex(ofNewest(cluster), /all 2 attempts are used \(2 restarts counted\)/);
+  t.regex(newestTaskExplanation(cluster), /all 2 attempts are used \(2 restarts counted\)/);
   t.regex(
-    ofService(cluster),
+    serviceExplanation(cluster),
     /web runs 0 of 1 replicas\.\nTask web\.1 \(\S+\) is failed on host-n1/,
   );
 });
@@ -90,13 +105,16 @@ test.serial("explain: shows update progress and why the new tasks were created",
   const cluster = new TestCluster(1, [node("n1"), node("n2")]);
   const update = makeUpdateConfig({ parallelism: 1, delay: durationOf(1000) });
   await cluster.createService(webService(4, { spec: { update } }));
-  await cluster.runsUntil("web", 4);
+  await cluster.waitForRunning("web", 4);
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(1500);
 
-  t.regex(ofService(cluster), /update in progress, for 1\.5 s: [12] of 4 tasks are up to date\./);
   t.regex(
-    ofNewest(cluster),
+    serviceExplanation(cluster),
+    /update in progress, for 1\.5 s: [12] of 4 tasks are up to date\./,
+  );
+  t.regex(
+    newestTaskExplanation(cluster),
     /It was created because the service was updated to version \d+ of its spec/,
   );
 });

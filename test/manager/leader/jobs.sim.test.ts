@@ -25,10 +25,10 @@ const { COMPLETE, FAILED } = TaskState;
 
 function job(
   mode: "replicatedJob" | "globalJob",
-  sizes: { readonly total?: number; readonly most?: number } = {},
+  sizes: { readonly total?: number; readonly concurrency?: number } = {},
   restart?: Partial<RestartPolicy>,
 ): Service {
-  const { total: totalCompletions = 1, most: maxConcurrent = 1 } = sizes;
+  const { total: totalCompletions = 1, concurrency: maxConcurrent = 1 } = sizes;
   const service = webService(0, {
     spec: {
       replicated: undefined,
@@ -48,7 +48,7 @@ function job(
   return { ...service, jobStatus: makeJobStatus({ jobIteration: makeVersion() }) };
 }
 
-const ofRun = (cluster: TestCluster, run: number): readonly Task[] =>
+const tasksOfIteration = (cluster: TestCluster, run: number): readonly Task[] =>
   cluster.tasks("web").filter((task) => task.jobIteration?.index === run);
 const completed = (tasks: readonly Task[]): readonly Task[] =>
   tasks.filter(({ status }) => status?.state === COMPLETE);
@@ -67,8 +67,8 @@ async function runAgain(cluster: TestCluster, image = "app:2"): Promise<void> {
 
 test.serial("jobs: runs 100 completions with at most 10 concurrent tasks", async (t) => {
   const cluster = new TestCluster(1, NODES);
-  cluster.agents.endOf = () => COMPLETE;
-  await cluster.createService(job("replicatedJob", { total: 100, most: 10 }));
+  cluster.agents.exitState = () => COMPLETE;
+  await cluster.createService(job("replicatedJob", { total: 100, concurrency: 10 }));
   await cluster.sim.advance(20_000);
 
   const tasks = cluster.tasks("web");
@@ -86,8 +86,8 @@ test.serial("jobs: runs 100 completions with at most 10 concurrent tasks", async
 test.serial("jobs: failed tasks are retried and do not count as completions", async (t) => {
   const cluster = new TestCluster(1, NODES);
   let ends = 0;
-  cluster.agents.endOf = () => (++ends % 3 === 0 ? COMPLETE : FAILED);
-  await cluster.createService(job("replicatedJob", { total: 12, most: 4 }));
+  cluster.agents.exitState = () => (++ends % 3 === 0 ? COMPLETE : FAILED);
+  await cluster.createService(job("replicatedJob", { total: 12, concurrency: 4 }));
   await cluster.sim.advance(60_000);
 
   t.is(completed(cluster.tasks("web")).length, 12);
@@ -96,7 +96,7 @@ test.serial("jobs: failed tasks are retried and do not count as completions", as
 
 test.serial("jobs: a slot stops after maxAttempts while the other slots continue", async (t) => {
   const cluster = new TestCluster(1, NODES);
-  cluster.agents.endOf = ({ slot }) => (slot === 2 ? FAILED : COMPLETE);
+  cluster.agents.exitState = ({ slot }) => (slot === 2 ? FAILED : COMPLETE);
   await cluster.createService(job("replicatedJob", { total: 4 }, { maxAttempts: 2 }));
   await cluster.sim.advance(60_000);
 
@@ -107,52 +107,55 @@ test.serial("jobs: a slot stops after maxAttempts while the other slots continue
 
 test.serial("jobs: restart condition any does not run a completed task again", async (t) => {
   const cluster = new TestCluster(1, NODES);
-  cluster.agents.endOf = () => COMPLETE;
+  cluster.agents.exitState = () => COMPLETE;
   const { ANY } = RestartPolicy_RestartCondition;
-  await cluster.createService(job("replicatedJob", { total: 3, most: 3 }, { condition: ANY }));
+  await cluster.createService(
+    job("replicatedJob", { total: 3, concurrency: 3 }, { condition: ANY }),
+  );
   await cluster.sim.advance(40_000);
   t.is(cluster.tasks("web").length, 3);
 });
 
 test.serial("jobs: an update starts a new iteration and removes the previous tasks", async (t) => {
   const cluster = new TestCluster(1, NODES);
-  cluster.agents.endOf = () => COMPLETE;
-  await cluster.createService(job("replicatedJob", { total: 5, most: 2 }));
+  cluster.agents.exitState = () => COMPLETE;
+  await cluster.createService(job("replicatedJob", { total: 5, concurrency: 2 }));
   await cluster.sim.advance(10_000);
   await runAgain(cluster);
   await cluster.sim.advance(10_000);
 
-  t.is(ofRun(cluster, 0).length, 0);
-  t.is(completed(ofRun(cluster, 1)).length, 5);
-  t.true(ofRun(cluster, 1).every(({ spec }) => spec?.container?.image === "app:2"));
+  t.is(tasksOfIteration(cluster, 0).length, 0);
+  t.is(completed(tasksOfIteration(cluster, 1)).length, 5);
+  t.true(tasksOfIteration(cluster, 1).every(({ spec }) => spec?.container?.image === "app:2"));
 });
 
 test.serial("jobs: a new iteration stops the running one", async (t) => {
   const cluster = new TestCluster(1, NODES);
-  await cluster.createService(job("replicatedJob", { total: 4, most: 4 }));
+  await cluster.createService(job("replicatedJob", { total: 4, concurrency: 4 }));
   await cluster.sim.advance(2000);
-  cluster.agents.endOf = ({ jobIteration }) => (jobIteration?.index === 1 ? COMPLETE : undefined);
+  cluster.agents.exitState = ({ jobIteration }) =>
+    jobIteration?.index === 1 ? COMPLETE : undefined;
   await runAgain(cluster);
   await cluster.sim.advance(10_000);
 
-  t.is(ofRun(cluster, 0).length, 0);
-  t.is(completed(ofRun(cluster, 1)).length, 4);
+  t.is(tasksOfIteration(cluster, 0).length, 0);
+  t.is(completed(tasksOfIteration(cluster, 1)).length, 4);
 });
 
 test.serial(
   "jobs: a dead node's running tasks are moved, and completed tasks are not repeated",
   async (t) => {
     const cluster = new TestCluster(1, NODES);
-    cluster.agents.endOf = ({ slot }) => (slot <= 3 ? COMPLETE : undefined);
-    await cluster.createService(job("replicatedJob", { total: 6, most: 6 }));
+    cluster.agents.exitState = ({ slot }) => (slot <= 3 ? COMPLETE : undefined);
+    await cluster.createService(job("replicatedJob", { total: 6, concurrency: 6 }));
     await cluster.sim.advance(2000);
-    await cluster.nodeDies("n1");
+    await cluster.killNode("n1");
     await cluster.sim.advance(2000);
-    cluster.agents.endOf = () => COMPLETE;
+    cluster.agents.exitState = () => COMPLETE;
     for (const id of ["n2", "n3"]) cluster.agents.plugIn(id);
     await cluster.sim.advance(10_000);
     // The dead node's agent never reported, so its tasks were run again elsewhere.
-    await cluster.nodeReturns("n1");
+    await cluster.reviveNode("n1");
     await cluster.sim.advance(10_000);
 
     const slots = new Set(completed(cluster.tasks("web")).map(({ slot }) => slot));
@@ -165,7 +168,7 @@ test.serial(
   "jobs: a global job completes once on every node, including nodes that join later",
   async (t) => {
     const cluster = new TestCluster(1, NODES);
-    cluster.agents.endOf = () => COMPLETE;
+    cluster.agents.exitState = () => COMPLETE;
     await cluster.createService(job("globalJob"));
     await cluster.sim.advance(5000);
     t.deepEqual(
@@ -176,8 +179,8 @@ test.serial(
     );
 
     await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node("n4"))));
-    await cluster.nodeDies("n2");
-    await cluster.nodeReturns("n2");
+    await cluster.killNode("n2");
+    await cluster.reviveNode("n2");
     await cluster.sim.advance(40_000);
     t.deepEqual(
       completed(cluster.tasks("web"))
@@ -191,22 +194,22 @@ test.serial(
 
 test.serial("jobs: a global job skips a drained node until it is active again", async (t) => {
   const cluster = new TestCluster(1, NODES);
-  const available = (availability: NodeSpec_Availability): Promise<void> =>
-    cluster.setNode("n2", (one) => ({ ...one, spec: { ...one.spec!, availability } }));
-  await available(NodeSpec_Availability.DRAIN);
-  cluster.agents.endOf = () => COMPLETE;
+  const setAvailability = (availability: NodeSpec_Availability): Promise<void> =>
+    cluster.setNode("n2", (current) => ({ ...current, spec: { ...current.spec!, availability } }));
+  await setAvailability(NodeSpec_Availability.DRAIN);
+  cluster.agents.exitState = () => COMPLETE;
   await cluster.createService(job("globalJob"));
   await cluster.sim.advance(5000);
   t.is(completed(cluster.tasks("web")).length, 2);
 
-  await available(NodeSpec_Availability.ACTIVE);
+  await setAvailability(NodeSpec_Availability.ACTIVE);
   await cluster.sim.advance(5000);
   t.is(completed(cluster.tasks("web")).length, 3);
 });
 
 test.serial("jobs: a global job respects maxAttempts", async (t) => {
   const cluster = new TestCluster(1, [node("n1")]);
-  cluster.agents.endOf = () => FAILED;
+  cluster.agents.exitState = () => FAILED;
   await cluster.createService(job("globalJob", {}, { maxAttempts: 2 }));
   await cluster.sim.advance(120_000);
   t.is(cluster.tasks("web").length, 3);
@@ -223,7 +226,7 @@ test.serial(
         tx.update("cluster", { ...tx.clusters.get("cluster")!, spec });
       }),
     );
-    cluster.agents.endOf = () => FAILED;
+    cluster.agents.exitState = () => FAILED;
     await cluster.createService(job("replicatedJob"));
     await cluster.sim.advance(20_000);
     t.true(cluster.tasks("web").length <= 5, String(cluster.tasks("web").length));
@@ -233,7 +236,7 @@ test.serial(
     cluster.agents.unplug("n1");
     await cluster.sim.advance(20_000);
     t.deepEqual(cluster.tasks("web"), before);
-    cluster.agents.endOf = () => COMPLETE;
+    cluster.agents.exitState = () => COMPLETE;
     cluster.agents.plugIn("n1");
     cluster.lead();
     await cluster.sim.advance(20_000);
@@ -244,8 +247,8 @@ test.serial(
 test.serial("jobs: a new leader resumes a running job", async (t) => {
   const cluster = new TestCluster(1, NODES);
   cluster.agents.stepMs = 100;
-  cluster.agents.endOf = () => COMPLETE;
-  await cluster.createService(job("replicatedJob", { total: 20, most: 3 }));
+  cluster.agents.exitState = () => COMPLETE;
+  await cluster.createService(job("replicatedJob", { total: 20, concurrency: 3 }));
   await cluster.sim.advance(1000);
   t.true(cluster.tasks("web").length < 20);
   await cluster.depose();
@@ -260,11 +263,11 @@ test.serial("jobs: a new leader resumes a running job", async (t) => {
 
 test.serial("jobs: an unassigned task in slot 0 is reaped", async (t) => {
   const cluster = new TestCluster(1, []);
-  await cluster.createService(job("replicatedJob", { total: 2, most: 2 }));
+  await cluster.createService(job("replicatedJob", { total: 2, concurrency: 2 }));
   await cluster.sim.advance(1000);
-  t.is(ofRun(cluster, 0).length, 2);
+  t.is(tasksOfIteration(cluster, 0).length, 2);
 
   await runAgain(cluster);
   await cluster.sim.advance(2000);
-  t.is(ofRun(cluster, 0).length, 0);
+  t.is(tasksOfIteration(cluster, 0).length, 0);
 });

@@ -13,7 +13,7 @@ import { durationOf } from "../../../src/model/time.ts";
 import { node } from "../../support/build.ts";
 import { TestCluster, webService, withReplicas } from "../support/cluster.ts";
 
-const THREE = [node("n1"), node("n2"), node("n3")];
+const THREE_NODES = [node("n1"), node("n2"), node("n3")];
 const spec = (restart: Parameters<typeof makeRestartPolicy>[0]): ReturnType<typeof makeTaskSpec> =>
   makeTaskSpec({
     container: makeContainerSpec({ image: "app:1" }),
@@ -23,23 +23,23 @@ const states = (tasks: readonly Task[]): readonly string[] =>
   tasks.map(({ status, desiredState }) => `${status?.state ?? 0}/${desiredState}`).sort();
 
 test.serial("leader: a new service's tasks are spread over the nodes within 300 ms", async (t) => {
-  const cluster = new TestCluster(1, THREE);
+  const cluster = new TestCluster(1, THREE_NODES);
   await cluster.createService(webService(6));
 
-  await cluster.runsUntil("web", 6, 300);
+  await cluster.waitForRunning("web", 6, 300);
 
-  t.is(cluster.where("web"), "1@n1 2@n2 3@n3 4@n1 5@n2 6@n3");
+  t.is(cluster.placements("web"), "1@n1 2@n2 3@n3 4@n1 5@n2 6@n3");
   t.deepEqual(cluster.violations, []);
 });
 
 test.serial(
   "leader: a down node's tasks are replaced immediately and stopped when it returns",
   async (t) => {
-    const cluster = new TestCluster(1, THREE);
+    const cluster = new TestCluster(1, THREE_NODES);
     await cluster.createService(webService(6));
-    await cluster.runsUntil("web", 6);
+    await cluster.waitForRunning("web", 6);
 
-    await cluster.nodeDies("n1");
+    await cluster.killNode("n1");
     await cluster.sim.runUntil(
       () => cluster.running("web").filter(({ nodeId }) => nodeId !== "n1").length === 6,
       300,
@@ -47,7 +47,7 @@ test.serial(
     const left = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
     t.deepEqual(states(left), ["512/640", "512/640"]);
 
-    await cluster.nodeReturns("n1");
+    await cluster.reviveNode("n1");
     await cluster.sim.advance(1000);
     t.deepEqual(states(cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1")), [
       "640/640",
@@ -61,38 +61,38 @@ test.serial(
 test.serial(
   "leader: on a drained node, each replacement waits for the old task to stop",
   async (t) => {
-    const cluster = new TestCluster(1, THREE);
+    const cluster = new TestCluster(1, THREE_NODES);
     cluster.agents.stepMs = 200;
     await cluster.createService(webService(3));
-    await cluster.runsUntil("web", 3);
+    await cluster.waitForRunning("web", 3);
 
-    await cluster.setNode("n1", (one) => ({
-      ...one,
+    await cluster.setNode("n1", (current) => ({
+      ...current,
       spec: makeNodeSpec({ availability: NodeSpec_Availability.DRAIN }),
     }));
-    await cluster.runsUntil("web", 3);
+    await cluster.waitForRunning("web", 3);
 
-    t.notRegex(cluster.where("web"), /n1/);
+    t.notRegex(cluster.placements("web"), /n1/);
     t.true(cluster.agents.history.every(({ running }) => running <= 3));
   },
 );
 
 test.serial("leader: scaling down stops and reaps the surplus replicas", async (t) => {
-  const cluster = new TestCluster(1, THREE);
+  const cluster = new TestCluster(1, THREE_NODES);
   await cluster.createService(webService(7));
-  await cluster.runsUntil("web", 7);
+  await cluster.waitForRunning("web", 7);
 
   await cluster.updateService("web", withReplicas(3));
   await cluster.sim.advance(2000);
 
-  t.is(cluster.where("web"), "1@n1 2@n2 3@n3");
+  t.is(cluster.placements("web"), "1@n1 2@n2 3@n3");
   t.is(cluster.tasks("web").length, 3);
 });
 
 test.serial("leader: a removed service's tasks are stopped and reaped", async (t) => {
-  const cluster = new TestCluster(1, THREE);
+  const cluster = new TestCluster(1, THREE_NODES);
   await cluster.createService(webService(5));
-  await cluster.runsUntil("web", 5);
+  await cluster.waitForRunning("web", 5);
 
   await cluster.sim.finish(cluster.store.update((tx) => tx.remove("service", "web")));
   await cluster.sim.advance(2000);
@@ -103,9 +103,9 @@ test.serial("leader: a removed service's tasks are stopped and reaped", async (t
 test.serial(
   "leader: a failed task is restarted after its delay, and history is trimmed",
   async (t) => {
-    const cluster = new TestCluster(1, THREE);
+    const cluster = new TestCluster(1, THREE_NODES);
     const starts: number[] = [];
-    cluster.agents.endOf = () => TaskState.FAILED;
+    cluster.agents.exitState = () => TaskState.FAILED;
     cluster.store.onCommit(({ changes }) => {
       for (const { kind, object } of changes) {
         if (kind === "task" && object.status?.state === TaskState.RUNNING) {
@@ -126,8 +126,8 @@ test.serial(
 );
 
 test.serial("leader: a task is restarted at most maxAttempts times", async (t) => {
-  const cluster = new TestCluster(1, THREE);
-  cluster.agents.endOf = () => TaskState.FAILED;
+  const cluster = new TestCluster(1, THREE_NODES);
+  cluster.agents.exitState = () => TaskState.FAILED;
   const { ON_FAILURE } = RestartPolicy_RestartCondition;
   const task = spec({ condition: ON_FAILURE, delay: durationOf(100), maxAttempts: 3 });
   await cluster.createService(webService(1, { spec: { task } }));
@@ -138,8 +138,8 @@ test.serial("leader: a task is restarted at most maxAttempts times", async (t) =
 });
 
 test.serial("leader: a slot is not refilled if its task may not be restarted", async (t) => {
-  const cluster = new TestCluster(1, THREE);
-  cluster.agents.endOf = () => TaskState.COMPLETE;
+  const cluster = new TestCluster(1, THREE_NODES);
+  cluster.agents.exitState = () => TaskState.COMPLETE;
   const task = spec({ condition: RestartPolicy_RestartCondition.ON_FAILURE });
   await cluster.createService(webService(2, { spec: { task } }));
 
@@ -169,17 +169,17 @@ test.serial(
     );
 
     await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node("n2"))));
-    await cluster.runsUntil("web", 1, 200);
+    await cluster.waitForRunning("web", 1, 200);
     t.is(cluster.tasks("web")[0]?.status?.err, "");
   },
 );
 
 test.serial("leader: a new leader handles changes made while there was no leader", async (t) => {
-  const cluster = new TestCluster(1, THREE);
+  const cluster = new TestCluster(1, THREE_NODES);
   await cluster.createService(webService(6));
   await cluster.sim.advance(12);
   await cluster.depose();
-  await cluster.nodeDies("n2");
+  await cluster.killNode("n2");
   await cluster.updateService("web", withReplicas(4));
   await cluster.sim.advance(1000);
 
@@ -193,9 +193,9 @@ test.serial("leader: a new leader handles changes made while there was no leader
 });
 
 test.serial("leader: losing leadership stops all loops and timers", async (t) => {
-  const cluster = new TestCluster(1, THREE);
+  const cluster = new TestCluster(1, THREE_NODES);
   await cluster.createService(webService(3));
-  await cluster.runsUntil("web", 3);
+  await cluster.waitForRunning("web", 3);
   await cluster.sim.advance(1000);
 
   await cluster.depose();
@@ -205,9 +205,9 @@ test.serial("leader: losing leadership stops all loops and timers", async (t) =>
 });
 
 test.serial("leader: a removed node's tasks are orphaned and replaced", async (t) => {
-  const cluster = new TestCluster(1, THREE);
+  const cluster = new TestCluster(1, THREE_NODES);
   await cluster.createService(webService(3));
-  await cluster.runsUntil("web", 3);
+  await cluster.waitForRunning("web", 3);
 
   cluster.agents.unplug("n1");
   await cluster.sim.finish(cluster.store.update((tx) => tx.remove("node", "n1")));
@@ -233,12 +233,12 @@ test.serial("leader: removing a node label evicts tasks constrained to it", asyn
     },
   };
   await cluster.createService(webService(2, { spec: { task } }));
-  await cluster.runsUntil("web", 2);
+  await cluster.waitForRunning("web", 2);
 
-  await cluster.setNode("n1", (one) => ({ ...one, spec: makeNodeSpec() }));
-  await cluster.runsUntil("web", 2, 500);
+  await cluster.setNode("n1", (current) => ({ ...current, spec: makeNodeSpec() }));
+  await cluster.waitForRunning("web", 2, 500);
 
-  t.is(cluster.where("web"), "1@n2 2@n2");
+  t.is(cluster.placements("web"), "1@n2 2@n2");
   const [evicted] = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
   t.is(evicted?.status?.err, "assigned node no longer meets constraints");
 });

@@ -24,15 +24,18 @@ const global = (image: string): Partial<ServiceSpec> => ({
   task: makeTaskSpec({ container: makeContainerSpec({ image }) }),
 });
 const setLabel = (cluster: TestCluster, id: string, value: string): Promise<void> =>
-  cluster.setNode(id, (one) => ({
-    ...one,
-    spec: { ...one.spec!, annotations: { ...one.spec!.annotations!, labels: { a: value } } },
+  cluster.setNode(id, (current) => ({
+    ...current,
+    spec: {
+      ...current.spec!,
+      annotations: { ...current.spec!.annotations!, labels: { a: value } },
+    },
   }));
 
 test.serial("enforcement: constrained replicas move when node labels change", async (t) => {
   const cluster = new TestCluster(1, [node("n1", { labels: { a: "b" } }), node("n2")]);
   await cluster.createService(webService(2, { spec: onlyLabelled() }));
-  await cluster.runsUntil("web", 2);
+  await cluster.waitForRunning("web", 2);
 
   await setLabel(cluster, "n1", "c");
   await cluster.sim.advance(3000);
@@ -42,12 +45,12 @@ test.serial("enforcement: constrained replicas move when node labels change", as
   t.regex(waiting[0]?.status?.err ?? "", /scheduling constraints not satisfied on 2 nodes/);
 
   await setLabel(cluster, "n2", "b");
-  await cluster.runsUntil("web", 2, 1000);
+  await cluster.waitForRunning("web", 2, 1000);
   await setLabel(cluster, "n1", "b");
   await setLabel(cluster, "n2", "c");
   await cluster.sim.advance(100); // Let the enforcer evict the tasks on n2.
-  await cluster.runsUntil("web", 2, 1000);
-  t.is(cluster.where("web"), "1@n1 2@n1");
+  await cluster.waitForRunning("web", 2, 1000);
+  t.is(cluster.placements("web"), "1@n1 2@n1");
   t.deepEqual(cluster.violations, []);
 });
 
@@ -60,14 +63,14 @@ test.serial(
         spec: { ...onlyLabelled(), replicated: undefined, global: makeGlobalService() },
       }),
     );
-    await cluster.runsUntil("web", 1);
+    await cluster.waitForRunning("web", 1);
     await setLabel(cluster, "n1", "c");
     await cluster.sim.advance(2000);
     t.is(cluster.running("web").length, 0);
     await setLabel(cluster, "n1", "b");
-    await cluster.runsUntil("web", 1, 1000);
+    await cluster.waitForRunning("web", 1, 1000);
     await setLabel(cluster, "n2", "b");
-    await cluster.runsUntil("web", 2, 1000);
+    await cluster.waitForRunning("web", 2, 1000);
     t.deepEqual(cluster.violations, []);
   },
 );
@@ -81,8 +84,8 @@ test.serial(
     await cluster.sim.advance(1000);
     const setAvailability = (availability: NodeSpec_Availability): Promise<void> =>
       cluster.store.update((tx) => {
-        const one = tx.nodes.get("n1")!;
-        tx.update("node", { ...one, spec: { ...one.spec!, availability } });
+        const current = tx.nodes.get("n1")!;
+        tx.update("node", { ...current, spec: { ...current.spec!, availability } });
       });
 
     // Pause the node as soon as it is active, and delay that commit while the scheduler runs.
@@ -107,13 +110,13 @@ test.serial("replicas: a returning node gets one task of each global service", a
   const cluster = new TestCluster(1, [node("n1"), node("n2")]);
   for (const id of ["a", "b", "c"]) {
     await cluster.createService(webService(0, { id, spec: global(`${id}:1`) }));
-    await cluster.runsUntil(id, 2);
+    await cluster.waitForRunning(id, 2);
   }
-  await cluster.nodeDies("n2");
+  await cluster.killNode("n2");
   await cluster.sim.advance(500);
-  await cluster.nodeReturns("n2");
+  await cluster.reviveNode("n2");
   for (const id of ["a", "b", "c"]) {
-    await cluster.runsUntil(id, 2, 2000);
+    await cluster.waitForRunning(id, 2, 2000);
     const images = cluster
       .running(id)
       .filter(isWanted)
@@ -125,7 +128,7 @@ test.serial("replicas: a returning node gets one task of each global service", a
 test.serial("orphans: a removed node's tasks are orphaned in bounded batches", async (t) => {
   const cluster = new TestCluster(1, [node("n1")]);
   await cluster.createService(webService(1200));
-  await cluster.runsUntil("web", 1200);
+  await cluster.waitForRunning("web", 1200);
   const sizes: number[] = [];
   cluster.store.onCommit(({ changes }) => {
     sizes.push(changes.filter(({ kind }) => kind === "task").length);

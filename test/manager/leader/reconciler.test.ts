@@ -8,13 +8,13 @@ import { SILENT_LOG, testStore } from "../support/test-store.ts";
 
 test("runReconciler: yields to the event loop between batches without writes", async (t) => {
   const { store } = testStore();
-  const ending = new AbortController();
+  const controller = new AbortController();
   const keys = Array.from({ length: 2_000 }, (_, at) => `service${at}`);
-  const inTurn = [0];
-  let looked = 0;
+  const countsPerTick = [0];
+  let reconcileCount = 0;
   const count = (): void => {
-    inTurn.push(0);
-    if (!ending.signal.aborted) setImmediate(count);
+    countsPerTick.push(0);
+    if (!controller.signal.aborted) setImmediate(count);
   };
   setImmediate(count);
 
@@ -24,8 +24,8 @@ test("runReconciler: yields to the event loop between batches without writes", a
       allKeys: () => keys,
       keysFor: () => [],
       reconcile: () => {
-        inTurn.push((inTurn.pop() ?? 0) + 1);
-        if (++looked === keys.length) ending.abort();
+        countsPerTick.push((countsPerTick.pop() ?? 0) + 1);
+        if (++reconcileCount === keys.length) controller.abort();
         return undefined;
       },
     },
@@ -36,9 +36,9 @@ test("runReconciler: yields to the event loop between batches without writes", a
       log: SILENT_LOG,
       allocator: store.view((tx) => new AddressAllocator(tx)),
     },
-    ending.signal,
+    controller.signal,
   );
 
-  t.is(looked, keys.length);
-  t.true(Math.max(...inTurn) <= 2 * 256, String(Math.max(...inTurn)));
+  t.is(reconcileCount, keys.length);
+  t.true(Math.max(...countsPerTick) <= 2 * 256, String(Math.max(...countsPerTick)));
 });

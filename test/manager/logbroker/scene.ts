@@ -90,9 +90,9 @@ export class LogScene {
   ): Promise<void> {
     const fields = { id, serviceId, nodeId, desiredState: TaskState.RUNNING };
     await this.store.write((tx) => {
-      const known = tx.tasks.get(id);
-      const task = makeTask({ ...known, ...fields, status: makeTaskStatus({ state }) });
-      if (known) tx.update("task", task);
+      const existing = tx.tasks.get(id);
+      const task = makeTask({ ...existing, ...fields, status: makeTaskStatus({ state }) });
+      if (existing) tx.update("task", task);
       else tx.create("task", task);
     });
   }
@@ -168,7 +168,7 @@ export class LogReader {
 export class LogAgent {
   readonly nodeId: string;
   /** Received subscription requests, in order. */
-  readonly asked: SubscriptionMessage[] = [];
+  readonly requests: SubscriptionMessage[] = [];
   readonly closed: string[] = [];
   outcome: unknown;
   readonly #scene: LogScene;
@@ -198,7 +198,7 @@ export class LogAgent {
         { signal },
       )) {
         if (message.close) this.closed.push(message.id);
-        else this.asked.push(message);
+        else this.requests.push(message);
       }
       this.outcome = "end";
     } catch (error) {
@@ -207,13 +207,13 @@ export class LogAgent {
   }
 
   /** Waits for request number `count` and returns it. */
-  async awaitAsks(count: number): Promise<SubscriptionMessage> {
+  async awaitRequest(count: number): Promise<SubscriptionMessage> {
     await this.#scene.sim.runUntil(
-      () => this.asked.length >= count,
+      () => this.requests.length >= count,
       10_000,
       "a subscription request",
     );
-    return this.asked[count - 1]!;
+    return this.requests[count - 1]!;
   }
 
   publish(): ClientStream<PublishLogsMessage, unknown> {
@@ -222,13 +222,13 @@ export class LogAgent {
   }
 
   lines(
-    askId: string,
+    requestId: string,
     taskId: string,
     lines: readonly (readonly [number, string])[],
   ): PublishLogsMessage {
     const serviceId = this.#scene.store.view((tx) => tx.tasks.get(taskId))?.serviceId ?? "";
     return makePublishLogsMessage({
-      subscriptionId: askId,
+      subscriptionId: requestId,
       messages: lines.map(([seconds, text]) =>
         makeLogMessage({
           context: makeLogContext({ nodeId: this.nodeId, taskId, serviceId }),
@@ -242,14 +242,14 @@ export class LogAgent {
 
   /** Publishes the lines and closes the stream. */
   async answer(
-    askId: string,
+    requestId: string,
     taskId: string,
     lines: readonly (readonly [number, string])[],
   ): Promise<void> {
     const stream = this.publish();
-    await this.#scene.sim.finish(stream.send(this.lines(askId, taskId, lines)));
+    await this.#scene.sim.finish(stream.send(this.lines(requestId, taskId, lines)));
     await this.#scene.sim.finish(
-      stream.send(makePublishLogsMessage({ subscriptionId: askId, close: true })),
+      stream.send(makePublishLogsMessage({ subscriptionId: requestId, close: true })),
     );
     await this.#scene.sim.finish(stream.finish());
   }

@@ -26,21 +26,21 @@ const reserving = (cpus: number): ReturnType<typeof makeTaskSpec> =>
   });
 const constrained = (constraint: string): ReturnType<typeof makeTaskSpec> =>
   makeTaskSpec({ placement: makePlacement({ constraints: [constraint] }) });
-const misfits = (one: Node, tasks: readonly Task[], its?: Service): string =>
-  findNoncompliantTasks(one, tasks, () => its)
+const evictedIds = (host: Node, tasks: readonly Task[], owner?: Service): string =>
+  findNoncompliantTasks(host, tasks, () => owner)
     .map(({ id }) => id)
     .join(" ");
 
 test("findNoncompliantTasks: returns tasks whose constraints the node no longer satisfies", (t) => {
   const tasks = [task("a", { spec: constrained("node.labels.a==b") }), task("b")];
-  t.is(misfits(node("n1"), tasks), "a");
-  t.is(misfits(node("n1", { labels: { a: "b" } }), tasks), "");
+  t.is(evictedIds(node("n1"), tasks), "a");
+  t.is(evictedIds(node("n1", { labels: { a: "b" } }), tasks), "");
 });
 
 test("findNoncompliantTasks: keeps the oldest tasks if resources are short", (t) => {
   const tasks = ["c", "a", "b"].map((id, at) => task(id, { createdS: 3 - at, spec: reserving(2) }));
-  t.is(misfits(node("n1", { cpus: 4 }), tasks), "c");
-  t.is(misfits(node("n1", { cpus: 1 }), [...tasks, task("free")]), "b a c");
+  t.is(evictedIds(node("n1", { cpus: 4 }), tasks), "c");
+  t.is(evictedIds(node("n1", { cpus: 1 }), [...tasks, task("free")]), "b a c");
 });
 
 test("findNoncompliantTasks: a removed generic resource evicts only the task that uses it", (t) => {
@@ -51,17 +51,17 @@ test("findNoncompliantTasks: a removed generic resource evicts only the task tha
     assignedGenericResources: [gpu(value)],
   });
   const tasks = [holding("a", "x"), holding("b", "y"), holding("c", "z")];
-  t.is(misfits(node("n1", { generic: [gpu("x"), gpu("z")] }), tasks), "b");
+  t.is(evictedIds(node("n1", { generic: [gpu("x"), gpu("z")] }), tasks), "b");
 });
 
 test("findNoncompliantTasks: uses the service's constraints except during an update", (t) => {
-  const its = service(1, { spec: { task: constrained("node.labels.a==b") } });
+  const owner = service(1, { spec: { task: constrained("node.labels.a==b") } });
   const updating = {
-    ...its,
+    ...owner,
     updateStatus: makeUpdateStatus({ state: UpdateStatus_UpdateState.UPDATING }),
   };
-  t.is(misfits(node("n1"), [task("a")], its), "a");
-  t.is(misfits(node("n1"), [task("a")], updating), "");
+  t.is(evictedIds(node("n1"), [task("a")], owner), "a");
+  t.is(evictedIds(node("n1"), [task("a")], updating), "");
 });
 
 test("findNoncompliantTasks: ignores ended and stopping tasks, paused nodes and unreported resources", (t) => {
@@ -70,10 +70,10 @@ test("findNoncompliantTasks: ignores ended and stopping tasks, paused nodes and 
     task("a", { spec, state: TaskState.FAILED }),
     task("b", { spec, desired: TaskState.SHUTDOWN }),
   ];
-  t.is(misfits(node("n1"), tasks), "");
+  t.is(evictedIds(node("n1"), tasks), "");
   t.is(
-    misfits(node("n1", { availability: NodeSpec_Availability.PAUSE }), [task("a", { spec })]),
+    evictedIds(node("n1", { availability: NodeSpec_Availability.PAUSE }), [task("a", { spec })]),
     "",
   );
-  t.is(misfits(makeNode({ id: "n1" }), [task("a", { spec: reserving(1) })]), "");
+  t.is(evictedIds(makeNode({ id: "n1" }), [task("a", { spec: reserving(1) })]), "");
 });

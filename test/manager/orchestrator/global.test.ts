@@ -33,13 +33,15 @@ function reconcile(
   constraints?: readonly string[],
 ): string {
   return reconcileGlobal(globalService(constraints), tasks, nodes)
-    .map((one) =>
-      one.kind === "createTask" ? `create on ${one.nodeId}` : `${one.kind} ${one.taskId}`,
+    .map((decision) =>
+      decision.kind === "createTask"
+        ? `create on ${decision.nodeId}`
+        : `${decision.kind} ${decision.taskId}`,
     )
     .join(", ");
 }
 
-const on = (nodeId: string, options: Parameters<typeof task>[1] = {}): Task =>
+const taskOn = (nodeId: string, options: Parameters<typeof task>[1] = {}): Task =>
   task(`on-${nodeId}`, { slot: 0, nodeId, ...options });
 
 test("reconcileGlobal: every node that is up and satisfies the constraints gets one task", (t) => {
@@ -48,8 +50,8 @@ test("reconcileGlobal: every node that is up and satisfies the constraints gets 
     node("n2"),
     node("n3", { labels: { a: "b" } }),
   ];
-  t.is(reconcile([on("n1")], nodes), "create on n2, create on n3");
-  t.is(reconcile([on("n1")], nodes, ["node.labels.a==b"]), "create on n3");
+  t.is(reconcile([taskOn("n1")], nodes), "create on n2, create on n3");
+  t.is(reconcile([taskOn("n1")], nodes, ["node.labels.a==b"]), "create on n3");
 });
 
 test("reconcileGlobal: stops tasks on down, drained and non-matching nodes, but not on paused nodes", (t) => {
@@ -59,26 +61,29 @@ test("reconcileGlobal: stops tasks on down, drained and non-matching nodes, but 
     node("n3", { availability: NodeSpec_Availability.PAUSE }),
     node("n4", { availability: NodeSpec_Availability.PAUSE }),
   ];
-  t.is(reconcile([on("n1"), on("n2"), on("n3")], nodes), "stopTask on-n1, stopTask on-n2");
-  t.is(reconcile([on("n3")], nodes.slice(2), ["node.labels.a==b"]), "stopTask on-n3");
+  t.is(
+    reconcile([taskOn("n1"), taskOn("n2"), taskOn("n3")], nodes),
+    "stopTask on-n1, stopTask on-n2",
+  );
+  t.is(reconcile([taskOn("n3")], nodes.slice(2), ["node.labels.a==b"]), "stopTask on-n3");
 });
 
 test("reconcileGlobal: an UNKNOWN node keeps its task", (t) => {
-  t.is(reconcile([on("n1")], [node("n1", { state: NodeStatus_State.UNKNOWN })]), "");
+  t.is(reconcile([taskOn("n1")], [node("n1", { state: NodeStatus_State.UNKNOWN })]), "");
 });
 
 test("reconcileGlobal: removes the tasks of a deleted node", (t) => {
   t.is(
-    reconcile([on("n1", { state: TaskState.FAILED, desired: TaskState.SHUTDOWN })], []),
+    reconcile([taskOn("n1", { state: TaskState.FAILED, desired: TaskState.SHUTDOWN })], []),
     "removeTask on-n1",
   );
 });
 
 test("reconcileGlobal: does not recreate a task that may not be restarted", (t) => {
   const restart = { condition: RestartPolicy_RestartCondition.NONE };
-  const over = { state: TaskState.COMPLETE, desired: TaskState.SHUTDOWN };
-  t.is(reconcile([on("n1", { ...over, restart })], [node("n1")]), "");
-  t.is(reconcile([on("n1", over)], [node("n1")]), "create on n1");
+  const endedOptions = { state: TaskState.COMPLETE, desired: TaskState.SHUTDOWN };
+  t.is(reconcile([taskOn("n1", { ...endedOptions, restart })], [node("n1")]), "");
+  t.is(reconcile([taskOn("n1", endedOptions)], [node("n1")]), "create on n1");
 });
 
 test("reconcileGlobal: is idempotent", (t) => {
@@ -100,15 +105,15 @@ test("reconcileGlobal: is idempotent", (t) => {
       (nodeRecords, taskRecords) => {
         const nodes = nodeRecords.map((record, at) => node(`n${at}`, record));
         const tasks = taskRecords.map((record, at) => task(`t${at}`, { slot: 0, ...record }));
-        const its = globalService(["node.labels.a==b"]);
+        const subject = globalService(["node.labels.a==b"]);
         const desired = new Map<string, TaskState>();
-        const made: Task[] = [];
-        for (const one of reconcileGlobal(its, tasks, nodes)) {
-          if (one.kind === "createTask") made.push(on(one.nodeId));
+        const newTasks: Task[] = [];
+        for (const decision of reconcileGlobal(subject, tasks, nodes)) {
+          if (decision.kind === "createTask") newTasks.push(taskOn(decision.nodeId));
           else {
             desired.set(
-              one.taskId,
-              one.kind === "stopTask" ? TaskState.SHUTDOWN : TaskState.REMOVE,
+              decision.taskId,
+              decision.kind === "stopTask" ? TaskState.SHUTDOWN : TaskState.REMOVE,
             );
           }
         }
@@ -116,7 +121,7 @@ test("reconcileGlobal: is idempotent", (t) => {
           ...old,
           desiredState: desired.get(old.id) ?? old.desiredState,
         }));
-        return reconcileGlobal(its, [...after, ...made], nodes).length === 0;
+        return reconcileGlobal(subject, [...after, ...newTasks], nodes).length === 0;
       },
     ),
     500,

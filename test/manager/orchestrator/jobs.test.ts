@@ -24,42 +24,56 @@ function job(spec: Partial<NonNullable<Service["spec"]>>): Service {
   return { ...base, jobStatus: makeJobStatus({ jobIteration: makeVersion() }) };
 }
 
-const ofRun = (index: number, id: string, options: Parameters<typeof task>[1]): Task => ({
+const iterationTask = (index: number, id: string, options: Parameters<typeof task>[1]): Task => ({
   ...task(id, options),
   jobIteration: makeVersion({ index }),
 });
 
-const tell = (decisions: readonly Decision[]): string =>
+const format = (decisions: readonly Decision[]): string =>
   decisions
-    .map((one) => (one.kind === "createTask" ? `create ${one.slot}` : `${one.kind} ${one.taskId}`))
+    .map((decision) =>
+      decision.kind === "createTask"
+        ? `create ${decision.slot}`
+        : `${decision.kind} ${decision.taskId}`,
+    )
     .join(", ");
 
 test("jobs: a replacement is removed if the original task completes", (t) => {
   const replicated = job({
     replicatedJob: makeReplicatedJob({ totalCompletions: 2, maxConcurrent: 1 }),
   });
-  const moved = ofRun(0, "moved", { slot: 0, state: COMPLETE, desired: SHUTDOWN, nodeId: "n1" });
-  const next = ofRun(0, "next", { slot: 0, state: PENDING, desired: COMPLETE, nodeId: "n1" });
+  const moved = iterationTask(0, "moved", {
+    slot: 0,
+    state: COMPLETE,
+    desired: SHUTDOWN,
+    nodeId: "n1",
+  });
+  const next = iterationTask(0, "next", {
+    slot: 0,
+    state: PENDING,
+    desired: COMPLETE,
+    nodeId: "n1",
+  });
   const leaving = { ...next, desiredState: REMOVE };
-  t.is(tell(reconcileReplicatedJob(replicated, [moved, next])), "removeTask next, create 1");
-  t.is(tell(reconcileReplicatedJob(replicated, [moved, leaving])), "create 1");
+  t.is(format(reconcileReplicatedJob(replicated, [moved, next])), "removeTask next, create 1");
+  t.is(format(reconcileReplicatedJob(replicated, [moved, leaving])), "create 1");
 
   const global = job({ globalJob: makeGlobalJob() });
   const nodes = [node("n1")];
-  t.is(tell(reconcileGlobalJob(global, [moved, next], nodes)), "removeTask next");
-  t.is(tell(reconcileGlobalJob(global, [moved, leaving], nodes)), "");
-  t.is(tell(reconcileGlobalJob(global, [moved, next], [])), "removeTask moved, removeTask next");
+  t.is(format(reconcileGlobalJob(global, [moved, next], nodes)), "removeTask next");
+  t.is(format(reconcileGlobalJob(global, [moved, leaving], nodes)), "");
+  t.is(format(reconcileGlobalJob(global, [moved, next], [])), "removeTask moved, removeTask next");
 });
 
 test("jobs: completions from another iteration do not count", (t) => {
-  const earlier = ofRun(1, "earlier", {
+  const earlier = iterationTask(1, "earlier", {
     slot: 0,
     state: COMPLETE,
     desired: COMPLETE,
     nodeId: "n1",
   });
   const global = job({ globalJob: makeGlobalJob() });
-  const gone = { ...earlier, desiredState: REMOVE };
-  t.is(tell(reconcileGlobalJob(global, [earlier], [node("n1")])), "create 0, removeTask earlier");
-  t.is(tell(reconcileGlobalJob(global, [gone], [node("n1")])), "create 0");
+  const removedTask = { ...earlier, desiredState: REMOVE };
+  t.is(format(reconcileGlobalJob(global, [earlier], [node("n1")])), "create 0, removeTask earlier");
+  t.is(format(reconcileGlobalJob(global, [removedTask], [node("n1")])), "create 0");
 });

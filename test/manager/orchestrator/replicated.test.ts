@@ -42,8 +42,8 @@ test("reconcileReplicas: refills a slot that contains only history", (t) => {
 
 test("reconcileReplicas: does not refill a slot whose task may not be restarted", (t) => {
   const restart = { condition: RestartPolicy_RestartCondition.NONE };
-  const over = task("a", { state: TaskState.FAILED, desired: TaskState.SHUTDOWN, restart });
-  t.is(reconcile(1, [over]), "");
+  const endedTask = task("a", { state: TaskState.FAILED, desired: TaskState.SHUTDOWN, restart });
+  t.is(reconcile(1, [endedTask]), "");
 });
 
 test("reconcileReplicas: scaling down keeps replicas spread across nodes", (t) => {
@@ -97,18 +97,18 @@ test("reconcileReplicas: removes the history of unused slots", (t) => {
 });
 
 test("removalOf: skips tasks that are already marked for removal", (t) => {
-  const gone = task("b", { desired: TaskState.REMOVE });
-  t.is(show(removalOf([task("a"), gone])), "removeTask a");
+  const removedTask = task("b", { desired: TaskState.REMOVE });
+  t.is(show(removalOf([task("a"), removedTask])), "removeTask a");
 });
 
 /** Applies the decisions to a task list, as the replica loop does. */
 function apply(tasks: readonly Task[], decisions: readonly Decision[]): readonly Task[] {
   const desired = new Map<string, TaskState>();
-  const made: Task[] = [];
+  const newTasks: Task[] = [];
   for (const one of decisions) {
     if (one.kind === "createTask") {
       const { slot, nodeId } = one;
-      made.push(
+      newTasks.push(
         task(`new-${slot}-${nodeId}`, { slot, nodeId, state: TaskState.NEW, createdS: 99 }),
       );
     } else {
@@ -117,7 +117,7 @@ function apply(tasks: readonly Task[], decisions: readonly Decision[]): readonly
   }
   return [
     ...tasks.map((old) => ({ ...old, desiredState: desired.get(old.id) ?? old.desiredState })),
-    ...made,
+    ...newTasks,
   ];
 }
 

@@ -22,13 +22,13 @@ const { COMPLETE, FAILED, REJECTED, RUNNING, SHUTDOWN, ORPHANED } = TaskState;
 
 const decide = (
   subject: Task,
-  around: { node?: Node | undefined; others?: readonly Task[]; isGlobal?: boolean } = {},
+  context: { node?: Node | undefined; others?: readonly Task[]; isGlobal?: boolean } = {},
 ): string =>
   decideRestart({
     task: subject,
-    slotTasks: [subject, ...(around.others ?? [])],
-    node: "node" in around ? around.node : node("n1"),
-    isGlobal: around.isGlobal ?? false,
+    slotTasks: [subject, ...(context.others ?? [])],
+    node: "node" in context ? context.node : node("n1"),
+    isGlobal: context.isGlobal ?? false,
   });
 
 // prettier-ignore
@@ -64,13 +64,13 @@ test("decideRestart: ignores a task whose desired state is SHUTDOWN", (t) => {
 });
 
 test("decideRestart: moves a task only if its node is down, removed or drained", (t) => {
-  const moved = (one: Node | undefined): string => decide(task("a"), { node: one });
-  t.is(moved(node("n1", { state: NodeStatus_State.DOWN })), "replace");
-  t.is(moved(node("n1", { availability: NodeSpec_Availability.DRAIN })), "replace");
-  t.is(moved(undefined), "replace");
-  t.is(moved(node("n1", { state: NodeStatus_State.UNKNOWN })), "nothing");
-  t.is(moved(node("n1", { state: NodeStatus_State.DISCONNECTED })), "nothing");
-  t.is(moved(node("n1", { availability: NodeSpec_Availability.PAUSE })), "nothing");
+  const decideOn = (host: Node | undefined): string => decide(task("a"), { node: host });
+  t.is(decideOn(node("n1", { state: NodeStatus_State.DOWN })), "replace");
+  t.is(decideOn(node("n1", { availability: NodeSpec_Availability.DRAIN })), "replace");
+  t.is(decideOn(undefined), "replace");
+  t.is(decideOn(node("n1", { state: NodeStatus_State.UNKNOWN })), "nothing");
+  t.is(decideOn(node("n1", { state: NodeStatus_State.DISCONNECTED })), "nothing");
+  t.is(decideOn(node("n1", { availability: NodeSpec_Availability.PAUSE })), "nothing");
 });
 
 test("decideRestart: ignores an unassigned task", (t) => {
@@ -88,7 +88,7 @@ test("decideRestart: a failed task that has a newer replacement is not replaced 
 
 test("decideRestart: replaces a global task only on an active node", (t) => {
   const failed = task("a", { slot: 0, state: FAILED });
-  const on = (one: Node): string => decide(failed, { node: one, isGlobal: true });
+  const on = (host: Node): string => decide(failed, { node: host, isGlobal: true });
   t.is(on(node("n1")), "replace");
   t.is(on(node("n1", { availability: NodeSpec_Availability.PAUSE })), "retire");
   t.is(on(node("n1", { state: NodeStatus_State.DOWN })), "retire");

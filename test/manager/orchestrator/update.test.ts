@@ -54,13 +54,13 @@ const fresh = (slot: number, options: Parameters<typeof task>[1] = {}): Task =>
   task(`new${slot}`, { slot, version: 9, spec: NEW_SPEC, createdS: 101, ...options });
 
 function plan(
-  its: Service,
+  subject: Service,
   tasks: readonly Task[],
   nowS = 101,
   runningSinceS: Readonly<Record<string, number>> = {},
 ): UpdatePlan {
   return planUpdate({
-    service: its,
+    service: subject,
     tasks,
     findNode: (id) => node(id),
     runningSinceMs: (id) => {
@@ -109,11 +109,11 @@ test("planUpdate: waits for the previous task to run and for the delay before th
 
 test("planUpdate: start-first stops the old task only after the new task runs", (t) => {
   const config = { order: UpdateConfig_UpdateOrder.START_FIRST };
-  const its = updated(1, { config });
+  const subject = updated(1, { config });
 
-  t.is(show(plan(its, [old(1)])), "goOn; replace 1 [] 512");
-  t.is(show(plan(its, [old(1), fresh(1, { state: STARTING })])), "goOn; in 600000");
-  t.is(show(plan(its, [old(1), fresh(1)])), "goOn; stop old1");
+  t.is(show(plan(subject, [old(1)])), "goOn; replace 1 [] 512");
+  t.is(show(plan(subject, [old(1), fresh(1, { state: STARTING })])), "goOn; in 600000");
+  t.is(show(plan(subject, [old(1), fresh(1)])), "goOn; stop old1");
 });
 
 test("planUpdate: stop-first stops the old task if its replacement already exists", (t) => {
@@ -121,8 +121,8 @@ test("planUpdate: stop-first stops the old task if its replacement already exist
 });
 
 test("planUpdate: retries a permanently failed slot with the new spec", (t) => {
-  const over = old(1, { state: FAILED, desired: SHUTDOWN, restart: { condition: 0 } });
-  t.is(show(plan(updated(1, { state: undefined }), [over])), "start; replace 1 [] 384");
+  const endedTask = old(1, { state: FAILED, desired: SHUTDOWN, restart: { condition: 0 } });
+  t.is(show(plan(updated(1, { state: undefined }), [endedTask])), "start; replace 1 [] 384");
 });
 
 test("planUpdate: completes after the monitoring period", (t) => {
@@ -184,8 +184,8 @@ test("planUpdate: continues, rolls back or pauses according to the failure actio
   const tasks = [stopped(1), fresh(1, { state: FAILED }), old(2)];
   const { CONTINUE, ROLLBACK } = UpdateConfig_FailureAction;
   const verdict = (failureAction: UpdateConfig_FailureAction, options = {}): string => {
-    const its = updated(2, { config: { failureAction }, ...options });
-    return JSON.stringify(plan(its, tasks).verdict);
+    const subject = updated(2, { config: { failureAction }, ...options });
+    return JSON.stringify(plan(subject, tasks).verdict);
   };
 
   t.regex(verdict(CONTINUE), /goOn/);
@@ -205,15 +205,15 @@ test("planUpdate: waits for a scale-down before updating", (t) => {
 });
 
 test("planUpdate: updates a global service one active node at a time", (t) => {
-  const its = {
+  const subject = {
     ...updated(0),
     spec: { ...updated(0).spec!, replicated: undefined, global: makeGlobalService() },
   };
-  const on = (nodeId: string): Task => task(`on-${nodeId}`, { slot: 0, nodeId });
+  const taskOn = (nodeId: string): Task => task(`on-${nodeId}`, { slot: 0, nodeId });
   const nodes = { n3: node("n3", { availability: NodeSpec_Availability.PAUSE }) };
   const result = planUpdate({
-    service: its,
-    tasks: [on("n2"), on("n3"), on("n1")],
+    service: subject,
+    tasks: [taskOn("n2"), taskOn("n3"), taskOn("n1")],
     findNode: (id) => (nodes as Record<string, ReturnType<typeof node>>)[id] ?? node(id),
     runningSinceMs: () => undefined,
     nowMs: 0,

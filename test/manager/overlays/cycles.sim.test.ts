@@ -27,15 +27,15 @@ import { entryKey } from "../../../src/worker/overlay/tunnel-entries.ts";
 import { NftModel } from "../../sim/nft-model.ts";
 import { node } from "../../support/build.ts";
 import { forSeeds } from "../../support/seeds.ts";
-import { wantedNetwork } from "../allocator/scene.ts";
+import { unallocatedNetwork } from "../allocator/scene.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../support/cluster.ts";
 
 const NODES = ["n1", "n2", "n3"];
-const FEW = 3;
+const BASE_REPLICAS = 3;
 const present = <T>(items: readonly (T | undefined)[]): T[] => items.flatMap((item) => item ?? []);
 
 /** Models one node's kernel state and DNS names by applying its overlay changes. */
-class Carrier {
+class NodeModel {
   readonly #plan: OverlayPlan;
   readonly #mesh: string;
   readonly #entries = new Set<string>();
@@ -50,12 +50,12 @@ class Carrier {
   async follow(overlays: LeadingOverlays, nodeId: string): Promise<void> {
     const watching = overlays.watch(nodeId, new AbortController().signal);
     for await (const change of watching) {
-      this.#take(change);
+      this.#apply(change);
       overlays.onApplied(nodeId, change.version);
     }
   }
 
-  #take(message: OverlayChange): void {
+  #apply(message: OverlayChange): void {
     const { entries, balancers, mesh, networks } = this.#plan.apply(message);
     for (const entry of entries.removed) this.#entries.delete(entryKey(entry));
     for (const entry of entries.put) this.#entries.add(entryKey(entry));
@@ -92,7 +92,7 @@ class Carrier {
 
 interface Scene {
   readonly cluster: TestCluster;
-  readonly carriers: readonly Carrier[];
+  readonly models: readonly NodeModel[];
 }
 
 /** Uses small subnets, so that even a few leaked addresses would block allocation. */
@@ -103,27 +103,27 @@ async function newScene(seed: number): Promise<Scene> {
   );
   await cluster.sim.finish(
     cluster.store.update((tx) => {
-      tx.create("network", wantedNetwork("mesh", ["10.0.0.0/27"], { ingress: true }));
-      tx.create("network", wantedNetwork("back", ["10.0.1.0/27"]));
+      tx.create("network", unallocatedNetwork("mesh", ["10.0.0.0/27"], { ingress: true }));
+      tx.create("network", unallocatedNetwork("back", ["10.0.1.0/27"]));
     }),
   );
   for (const [at, id] of NODES.entries()) {
     const status = makeNodeStatus({ state: NodeStatus_State.READY, addr: `192.0.2.${at + 1}` });
-    await cluster.setNode(id, (one) => ({ ...one, status }));
+    await cluster.setNode(id, (current) => ({ ...current, status }));
   }
   const { store, process } = cluster;
   const overlays = new LeadingOverlays({ store, clock: process.clock }, () => undefined);
-  const carriers = NODES.map((id) => new Carrier(id));
-  for (const [at, carrier] of carriers.entries()) void carrier.follow(overlays, NODES[at]!);
+  const models = NODES.map((id) => new NodeModel(id));
+  for (const [at, model] of models.entries()) void model.follow(overlays, NODES[at]!);
   const { task } = webService(1).spec!;
   const networks = [makeNetworkAttachmentConfig({ target: "back" })];
   const ports = [makePortConfig({ targetPort: 80, publishedPort: 8080 })];
   const spec = { task: { ...task!, networks }, endpoint: makeEndpointSpec({ ports }) };
-  await cluster.createService(webService(FEW, { spec }));
-  return { cluster, carriers };
+  await cluster.createService(webService(BASE_REPLICAS, { spec }));
+  return { cluster, models };
 }
 
-async function happen({ cluster }: Scene): Promise<number> {
+async function randomEvent({ cluster }: Scene): Promise<number> {
   const { prng } = cluster.sim;
   const count = 1 + prng.below(8);
   switch (prng.below(4)) {
@@ -132,7 +132,7 @@ async function happen({ cluster }: Scene): Promise<number> {
       break;
     case 1: {
       const running = cluster.running("web");
-      if (running.length > 0) await end(cluster, prng.pick(running).id);
+      if (running.length > 0) await failTask(cluster, prng.pick(running).id);
       break;
     }
     case 2:
@@ -146,7 +146,7 @@ async function happen({ cluster }: Scene): Promise<number> {
   return count;
 }
 
-function end(cluster: TestCluster, taskId: string): Promise<void> {
+function failTask(cluster: TestCluster, taskId: string): Promise<void> {
   return cluster.sim.finish(
     cluster.store.update((tx) => {
       const task = tx.tasks.get(taskId);
@@ -158,15 +158,15 @@ function end(cluster: TestCluster, taskId: string): Promise<void> {
 }
 
 /** Scales back to the initial size, waits for convergence and returns the resource usage. */
-async function settle({ cluster, carriers }: Scene): Promise<unknown> {
-  await cluster.updateService("web", withReplicas(FEW));
+async function settle({ cluster, models }: Scene): Promise<unknown> {
+  await cluster.updateService("web", withReplicas(BASE_REPLICAS));
   await cluster.sim.advance(60_000);
-  await cluster.runsUntil("web", FEW);
+  await cluster.waitForRunning("web", BASE_REPLICAS);
   const free = cluster.store.view((tx) => {
-    const book = new AddressAllocator(tx);
-    return ["mesh", "back"].map((id) => book.freeCount(id));
+    const allocator = new AddressAllocator(tx);
+    return ["mesh", "back"].map((id) => allocator.freeCount(id));
   });
-  return { free, nodes: carriers.map(({ footprint }) => footprint) };
+  return { free, nodes: models.map(({ footprint }) => footprint) };
 }
 
 test.serial(
@@ -175,15 +175,15 @@ test.serial(
     forSeeds(t, 5, async (seed) => {
       const scene = await newScene(seed);
       const before = await settle(scene);
-      for (let cycle = 0; cycle < 25; cycle++) await happen(scene);
+      for (let cycle = 0; cycle < 25; cycle++) await randomEvent(scene);
 
       t.deepEqual(await settle(scene), before);
       const running = scene.cluster.running("web");
       const addresses = running.flatMap(({ networks }) =>
         networks.flatMap((each) => (each.network?.id === "back" ? each.addresses : [])),
       );
-      for (const carrier of scene.carriers) {
-        t.deepEqual(carrier.tasks, addresses.map((each) => each.split("/")[0]!).sort());
+      for (const model of scene.models) {
+        t.deepEqual(model.tasks, addresses.map((each) => each.split("/")[0]!).sort());
       }
       await scene.cluster.depose();
     }),

@@ -21,7 +21,7 @@ import { WIREGUARD_KEY_LABEL } from "../../../src/model/labels/wireguard-keys.ts
 import { OverlayTables } from "../../../src/worker/overlay/overlay-tables.ts";
 import { node } from "../../support/build.ts";
 import { forSeeds } from "../../support/seeds.ts";
-import { wantedNetwork } from "../allocator/scene.ts";
+import { unallocatedNetwork } from "../allocator/scene.ts";
 import { TestCluster, webService, withReplicas } from "../support/cluster.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -33,23 +33,23 @@ const PUBLISHED = makeEndpointSpec({
 class Listener {
   readonly tables = new OverlayTables();
   readonly changes: OverlayChange[] = [];
-  readonly #leaving = new AbortController();
+  readonly #controller = new AbortController();
   /** Set to false to withhold acknowledgements. */
-  answers = true;
+  acknowledges = true;
 
   constructor(overlays: LeadingOverlays, nodeId: string) {
     void this.#listen(overlays, nodeId);
   }
 
   leave(): void {
-    this.#leaving.abort();
+    this.#controller.abort();
   }
 
   async #listen(overlays: LeadingOverlays, nodeId: string): Promise<void> {
-    for await (const change of overlays.watch(nodeId, this.#leaving.signal)) {
+    for await (const change of overlays.watch(nodeId, this.#controller.signal)) {
       this.changes.push(change);
       this.tables.apply(change);
-      if (this.answers) overlays.onApplied(nodeId, change.version);
+      if (this.acknowledges) overlays.onApplied(nodeId, change.version);
     }
   }
 
@@ -61,7 +61,7 @@ class Listener {
       .sort();
   }
 
-  get everything(): unknown {
+  get snapshot(): unknown {
     const { networks, peers, endpoints, services } = this.tables;
     return [networks, peers, endpoints, services].map((table) =>
       [...table].sort(([left], [right]) => (left < right ? -1 : 1)),
@@ -83,12 +83,13 @@ async function newScene(seed: number): Promise<Scene> {
   await cluster.sim.advance(50); // Start the loops, so VXLAN ids follow creation order.
   await cluster.sim.finish(
     cluster.store.update((tx) => {
-      tx.create("network", wantedNetwork("mesh", ["10.0.0.0/24"], { ingress: true }));
-      tx.create("network", wantedNetwork("back", ["10.0.1.0/24"]));
-      tx.create("network", wantedNetwork("front", ["10.0.2.0/24"]));
+      tx.create("network", unallocatedNetwork("mesh", ["10.0.0.0/24"], { ingress: true }));
+      tx.create("network", unallocatedNetwork("back", ["10.0.1.0/24"]));
+      tx.create("network", unallocatedNetwork("front", ["10.0.2.0/24"]));
     }),
   );
-  for (const [at, id] of NODES.entries()) await nodeIs(cluster, id, NodeStatus_State.READY, at);
+  for (const [at, id] of NODES.entries())
+    await setNodeState(cluster, id, NodeStatus_State.READY, at);
   const released: string[] = [];
   const { store } = cluster;
   const { clock } = cluster.process;
@@ -96,17 +97,20 @@ async function newScene(seed: number): Promise<Scene> {
   return { cluster, overlays, released };
 }
 
-function nodeIs(
+function setNodeState(
   cluster: TestCluster,
   id: string,
   state: NodeStatus_State,
   at = NODES.indexOf(id),
 ): Promise<void> {
   const status = makeNodeStatus({ state, addr: `192.0.2.${at + 1}` });
-  return cluster.setNode(id, (one) => ({ ...one, status }));
+  return cluster.setNode(id, (current) => ({ ...current, status }));
 }
 
-function on(networks: readonly string[], spec: Partial<ServiceSpec> = {}): Partial<ServiceSpec> {
+function onNetworks(
+  networks: readonly string[],
+  spec: Partial<ServiceSpec> = {},
+): Partial<ServiceSpec> {
   const { task } = webService(1).spec!;
   const targets = networks.map((target) =>
     makeNetworkAttachmentConfig({ target, aliases: [`at-${target}`] }),
@@ -126,8 +130,8 @@ test.serial(
     );
     t.is(listener.tables.networks.size, 0);
 
-    await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
-    await cluster.runsUntil("a", 3);
+    await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back"]) }));
+    await cluster.waitForRunning("a", 3);
     await cluster.sim.advance(100);
     const { networks, peers, endpoints, services } = listener.tables;
     t.like(networks.get("back"), { vxlanId: 4097, subnets: ["10.0.1.0/24"] });
@@ -141,9 +145,9 @@ test.serial(
 
     const labels = { [PROXY_PROTOCOL_LABEL]: "v2" };
     const annotations = makeAnnotations({ name: "b", labels });
-    const spec = on([], { endpoint: PUBLISHED, annotations });
+    const spec = onNetworks([], { endpoint: PUBLISHED, annotations });
     await cluster.createService(webService(1, { id: "b", spec }));
-    await cluster.runsUntil("b", 1);
+    await cluster.waitForRunning("b", 1);
     await cluster.sim.advance(100);
     t.true(networks.get("mesh")?.ingress);
     t.deepEqual(services.get("mesh/b")?.ports, [{ protocol: "tcp", published: 8080, target: 80 }]);
@@ -161,26 +165,26 @@ test.serial(
   "overlays: WireGuard keys and key changes are sent only for encrypted networks",
   async (t) => {
     const { cluster, overlays } = await newScene(1);
-    const says = (id: string, key: string): Promise<void> =>
-      cluster.setNode(id, (one) => {
+    const reportKey = (id: string, key: string): Promise<void> =>
+      cluster.setNode(id, (current) => {
         const engine = makeEngineDescription({
           labels: { [WIREGUARD_KEY_LABEL]: key },
           plugins: [makePluginDescription({ type: "Network", name: "overlay" })],
         });
-        return { ...one, description: makeNodeDescription({ ...one.description, engine }) };
+        return { ...current, description: makeNodeDescription({ ...current.description, engine }) };
       });
     await cluster.sim.finish(
       cluster.store.update((tx) => {
         const driverConfig = makeDriver({ name: "overlay", options: { encrypted: "" } });
-        tx.create("network", wantedNetwork("secret", ["10.0.3.0/24"], { driverConfig }));
+        tx.create("network", unallocatedNetwork("secret", ["10.0.3.0/24"], { driverConfig }));
       }),
     );
     const [first, again] = ["B", "C"].map((letter) => `${letter.repeat(42)}A=`) as [string, string];
-    await says("n2", first);
-    await says("n3", "invalid key");
+    await reportKey("n2", first);
+    await reportKey("n3", "invalid key");
     const listener = new Listener(overlays, "n1");
-    await cluster.createService(webService(3, { id: "a", spec: on(["back", "secret"]) }));
-    await cluster.runsUntil("a", 3);
+    await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back", "secret"]) }));
+    await cluster.waitForRunning("a", 3);
     await cluster.sim.advance(100);
     const { networks, peers } = listener.tables;
     t.deepEqual(
@@ -192,7 +196,7 @@ test.serial(
     t.deepEqual(keys(), [first, "", ""]);
 
     const count = listener.changes.length;
-    await says("n2", again);
+    await reportKey("n2", again);
     await cluster.sim.advance(50);
     t.deepEqual(keys(), [again, "", ""]);
     t.deepEqual(
@@ -205,13 +209,13 @@ test.serial(
 test.serial("overlays: endpoints on a down node stop serving", async (t) => {
   const { cluster, overlays } = await newScene(1);
   const listener = new Listener(overlays, "n1");
-  await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
-  await cluster.runsUntil("a", 3);
+  await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back"]) }));
+  await cluster.waitForRunning("a", 3);
   await cluster.sim.advance(100);
   t.is(listener.serving.length, 3);
 
   cluster.agents.unplug("n2");
-  await nodeIs(cluster, "n2", NodeStatus_State.DOWN);
+  await setNodeState(cluster, "n2", NodeStatus_State.DOWN);
   await cluster.sim.advance(10);
   const onDown = [...listener.tables.endpoints.values()].filter(({ nodeId }) => nodeId === "n2");
   t.true(onDown.length > 0 && onDown.every(({ serving }) => !serving));
@@ -222,20 +226,20 @@ test.serial(
   async (t) => {
     const { cluster, overlays, released } = await newScene(1);
     const [first, second] = [new Listener(overlays, "n1"), new Listener(overlays, "n2")];
-    await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
-    await cluster.runsUntil("a", 3);
+    await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back"]) }));
+    await cluster.waitForRunning("a", 3);
     await cluster.sim.advance(200);
     NODES.forEach((id) => cluster.agents.unplug(id)); // Keep the tasks from actually stopping.
 
-    second.answers = false;
+    second.acknowledges = false;
     await cluster.updateService("a", withReplicas(2));
     await cluster.sim.advance(50);
-    const gone = cluster.tasks("a").find(({ desiredState }) => desiredState > 512)!;
-    t.true(overlays.isHeld(gone.id));
+    const stoppingTask = cluster.tasks("a").find(({ desiredState }) => desiredState > 512)!;
+    t.true(overlays.isHeld(stoppingTask.id));
     t.is(first.serving.length, 2);
     overlays.onApplied("n2", second.changes.at(-1)!.version);
-    t.false(overlays.isHeld(gone.id));
-    t.deepEqual(released, [gone.id]);
+    t.false(overlays.isHeld(stoppingTask.id));
+    t.deepEqual(released, [stoppingTask.id]);
 
     await cluster.updateService("a", withReplicas(1));
     await cluster.sim.advance(1500);
@@ -246,7 +250,7 @@ test.serial(
     await cluster.updateService("a", withReplicas(0));
     await cluster.sim.advance(100);
     t.is(released.length, 2);
-    await nodeIs(cluster, "n2", NodeStatus_State.DOWN);
+    await setNodeState(cluster, "n2", NodeStatus_State.DOWN);
     await cluster.sim.advance(50);
     t.is(released.length, 3, "a down node does not block the stop");
   },
@@ -255,24 +259,24 @@ test.serial(
 test.serial("overlays: a check collects findings and reports unresponsive nodes", async (t) => {
   const { cluster, overlays } = await newScene(1);
   const [first] = [new Listener(overlays, "n1"), new Listener(overlays, "n2")];
-  await cluster.createService(webService(3, { id: "a", spec: on(["back"]) }));
-  await cluster.runsUntil("a", 3);
+  await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back"]) }));
+  await cluster.waitForRunning("a", 3);
   await cluster.sim.advance(200);
-  const life = new AbortController();
+  const controller = new AbortController();
 
-  const checking = overlays.check("back", life.signal);
+  const checking = overlays.check("back", controller.signal);
   await cluster.sim.advance(50);
-  const [asked] = first.changes.at(-1)!.checks;
-  t.is(asked?.networkId, "back");
+  const [check] = first.changes.at(-1)!.checks;
+  t.is(check?.networkId, "back");
   t.is(first.tables.networks.size, 1, "a check does not change the tables");
-  const fine = makeNetworkFinding({
+  const finding = makeNetworkFinding({
     kind: "network",
     subject: "back",
     ok: true,
     detail: "MTU 1450",
   });
-  overlays.onChecked("n1", asked!.id, [fine]);
-  overlays.onChecked("stranger", asked!.id, [fine]);
+  overlays.onChecked("n1", check!.id, [finding]);
+  overlays.onChecked("stranger", check!.id, [finding]);
   await cluster.sim.advance(10_000);
 
   const { nodes } = await checking;
@@ -284,7 +288,9 @@ test.serial("overlays: a check collects findings and reports unresponsive nodes"
       ["n3", false, "the node is not connected"],
     ],
   );
-  await t.throwsAsync(overlays.check("none", life.signal), { message: /network none not found/ });
+  await t.throwsAsync(overlays.check("none", controller.signal), {
+    message: /network none not found/,
+  });
 });
 
 test.serial(
@@ -292,9 +298,9 @@ test.serial(
   async (t) => {
     const { cluster, overlays } = await newScene(1);
     await cluster.createService(webService(1, { id: "plain" }));
-    await cluster.createService(webService(1, { id: "netted", spec: on(["back"]) }));
-    await cluster.runsUntil("plain", 1);
-    await cluster.runsUntil("netted", 1);
+    await cluster.createService(webService(1, { id: "netted", spec: onNetworks(["back"]) }));
+    await cluster.waitForRunning("plain", 1);
+    await cluster.waitForRunning("netted", 1);
     NODES.forEach((id) => cluster.agents.unplug(id));
     for (const id of ["plain", "netted"]) await cluster.updateService(id, withReplicas(0));
     await cluster.sim.advance(20);
@@ -318,7 +324,7 @@ test.serial("overlays: incremental changes produce the same state as a full sync
         const networks = [["back"], ["front"], ["back", "front"]][prng.below(3)]!;
         const endpoint = id === "s0" ? { endpoint: PUBLISHED } : {};
         await cluster.createService(
-          webService(1 + prng.below(5), { id, spec: on(networks, endpoint) }),
+          webService(1 + prng.below(5), { id, spec: onNetworks(networks, endpoint) }),
         );
         alive.add(id);
       } else if (choice < 3) await cluster.updateService(id, withReplicas(prng.below(6)));
@@ -328,7 +334,7 @@ test.serial("overlays: incremental changes produce the same state as a full sync
       } else {
         const nodeId = NODES[prng.below(3)]!;
         const down = prng.below(2) === 0 && !stopped.has(nodeId);
-        await nodeIs(cluster, nodeId, down ? NodeStatus_State.DOWN : NodeStatus_State.READY);
+        await setNodeState(cluster, nodeId, down ? NodeStatus_State.DOWN : NodeStatus_State.READY);
         if (down) {
           cluster.agents.unplug(nodeId);
           stopped.add(nodeId);
@@ -340,16 +346,16 @@ test.serial("overlays: incremental changes produce the same state as a full sync
       await cluster.sim.advance(prng.below(300));
     }
     for (const id of stopped) {
-      await nodeIs(cluster, id, NodeStatus_State.READY);
+      await setNodeState(cluster, id, NodeStatus_State.READY);
       cluster.agents.plugIn(id);
     }
     await cluster.sim.advance(30_000);
     for (const [at, id] of NODES.entries()) {
-      const told = listeners[at]!.everything;
+      const incremental = listeners[at]!.snapshot;
       listeners[at]!.leave();
       const fresh = new Listener(overlays, id);
       await cluster.sim.advance(50);
-      t.deepEqual(told, fresh.everything, `${id} of seed ${seed}`);
+      t.deepEqual(incremental, fresh.snapshot, `${id} of seed ${seed}`);
     }
     t.false(cluster.tasks("s0").some(({ id }) => overlays.isHeld(id)));
   });

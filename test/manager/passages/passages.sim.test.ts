@@ -47,7 +47,7 @@ test("passages: finds a container by id, task name or a prefix of either", async
   const scene = await sceneWith(ECHO);
   await scene.putTask("t22", "n2", 2);
   await scene.putTask("t23", "n2", 2);
-  const found = async (container: string): Promise<string> => {
+  const resolve = async (container: string): Promise<string> => {
     try {
       const { opened, giveUp } = await scene.open({ container });
       giveUp();
@@ -57,14 +57,17 @@ test("passages: finds a container by id, task name or a prefix of either", async
     }
   };
   for (const name of ["web.1.t1", "/web.1.t1", "web.1.t", containerId("t1")]) {
-    t.is(await found(name), "t1", name);
+    t.is(await resolve(name), "t1", name);
   }
-  t.is(await found(containerId("t1").slice(0, 10)), "t1");
-  t.is(await found("c0ffee"), "No such container: c0ffee (the prefix matches several containers)");
+  t.is(await resolve(containerId("t1").slice(0, 10)), "t1");
+  t.is(
+    await resolve("c0ffee"),
+    "No such container: c0ffee (the prefix matches several containers)",
+  );
   for (const name of ["web", "web.1", "web.2.", "c0f", "web.1.nobody", "deadbeef", ""]) {
-    t.is(await found(name), `No such container: ${name}`);
+    t.is(await resolve(name), `No such container: ${name}`);
   }
-  t.regex(await found("web.2.t22"), /on node n2, which is no longer part of this swarm/);
+  t.regex(await resolve("web.2.t22"), /on node n2, which is no longer part of this swarm/);
 });
 
 test("passages: resolves a manager's local container only if its engine could not", async (t) => {
@@ -72,18 +75,18 @@ test("passages: resolves a manager's local container only if its engine could no
   await t.throwsAsync(scene.open({ container: "web.1.t1" }, { by: "n1" }), {
     message: "No such container: web.1.t1",
   });
-  for (const wanted of [{ taskId: "t1" }, { container: "web.1.t" }]) {
-    const passage = await scene.open(wanted, { by: "n1" });
+  for (const request of [{ taskId: "t1" }, { container: "web.1.t" }]) {
+    const passage = await scene.open(request, { by: "n1" });
     t.is(passage.opened.taskId, "t1");
   }
 });
 
 test("passages: a slow reader applies backpressure to the writer", async (t) => {
   let sent = 0;
-  const part = new Uint8Array(64 * 1024);
+  const chunk = new Uint8Array(64 * 1024);
   const scene = await sceneWith({
     serve: async ({ send, finish }) => {
-      for (; sent < 400; sent++) await send(part);
+      for (; sent < 400; sent++) await send(chunk);
       await finish();
     },
   });
@@ -97,7 +100,7 @@ test("passages: a slow reader applies backpressure to the writer", async (t) => 
   })();
   await scene.sim.finish(passage.finish());
   await scene.sim.finish(reading);
-  t.is(read, 400 * part.length);
+  t.is(read, 400 * chunk.length);
 });
 
 test("passages: a disconnect on one side fails the other side", async (t) => {
@@ -130,19 +133,19 @@ test("passages: a disconnect on one side fails the other side", async (t) => {
 });
 
 test("passages: an idle engine connection is closed after the caller disconnects", async (t) => {
-  let isOver = false;
+  let isClosed = false;
   const scene = await sceneWith({
     serve: async (_passage, signal) => {
       await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
-      isOver = true;
+      isClosed = true;
     },
   });
   const passage = await scene.open({ container: "web.1.t1" });
   await scene.sim.advance(60_000);
-  t.false(isOver);
+  t.false(isClosed);
   passage.giveUp();
   await scene.sim.advance(11_000);
-  t.true(isOver);
+  t.true(isClosed);
 });
 
 test("passages: losing the session or leader fails open passages, and new ones work afterwards", async (t) => {
@@ -186,12 +189,17 @@ test("passages: a node serves only the containers of its own tasks", async (t) =
 test("passages: the error for an unreachable container names its node and the cause", async (t) => {
   const scene = new PassageScene();
   const { READY, DOWN } = NodeStatus_State;
-  const ours = { [SKEIN_LABEL]: "1" };
+  const skeinLabels = { [SKEIN_LABEL]: "1" };
   const cases = [
     ["engine", {}, READY, /host-engine, which runs Docker Engine rather than Skein: connect to/],
-    ["closed", { ...ours, [REMOTE_CONTAINERS_LABEL]: "off" }, READY, /--no-remote-containers/],
-    ["down", ours, DOWN, /host-down, which is down/],
-    ["fresh", ours, READY, /is not accepting requests from managers/],
+    [
+      "closed",
+      { ...skeinLabels, [REMOTE_CONTAINERS_LABEL]: "off" },
+      READY,
+      /--no-remote-containers/,
+    ],
+    ["down", skeinLabels, DOWN, /host-down, which is down/],
+    ["fresh", skeinLabels, READY, /is not accepting requests from managers/],
   ] as const;
   for (const [id, labels, state, message] of cases) {
     await scene.putNode(id, labels, state);
@@ -239,10 +247,10 @@ test("passages: enforces the limit of open passages per node", async (t) => {
 });
 
 test("passages: workers cannot open a passage, and third parties cannot use one", async (t) => {
-  const held: IncomingPassage[] = [];
+  const passages: IncomingPassage[] = [];
   const scene = await sceneWith({
     serve: async (passage, signal) => {
-      held.push(passage);
+      passages.push(passage);
       await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
     },
   });
@@ -258,7 +266,7 @@ test("passages: workers cannot open a passage, and third parties cannot use one"
   await t.throwsAsync(scene.sim.finish(send.finish()), refused);
 
   await scene.open({ container: "web.1.t1" });
-  const passageId = held[0]?.call.passageId ?? "";
+  const passageId = passages[0]?.call.passageId ?? "";
   t.not(passageId, "");
   const receive = makeReceivePassageRequest({ passageId });
   await t.throwsAsync(next(worker.serverStream(PassagesService.Receive, receive, options)), {
@@ -267,8 +275,8 @@ test("passages: workers cannot open a passage, and third parties cannot use one"
   const answer = worker.clientStream(PassagesService.Answer, options);
   await scene.sim.finish(answer.send(makePassageBytes({ passageId })));
   await t.throwsAsync(scene.sim.finish(answer.finish()), { message: /There is no passage/ });
-  const stranger = scene.dial("m3", NodeRole.MANAGER, "m1:2377");
-  const sent = stranger.clientStream(PassagesService.Send, options);
+  const otherManager = scene.dial("m3", NodeRole.MANAGER, "m1:2377");
+  const sent = otherManager.clientStream(PassagesService.Send, options);
   await scene.sim.finish(sent.send(makePassageBytes({ passageId })));
   await t.throwsAsync(scene.sim.finish(sent.finish()), { message: /There is no passage/ });
 });

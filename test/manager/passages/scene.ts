@@ -45,7 +45,7 @@ export class PassageScene {
   readonly network = new SimNetwork(this.sim);
   readonly store = new LocalStore(this.sim.process("store"));
   readonly #passages;
-  #reign = new AbortController();
+  #leadership = new AbortController();
 
   constructor() {
     const leader = this.sim.process("m1");
@@ -66,12 +66,12 @@ export class PassageScene {
   }
 
   lead(): void {
-    this.#reign = new AbortController();
-    void this.#passages.run(this.#reign.signal);
+    this.#leadership = new AbortController();
+    void this.#passages.run(this.#leadership.signal);
   }
 
   stepDown(): void {
-    this.#reign.abort();
+    this.#leadership.abort();
   }
 
   async putCluster(labels: Readonly<Record<string, string>>): Promise<void> {
@@ -118,11 +118,11 @@ export class PassageScene {
     server: PassageServer,
     address = "m1:2377",
   ): AbortController {
-    const life = new AbortController();
+    const controller = new AbortController();
     const { clock, log } = this.sim.process(`agent-${nodeId}`);
     const answers = new PassageAnswers({ server, clock, log, tasks: { tasks } });
-    void answers.run(this.dial(nodeId, NodeRole.WORKER, address), life.signal);
-    return life;
+    void answers.run(this.dial(nodeId, NodeRole.WORKER, address), controller.signal);
+    return controller;
   }
 
   async open(
@@ -138,14 +138,14 @@ export class PassageScene {
 /** Echoes all data and closes when the peer does. */
 export const ECHO: PassageServer = {
   serve: async ({ received, send, finish }: IncomingPassage) => {
-    for await (const part of received) await send(part);
+    for await (const chunk of received) await send(chunk);
     await finish();
   },
 };
 
-export async function textOf(parts: AsyncIterable<Uint8Array>): Promise<string> {
+export async function textOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
   let text = "";
-  for await (const part of parts) text += new TextDecoder().decode(part);
+  for await (const chunk of chunks) text += new TextDecoder().decode(chunk);
   return text;
 }
 

@@ -205,14 +205,14 @@ test("ReplicatedStore: every replica skips an invalid entry and applies later on
 test("ReplicatedStore: a local entry is revalidated if another entry commits first", async (t) => {
   const { store, followers, raft } = testStore({ followers: 1 });
   raft.hold = true;
-  const own = store.update((tx) => tx.create("node", makeNode({ id: "n1" })));
+  const localUpdate = store.update((tx) => tx.create("node", makeNode({ id: "n1" })));
   await settle();
   raft.append(
     encodeActions([{ action: "create", kind: "node", object: makeNode({ id: "n1", role: 1 }) }]),
   );
   raft.release();
 
-  await t.throwsAsync(own, { code: "aborted" });
+  await t.throwsAsync(localUpdate, { code: "aborted" });
 
   for (const one of [store, ...followers]) {
     t.is(
@@ -251,7 +251,7 @@ test("ReplicatedStore: equal states produce equal snapshots, which restore state
   t.deepEqual([...(followers[0]?.snapshot(membership) ?? [])], data);
 
   const { store: other } = testStore();
-  const restored = await other.restore(40, cut(data, 7));
+  const restored = await other.restore(40, rechunk(data, 7));
 
   t.deepEqual(restored, membership);
   t.deepEqual(nodeIds(other), ["n1", "n2"]);
@@ -268,21 +268,21 @@ test("ReplicatedStore: a snapshot ignores later writes and decodes with any chun
 
   const parts = store.snapshot({ members: [], removed: [7n] });
   await store.update((tx) => tx.remove("node", "n0000"));
-  const taken = [...parts];
-  t.true(taken.length >= 3);
+  const chunks = [...parts];
+  t.true(chunks.length >= 3);
 
   for (const size of [1, 5, 1000, 1 << 20]) {
-    const { membership, store: held } = await decodeSnapshot(cut(taken, size));
+    const { membership, store: decoded } = await decodeSnapshot(rechunk(chunks, size));
     t.deepEqual(membership?.removed, [7n]);
     t.deepEqual(
-      held.nodes.map(({ id }) => id),
+      decoded.nodes.map(({ id }) => id),
       many,
     );
-    t.is(held.tasks[0]?.id, "t1");
+    t.is(decoded.tasks[0]?.id, "t1");
   }
   const empty = testStore().store;
-  const nothing = empty.snapshot({ members: [], removed: [] });
-  t.deepEqual((await empty.restore(9, cut([...nothing], 3))).members, []);
+  const emptySnapshot = empty.snapshot({ members: [], removed: [] });
+  t.deepEqual((await empty.restore(9, rechunk([...emptySnapshot], 3))).members, []);
 });
 
 test("ReplicatedStore: decodes Docker's snapshots, which have a single store field", async (t) => {
@@ -293,19 +293,19 @@ test("ReplicatedStore: decodes Docker's snapshots, which have a single store fie
   });
   const bytes = SnapshotCodec.encode(snapshot);
   for (const size of [1, 64, 1 << 20]) {
-    const { membership, store } = await decodeSnapshot(cut([bytes], size));
+    const { membership, store } = await decodeSnapshot(rechunk([bytes], size));
     t.true(deepEqual(membership, snapshot.membership));
     t.true(deepEqual(store, snapshot.store));
   }
   for (const length of [bytes.length - 1, bytes.length - 30]) {
-    await t.throwsAsync(decodeSnapshot(cut([bytes.subarray(0, length)], 64)), {
+    await t.throwsAsync(decodeSnapshot(rechunk([bytes.subarray(0, length)], 64)), {
       message: /is damaged: it is truncated/,
     });
   }
 });
 
 /** Concatenates `parts` and splits them into chunks of `size` bytes. */
-async function* cut(parts: readonly Uint8Array[], size: number): AsyncGenerator<Uint8Array> {
+async function* rechunk(parts: readonly Uint8Array[], size: number): AsyncGenerator<Uint8Array> {
   const whole = Buffer.concat(parts);
   for (let at = 0; at < whole.length; at += size) yield whole.subarray(at, at + size);
 }

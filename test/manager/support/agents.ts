@@ -15,9 +15,9 @@ export class Agents {
   /** Duration of each state transition. */
   stepMs = 5;
   /** Returns the state in which a running task ends, or undefined to keep it running. */
-  endOf: (task: Task) => TaskState | undefined = () => undefined;
+  exitState: (task: Task) => TaskState | undefined = () => undefined;
   /** Return true to reject a task during preparation, as for a missing image. */
-  refuses: (task: Task) => boolean = () => false;
+  shouldReject: (task: Task) => boolean = () => false;
   /** Number of running tasks after each commit. */
   readonly history: { readonly atMs: number; readonly running: number }[] = [];
 
@@ -26,7 +26,7 @@ export class Agents {
     this.#clock = clock;
     store.onCommit(({ changes }) => {
       for (const { kind, action, object } of changes) {
-        if (kind === "task" && action !== "remove") this.#soon(object.id);
+        if (kind === "task" && action !== "remove") this.#scheduleStep(object.id);
       }
       const running = this.running().length;
       this.history.push({ atMs: clock.monotonicMs(), running });
@@ -46,11 +46,11 @@ export class Agents {
   plugIn(nodeId: string): void {
     this.#unplugged.delete(nodeId);
     this.#store.view((tx) => {
-      for (const { id } of tx.tasks.onNode(nodeId)) this.#soon(id);
+      for (const { id } of tx.tasks.onNode(nodeId)) this.#scheduleStep(id);
     });
   }
 
-  #soon(taskId: string): void {
+  #scheduleStep(taskId: string): void {
     this.#clock.after(this.stepMs, () => void this.#step(taskId).catch(() => undefined));
   }
 
@@ -75,9 +75,10 @@ export class Agents {
     if (state < TaskState.ASSIGNED || isTerminal(state)) return undefined;
     if (this.#unplugged.has(task.nodeId)) return undefined;
     if (task.desiredState > TaskState.COMPLETE) return TaskState.SHUTDOWN;
-    if (state < TaskState.READY) return this.refuses(task) ? TaskState.REJECTED : TaskState.READY;
+    if (state < TaskState.READY)
+      return this.shouldReject(task) ? TaskState.REJECTED : TaskState.READY;
     if (task.desiredState === TaskState.READY) return undefined;
     if (state < TaskState.RUNNING) return TaskState.RUNNING;
-    return this.endOf(task);
+    return this.exitState(task);
   }
 }

@@ -33,7 +33,7 @@ export class TestCluster {
   readonly raft: LocalRaft;
   readonly agents: Agents;
   readonly violations: string[] = [];
-  #reign = new AbortController();
+  #leadership = new AbortController();
   #leading: Promise<void> | undefined;
 
   constructor(seed: number, nodes: readonly Node[]) {
@@ -55,14 +55,14 @@ export class TestCluster {
 
   /** Starts a new leader over the same store. */
   lead(): void {
-    this.#reign = new AbortController();
+    this.#leadership = new AbortController();
     const { clock, entropy, log } = this.process;
-    this.#leading = runLeader({ store: this.store, clock, entropy, log }, this.#reign.signal);
+    this.#leading = runLeader({ store: this.store, clock, entropy, log }, this.#leadership.signal);
   }
 
   /** Ends the leader's loops and waits for them. */
   async depose(): Promise<void> {
-    this.#reign.abort();
+    this.#leadership.abort();
     await this.sim.finish(this.#leading ?? Promise.resolve());
   }
 
@@ -95,12 +95,12 @@ export class TestCluster {
     return this.setNode(id, (node) => ({ ...node, status: makeNodeStatus({ state }) }));
   }
 
-  async nodeDies(id: string): Promise<void> {
+  async killNode(id: string): Promise<void> {
     this.agents.unplug(id);
     await this.setState(id, NodeStatus_State.DOWN);
   }
 
-  async nodeReturns(id: string): Promise<void> {
+  async reviveNode(id: string): Promise<void> {
     await this.setState(id, NodeStatus_State.READY);
     this.agents.plugIn(id);
   }
@@ -118,14 +118,14 @@ export class TestCluster {
   }
 
   /** Formats the slots and nodes of running tasks, e.g. `1@n1 2@n2`. */
-  where(serviceId: string): string {
+  placements(serviceId: string): string {
     return this.running(serviceId)
       .map(({ slot, nodeId }) => `${slot}@${nodeId}`)
       .sort()
       .join(" ");
   }
 
-  async runsUntil(serviceId: string, count: number, limitMs = 30_000): Promise<void> {
+  async waitForRunning(serviceId: string, count: number, limitMs = 30_000): Promise<void> {
     await this.sim.runUntil(
       () => {
         const wanted = this.running(serviceId).filter(
@@ -144,14 +144,15 @@ export class TestCluster {
       if (change.kind !== "task" || change.action !== "update") continue;
       const { object: after, previous: before } = change;
       const [from, to] = [before.status?.state ?? 0, after.status?.state ?? 0];
-      const say = (what: string): void => void this.violations.push(`${what} of task ${after.id}`);
-      if (to < from) say(`state went back from ${from} to ${to}`);
-      if (isTerminal(from) && to !== from) say(`an end was changed from ${from} to ${to}`);
-      if (after.desiredState < before.desiredState) say("desired state went back");
-      if (before.nodeId !== "" && after.nodeId !== before.nodeId) say("node changed");
-      if (after.spec !== before.spec || after.slot !== before.slot) say("identity changed");
+      const report = (violation: string): void =>
+        void this.violations.push(`${violation} of task ${after.id}`);
+      if (to < from) report(`state went back from ${from} to ${to}`);
+      if (isTerminal(from) && to !== from) report(`an end was changed from ${from} to ${to}`);
+      if (after.desiredState < before.desiredState) report("desired state went back");
+      if (before.nodeId !== "" && after.nodeId !== before.nodeId) report("node changed");
+      if (after.spec !== before.spec || after.slot !== before.slot) report("identity changed");
       if (to >= TaskState.ASSIGNED && to <= TaskState.RUNNING && after.nodeId === "")
-        say("no node");
+        report("no node");
     }
   }
 }

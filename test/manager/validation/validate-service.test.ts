@@ -58,13 +58,13 @@ const hostPort = (publishedPort: number, protocol: PortConfig_Protocol = PortCon
 const ingressPort = makePortConfig({ targetPort: 80, publishedPort: 80 });
 const labelled = (labels: Record<string, string>): ServiceSpec =>
   serviceSpec("web", { spec: { annotations: makeAnnotations({ name: "web", labels }) } });
-const MINUS = durationOf(-1);
+const NEGATIVE_DURATION = durationOf(-1);
 const DIGEST = `sha256:${"0".repeat(64)}`;
 
 const secretAt = (secretId: string, secretName: string, target: string): SecretReference =>
   makeSecretReference({ secretId, secretName, file: makeFileTarget({ name: target }) });
 
-const REFUSED: readonly (readonly [text: string, spec: ServiceSpec])[] = [
+const INVALID_SPECS: readonly (readonly [text: string, spec: ServiceSpec])[] = [
   ["invalidArgument: meta: name must be provided", named("")],
   ["invalidArgument: name must be valid as a DNS name component", named("not valid!")],
   ["invalidArgument: name must be valid as a DNS name component", named("-web")],
@@ -132,11 +132,11 @@ const REFUSED: readonly (readonly [text: string, spec: ServiceSpec])[] = [
   ],
   [
     "invalidArgument: TaskSpec: restart-delay cannot be negative",
-    task({ restart: makeRestartPolicy({ delay: MINUS }) }),
+    task({ restart: makeRestartPolicy({ delay: NEGATIVE_DURATION }) }),
   ],
   [
     "invalidArgument: TaskSpec: restart-window cannot be negative",
-    task({ restart: makeRestartPolicy({ window: MINUS }) }),
+    task({ restart: makeRestartPolicy({ window: NEGATIVE_DURATION }) }),
   ],
   ["unknown: constraint expected one operator from ==, !=", constraint("node.role>manager")],
   ["unknown: key 'no de.role' is invalid", constraint("no de.role==manager")],
@@ -165,7 +165,7 @@ const REFUSED: readonly (readonly [text: string, spec: ServiceSpec])[] = [
   ],
   [
     "invalidArgument: ContainerSpec: stop-grace-period cannot be negative",
-    container({ stopGracePeriod: MINUS }),
+    container({ stopGracePeriod: NEGATIVE_DURATION }),
   ],
   ...(["interval", "timeout", "startPeriod", "startInterval"] as const).map(
     (field) =>
@@ -196,11 +196,11 @@ const REFUSED: readonly (readonly [text: string, spec: ServiceSpec])[] = [
       [
         [
           "invalidArgument: TaskSpec: update-delay cannot be negative",
-          spec({ [field]: makeUpdateConfig({ delay: MINUS }) }),
+          spec({ [field]: makeUpdateConfig({ delay: NEGATIVE_DURATION }) }),
         ],
         [
           "invalidArgument: TaskSpec: update-monitor cannot be negative",
-          spec({ [field]: makeUpdateConfig({ monitor: MINUS }) }),
+          spec({ [field]: makeUpdateConfig({ monitor: NEGATIVE_DURATION }) }),
         ],
         [
           "invalidArgument: TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1",
@@ -278,11 +278,11 @@ const REFUSED: readonly (readonly [text: string, spec: ServiceSpec])[] = [
   ],
 ];
 
-for (const [index, [text, wrong]] of REFUSED.entries()) {
+for (const [index, [text, invalidSpec]] of INVALID_SPECS.entries()) {
   test(`CreateService: refusal ${index + 1}: ${text}`, async (t) => {
     const scene = new ControlScene();
 
-    t.is(await refusal(scene.create(wrong)), text);
+    t.is(await refusal(scene.create(invalidSpec)), text);
     t.is(
       scene.store.view((tx) => tx.services.size),
       0,
@@ -292,7 +292,7 @@ for (const [index, [text, wrong]] of REFUSED.entries()) {
 
 test("CreateService: the error for an invalid template names the field", async (t) => {
   const scene = new ControlScene();
-  const wrongs: readonly (readonly [Partial<ContainerSpec>, RegExp])[] = [
+  const cases: readonly (readonly [Partial<ContainerSpec>, RegExp])[] = [
     [{ env: ["A={{.Nope}}"] }, /^invalidArgument: expanding env failed: .*Nope/],
     [{ hostname: "{{.Node.Nope}}" }, /^invalidArgument: expanding hostname failed: .*Nope/],
     [
@@ -301,8 +301,7 @@ test("CreateService: the error for an invalid template names the field", async (
     ],
   ];
 
-  for (const [fields, text] of wrongs)
-    t.regex(await refusal(scene.create(container(fields))), text);
+  for (const [fields, text] of cases) t.regex(await refusal(scene.create(container(fields))), text);
 });
 
 test("CreateService: accepts specs that are valid in Swarm", async (t) => {
@@ -311,7 +310,7 @@ test("CreateService: accepts specs that are valid in Swarm", async (t) => {
     ...["busybox", "busybox:1.36", `busybox@${DIGEST}`, `busybox:1@${DIGEST}`, "a__b/c--d.e"],
     ...["registry.example.org:5000/team/app:v1.0_x", "localhost/app", "[::1]:5000/app:1"],
   ];
-  const sound: readonly ServiceSpec[] = [
+  const validSpecs: readonly ServiceSpec[] = [
     ...images.map((image) => container({ image })),
     named("a-b_c.d".replace(".", "")),
     named("A".repeat(63)),
@@ -329,10 +328,11 @@ test("CreateService: accepts specs that are valid in Swarm", async (t) => {
     }),
   ];
 
-  for (const [index, good] of sound.entries()) {
-    const name = good.annotations?.name === "web" ? `web${index}` : good.annotations?.name;
-    const annotations = makeAnnotations({ ...good.annotations, name: name ?? "" });
-    await t.notThrowsAsync(scene.create({ ...good, annotations }), JSON.stringify(good));
+  for (const [index, validSpec] of validSpecs.entries()) {
+    const name =
+      validSpec.annotations?.name === "web" ? `web${index}` : validSpec.annotations?.name;
+    const annotations = makeAnnotations({ ...validSpec.annotations, name: name ?? "" });
+    await t.notThrowsAsync(scene.create({ ...validSpec, annotations }), JSON.stringify(validSpec));
   }
 });
 

@@ -190,15 +190,17 @@ test("UpdateService: a rollback swaps the specs and versions and sets the update
   const first = await scene.create(serviceSpec("web"));
   const second = await scene.update(first, { spec: scaled(first.spec, 3) });
 
-  const back = await scene.update(second, { rollback: UpdateServiceRequest_Rollback.PREVIOUS });
+  const rolledBack = await scene.update(second, {
+    rollback: UpdateServiceRequest_Rollback.PREVIOUS,
+  });
 
-  t.is(back.spec?.replicated?.replicas, 1);
-  t.is(back.previousSpec?.replicated?.replicas, 3);
-  t.deepEqual(back.specVersion, first.specVersion);
-  t.deepEqual(back.previousSpecVersion, second.specVersion);
-  t.is(back.updateStatus?.state, UpdateStatus_UpdateState.ROLLBACK_STARTED);
-  t.is(back.updateStatus?.message, "manually requested rollback");
-  const forward = await scene.update(back, { spec: scaled(back.spec, 5) });
+  t.is(rolledBack.spec?.replicated?.replicas, 1);
+  t.is(rolledBack.previousSpec?.replicated?.replicas, 3);
+  t.deepEqual(rolledBack.specVersion, first.specVersion);
+  t.deepEqual(rolledBack.previousSpecVersion, second.specVersion);
+  t.is(rolledBack.updateStatus?.state, UpdateStatus_UpdateState.ROLLBACK_STARTED);
+  t.is(rolledBack.updateStatus?.message, "manually requested rollback");
+  const forward = await scene.update(rolledBack, { spec: scaled(rolledBack.spec, 5) });
   t.is(forward.updateStatus, undefined);
 });
 
@@ -280,12 +282,12 @@ test("GetService: insertDefaults fills in only the missing fields", async (t) =>
     makeGetServiceRequest({ serviceId: id, insertDefaults: true }),
   );
 
-  const shown = service?.spec;
-  t.deepEqual(shown?.task?.restart, { ...restart, delay: { seconds: 5, nanos: 0 } });
-  t.deepEqual(shown?.task?.container?.stopGracePeriod, { seconds: 10, nanos: 0 });
-  t.deepEqual(shown?.update?.monitor, { seconds: 5, nanos: 0 });
-  t.is(shown?.rollback?.parallelism, 1);
-  t.is(shown?.endpoint, undefined);
+  const effectiveSpec = service?.spec;
+  t.deepEqual(effectiveSpec?.task?.restart, { ...restart, delay: { seconds: 5, nanos: 0 } });
+  t.deepEqual(effectiveSpec?.task?.container?.stopGracePeriod, { seconds: 10, nanos: 0 });
+  t.deepEqual(effectiveSpec?.update?.monitor, { seconds: 5, nanos: 0 });
+  t.is(effectiveSpec?.rollback?.parallelism, 1);
+  t.is(effectiveSpec?.endpoint, undefined);
   t.is((await scene.service(id)).spec?.update, undefined);
 });
 
@@ -331,7 +333,7 @@ test("ListServices: combines name, id, label and runtime filters", async (t) => 
 test("ListServiceStatuses: counts running, desired and completed tasks", async (t) => {
   const scene = new ControlScene();
   const web = await scene.create(scaled(serviceSpec("web"), 3));
-  const everywhere = await scene.create(
+  const globalService = await scene.create(
     serviceSpec("everywhere", { spec: { replicated: undefined, global: makeGlobalService() } }),
   );
   const job = makeService({
@@ -364,9 +366,9 @@ test("ListServiceStatuses: counts running, desired and completed tasks", async (
       task(web.id, RUNNING),
       task(web.id, RUNNING, { desiredState: SHUTDOWN }),
       task(web.id, FAILED, { desiredState: SHUTDOWN }),
-      task(everywhere.id, RUNNING),
-      task(everywhere.id, PENDING),
-      task(everywhere.id, FAILED, { desiredState: SHUTDOWN }),
+      task(globalService.id, RUNNING),
+      task(globalService.id, PENDING),
+      task(globalService.id, FAILED, { desiredState: SHUTDOWN }),
       task("job", COMPLETE, ofIteration(0)),
       task("job", COMPLETE, ofIteration(1)),
       task("job", RUNNING, ofIteration(1)),
@@ -377,7 +379,7 @@ test("ListServiceStatuses: counts running, desired and completed tasks", async (
 
   const { statuses } = await scene.call(
     ControlService.ListServiceStatuses,
-    makeListServiceStatusesRequest({ services: [web.id, everywhere.id, "job", "nobody"] }),
+    makeListServiceStatusesRequest({ services: [web.id, globalService.id, "job", "nobody"] }),
   );
 
   t.deepEqual(

@@ -28,8 +28,8 @@ import { ControlScene, refusal, serviceSpec } from "../control-scene.ts";
 const ENDPOINT = makeEndpointSpec({ ports: [makePortConfig({ publishedPort: 1 })] });
 
 async function scene(): Promise<{ readonly scene: ControlScene; readonly serviceId: string }> {
-  const made = new ControlScene();
-  const first = await made.create(
+  const control = new ControlScene();
+  const first = await control.create(
     serviceSpec("web", {
       spec: { annotations: makeAnnotations({ name: "web", labels: { tier: "front" } }) },
     }),
@@ -37,8 +37,8 @@ async function scene(): Promise<{ readonly scene: ControlScene; readonly service
   const image = (name: string): Task["spec"] =>
     makeTaskSpec({ container: makeContainerSpec({ image: name }) });
   // Update twice to get a distinct spec version.
-  const once = await made.update(first, { spec: serviceSpec("web") });
-  const second = await made.update(once, { spec: serviceSpec("web") });
+  const once = await control.update(first, { spec: serviceSpec("web") });
+  const second = await control.update(once, { spec: serviceSpec("web") });
   const base = {
     serviceId: first.id,
     serviceAnnotations: first.spec?.annotations,
@@ -46,7 +46,7 @@ async function scene(): Promise<{ readonly scene: ControlScene; readonly service
     desiredState: TaskState.RUNNING,
     specVersion: first.specVersion,
   };
-  await made.store.update((tx) => {
+  await control.store.update((tx) => {
     // Older spec version, identical spec.
     tx.create(
       "task",
@@ -67,16 +67,16 @@ async function scene(): Promise<{ readonly scene: ControlScene; readonly service
       }),
     );
   });
-  return { scene: made, serviceId: first.id };
+  return { scene: control, serviceId: first.id };
 }
 
 test("ListTasks: filters by service, node, name, label, desired state, runtime and being up to date", async (t) => {
-  const { scene: made, serviceId } = await scene();
+  const { scene: control, serviceId } = await scene();
   const list = async (
     filters: Parameters<typeof makeListTasksRequest_Filters>[0],
   ): Promise<readonly string[]> => {
     const request = makeListTasksRequest({ filters: makeListTasksRequest_Filters(filters) });
-    const { tasks } = await made.call(ControlService.ListTasks, request);
+    const { tasks } = await control.call(ControlService.ListTasks, request);
     return tasks.map(({ id }) => id).sort();
   };
 
@@ -96,14 +96,14 @@ test("ListTasks: filters by service, node, name, label, desired state, runtime a
 });
 
 test("ListTasks: upToDate selects the tasks that an update would not replace", async (t) => {
-  const made = new ControlScene();
+  const control = new ControlScene();
   const { READY, RUNNING, PENDING } = TaskState;
   const pulled = makeContainerSpec({
     image: "busybox:1",
     pullOptions: makeContainerSpec_PullOptions({ registryAuth: "new" }),
   });
   const constrained = makePlacement({ constraints: ["node.labels.zone==a"] });
-  const service = await made.create(
+  const service = await control.create(
     serviceSpec("web", { task: { container: pulled, placement: constrained } }),
   );
   const labels = (zone: string): NodeSpec =>
@@ -112,17 +112,17 @@ test("ListTasks: upToDate selects the tasks that an update would not replace", a
     container: makeContainerSpec({ image: "busybox:1" }),
     placement: constrained,
   });
-  const elsewhere = { ...service.spec?.task, placement: makePlacement() } as TaskSpec;
+  const unconstrained = { ...service.spec?.task, placement: makePlacement() } as TaskSpec;
   const tasks: readonly (readonly [id: string, fields: Partial<Task>])[] = [
     ["pulled", { spec: old, status: makeTaskStatus({ state: READY }) }],
     ["notPulled", { spec: old, status: makeTaskStatus({ state: PENDING }) }],
     ["leaving", { spec: old, desiredState: TaskState.SHUTDOWN }],
-    ["fits", { spec: elsewhere, nodeId: "a" }],
-    ["fitsNot", { spec: elsewhere, nodeId: "b" }],
-    ["nowhere", { spec: elsewhere, nodeId: "gone" }],
+    ["fits", { spec: unconstrained, nodeId: "a" }],
+    ["fitsNot", { spec: unconstrained, nodeId: "b" }],
+    ["nowhere", { spec: unconstrained, nodeId: "gone" }],
     ["otherPort", { spec: service.spec?.task, endpoint: makeEndpoint({ spec: ENDPOINT }) }],
   ];
-  await made.store.update((tx) => {
+  await control.store.update((tx) => {
     tx.create("node", makeNode({ id: "a", spec: labels("a") }));
     tx.create("node", makeNode({ id: "b", spec: labels("b") }));
     for (const [id, fields] of tasks) {
@@ -132,7 +132,7 @@ test("ListTasks: upToDate selects the tasks that an update would not replace", a
     }
   });
 
-  const listed = await made.call(
+  const listed = await control.call(
     ControlService.ListTasks,
     makeListTasksRequest({ filters: makeListTasksRequest_Filters({ upToDate: true }) }),
   );
@@ -144,15 +144,15 @@ test("ListTasks: upToDate selects the tasks that an update would not replace", a
 });
 
 test("GetTask and RemoveTask: fail with notFound for a missing task", async (t) => {
-  const { scene: made } = await scene();
+  const { scene: control } = await scene();
   const get = (taskId: string): Promise<unknown> =>
-    made.call(ControlService.GetTask, makeGetTaskRequest({ taskId }));
+    control.call(ControlService.GetTask, makeGetTaskRequest({ taskId }));
 
-  await made.call(ControlService.RemoveTask, makeRemoveTaskRequest({ taskId: "t1" }));
+  await control.call(ControlService.RemoveTask, makeRemoveTaskRequest({ taskId: "t1" }));
 
   t.is(await refusal(get("t1")), "notFound: task t1 not found");
   t.is(
-    await refusal(made.call(ControlService.RemoveTask, makeRemoveTaskRequest({ taskId: "t1" }))),
+    await refusal(control.call(ControlService.RemoveTask, makeRemoveTaskRequest({ taskId: "t1" }))),
     "notFound: task t1 not found",
   );
 });

@@ -22,7 +22,7 @@ import {
 import { isWanted, stateOf } from "../../../../src/manager/orchestrator/task-order.ts";
 import { node } from "../../../support/build.ts";
 import { forSeeds } from "../../../support/seeds.ts";
-import { wantedNetwork } from "../../allocator/scene.ts";
+import { unallocatedNetwork } from "../../allocator/scene.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../../support/cluster.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -38,7 +38,7 @@ async function clusterWith(
   await cluster.sim.finish(
     cluster.store.update((tx) => {
       for (const [name, subnet] of networks) {
-        tx.create("network", wantedNetwork(name, [subnet], { ingress: name === "mesh" }));
+        tx.create("network", unallocatedNetwork(name, [subnet], { ingress: name === "mesh" }));
       }
     }),
   );
@@ -55,7 +55,9 @@ function onNetworks(
 }
 
 /** Lists all allocated addresses with their owners. */
-function held(cluster: TestCluster): readonly (readonly [address: string, holder: string])[] {
+function heldAddresses(
+  cluster: TestCluster,
+): readonly (readonly [address: string, holder: string])[] {
   return cluster.store.view((tx) =>
     [
       ...tx.tasks.all().map((task) => [task.id, heldByTask(task)] as const),
@@ -82,7 +84,7 @@ test.serial(
     ]);
     const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
     await cluster.createService(webService(3, { spec: onNetworks(["back"], { endpoint }) }));
-    await cluster.runsUntil("web", 3);
+    await cluster.waitForRunning("web", 3);
     await cluster.sim.advance(100);
 
     const service = cluster.service("web");
@@ -122,9 +124,9 @@ test.serial(
       ["lent", "10.0.2.0/24"],
     ]);
     const { task } = onNetworks(["back"]);
-    const everywhere = { task: task!, replicated: undefined, global: makeGlobalService() };
-    await cluster.createService(webService(1, { spec: everywhere }));
-    const lent = makeTaskSpec({
+    const globalSpec = { task: task!, replicated: undefined, global: makeGlobalService() };
+    await cluster.createService(webService(1, { spec: globalSpec }));
+    const attachmentSpec = makeTaskSpec({
       attachment: makeNetworkAttachmentSpec({ containerId: "c1" }),
       networks: [makeNetworkAttachmentConfig({ target: "lent" })],
     });
@@ -133,17 +135,22 @@ test.serial(
         tx.create(
           "task",
           makeTask({
-            ...{ id: "visitor", nodeId: "n2", spec: lent, desiredState: TaskState.RUNNING },
+            ...{
+              id: "visitor",
+              nodeId: "n2",
+              spec: attachmentSpec,
+              desiredState: TaskState.RUNNING,
+            },
             status: makeTaskStatus({ state: TaskState.NEW }),
           }),
         ),
       ),
     );
     await cluster.sim.advance(2000);
-    const carried = cluster.store.view((tx) =>
+    const attachedNetworks = cluster.store.view((tx) =>
       tx.nodes.all().map(({ attachments }) => attachments.map(({ network }) => network?.id).sort()),
     );
-    t.deepEqual(carried, [["back"], ["back", "lent"], ["back"]]);
+    t.deepEqual(attachedNetworks, [["back"], ["back", "lent"], ["back"]]);
   },
 );
 
@@ -158,12 +165,12 @@ test.serial("allocation: tasks stay NEW with an error until an address is freed"
   t.regex(waiting[0]?.status?.err ?? "", /^no address is free on network back \(10.0.1.0\/27\):/);
 
   await cluster.updateService("web", withReplicas(20));
-  await cluster.runsUntil("web", 20);
+  await cluster.waitForRunning("web", 20);
   await cluster.createService(webService(10, { id: "late", spec: onNetworks(["back"]) }));
   await cluster.sim.advance(2000);
   t.true(cluster.tasks("late").some(isNew));
   await cluster.updateService("web", withReplicas(5));
-  await cluster.runsUntil("late", 10, 5000);
+  await cluster.waitForRunning("late", 10, 5000);
   t.deepEqual(cluster.violations, []);
 });
 
@@ -176,17 +183,17 @@ test.serial(
     ]);
     const endpoint = makeEndpointSpec({ ports: [makePortConfig({ targetPort: 80 })] });
     await cluster.createService(webService(20, { spec: onNetworks(["back"], { endpoint }) }));
-    await cluster.runsUntil("web", 20);
+    await cluster.waitForRunning("web", 20);
     await cluster.sim.advance(1000);
-    const before = held(cluster);
+    const before = heldAddresses(cluster);
 
     await cluster.depose();
     cluster.lead();
     await cluster.sim.advance(60_000);
-    t.deepEqual(held(cluster), before);
+    t.deepEqual(heldAddresses(cluster), before);
     await cluster.updateService("web", withReplicas(40));
-    await cluster.runsUntil("web", 40);
-    const addresses = held(cluster).map(([address]) => address);
+    await cluster.waitForRunning("web", 40);
+    const addresses = heldAddresses(cluster).map(([address]) => address);
     t.is(new Set(addresses).size, addresses.length);
   },
 );
@@ -202,7 +209,7 @@ test.serial(
       ]);
       const prng = new Prng(seed);
       cluster.store.onCommit(() => {
-        const addresses = held(cluster).map(([address]) => address);
+        const addresses = heldAddresses(cluster).map(([address]) => address);
         if (new Set(addresses).size !== addresses.length) {
           throw new Error(`an address twice: ${addresses.sort().join(", ")}`);
         }
@@ -249,7 +256,9 @@ test.serial(
       await cluster.sim.advance(120_000);
       // Only the nodes' ingress addresses remain.
       t.deepEqual(
-        held(cluster).map(([address, holder]) => `${address.split(" ")[0] ?? ""} ${holder}`),
+        heldAddresses(cluster).map(
+          ([address, holder]) => `${address.split(" ")[0] ?? ""} ${holder}`,
+        ),
         NODES.map((id) => `mesh ${id}`),
       );
       t.deepEqual(cluster.violations, []);

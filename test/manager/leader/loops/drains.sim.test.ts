@@ -27,14 +27,14 @@ const START_FIRST = makeUpdateConfig({
   order: UpdateConfig_UpdateOrder.START_FIRST,
 });
 
-async function running(
+async function startCluster(
   replicas: number,
   spec: Partial<ServiceSpec> = { update: START_FIRST },
   nodes = [node("n1"), node("n2"), node("n3")],
 ): Promise<TestCluster> {
   const cluster = new TestCluster(1, nodes);
   await cluster.createService(webService(replicas, { spec }));
-  await cluster.runsUntil("web", replicas);
+  await cluster.waitForRunning("web", replicas);
   cluster.agents.history.length = 0;
   return cluster;
 }
@@ -45,7 +45,7 @@ const setAvailability = (
   availability: NodeSpec_Availability,
 ): Promise<void> =>
   cluster.setNode(id, (one) => ({ ...one, spec: { ...one.spec!, availability } }));
-const fewest = (cluster: TestCluster): number =>
+const minRunning = (cluster: TestCluster): number =>
   Math.min(...cluster.agents.history.map((one) => one.running));
 const wantedOn = (cluster: TestCluster, id: string): readonly Task[] =>
   cluster.tasks("web").filter((task) => isWanted(task) && task.nodeId === id);
@@ -54,7 +54,7 @@ const labelled = (labels: Record<string, string>): Partial<ServiceSpec> => ({
 });
 
 test.serial("drain: a start-first service never drops below its replica count", async (t) => {
-  const cluster = await running(20);
+  const cluster = await startCluster(20);
   cluster.agents.stepMs = 500;
   await setAvailability(cluster, "n1", DRAIN);
   await cluster.sim.advance(300);
@@ -75,26 +75,26 @@ test.serial("drain: a start-first service never drops below its replica count", 
     ["host-n1 is drained and has no tasks left."],
   );
   t.is(cluster.running("web").length, 20);
-  t.is(fewest(cluster), 20);
+  t.is(minRunning(cluster), 20);
   t.deepEqual(cluster.violations, []);
 });
 
 test.serial(
   "drain: the skein.drain label enables start-first for a stop-first service",
   async (t) => {
-    const cluster = await running(6, labelled({ "skein.drain": "start-first" }));
+    const cluster = await startCluster(6, labelled({ "skein.drain": "start-first" }));
     await setAvailability(cluster, "n1", DRAIN);
     await cluster.sim.advance(5000);
-    t.is(fewest(cluster), 6);
+    t.is(minRunning(cluster), 6);
     t.deepEqual(wantedOn(cluster, "n1"), []);
   },
 );
 
 test.serial("drain: a stop-first service is moved at once, as in Swarm", async (t) => {
-  const cluster = await running(6, {});
+  const cluster = await startCluster(6, {});
   await setAvailability(cluster, "n1", DRAIN);
   await cluster.sim.advance(5000);
-  t.is(fewest(cluster), 4);
+  t.is(minRunning(cluster), 4);
   t.is(cluster.running("web").length, 6);
 });
 
@@ -107,7 +107,7 @@ test.serial(
       resources: makeResourceRequirements({ reservations }),
     });
     const labels = { "skein.drain": "start-first", "skein.drain.limit": "30s" };
-    const cluster = await running(3, { ...labelled(labels), task });
+    const cluster = await startCluster(3, { ...labelled(labels), task });
     await setAvailability(cluster, "n1", DRAIN);
     await cluster.sim.advance(29_000);
     t.is(cluster.running("web").length, 3);
@@ -119,14 +119,14 @@ test.serial(
       "its node is drained and no replacement ran within 30 s",
     ]);
     await setAvailability(cluster, "n1", ACTIVE);
-    await cluster.runsUntil("web", 3);
+    await cluster.waitForRunning("web", 3);
   },
 );
 
 test.serial("drain: a failed replacement is retried while the old task runs", async (t) => {
-  const cluster = await running(3);
+  const cluster = await startCluster(3);
   let failures = 0;
-  cluster.agents.endOf = ({ nodeId }) =>
+  cluster.agents.exitState = ({ nodeId }) =>
     nodeId !== "n1" && failures++ < 2 ? TaskState.FAILED : undefined;
   await setAvailability(cluster, "n1", DRAIN);
   await cluster.sim.advance(30_000);
@@ -137,32 +137,32 @@ test.serial("drain: a failed replacement is retried while the old task runs", as
 test.serial(
   "drain: cancelling a drain keeps the old tasks and stops their replacements",
   async (t) => {
-    const cluster = await running(6);
+    const cluster = await startCluster(6);
     cluster.agents.stepMs = 1000;
-    const before = cluster.where("web");
+    const before = cluster.placements("web");
     await setAvailability(cluster, "n1", DRAIN);
     await cluster.sim.advance(500);
     await setAvailability(cluster, "n1", ACTIVE);
     await cluster.sim.advance(20_000);
-    t.is(cluster.where("web"), before);
+    t.is(cluster.placements("web"), before);
     t.is(cluster.tasks("web").filter(isWanted).length, 6);
-    t.is(fewest(cluster), 6);
+    t.is(minRunning(cluster), 6);
   },
 );
 
 test.serial("drain: tasks are replaced if their node dies during the drain", async (t) => {
-  const cluster = await running(6);
+  const cluster = await startCluster(6);
   cluster.agents.stepMs = 1000;
   await setAvailability(cluster, "n1", DRAIN);
   await cluster.sim.advance(100);
-  await cluster.nodeDies("n1");
+  await cluster.killNode("n1");
   await cluster.sim.advance(20_000);
   t.is(cluster.running("web").filter(isWanted).length, 6);
   t.deepEqual(wantedOn(cluster, "n1"), []);
 });
 
 test.serial("drain: a service update during a drain completes", async (t) => {
-  const cluster = await running(6);
+  const cluster = await startCluster(6);
   cluster.agents.stepMs = 200;
   await setAvailability(cluster, "n1", DRAIN);
   await cluster.sim.advance(300);
@@ -170,12 +170,12 @@ test.serial("drain: a service update during a drain completes", async (t) => {
   await cluster.sim.advance(60_000);
   t.is(cluster.service("web").updateStatus?.message, "update completed");
   t.is(cluster.running("web").length, 6);
-  t.is(fewest(cluster), 6);
+  t.is(minRunning(cluster), 6);
   t.deepEqual(wantedOn(cluster, "n1"), []);
 });
 
 test.serial("drain: a new leader resumes a drain without losing replicas", async (t) => {
-  const cluster = await running(6);
+  const cluster = await startCluster(6);
   cluster.agents.stepMs = 800;
   await setAvailability(cluster, "n1", DRAIN);
   await cluster.sim.advance(500);
@@ -184,6 +184,6 @@ test.serial("drain: a new leader resumes a drain without losing replicas", async
   cluster.lead();
   await cluster.sim.advance(10_000);
   t.is(cluster.running("web").length, 6);
-  t.is(fewest(cluster), 6);
+  t.is(minRunning(cluster), 6);
   t.deepEqual(wantedOn(cluster, "n1"), []);
 });

@@ -2,20 +2,20 @@ import test from "ava";
 import { withNewKeys } from "../../../../src/manager/leader/loops/network-keys.ts";
 import { makeCluster, type Cluster } from "../../../../src/model/generated/types.ts";
 
-function drawn(): () => Uint8Array {
+function keyGenerator(): () => Uint8Array {
   let next = 0;
   return () => new Uint8Array(16).fill(++next);
 }
 
-const shown = ({ networkBootstrapKeys }: Cluster): readonly string[] =>
+const formatKeys = ({ networkBootstrapKeys }: Cluster): readonly string[] =>
   networkBootstrapKeys.map(({ subsystem, lamportTime, key }) => {
     return `${subsystem} ${lamportTime} ${key[0] ?? 0}`;
   });
 
 test("network keys: rotation keeps the newest three keys per subsystem", (t) => {
-  const draw = drawn();
-  const first = withNewKeys(makeCluster({ id: "c" }), 3, draw);
-  t.deepEqual(shown(first), [
+  const generateKey = keyGenerator();
+  const first = withNewKeys(makeCluster({ id: "c" }), 3, generateKey);
+  t.deepEqual(formatKeys(first), [
     "networking:gossip 1 1",
     "networking:gossip 2 2",
     "networking:gossip 3 3",
@@ -23,8 +23,8 @@ test("network keys: rotation keeps the newest three keys per subsystem", (t) => 
     "networking:ipsec 5 5",
     "networking:ipsec 6 6",
   ]);
-  const next = withNewKeys(first, 1, draw);
-  t.deepEqual(shown(next), [
+  const next = withNewKeys(first, 1, generateKey);
+  t.deepEqual(formatKeys(next), [
     "networking:gossip 2 2",
     "networking:gossip 3 3",
     "networking:gossip 7 7",

@@ -30,10 +30,10 @@ for (const [delay, atLeastMs] of [
   [undefined, 5000],
   [2000, 2000],
 ] as const) {
-  const named = delay === undefined ? "the default delay" : `a delay of ${delay} ms`;
-  test.serial(`restarts: a rejected task is retried after ${named}`, async (t) => {
+  const label = delay === undefined ? "the default delay" : `a delay of ${delay} ms`;
+  test.serial(`restarts: a rejected task is retried after ${label}`, async (t) => {
     const cluster = new TestCluster(1, [node("n1")]);
-    cluster.agents.refuses = () => true;
+    cluster.agents.shouldReject = () => true;
     const restart =
       delay === undefined
         ? {}
@@ -60,17 +60,17 @@ for (const [delay, atLeastMs] of [
 
 test.serial("restarts: rejected tasks are replaced once the image is corrected", async (t) => {
   const cluster = new TestCluster(1, [node("n1")]);
-  cluster.agents.refuses = ({ spec: asked }) => asked?.container?.image !== "app:2";
+  cluster.agents.shouldReject = ({ spec: taskSpec }) => taskSpec?.container?.image !== "app:2";
   await cluster.createService(webService(2, { spec: spec({}) }));
   await cluster.sim.advance(3000);
   await cluster.updateService("web", withImage("app:2"));
-  await cluster.runsUntil("web", 2);
+  await cluster.waitForRunning("web", 2);
   t.is(cluster.running("web").length, 2);
 });
 
 test.serial("restarts: a new leader respects the restart delay of a rejected task", async (t) => {
   const cluster = new TestCluster(1, [node("n1")]);
-  cluster.agents.refuses = () => true;
+  cluster.agents.shouldReject = () => true;
   await cluster.createService(webService(1, { spec: spec({}) }));
   await cluster.sim.advance(1000);
   await cluster.depose();
@@ -85,11 +85,11 @@ test.serial("restarts: a new leader respects the restart delay of a rejected tas
 test.serial("restarts: a replacement sorts as newer even if the clock jumped back", async (t) => {
   const cluster = new TestCluster(1, [node("n1"), node("n2")]);
   await cluster.createService(webService(1));
-  await cluster.runsUntil("web", 1);
+  await cluster.waitForRunning("web", 1);
   const [first] = cluster.tasks("web");
   cluster.process.clock.stepWall(-60_000);
-  await cluster.nodeDies(first!.nodeId);
-  await cluster.runsUntil("web", 1);
+  await cluster.killNode(first!.nodeId);
+  await cluster.waitForRunning("web", 1);
   const newest = newestOf(cluster.tasks("web"));
   t.not(newest?.id, first!.id);
   t.is(newest?.desiredState, TaskState.RUNNING);

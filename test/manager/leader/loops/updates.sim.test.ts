@@ -16,12 +16,12 @@ import { TestCluster, webService, withImage } from "../../support/cluster.ts";
 
 const NODES = [node("n1"), node("n2"), node("n3")];
 
-async function running(replicas: number, update: Partial<UpdateConfig>): Promise<TestCluster> {
+async function startCluster(replicas: number, update: Partial<UpdateConfig>): Promise<TestCluster> {
   const cluster = new TestCluster(1, NODES);
   const config = makeUpdateConfig({ parallelism: 1, ...update });
   const spec = { update: config, rollback: makeUpdateConfig({ parallelism: 1 }) };
   await cluster.createService(webService(replicas, { spec }));
-  await cluster.runsUntil("web", replicas);
+  await cluster.waitForRunning("web", replicas);
   cluster.agents.history.length = 0;
   return cluster;
 }
@@ -39,7 +39,7 @@ const update = (cluster: TestCluster): string => {
 test.serial(
   "updates: a stop-first update replaces one slot at a time and reports completion",
   async (t) => {
-    const cluster = await running(4, { monitor: durationOf(2000), delay: durationOf(1000) });
+    const cluster = await startCluster(4, { monitor: durationOf(2000), delay: durationOf(1000) });
 
     await cluster.updateService("web", withImage("app:2"));
     await cluster.sim.advance(50);
@@ -50,14 +50,17 @@ test.serial(
 
     t.is(update(cluster), "COMPLETED: update completed");
     t.deepEqual(images(cluster), ["app:2"]);
-    t.is(Math.min(...cluster.agents.history.map((one) => one.running)), 3);
-    t.is(Math.max(...cluster.agents.history.map((one) => one.running)), 4);
+    t.is(Math.min(...cluster.agents.history.map((sample) => sample.running)), 3);
+    t.is(Math.max(...cluster.agents.history.map((sample) => sample.running)), 4);
     t.deepEqual(cluster.violations, []);
   },
 );
 
 test.serial("updates: a start-first update never drops below the replica count", async (t) => {
-  const cluster = await running(3, { order: UpdateConfig_UpdateOrder.START_FIRST, parallelism: 2 });
+  const cluster = await startCluster(3, {
+    order: UpdateConfig_UpdateOrder.START_FIRST,
+    parallelism: 2,
+  });
 
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(10_000);
@@ -65,14 +68,14 @@ test.serial("updates: a start-first update never drops below the replica count",
   t.is(update(cluster), "COMPLETED: update completed");
   t.deepEqual(images(cluster), ["app:2"]);
   t.is(cluster.running("web").length, 3);
-  t.true(cluster.agents.history.every((one) => one.running >= 3));
+  t.true(cluster.agents.history.every((sample) => sample.running >= 3));
 });
 
 test.serial(
   "updates: a failing new task pauses the update and leaves the other tasks running",
   async (t) => {
-    const cluster = await running(3, { delay: durationOf(1000) });
-    cluster.agents.endOf = ({ spec }) =>
+    const cluster = await startCluster(3, { delay: durationOf(1000) });
+    cluster.agents.exitState = ({ spec }) =>
       spec?.container?.image === "bad" ? TaskState.FAILED : undefined;
 
     await cluster.updateService("web", withImage("bad"));
@@ -84,8 +87,8 @@ test.serial(
 );
 
 test.serial("updates: failure action rollback restores the previous spec and image", async (t) => {
-  const cluster = await running(3, { failureAction: UpdateConfig_FailureAction.ROLLBACK });
-  cluster.agents.endOf = ({ spec }) =>
+  const cluster = await startCluster(3, { failureAction: UpdateConfig_FailureAction.ROLLBACK });
+  cluster.agents.exitState = ({ spec }) =>
     spec?.container?.image === "bad" ? TaskState.FAILED : undefined;
   const before = cluster.service("web");
 
@@ -101,7 +104,7 @@ test.serial("updates: failure action rollback restores the previous spec and ima
 });
 
 test.serial("updates: a new spec supersedes an update in progress", async (t) => {
-  const cluster = await running(4, { delay: durationOf(1000) });
+  const cluster = await startCluster(4, { delay: durationOf(1000) });
 
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(1500);
@@ -113,7 +116,7 @@ test.serial("updates: a new spec supersedes an update in progress", async (t) =>
 });
 
 test.serial("updates: a new leader resumes an update", async (t) => {
-  const cluster = await running(6, { delay: durationOf(1000) });
+  const cluster = await startCluster(6, { delay: durationOf(1000) });
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(2500);
   const done = cluster
@@ -132,12 +135,12 @@ test.serial("updates: a new leader resumes an update", async (t) => {
 });
 
 test.serial("updates: a node failure does not fail or block an update", async (t) => {
-  const cluster = await running(6, { delay: durationOf(500) });
+  const cluster = await startCluster(6, { delay: durationOf(500) });
   cluster.agents.stepMs = 100;
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(1000);
 
-  await cluster.nodeDies("n2");
+  await cluster.killNode("n2");
   await cluster.sim.advance(30_000);
 
   t.is(update(cluster), "COMPLETED: update completed");
@@ -152,14 +155,14 @@ test.serial("updates: a global service is updated on every node", async (t) => {
   await cluster.createService(
     webService(0, { spec: { replicated: undefined, global: makeGlobalService(), update: config } }),
   );
-  await cluster.runsUntil("web", 3);
+  await cluster.waitForRunning("web", 3);
 
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(15_000);
 
   t.is(update(cluster), "COMPLETED: update completed");
   t.deepEqual(images(cluster), ["app:2"]);
-  t.is(cluster.where("web"), "0@n1 0@n2 0@n3");
+  t.is(cluster.placements("web"), "0@n1 0@n2 0@n3");
 });
 
 test.serial("updates: a global task is recreated when its node returns", async (t) => {
@@ -167,25 +170,25 @@ test.serial("updates: a global task is recreated when its node returns", async (
   await cluster.createService(
     webService(0, { spec: { replicated: undefined, global: makeGlobalService() } }),
   );
-  await cluster.runsUntil("web", 3);
-  await cluster.nodeDies("n2");
+  await cluster.waitForRunning("web", 3);
+  await cluster.killNode("n2");
   await cluster.sim.advance(500);
   t.is(
     cluster.running("web").filter(({ desiredState }) => desiredState <= TaskState.RUNNING).length,
     2,
   );
 
-  await cluster.nodeReturns("n2");
-  await cluster.runsUntil("web", 3, 1000);
+  await cluster.reviveNode("n2");
+  await cluster.waitForRunning("web", 3, 1000);
   await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node("n4"))));
-  await cluster.runsUntil("web", 4, 1000);
+  await cluster.waitForRunning("web", 4, 1000);
   t.deepEqual(cluster.violations, []);
 });
 
 test.serial(
   "updates: an unschedulable task counts as a failure after the update limit",
   async (t) => {
-    const cluster = await running(3, { failureAction: UpdateConfig_FailureAction.ROLLBACK });
+    const cluster = await startCluster(3, { failureAction: UpdateConfig_FailureAction.ROLLBACK });
     await cluster.updateService("web", (spec) => ({
       ...spec,
       annotations: makeAnnotations({ name: "web", labels: { "skein.update.limit": "30s" } }),
@@ -205,7 +208,7 @@ test.serial(
 );
 
 test.serial("updates: failure action continue skips unschedulable tasks", async (t) => {
-  const cluster = await running(3, { failureAction: UpdateConfig_FailureAction.CONTINUE });
+  const cluster = await startCluster(3, { failureAction: UpdateConfig_FailureAction.CONTINUE });
   await cluster.updateService("web", (spec) => ({
     ...spec,
     annotations: makeAnnotations({ name: "web", labels: { "skein.update.limit": "10s" } }),
@@ -216,7 +219,7 @@ test.serial("updates: failure action continue skips unschedulable tasks", async 
 });
 
 test.serial("updates: a forced update replaces every task", async (t) => {
-  const cluster = await running(3, {});
+  const cluster = await startCluster(3, {});
   const before = new Set(cluster.running("web").map(({ id }) => id));
   await cluster.updateService("web", (spec) => ({
     ...spec,
@@ -229,7 +232,7 @@ test.serial("updates: a forced update replaces every task", async (t) => {
 });
 
 test.serial("updates: parallelism 0 replaces all tasks at once", async (t) => {
-  const cluster = await running(6, { parallelism: 0 });
+  const cluster = await startCluster(6, { parallelism: 0 });
   cluster.agents.stepMs = 200;
   await cluster.updateService("web", withImage("app:2"));
   await cluster.sim.advance(300);
@@ -241,7 +244,7 @@ test.serial(
   "updates: a failed rollback pauses even if its failure action is rollback",
   async (t) => {
     const { ROLLBACK } = UpdateConfig_FailureAction;
-    const cluster = await running(3, { failureAction: ROLLBACK });
+    const cluster = await startCluster(3, { failureAction: ROLLBACK });
     await cluster.updateService("web", (spec) => ({
       ...withImage("bad")(spec),
       rollback: makeUpdateConfig({ parallelism: 1, failureAction: ROLLBACK }),
@@ -250,7 +253,7 @@ test.serial(
       ...withImage("worse")(spec),
       rollback: makeUpdateConfig({ parallelism: 1, failureAction: ROLLBACK }),
     }));
-    cluster.agents.endOf = ({ spec }) =>
+    cluster.agents.exitState = ({ spec }) =>
       spec?.container?.image === "app:1" ? undefined : TaskState.FAILED;
     await cluster.sim.advance(60_000);
     t.regex(update(cluster), /^ROLLBACK_PAUSED: rollback paused due to failure/);
