@@ -143,7 +143,9 @@ export class NetworkUsage {
     for (const networkId of left) this.#networks.get(networkId)?.[table].delete(id);
     for (const networkId of joined) {
       const members = this.#networks.get(networkId) ?? {
-        ...{ nodes: new Set<string>(), tasks: new Set<string>(), services: new Set<string>() },
+        nodes: new Set<string>(),
+        tasks: new Set<string>(),
+        services: new Set<string>(),
       };
       this.#networks.set(networkId, members);
       members[table].add(id);

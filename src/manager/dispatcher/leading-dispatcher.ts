@@ -51,9 +51,18 @@ export class LeadingDispatcher {
     const periodMs = (): number => this.#periodMs();
     const onDown = (downId: string): void => this.#onDown(downId);
     this.#failureDetector = new FailureDetector({
-      ...{ store, clock, log, nodeId, managers, stallMs },
-      ...{ isLost: deps.isLost, leaderlessMs: deps.leaderlessMs, tookOver: deps.tookOver },
-      ...{ options, periodMs, onDown },
+      store,
+      clock,
+      log,
+      nodeId,
+      managers,
+      stallMs,
+      isLost: deps.isLost,
+      leaderlessMs: deps.leaderlessMs,
+      tookOver: deps.tookOver,
+      options,
+      periodMs,
+      onDown,
     });
     this.#statuses = new StatusWriter({
       store,

@@ -74,7 +74,7 @@ function currentDescription(
 }
 
 /** Keep this text: older nodes match on it. */
-export const UNKNOWN_NODE = "is not part of this cluster";
+const UNKNOWN_NODE = "is not part of this cluster";
 
 export function requireNode(tx: ReadTx, nodeId: string): Node {
   const node = tx.nodes.get(nodeId);

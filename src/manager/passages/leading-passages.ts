@@ -84,15 +84,22 @@ export class LeadingPassages {
     const { task, hostname, containerId } = this.#resolve(request, managerId);
     const passage = this.#begin(task.nodeId, managerId);
     const call = makePassageCall({
-      ...{ passageId: passage.id, taskId: task.id, containerId, managerId },
+      passageId: passage.id,
+      taskId: task.id,
+      containerId,
+      managerId,
       client: request.client,
     });
     const listener = this.#listeners.get(task.nodeId);
     listener?.calls.push(call);
     listener?.wake.set();
     const opened = makePassageOpened({
-      ...{ passageId: passage.id, nodeId: task.nodeId, hostname, containerId },
-      ...{ taskId: task.id, taskName: taskName(task) },
+      passageId: passage.id,
+      nodeId: task.nodeId,
+      hostname,
+      containerId,
+      taskId: task.id,
+      taskName: taskName(task),
     });
     let isComplete = false;
     try {

@@ -48,13 +48,19 @@ export function checkReferences(tx: ReadTx, task: TaskSpec | undefined): void {
 
 function secretsOf({ secrets }: ContainerSpec): readonly Reference[] {
   return secrets.map(({ secretId, secretName, file }) => ({
-    ...{ id: secretId, name: secretName, file, isForRuntime: false },
+    id: secretId,
+    name: secretName,
+    file,
+    isForRuntime: false,
   }));
 }
 
 function configsOf({ configs }: ContainerSpec): readonly Reference[] {
   return configs.map(({ configId, configName, file, runtime }) => ({
-    ...{ id: configId, name: configName, file, isForRuntime: runtime !== undefined },
+    id: configId,
+    name: configName,
+    file,
+    isForRuntime: runtime !== undefined,
   }));
 }
 

@@ -54,8 +54,13 @@ function node(id: string, options: NodeOptions = {}): Node {
 
 function member(nodeId: string, fields: Partial<ManagerMember> = {}): ManagerMember {
   return {
-    ...{ raftId: BigInt(nodeId.length), nodeId, address: `${nodeId}:2377` },
-    ...{ leader: false, reachable: true, learner: false, ...fields },
+    raftId: BigInt(nodeId.length),
+    nodeId,
+    address: `${nodeId}:2377`,
+    leader: false,
+    reachable: true,
+    learner: false,
+    ...fields,
   };
 }
 

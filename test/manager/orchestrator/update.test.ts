@@ -160,7 +160,9 @@ test("planUpdate: ignores failures after the monitoring period", (t) => {
 test("planUpdate: waits for a moved task's successor instead of counting a failure", (t) => {
   const moved = fresh(1, { state: STARTING, desired: SHUTDOWN });
   const successor = task("succ1", {
-    ...{ slot: 1, version: 9, spec: NEW_SPEC },
+    slot: 1,
+    version: 9,
+    spec: NEW_SPEC,
     createdS: 102,
     state: READY,
   });

@@ -32,7 +32,9 @@ import { Simulation } from "../../sim/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 export const identity = (nodeId: string, role: NodeRole): Identity => ({
-  ...{ nodeId, role, organization: "cluster" },
+  nodeId,
+  role,
+  organization: "cluster",
 });
 
 /** Derives a 64-character container id from the task id. */
@@ -94,7 +96,11 @@ export class PassageScene {
     const annotations = makeAnnotations({ name: "web" });
     const container = makeContainerStatus({ containerId: containerId(id) });
     const task = makeTask({
-      ...{ id, nodeId, slot, serviceId: "s", serviceAnnotations: annotations },
+      id,
+      nodeId,
+      slot,
+      serviceId: "s",
+      serviceAnnotations: annotations,
       status: makeTaskStatus({ state: TaskState.RUNNING, container }),
     });
     await this.store.write((tx) => {

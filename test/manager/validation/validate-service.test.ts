@@ -52,7 +52,9 @@ const health = (fields: Partial<HealthConfig>): ServiceSpec =>
   container({ healthcheck: makeHealthConfig(fields) });
 const hostPort = (publishedPort: number, protocol: PortConfig_Protocol = PortConfig_Protocol.TCP) =>
   makePortConfig({
-    ...{ targetPort: 80, publishedPort, protocol },
+    targetPort: 80,
+    publishedPort,
+    protocol,
     publishMode: PortConfig_PublishMode.HOST,
   });
 const ingressPort = makePortConfig({ targetPort: 80, publishedPort: 80 });

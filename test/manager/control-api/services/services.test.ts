@@ -33,7 +33,8 @@ import { ControlScene, refusal, serviceSpec } from "../control-scene.ts";
 
 const port = (publishedPort: number, mode: "INGRESS" | "HOST" = "HOST"): PortConfig =>
   makePortConfig({
-    ...{ targetPort: 80, publishedPort },
+    targetPort: 80,
+    publishedPort,
     publishMode: PortConfig_PublishMode[mode],
   });
 const withPorts = (name: string, ...ports: readonly PortConfig[]): ServiceSpec =>
@@ -384,7 +385,9 @@ test("ListServiceStatuses: counts running, desired and completed tasks", async (
 
   t.deepEqual(
     statuses.map(({ runningTasks, desiredTasks, completedTasks }) => [
-      ...[runningTasks, desiredTasks, completedTasks],
+      runningTasks,
+      desiredTasks,
+      completedTasks,
     ]),
     [
       [2, 3, 0],

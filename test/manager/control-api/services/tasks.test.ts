@@ -55,14 +55,20 @@ async function scene(): Promise<{ readonly scene: ControlScene; readonly service
     tx.create(
       "task",
       makeTask({
-        ...{ ...base, id: "t2", slot: 2, nodeId: "n2", spec: image("old:1") },
+        ...base,
+        id: "t2",
+        slot: 2,
+        nodeId: "n2",
+        spec: image("old:1"),
         desiredState: TaskState.SHUTDOWN,
       }),
     );
     tx.create(
       "task",
       makeTask({
-        ...{ id: "t3", nodeId: "n1", desiredState: TaskState.RUNNING },
+        id: "t3",
+        nodeId: "n1",
+        desiredState: TaskState.RUNNING,
         spec: makeTaskSpec({ attachment: makeNetworkAttachmentSpec({ containerId: "x" }) }),
       }),
     );
