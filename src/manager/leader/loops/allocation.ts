@@ -5,7 +5,7 @@ import { allocateNetwork } from "../../allocator/allocate-network.ts";
 import { isIngress, isNodeLocal, needsIngress, networksOf } from "../../allocator/attachments.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { Change, ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
-import { tryAllocateService, tryAllocateTask } from "../allocate-objects.ts";
+import { tryAllocateService, tryAllocateTask } from "../task-writes.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { WaitingKeys } from "../waiting-keys.ts";

@@ -8,10 +8,9 @@ import { decideRestart, endedEarly, startInMs } from "../../orchestrator/restart
 import { isOfIteration, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
-import { tryAllocateService } from "../allocate-objects.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { requestStop, createTask } from "../task-writes.ts";
+import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 
 /** Applies the restart policy to tasks that ended or whose node is down, removed or drained. */
 export function replacements(deps: LoopDeps): Reconciler {

@@ -10,11 +10,10 @@ import { reconcileReplicas, removalOf, type Decision } from "../../orchestrator/
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
-import { tryAllocateService } from "../allocate-objects.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { TaskLimitReports } from "./task-limit-reports.ts";
-import { requestStop, createTask } from "../task-writes.ts";
+import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 
 /** Decisions for a service that did not fit into the previous transaction. */
 interface Backlog {

@@ -15,11 +15,10 @@ import {
   type UpdateVerdict,
 } from "../../orchestrator/update.ts";
 import type { ChangeOf, WriteTx } from "../../store/store.ts";
-import { tryAllocateService } from "../allocate-objects.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { startIfDue } from "./replacements.ts";
-import { requestStop, createTask } from "../task-writes.ts";
+import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
