@@ -7,6 +7,7 @@ import {
   type Task,
   type TaskSpec,
 } from "../../model/generated/types.ts";
+import type { ClusterView } from "./explain/cluster-view.ts";
 import { hasSpecVersion, stateOf } from "./task-order.ts";
 
 /**
@@ -15,7 +16,22 @@ import { hasSpecVersion, stateOf } from "./task-order.ts";
  * Source: swarmkit manager/orchestrator/task.go IsTaskDirty.
  */
 export function isDirty(service: Service, task: Task, node: Node | undefined): boolean {
-  if (hasSpecVersion(task, service.specVersion)) return false;
+  return !hasSpecVersion(task, service.specVersion) && specDiffers(service, task, node);
+}
+
+/**
+ * The `upToDate` task filter, which clients use to wait for an update. Stricter than `!isDirty`:
+ * the service and both specs must exist, and a missing spec version never matches.
+ */
+export function isUpToDate(view: ClusterView, task: Task): boolean {
+  const service = view.services.get(task.serviceId);
+  if (!service?.spec?.task || !task.spec) return false;
+  const version = task.specVersion?.index;
+  if (version !== undefined && version === service.specVersion?.index) return true;
+  return !specDiffers(service, task, view.nodes.get(task.nodeId));
+}
+
+function specDiffers(service: Service, task: Task, node: Node | undefined): boolean {
   const wanted = service.spec?.task;
   const actual = task.spec;
   if (wanted !== actual && wanted && actual && !isEquivalent(wanted, actual, task, node))

@@ -12,7 +12,7 @@ import type { ReadTx } from "../../store/store.ts";
 import type { ControlDeps } from "../control-deps.ts";
 import { anyOf, labelsOf, matchesCommon } from "../../store/filters.ts";
 import { notFound } from "../../validation/refuse.ts";
-import { isUpToDate } from "../up-to-date.ts";
+import { isUpToDate } from "../../orchestrator/dirty.ts";
 
 export function taskRoutes({ store }: ControlDeps): readonly Route[] {
   return [
