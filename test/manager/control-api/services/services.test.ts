@@ -1,7 +1,6 @@
 import test from "ava";
 import {
   PortConfig_PublishMode,
-  TaskState,
   UpdateServiceRequest_Rollback,
   UpdateStatus_UpdateState,
   makeAnnotations,
@@ -9,8 +8,6 @@ import {
   makeEndpointSpec,
   makeGetServiceRequest,
   makeGlobalService,
-  makeJobStatus,
-  makeListServiceStatusesRequest,
   makeListServicesRequest,
   makeListServicesRequest_Filters,
   makeNetworkAttachmentConfig,
@@ -20,13 +17,9 @@ import {
   makeReplicatedService,
   makeRestartPolicy,
   makeService,
-  makeTask,
-  makeTaskStatus,
   makeUpdateStatus,
-  makeVersion,
   type PortConfig,
   type ServiceSpec,
-  type Task,
 } from "../../../../src/model/generated/types.ts";
 import { ControlService } from "../../../../src/wire/generated/services.ts";
 import { ControlScene, refusal, serviceSpec } from "../control-scene.ts";
@@ -329,73 +322,6 @@ test("ListServices: combines name, id, label and runtime filters", async (t) => 
   t.deepEqual(await list({ names: ["web"], labels: { tier: "back" } }), []);
   t.deepEqual(await list({ runtimes: ["plugin"] }), []);
   t.deepEqual(await list({ runtimes: ["container"] }), ["db", "web", "web2"]);
-});
-
-test("ListServiceStatuses: counts running, desired and completed tasks", async (t) => {
-  const scene = new ControlScene();
-  const web = await scene.create(scaled(serviceSpec("web"), 3));
-  const globalService = await scene.create(
-    serviceSpec("everywhere", { spec: { replicated: undefined, global: makeGlobalService() } }),
-  );
-  const job = makeService({
-    id: "job",
-    spec: serviceSpec("job", {
-      spec: {
-        replicated: undefined,
-        replicatedJob: makeReplicatedJob({ maxConcurrent: 2, totalCompletions: 5 }),
-      },
-    }),
-    jobStatus: makeJobStatus({ jobIteration: makeVersion({ index: 1 }) }),
-  });
-  let count = 0;
-  const task = (serviceId: string, state: TaskState, fields: Partial<Task> = {}): Task =>
-    makeTask({
-      id: `t${count++}`,
-      serviceId,
-      status: makeTaskStatus({ state }),
-      desiredState: TaskState.RUNNING,
-      ...fields,
-    });
-  const { RUNNING, FAILED, PENDING, COMPLETE, SHUTDOWN } = TaskState;
-  const ofIteration = (index: number): Partial<Task> => ({
-    desiredState: COMPLETE,
-    jobIteration: makeVersion({ index }),
-  });
-  await scene.store.update((tx) => {
-    tx.create("service", job);
-    for (const each of [
-      task(web.id, RUNNING),
-      task(web.id, RUNNING, { desiredState: SHUTDOWN }),
-      task(web.id, FAILED, { desiredState: SHUTDOWN }),
-      task(globalService.id, RUNNING),
-      task(globalService.id, PENDING),
-      task(globalService.id, FAILED, { desiredState: SHUTDOWN }),
-      task("job", COMPLETE, ofIteration(0)),
-      task("job", COMPLETE, ofIteration(1)),
-      task("job", RUNNING, ofIteration(1)),
-    ]) {
-      tx.create("task", each);
-    }
-  });
-
-  const { statuses } = await scene.call(
-    ControlService.ListServiceStatuses,
-    makeListServiceStatusesRequest({ services: [web.id, globalService.id, "job", "nobody"] }),
-  );
-
-  t.deepEqual(
-    statuses.map(({ runningTasks, desiredTasks, completedTasks }) => [
-      runningTasks,
-      desiredTasks,
-      completedTasks,
-    ]),
-    [
-      [2, 3, 0],
-      [1, 2, 0],
-      [1, 2, 1],
-      [0, 0, 0],
-    ],
-  );
 });
 
 test("UpdateService: enforces the per-service and cluster-wide task limits", async (t) => {
