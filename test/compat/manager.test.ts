@@ -1,0 +1,56 @@
+import test from "ava";
+import { keepBook } from "../../compat/manager/control/kept-book.ts";
+import { reaping } from "../../compat/manager/control/reaping.ts";
+import { runReconciler } from "../../compat/manager/control/reconciler.ts";
+import { replication } from "../../compat/manager/control/replication.ts";
+import { createTask } from "../../compat/manager/control/task-writes.ts";
+import { decideDrain } from "../../compat/manager/orchestrator/drain.ts";
+import {
+  NodeSpec_Availability,
+  TaskState,
+  UpdateConfig_UpdateOrder,
+  makeUpdateConfig,
+} from "../../src/model/generated/types.ts";
+import { task } from "../manager/orchestrator/tasks.ts";
+import { TestCluster, webService, withReplicas } from "../manager/support/cluster.ts";
+import { node } from "../support/build.ts";
+
+test.serial("compat: leader loops and createTask accept the released interfaces", async (t) => {
+  const cluster = new TestCluster(1, []);
+  await cluster.depose();
+  await cluster.createService(webService(2));
+  const { store, sim } = cluster;
+  const { clock, entropy, log } = cluster.process;
+  const { book, letGo } = keepBook(store);
+  const deps = { store, clock, entropy, log, book };
+  const controller = new AbortController();
+
+  const loop = runReconciler(replication(deps), deps, controller.signal);
+  await sim.advance(100);
+  t.is(cluster.tasks("web").length, 2);
+  await cluster.updateService("web", withReplicas(3));
+  await sim.advance(100);
+  t.is(cluster.tasks("web").length, 3);
+  controller.abort();
+  await sim.finish(loop);
+
+  const target = { slot: 4, nodeId: "" };
+  const { status } = await sim.finish(
+    store.update((tx) => createTask(tx, deps, cluster.service("web"), target, TaskState.RUNNING)),
+  );
+  t.is(status?.state, TaskState.PENDING);
+  t.is(reaping().gatherMs, 250);
+  letGo();
+});
+
+test("compat: decideDrain returns the released step name", (t) => {
+  const update = makeUpdateConfig({ order: UpdateConfig_UpdateOrder.START_FIRST });
+  const step = decideDrain({
+    service: webService(1, { spec: { update } }),
+    task: task("a"),
+    slotTasks: [task("a")],
+    node: node("n1", { availability: NodeSpec_Availability.DRAIN }),
+    nowMs: 0,
+  });
+  t.deepEqual(step, { kind: "relieve" });
+});
