@@ -57,7 +57,7 @@ export function errorResponseOf(error: unknown): {
   if (error instanceof OperationalError) {
     return { status: TRANSLATIONS[error.code].status, message: error.message };
   }
-  return { status: 500, message: "Internal error; see the daemon's log for details" };
+  return { status: 500, message: "Internal error; see the daemon's log" };
 }
 
 /** Formats a Control service error the way Docker does. */

@@ -1,7 +1,4 @@
-/**
- * Why a call was refused, in the terms of gRPC's status codes, which every surface maps from: gRPC
- * itself, the HTTP API's status, the command line's exit code.
- */
+/** gRPC status codes. HTTP statuses and exit codes are derived from them. */
 export type ErrorCode =
   | "cancelled"
   | "unknown"
@@ -78,8 +75,8 @@ export function reasonOf(error: unknown): Reason | undefined {
 }
 
 /**
- * The world failing, or a request refused: carries a code that every surface can translate, and a
- * message for the person who reads it. Source of the codes: gRPC core, statuscodes.
+ * Expected failure, as opposed to a bug. The code selects the status, the reason is for callers, and
+ * the message is for users. Source of the codes: gRPC core, statuscodes.
  */
 export class OperationalError extends ErrorWithReason {
   override readonly name = "OperationalError";
@@ -91,12 +88,11 @@ export class OperationalError extends ErrorWithReason {
   }
 }
 
-/** The code of any thrown thing; `unknown` for what is not ours. */
+/** Returns `unknown` for anything but an `OperationalError`. */
 export function errorCodeOf(error: unknown): ErrorCode {
   return error instanceof OperationalError ? error.code : "unknown";
 }
 
-/** The message of any thrown thing. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -229,6 +229,6 @@ function statusOf(error: unknown, path: string, log: Log): Partial<grpc.StatusOb
   log.error("a call failed for an unexpected reason", { method: path, error });
   return {
     code: grpc.status.INTERNAL,
-    details: "Internal error; see the manager's log for details",
+    details: "Internal error; see the manager's log",
   };
 }
