@@ -7,7 +7,7 @@ import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import { openLevelStorage } from "../../src/system/real/storage.ts";
 import { runAgent } from "../../src/worker/agent/agent.ts";
-import { HeldObjects } from "../../src/worker/agent/dependency-store.ts";
+import { HeldObjects } from "../../src/worker/agent/tasks/dependency-store.ts";
 import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
 import { LoneManager, SILENT } from "./lone-manager.ts";
 import { rigTests } from "./rig/guard.ts";

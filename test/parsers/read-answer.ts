@@ -1,5 +1,5 @@
 import { formatIp } from "../../src/model/ip-address.ts";
-import { RecordType, type DnsRecord } from "../../src/worker/overlay/dns-message.ts";
+import { RecordType, type DnsRecord } from "../../src/worker/overlay/dns/dns-message.ts";
 
 /**
  * Parses a DNS response, including compressed names. Throws if it is malformed. Source: RFC 1035,

@@ -24,7 +24,7 @@ import {
   parseQuery,
   writeAnswer,
   type DnsRecord,
-} from "../../src/worker/overlay/dns-message.ts";
+} from "../../src/worker/overlay/dns/dns-message.ts";
 import { queryFor } from "../support/dns.ts";
 import { nearlyBytes } from "../support/mutations.ts";
 import { holds, holdsLater, unlessRejected } from "../support/properties.ts";

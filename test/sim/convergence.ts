@@ -7,7 +7,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import type { TaskFile } from "../../src/model/task/task-file.ts";
 import { isTerminal } from "../../src/model/task/task-state.ts";
-import type { HeldObjects } from "../../src/worker/agent/dependency-store.ts";
+import type { HeldObjects } from "../../src/worker/agent/tasks/dependency-store.ts";
 import { complainOfData } from "./data-convergence.ts";
 import { complainOfJob } from "./job-convergence.ts";
 import { complainOfRoot } from "./root-convergence.ts";

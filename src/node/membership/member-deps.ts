@@ -1,7 +1,7 @@
 import type { NodeDescription } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
-import type { CarriedNetworks } from "../../worker/agent/carried-networks.ts";
+import type { CarriedNetworks } from "../../worker/agent/agent-networks.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";

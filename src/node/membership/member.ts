@@ -7,7 +7,7 @@ import { Wake } from "../../system/async/wake.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
-import { HeldObjects } from "../../worker/agent/dependency-store.ts";
+import { HeldObjects } from "../../worker/agent/tasks/dependency-store.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { ManagerOptions } from "../manager/manager-deps.ts";
 import type { Manager, ManagerHandle, ManagerHost } from "../manager/manager.ts";

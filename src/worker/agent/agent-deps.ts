@@ -7,8 +7,8 @@ import type { Channel, Dialer } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import type { Engine } from "../engine/engine.ts";
-import type { CarriedNetworks } from "./carried-networks.ts";
-import type { HeldObjects } from "./dependency-store.ts";
+import type { CarriedNetworks } from "./agent-networks.ts";
+import type { HeldObjects } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 
 /** How the agent times things. */

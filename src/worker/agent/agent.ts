@@ -13,18 +13,18 @@ import { AGENT_DEFAULTS } from "./agent-deps.ts";
 import type { AgentDeps, AgentOptions } from "./agent-deps.ts";
 import { SessionBackoff, retry } from "../../system/async/retry.ts";
 import { askForNetworks } from "./attachments.ts";
-import { followOverlays } from "./carried-networks.ts";
-import { EarlierTasks } from "./earlier-tasks.ts";
-import { ExpandingEngine } from "./expanding-engine.ts";
+import { followOverlays } from "./agent-networks.ts";
+import { EarlierTasks } from "./tasks/earlier-tasks.ts";
+import { ExpandingEngine } from "./tasks/expanding-engine.ts";
 import { KnownManagers } from "./known-managers.ts";
 import { findLeader } from "./leader-search.ts";
 import { NodeDescriber } from "./node-describer.ts";
 import { LogAnswers } from "./log-publisher.ts";
 import { PassageAnswers } from "./passages.ts";
-import { Reporter } from "./reporter.ts";
+import { Reporter } from "./tasks/reporter.ts";
 import { DescriptionChanged, holdSession } from "./session.ts";
-import { TaskJournal } from "./task-journal.ts";
-import { TaskSet } from "./task-set.ts";
+import { TaskJournal } from "./tasks/task-journal.ts";
+import { TaskSet } from "./tasks/task-set.ts";
 
 /**
  * Runs this node's tasks, as its managers ask for, until `signal` aborts; containers run on then.

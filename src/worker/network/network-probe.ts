@@ -1,7 +1,7 @@
 import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { isIpv6 } from "../overlay/addresses.ts";
-import { exchangeByUdp } from "./udp-exchange.ts";
+import { exchangeByUdp } from "./dns/udp-exchange.ts";
 
 const WITHIN_MS = 1_000;
 const TRIES = 3;

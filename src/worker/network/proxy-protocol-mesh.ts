@@ -5,7 +5,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import type { ProxiedPort } from "../overlay/balancers.ts";
 import { proxyHeader } from "../overlay/proxy-header.ts";
-import { BackendChoice } from "./backend-choice.ts";
+import { BackendChoice } from "./backend-picker.ts";
 import { relay } from "./relay.ts";
 
 /** Connections to one port at once, by one family. */

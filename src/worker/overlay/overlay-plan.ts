@@ -6,9 +6,9 @@ import type {
   OverlayService,
 } from "../../model/generated/types.ts";
 import { balancerOf, meshServiceOf, type Balancer, type MeshService } from "./balancers.ts";
-import { Grouped } from "./grouped.ts";
+import { Grouped } from "./multi-map.ts";
 import { planNetwork, type NetworkPlan } from "./network-plan.ts";
-import { OverlayNames } from "./overlay-names.ts";
+import { OverlayNames } from "./dns/overlay-names.ts";
 import { OverlayTables, serviceKey, type Difference, type Differences } from "./overlay-tables.ts";
 import {
   WantedEntries,

@@ -20,7 +20,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import type { TaskFile } from "../../../src/model/task/task-file.ts";
 import { MemoryStore } from "../../support/memory-store.ts";
-import { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
+import { HeldObjects } from "../../../src/worker/agent/tasks/dependency-store.ts";
 import { DataChecker } from "./data.ts";
 import { HistoryChecker } from "./history.ts";
 import { JobChecker } from "./jobs.ts";

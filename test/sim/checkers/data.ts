@@ -3,7 +3,7 @@ import { deepEqual } from "../../../src/base/object/deep-equal.ts";
 import type { Commit, ReadTx } from "../../../src/manager/store/store.ts";
 import type { Task, TaskSpec } from "../../../src/model/generated/types.ts";
 import type { TaskFile } from "../../../src/model/task/task-file.ts";
-import type { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
+import type { HeldObjects } from "../../../src/worker/agent/tasks/dependency-store.ts";
 
 /** Lists a task's dependencies as `secret/ID` and `config/ID`. */
 export function needsOf(spec: TaskSpec | undefined): readonly string[] {

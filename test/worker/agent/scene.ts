@@ -1,7 +1,7 @@
 import { runAgent } from "../../../src/worker/agent/agent.ts";
 import { OperationalError } from "../../../src/base/errors.ts";
 import type { AgentDeps, AgentOptions } from "../../../src/worker/agent/agent-deps.ts";
-import { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
+import { HeldObjects } from "../../../src/worker/agent/tasks/dependency-store.ts";
 import type { Scene } from "../../manager/dispatcher/scene.ts";
 import { identity } from "../../manager/dispatcher/scene.ts";
 import { SimDisk } from "../../sim/disk.ts";

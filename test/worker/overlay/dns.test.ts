@@ -7,7 +7,7 @@ import {
   makeOverlayPort,
   makeOverlayService,
 } from "../../../src/model/generated/types.ts";
-import { answerFrom } from "../../../src/worker/overlay/dns-answers.ts";
+import { answerFrom } from "../../../src/worker/overlay/dns/dns-answers.ts";
 import {
   RecordType,
   ResponseCode,
@@ -16,7 +16,7 @@ import {
   writeAnswer,
   writeRefusal,
   type DnsRecord,
-} from "../../../src/worker/overlay/dns-message.ts";
+} from "../../../src/worker/overlay/dns/dns-message.ts";
 import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
 import { parseAnswer, queryFor } from "../../support/dns.ts";
 import { holds } from "../../support/properties.ts";

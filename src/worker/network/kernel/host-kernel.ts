@@ -9,7 +9,7 @@ import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import { parseRoutes } from "./host-routes.ts";
 import { HostWireGuard } from "./host-wireguard.ts";
 import type { BridgeSpec, Kernel, Link, Place, Route, TunnelWish, WireGuard } from "./kernel.ts";
-import { readNameservers } from "../nameservers.ts";
+import { readNameservers } from "../dns/nameservers.ts";
 import { outputOf, type Run } from "./programs.ts";
 
 /** The second names the servers behind systemd-resolved, which the first one gives as 127.0.0.53. */

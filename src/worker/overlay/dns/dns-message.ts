@@ -1,4 +1,4 @@
-import { parseIpAddress } from "../../model/ip-address.ts";
+import { parseIpAddress } from "../../../model/ip-address.ts";
 
 /** What is asked for. Source: the IANA registry of resource record types. */
 export const RecordType = { A: 1, PTR: 12, AAAA: 28, SRV: 33, OPT: 41, ANY: 255 } as const;

@@ -1,8 +1,8 @@
 import { connect } from "node:net";
-import { OperationalError } from "../../base/errors.ts";
-import type { Clock } from "../../system/clock.ts";
-import { withDeadline } from "../../system/async/deadline.ts";
-import type { Entropy } from "../../system/entropy.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { withDeadline } from "../../../system/async/deadline.ts";
+import type { Entropy } from "../../../system/entropy.ts";
 import { readNameservers } from "./nameservers.ts";
 import { exchangeByUdp } from "./udp-exchange.ts";
 

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
-import { OperationalError } from "../../base/errors.ts";
-import { isIpv6 } from "../overlay/addresses.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import { isIpv6 } from "../../overlay/addresses.ts";
 
 const DNS_PORT = 53;
 

@@ -8,11 +8,11 @@ import {
   makeTask,
   makeTaskSpec,
   type Task,
-} from "../../../src/model/generated/types.ts";
-import type { Clock } from "../../../src/system/clock.ts";
-import { realClock } from "../../../src/system/real/clock.ts";
-import { openLevelStorage } from "../../../src/system/real/storage.ts";
-import { TaskJournal } from "../../../src/worker/agent/task-journal.ts";
+} from "../../../../src/model/generated/types.ts";
+import type { Clock } from "../../../../src/system/clock.ts";
+import { realClock } from "../../../../src/system/real/clock.ts";
+import { openLevelStorage } from "../../../../src/system/real/storage.ts";
+import { TaskJournal } from "../../../../src/worker/agent/tasks/task-journal.ts";
 
 const PASSWORD = "correct-horse";
 const AUTH = "battery-staple";

@@ -1,11 +1,11 @@
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
-import { OperationalError, messageOf } from "../../base/errors.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
-import { isIpv6 } from "../overlay/addresses.ts";
-import { answerFrom } from "../overlay/dns-answers.ts";
+import { OperationalError, messageOf } from "../../../base/errors.ts";
+import type { Clock } from "../../../system/clock.ts";
+import type { Log } from "../../../system/log.ts";
+import { isIpv6 } from "../../overlay/addresses.ts";
+import { answerFrom } from "../../overlay/dns/dns-answers.ts";
 import {
   ResponseCode,
   answerLimit,
@@ -14,9 +14,9 @@ import {
   writeRefusal,
   type DnsRecord,
   type Query,
-} from "../overlay/dns-message.ts";
-import type { NetworkPlan } from "../overlay/network-plan.ts";
-import type { OverlayNames } from "../overlay/overlay-names.ts";
+} from "../../overlay/dns/dns-message.ts";
+import type { NetworkPlan } from "../../overlay/network-plan.ts";
+import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import type { DnsForwarder } from "./dns-forwarder.ts";
 import { FairSlots } from "./fair-slots.ts";
 

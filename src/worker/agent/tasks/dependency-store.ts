@@ -1,4 +1,4 @@
-import type { Config, Secret, Task } from "../../model/generated/types.ts";
+import type { Config, Secret, Task } from "../../../model/generated/types.ts";
 
 /**
  * The secrets and configs this node was given, in memory only: nothing of a secret is ever on

@@ -1,5 +1,5 @@
 import test from "ava";
-import { TemplateBudget } from "../../../src/base/template/budget.ts";
+import { TemplateBudget } from "../../../../src/base/template/budget.ts";
 import {
   makeAnnotations,
   makeConfig,
@@ -14,9 +14,9 @@ import {
   makeSecretSpec,
   makeTask,
   makeTaskSpec,
-} from "../../../src/model/generated/types.ts";
-import type { ContainerSpec, FileTarget } from "../../../src/model/generated/types.ts";
-import { taskFiles } from "../../../src/worker/agent/task-files.ts";
+} from "../../../../src/model/generated/types.ts";
+import type { ContainerSpec, FileTarget } from "../../../../src/model/generated/types.ts";
+import { taskFiles } from "../../../../src/worker/agent/tasks/task-files.ts";
 
 const NODE = makeNodeDescription({ hostname: "host-1" });
 

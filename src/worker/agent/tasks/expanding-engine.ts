@@ -1,12 +1,16 @@
-import { OperationalError } from "../../base/errors.ts";
-import type { Result } from "../../base/result.ts";
-import { TemplateBudget } from "../../base/template/budget.ts";
-import type { LogSubscriptionOptions, NodeDescription, Task } from "../../model/generated/types.ts";
-import type { TaskFile } from "../../model/task/task-file.ts";
-import { isTemporary } from "../engine/engine.ts";
-import type { Engine, Exit, HeldTask, LogLine, RunStatus } from "../engine/engine.ts";
-import { expandTask } from "../task/expand-task.ts";
-import { networkIdsOf, type CarriedNetworks } from "./carried-networks.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import type { Result } from "../../../base/result.ts";
+import { TemplateBudget } from "../../../base/template/budget.ts";
+import type {
+  LogSubscriptionOptions,
+  NodeDescription,
+  Task,
+} from "../../../model/generated/types.ts";
+import type { TaskFile } from "../../../model/task/task-file.ts";
+import { isTemporary } from "../../engine/engine.ts";
+import type { Engine, Exit, HeldTask, LogLine, RunStatus } from "../../engine/engine.ts";
+import { expandTask } from "../../task/expand-task.ts";
+import { networkIdsOf, type CarriedNetworks } from "../agent-networks.ts";
 import { taskFiles, type GivenObjects } from "./task-files.ts";
 
 /**

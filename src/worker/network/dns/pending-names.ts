@@ -1,7 +1,7 @@
-import type { OverlayChange } from "../../model/generated/types.ts";
-import { bareAddress } from "../overlay/addresses.ts";
-import type { OverlayNames } from "../overlay/overlay-names.ts";
-import type { PlanChange } from "../overlay/overlay-plan.ts";
+import type { OverlayChange } from "../../../model/generated/types.ts";
+import { bareAddress } from "../../overlay/addresses.ts";
+import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
+import type { PlanChange } from "../../overlay/overlay-plan.ts";
 
 /**
  * What nobody may be told yet: that a name means nothing while a manager has just said what it means,

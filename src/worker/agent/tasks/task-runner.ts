@@ -1,19 +1,19 @@
-import { InvariantError } from "../../base/assert.ts";
-import { messageOf } from "../../base/errors.ts";
-import { isTerminal, taskStateName } from "../../model/task/task-state.ts";
-import type { Task, TaskState, TaskStatus } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import { childController } from "../../system/async/deadline.ts";
-import type { Log } from "../../system/log.ts";
-import { Wake } from "../../system/async/wake.ts";
-import { isTemporary } from "../engine/engine.ts";
-import type { Engine, Exit } from "../engine/engine.ts";
-import { nextStep } from "../task/next-step.ts";
-import type { Step, Work } from "../task/next-step.ts";
-import { statusAfter } from "../task/task-status.ts";
-import type { Observation, StepOutcome } from "../task/task-status.ts";
-import { stepRetryMs } from "../../system/async/retry.ts";
-import type { Semaphore } from "../../system/async/semaphore.ts";
+import { InvariantError } from "../../../base/assert.ts";
+import { messageOf } from "../../../base/errors.ts";
+import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
+import type { Task, TaskState, TaskStatus } from "../../../model/generated/types.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { childController } from "../../../system/async/deadline.ts";
+import type { Log } from "../../../system/log.ts";
+import { Wake } from "../../../system/async/wake.ts";
+import { isTemporary } from "../../engine/engine.ts";
+import type { Engine, Exit } from "../../engine/engine.ts";
+import { nextStep } from "../../task/next-step.ts";
+import type { Step, Work } from "../../task/next-step.ts";
+import { statusAfter } from "../../task/task-status.ts";
+import type { Observation, StepOutcome } from "../../task/task-status.ts";
+import { stepRetryMs } from "../../../system/async/retry.ts";
+import type { Semaphore } from "../../../system/async/semaphore.ts";
 
 export interface TaskRunnerDeps {
   readonly engine: Engine;

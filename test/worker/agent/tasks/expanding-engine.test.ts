@@ -9,12 +9,12 @@ import {
   makeTask,
   makeTaskSpec,
   type Task,
-} from "../../../src/model/generated/types.ts";
-import { HeldObjects } from "../../../src/worker/agent/dependency-store.ts";
-import { ExpandingEngine } from "../../../src/worker/agent/expanding-engine.ts";
-import { isTemporary } from "../../../src/worker/engine/engine.ts";
-import { SimEngineHost } from "../../sim/engine.ts";
-import { Simulation } from "../../sim/simulation.ts";
+} from "../../../../src/model/generated/types.ts";
+import { HeldObjects } from "../../../../src/worker/agent/tasks/dependency-store.ts";
+import { ExpandingEngine } from "../../../../src/worker/agent/tasks/expanding-engine.ts";
+import { isTemporary } from "../../../../src/worker/engine/engine.ts";
+import { SimEngineHost } from "../../../sim/engine.ts";
+import { Simulation } from "../../../sim/simulation.ts";
 
 const NEVER = new AbortController().signal;
 

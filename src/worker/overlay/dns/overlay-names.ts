@@ -1,12 +1,12 @@
-import type { OverlayEndpoint, OverlayService } from "../../model/generated/types.ts";
-import { bareAddress } from "./addresses.ts";
-import { Grouped } from "./grouped.ts";
+import type { OverlayEndpoint, OverlayService } from "../../../model/generated/types.ts";
+import { bareAddress } from "../addresses.ts";
+import { Grouped } from "../multi-map.ts";
 import {
   serviceKey,
   type Difference,
   type Differences,
   type OverlayTables,
-} from "./overlay-tables.ts";
+} from "../overlay-tables.ts";
 
 /** What a name stands for on a network. */
 export interface NamedThing {

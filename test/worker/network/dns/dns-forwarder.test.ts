@@ -1,9 +1,9 @@
 import test from "ava";
-import { Prng } from "../../../src/base/prng.ts";
-import { realClock } from "../../../src/system/real/clock.ts";
-import { DnsForwarder } from "../../../src/worker/network/dns-forwarder.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
-import { runWithFewDescriptors } from "../../support/exhausted-process.ts";
+import { Prng } from "../../../../src/base/prng.ts";
+import { realClock } from "../../../../src/system/real/clock.ts";
+import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.ts";
+import { SimEntropy } from "../../../sim/entropy.ts";
+import { runWithFewDescriptors } from "../../../support/exhausted-process.ts";
 
 test("a nameserver that there is no way to is a question without an answer, and nothing worse", async (t) => {
   const forwarder = new DnsForwarder({

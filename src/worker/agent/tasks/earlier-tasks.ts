@@ -1,6 +1,6 @@
-import { OperationalError } from "../../base/errors.ts";
-import type { Task } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import type { Task } from "../../../model/generated/types.ts";
+import type { Clock } from "../../../system/clock.ts";
 
 /** Longer than the journal takes to record that they were rejected. */
 const SETTLE_MS = 10_000;

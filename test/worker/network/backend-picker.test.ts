@@ -1,5 +1,5 @@
 import test from "ava";
-import { BackendChoice } from "../../../src/worker/network/backend-choice.ts";
+import { BackendChoice } from "../../../src/worker/network/backend-picker.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
 test("backend choice: a client with affinity keeps to its task while it calls, and as long as it is there", async (t) => {

@@ -1,5 +1,5 @@
-import { parseIpAddress } from "../../model/ip-address.ts";
-import { bareAddress, formatIpAddress, isIpv6 } from "./addresses.ts";
+import { parseIpAddress } from "../../../model/ip-address.ts";
+import { bareAddress, formatIpAddress, isIpv6 } from "../addresses.ts";
 import { RecordType, type DnsRecord, type Query } from "./dns-message.ts";
 import type { NamedThing, OverlayNames } from "./overlay-names.ts";
 

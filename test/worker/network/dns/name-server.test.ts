@@ -3,18 +3,18 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import test from "ava";
-import { Prng } from "../../../src/base/prng.ts";
+import { Prng } from "../../../../src/base/prng.ts";
 import {
   makeOverlayChange,
   makeOverlayNetwork,
   makeOverlayService,
-} from "../../../src/model/generated/types.ts";
-import { realClock } from "../../../src/system/real/clock.ts";
-import { DnsForwarder } from "../../../src/worker/network/dns-forwarder.ts";
-import { NameServer } from "../../../src/worker/network/name-server.ts";
-import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
-import { parseAnswer, queryFor, type ParsedAnswer } from "../../support/dns.ts";
+} from "../../../../src/model/generated/types.ts";
+import { realClock } from "../../../../src/system/real/clock.ts";
+import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.ts";
+import { NameServer } from "../../../../src/worker/network/dns/name-server.ts";
+import { OverlayPlan } from "../../../../src/worker/overlay/overlay-plan.ts";
+import { SimEntropy } from "../../../sim/entropy.ts";
+import { parseAnswer, queryFor, type ParsedAnswer } from "../../../support/dns.ts";
 
 /** No query times out. */
 const stopped = { ...realClock, after: () => () => undefined };

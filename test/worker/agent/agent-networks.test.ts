@@ -13,7 +13,7 @@ import {
   followOverlays,
   type CarriedNetworks,
   type InForce,
-} from "../../../src/worker/agent/carried-networks.ts";
+} from "../../../src/worker/agent/agent-networks.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
 /** A manager that says what it is given, and then no more. */

@@ -1,11 +1,11 @@
-import { isTerminal } from "../../model/task/task-state.ts";
-import { TaskState } from "../../model/generated/types.ts";
-import type { Task } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Storage, StorageChange } from "../../system/storage/storage.ts";
-import { runConcurrently } from "../../system/async/run-concurrently.ts";
-import { Wake } from "../../system/async/wake.ts";
-import { TaskCodec } from "../../wire/generated/codecs.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { TaskState } from "../../../model/generated/types.ts";
+import type { Task } from "../../../model/generated/types.ts";
+import type { Clock } from "../../../system/clock.ts";
+import type { Storage, StorageChange } from "../../../system/storage/storage.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { Wake } from "../../../system/async/wake.ts";
+import { TaskCodec } from "../../../wire/generated/codecs.ts";
 
 const TASK_PREFIX = "task/";
 /** The character after "/". */

@@ -1,5 +1,5 @@
 import test from "ava";
-import { FairSlots } from "../../../src/worker/network/fair-slots.ts";
+import { FairSlots } from "../../../../src/worker/network/dns/fair-slots.ts";
 
 /** Takes as many slots as `client` gets. */
 function takeAll(slots: FairSlots, client: string): number {

@@ -1,9 +1,9 @@
-import { err, ok, type Result } from "../../base/result.ts";
-import { TemplateBudget } from "../../base/template/budget.ts";
-import { executeTemplate, type TemplateFunctions } from "../../base/template/execute.ts";
-import { textOf } from "../../base/template/functions.ts";
-import { parseTemplate } from "../../base/template/parse.ts";
-import { TASK_FUNCTIONS } from "../../base/template/task-functions.ts";
+import { err, ok, type Result } from "../../../base/result.ts";
+import { TemplateBudget } from "../../../base/template/budget.ts";
+import { executeTemplate, type TemplateFunctions } from "../../../base/template/execute.ts";
+import { textOf } from "../../../base/template/functions.ts";
+import { parseTemplate } from "../../../base/template/parse.ts";
+import { TASK_FUNCTIONS } from "../../../base/template/task-functions.ts";
 import type {
   Config,
   ContainerSpec,
@@ -11,9 +11,9 @@ import type {
   NodeDescription,
   Secret,
   Task,
-} from "../../model/generated/types.ts";
-import { fileMounts, type FileMount, type TaskFile } from "../../model/task/task-file.ts";
-import { templateContext } from "../task/expand-task.ts";
+} from "../../../model/generated/types.ts";
+import { fileMounts, type FileMount, type TaskFile } from "../../../model/task/task-file.ts";
+import { templateContext } from "../../task/expand-task.ts";
 
 /** The secrets and configs that this node was given. */
 export interface GivenObjects {

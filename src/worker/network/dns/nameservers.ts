@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { parseIpAddress } from "../../model/ip-address.ts";
-import { unlessExhausted } from "../engine/exhaustion.ts";
+import { parseIpAddress } from "../../../model/ip-address.ts";
+import { unlessExhausted } from "../../engine/exhaustion.ts";
 
 /** The `nameserver` lines of a resolv.conf, without what is no address; none where the file does not exist. */
 export async function readNameservers(path: string): Promise<readonly string[]> {
