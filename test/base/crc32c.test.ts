@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { crc32c } from "../../src/base/crc32c.ts";
 import { holds } from "../support/properties.ts";
 
-/** One bit at a time, as the polynomial says. */
+/** Bitwise reference implementation. */
 function naive(bytes: Uint8Array): number {
   let crc = 0xffff_ffff;
   for (const byte of bytes) {
@@ -13,14 +13,14 @@ function naive(bytes: Uint8Array): number {
   return (crc ^ 0xffff_ffff) >>> 0;
 }
 
-test("crc32c: gives the published check values", (t) => {
+test("crc32c: matches the published test vectors", (t) => {
   t.is(crc32c(new TextEncoder().encode("123456789")), 0xe306_9283);
   t.is(crc32c(new Uint8Array(32)), 0x8a91_36aa); // RFC 3720, B.4
   t.is(crc32c(new Uint8Array(32).fill(0xff)), 0x62a8_ab43);
   t.is(crc32c(new Uint8Array(0)), 0);
 });
 
-test("crc32c: is that of the bits one by one, for any part of any length", (t) => {
+test("crc32c: matches the bitwise implementation for any byte range", (t) => {
   holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(80), fc.nat(80), (bytes, a, b) => {

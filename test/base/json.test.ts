@@ -4,7 +4,7 @@ import { parseJson, stringifyJson } from "../../src/base/json.ts";
 
 const LIMITS = { depth: 100, objects: 1_000 };
 
-test("parseJson: integers up to 2^64 keep all their digits, and others are numbers", (t) => {
+test("parseJson: large 64-bit integers become bigints and other values stay numbers", (t) => {
   const large = ["18446744073709551615", "-9223372036854775808", "9007199254740993"];
   for (const text of large) {
     t.deepEqual(parseJson(`{"a":[${text} , "${text}"]}`), { a: [BigInt(text), text] });
@@ -22,7 +22,7 @@ test("parseJson: integers up to 2^64 keep all their digits, and others are numbe
   t.is(parseJson("123456789012345678901"), 123456789012345678901);
 });
 
-test("parseJson: texts with quotes, backslashes and digits are not mistaken for integers", (t) => {
+test("parseJson: strings with quotes, backslashes and digits are not mistaken for integers", (t) => {
   const texts = [
     '\\"9007199254740993',
     '"',
@@ -39,7 +39,7 @@ test("parseJson: texts with quotes, backslashes and digits are not mistaken for 
   t.deepEqual(parseJson(forged), ["\ufffd9007199254740993", 9007199254740993n]);
 });
 
-test("parseJson: reads everything that JavaScript writes", (t) => {
+test("parseJson: round-trips any output of JSON.stringify", (t) => {
   fc.assert(
     fc.property(fc.jsonValue(), fc.nat(4), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent);
@@ -63,7 +63,7 @@ test("parseJson: nesting and the number of objects are limited before anything i
   const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
   t.notThrows(() => parseJson(nested(100), LIMITS));
   t.throws(() => parseJson(nested(101), LIMITS), { message: /nested deeper than 100 levels/ });
-  // Ten times as deep as a real attack, and never closed.
+  // The brackets are never closed, so the limit must apply before parsing.
   t.throws(() => parseJson("[".repeat(8_000_000), LIMITS), { message: /deeper than 100 levels/ });
 
   const list = (count: number): string =>

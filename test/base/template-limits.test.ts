@@ -6,32 +6,32 @@ import { parseTemplate } from "../../src/base/template/parse.ts";
 const LABELS = Object.fromEntries(Array.from({ length: 2_000 }, (_, index) => [`k${index}`, "v"]));
 const VALUE = { Name: "web", Labels: LABELS, Long: "x".repeat(100_000) };
 
-/** Far above what any of them takes, far below what they took without limits. */
+/** Generous for every case, but far less than the cases take without limits. */
 const MAX_MS = 3_000;
 
 const EXPENSIVE: Readonly<Record<string, string>> = {
   "40,000 words": `{{${"a ".repeat(40_000)}}}`,
   "100,000 parentheses": `{{${"(".repeat(100_000)}`,
-  "50,000 branches in each other": "{{if 1}}".repeat(50_000),
-  "50,000 branches after each other": `{{if 0}}${"{{else if 0}}".repeat(50_000)}{{end}}`,
-  "quotes that never close": `{{"${'\\"'.repeat(100_000)}`,
-  "comments that never close": "{{/*".repeat(100_000),
-  "loops in loops": `${"{{range $.Labels}}".repeat(5)}x${"{{end}}".repeat(5)}`,
-  "a text that doubles": `{{$x := "xx"}}${"{{$x := print $x $x}}".repeat(60)}`,
+  "50,000 nested branches": "{{if 1}}".repeat(50_000),
+  "50,000 chained branches": `{{if 0}}${"{{else if 0}}".repeat(50_000)}{{end}}`,
+  "an unterminated string": `{{"${'\\"'.repeat(100_000)}`,
+  "unterminated comments": "{{/*".repeat(100_000),
+  "nested loops": `${"{{range $.Labels}}".repeat(5)}x${"{{end}}".repeat(5)}`,
+  "exponential string growth": `{{$x := "xx"}}${"{{$x := print $x $x}}".repeat(60)}`,
   "a wide column": `{{printf "%999999999d" 1}}`,
   "many wide columns": `{{printf "${"%99999d".repeat(5_000)}"}}`,
-  "a column as wide as an argument says": `{{printf "%*d" 999999999 1}}`,
+  "a huge width argument": `{{printf "%*d" 999999999 1}}`,
   "a column of many zeros": `{{printf "%0999999999d %.999999999d" 1 1}}`,
   "wide columns for each item": `{{printf "%99999s" .Labels}}`,
-  "a padded text": "{{pad .Name 999999999 1}}",
-  "a long value many times": "{{.Long}}".repeat(10_000),
+  "huge padding": "{{pad .Name 999999999 1}}",
+  "a long value printed many times": "{{.Long}}".repeat(10_000),
   "long values compared many times": "{{if lt .Long .Long}}{{end}}".repeat(10_000),
   "a map printed many times": "{{.Labels}}".repeat(10_000),
   "many variables in many branches": `${"{{$x := 1}}".repeat(100)}${Array.from({ length: 5_000 }, (_, i) => `{{$x${i} := 1}}{{if 1}}{{end}}`).join("")}`,
 };
 
-for (const [what, template] of Object.entries(EXPENSIVE)) {
-  test(`template: ${what} are refused or done in a short time`, (t) => {
+for (const [description, template] of Object.entries(EXPENSIVE)) {
+  test(`template: quickly rejects ${description}`, (t) => {
     const startedMs = performance.now();
     const parsed = parseTemplate(template);
     const executed = parsed.ok ? executeTemplate(parsed.value, VALUE, { strict: true }) : parsed;
@@ -42,7 +42,7 @@ for (const [what, template] of Object.entries(EXPENSIVE)) {
   });
 }
 
-test("template: a long one with many actions is filled in", (t) => {
+test("template: renders 40,000 actions within the default budget", (t) => {
   const budget = new TemplateBudget();
   const parsed = parseTemplate("{{.Name}} is a name\n".repeat(40_000), budget);
   t.true(parsed.ok);
@@ -60,7 +60,7 @@ test("template: parsing is charged for actions and comments, not for text", (t) 
   t.false(parse("{{/**/}}".repeat(100)));
 });
 
-test("template: a comment may hold quotes and braces", (t) => {
+test("template: a comment may contain quotes and braces", (t) => {
   const parsed = parseTemplate(`a {{- /* it's "one }} */ -}} b`);
 
   t.deepEqual(parsed, {
@@ -72,7 +72,7 @@ test("template: a comment may hold quotes and braces", (t) => {
   });
 });
 
-test("template: half a character is refused, as by Go", (t) => {
+test("template: rejects an escaped surrogate, as Go does", (t) => {
   t.like(parseTemplate(String.raw`{{"\ud800"}}`), {
     ok: false,
     error: String.raw`invalid escape "\ud800"`,

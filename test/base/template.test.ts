@@ -15,8 +15,8 @@ const VALUE = {
   Deep: { Er: { Text: "down" } },
 };
 
-// What Go's text/template prints for these, with docker's functions.
-const PRINTS: Readonly<Record<string, string>> = {
+// Expected output of Go's text/template with Docker's functions.
+const OUTPUTS: Readonly<Record<string, string>> = {
   "plain text": "plain text",
   "{{.ID}} {{ .Name }}": "abc web",
   "{{.Deep.Er.Text}}": "down",
@@ -64,7 +64,7 @@ const PRINTS: Readonly<Record<string, string>> = {
   '{{html "<a&b>"}} {{js "it\'s"}} {{urlquery "a b&c"}}': "&lt;a&amp;b&gt; it\\'s a+b%26c",
 };
 
-for (const [template, expected] of Object.entries(PRINTS)) {
+for (const [template, expected] of Object.entries(OUTPUTS)) {
   test(`template: ${JSON.stringify(template)}`, (t) => {
     const parsed = parseTemplate(template);
     t.true(parsed.ok, parsed.ok ? "" : parsed.error);
@@ -77,7 +77,7 @@ for (const [template, expected] of Object.entries(PRINTS)) {
   });
 }
 
-const REFUSALS: Readonly<Record<string, RegExp>> = {
+const PARSE_ERRORS: Readonly<Record<string, RegExp>> = {
   "{{.ID": /unclosed action/,
   "{{if .On}}x": /unexpected EOF/,
   "{{end}}": /unexpected \{\{end\}\}/,
@@ -87,16 +87,16 @@ const REFUSALS: Readonly<Record<string, RegExp>> = {
   "{{(.ID}}": /unclosed left paren/,
 };
 
-for (const [template, complaint] of Object.entries(REFUSALS)) {
+for (const [template, expectedError] of Object.entries(PARSE_ERRORS)) {
   test(`template: refuses ${JSON.stringify(template)}`, (t) => {
     const parsed = parseTemplate(template);
 
     t.false(parsed.ok);
-    if (!parsed.ok) t.regex(parsed.error, complaint);
+    if (!parsed.ok) t.regex(parsed.error, expectedError);
   });
 }
 
-const STRICT: Readonly<Record<string, RegExp>> = {
+const EXECUTION_ERRORS: Readonly<Record<string, RegExp>> = {
   "{{.Nope}}": /no field \.Nope here: use one of \.ID, \.Name/,
   "{{nope .ID}}": /function "nope" not defined: use one of and, eq/,
   "{{$x}}": /undefined variable "\$x"/,
@@ -107,14 +107,14 @@ const STRICT: Readonly<Record<string, RegExp>> = {
   "{{slice .ID 2 1}}": /error calling slice: invalid slice index: 2 > 1/,
 };
 
-for (const [template, complaint] of Object.entries(STRICT)) {
-  test(`template: cannot carry out ${JSON.stringify(template)}`, (t) => {
+for (const [template, expectedError] of Object.entries(EXECUTION_ERRORS)) {
+  test(`template: fails to execute ${JSON.stringify(template)}`, (t) => {
     const parsed = parseTemplate(template);
     t.true(parsed.ok);
     if (!parsed.ok) return;
     const executed = executeTemplate(parsed.value, VALUE, { strict: true });
 
     t.false(executed.ok);
-    if (!executed.ok) t.regex(executed.error, complaint);
+    if (!executed.ok) t.regex(executed.error, expectedError);
   });
 }

@@ -7,7 +7,7 @@ test("wellFormed: replaces lone surrogates and keeps pairs", (t) => {
   t.is(wellFormed("a\ud800b😀\udc00"), "a\ufffdb😀\ufffd");
 });
 
-test("shortened: a text that fits stays as it is", (t) => {
+test("shortened: text within the limit is unchanged", (t) => {
   t.is(shortened("0123456789", 10), "0123456789");
 });
 
@@ -15,7 +15,7 @@ test("shortened: a long text keeps its beginning and its end", (t) => {
   t.is(shortened("0123456789abcdef", 11), "0123 … cdef");
 });
 
-test("shortened: the result has the size asked for, and no character is cut in half", (t) => {
+test("shortened: respects the size limit and never splits a character", (t) => {
   const sizes = [
     (text: string): number => text.length,
     (text: string): number => encodeURI(text).length,

@@ -24,15 +24,15 @@ import { holds } from "../support/properties.ts";
 const PORT = 7946;
 const KEYS = [1, 2, 3, 4].map((each) => new Uint8Array(16).fill(each));
 
-interface Running {
+interface RunningMember {
   readonly gossip: Gossip;
   readonly process: SimProcess;
   readonly address: GossipAddress;
   readonly end: () => Promise<void>;
 }
 
-/** Managers that take part in a gossip, and know of each other what `peers` says. */
-class Scene {
+/** Runs gossip members on a simulated network. */
+class GossipCluster {
   readonly sim: Simulation;
   readonly network: SimGossipNetwork;
 
@@ -45,7 +45,7 @@ class Scene {
     number: number,
     peers: readonly number[],
     keys: readonly Uint8Array[] = KEYS.slice(0, 3),
-  ): Promise<Running> {
+  ): Promise<RunningMember> {
     const process = this.sim.process(`m${number}`);
     const address = addressOf(number);
     const gossip = new Gossip({
@@ -55,22 +55,22 @@ class Scene {
       published: () => ({ version: 0, networks: new Map() }),
     });
     const port = await this.network.of(process, address.host).open(address, gossip);
-    const life = new AbortController();
-    const running = gossip.run(port, life.signal);
+    const controller = new AbortController();
+    const running = gossip.run(port, controller.signal);
     const end = async (): Promise<void> => {
-      life.abort();
+      controller.abort();
       await this.sim.finish(running);
       await port.close();
     };
     return { gossip, process, address, end };
   }
 
-  /** Somebody with a port of his own, who does nothing by himself. */
-  stranger(number: number): Promise<GossipPort> {
+  /** Opens a raw port that ignores incoming traffic. */
+  openRawPort(number: number): Promise<GossipPort> {
     const process = this.sim.process(`x${number}`);
     const { host, port } = addressOf(number);
-    const deaf = { packet: () => undefined, message: () => undefined };
-    return this.network.of(process, host).open({ host, port }, deaf);
+    const listener = { packet: () => undefined, message: () => undefined };
+    return this.network.of(process, host).open({ host, port }, listener);
   }
 }
 
@@ -78,15 +78,15 @@ function addressOf(number: number): GossipAddress {
   return { host: `10.0.0.${number}`, port: PORT };
 }
 
-function known({ gossip }: Running): readonly string[] {
+function peerHosts({ gossip }: RunningMember): readonly string[] {
   return gossip
     .others()
     .map(({ host }) => host)
     .sort();
 }
 
-/** A network event, as an engine tells it, in a packet. */
-function joins(nodeName: string, networkId: string, envelope: Envelope): Uint8Array {
+/** Encodes an engine's network join event as a packet. */
+function joinPacket(nodeName: string, networkId: string, envelope: Envelope): Uint8Array {
   const event = makeNetworkdbNetworkEvent({
     ...{ type: NetworkdbNetworkEvent_Type.JOIN, lTime: 3, nodeName, networkId },
   });
@@ -98,9 +98,9 @@ function joins(nodeName: string, networkId: string, envelope: Envelope): Uint8Ar
 
 const ENVELOPE = new Envelope(simGossipCipher, () => KEYS.slice(0, 3));
 
-/** What a member tells one that has just come, who is called `name`. */
-function askAll(
-  { gossip }: Pick<Running, "gossip">,
+/** Joins as member `name` with a push/pull, and returns the state in the response. */
+function pullState(
+  { gossip }: Pick<RunningMember, "gossip">,
   name: string,
   at: number,
 ): { readonly members: readonly string[]; readonly networks: readonly string[] } {
@@ -110,100 +110,100 @@ function askAll(
   const [meta, versions] = [new Uint8Array(0), Uint8Array.of(1, 5, 2, 0, 0, 0)];
   const self = { kind: "alive", node: name, incarnation: 1, endpoint: addressOf(at) } as const;
   const members = [{ ...self, meta, versions, state: "alive" } as const];
-  const question = ENVELOPE.sealMessage(encodePushPull({ members, join: true, userState }));
-  const answer = gossip.message(question);
-  if (!answer) return { members: [], networks: [] };
-  const told = decodePushPull(ENVELOPE.openMessage(answer));
-  const body = NetworkdbGossipMessageCodec.decode(told.userState);
+  const request = ENVELOPE.sealMessage(encodePushPull({ members, join: true, userState }));
+  const response = gossip.message(request);
+  if (!response) return { members: [], networks: [] };
+  const remoteState = decodePushPull(ENVELOPE.openMessage(response));
+  const body = NetworkdbGossipMessageCodec.decode(remoteState.userState);
   return {
-    members: told.members.filter(({ state }) => state === "alive").map(({ node }) => node),
+    members: remoteState.members.filter(({ state }) => state === "alive").map(({ node }) => node),
     networks: NetworkdbNetworkPushPullCodec.decode(body.data).networks.map(
       ({ nodeName, networkId }) => `${nodeName} ${networkId}`,
     ),
   };
 }
 
-test.serial("gossip: members find each other through any one that they know", async (t) => {
-  const scene = new Scene();
-  const first = await scene.start(1, []);
-  const second = await scene.start(2, [1]);
-  const third = await scene.start(3, [1]);
-  await scene.sim.advance(5_000);
+test.serial("gossip: members discover each other through a common peer", async (t) => {
+  const cluster = new GossipCluster();
+  const first = await cluster.start(1, []);
+  const second = await cluster.start(2, [1]);
+  const third = await cluster.start(3, [1]);
+  await cluster.sim.advance(5_000);
 
-  t.deepEqual(known(first), ["10.0.0.2", "10.0.0.3"]);
-  t.deepEqual(known(second), ["10.0.0.1", "10.0.0.3"]);
-  t.deepEqual(known(third), ["10.0.0.1", "10.0.0.2"]);
+  t.deepEqual(peerHosts(first), ["10.0.0.2", "10.0.0.3"]);
+  t.deepEqual(peerHosts(second), ["10.0.0.1", "10.0.0.3"]);
+  t.deepEqual(peerHosts(third), ["10.0.0.1", "10.0.0.2"]);
   for (const each of [first, second, third]) await each.end();
 });
 
-test.serial("gossip: who is on a network is told on, and to whoever comes later", async (t) => {
+test.serial("gossip: network membership spreads to existing and later members", async (t) => {
   for (const loss of [0, 0.3]) {
-    const scene = new Scene(7);
-    scene.network.loss = loss;
-    const first = await scene.start(1, []);
-    const second = await scene.start(2, [1]);
-    await scene.sim.advance(5_000);
-    t.deepEqual(askAll(first, "engine", 9).networks, []);
-    await scene.sim.advance(3_000);
-    first.gossip.packet(joins("engine", "back", ENVELOPE), addressOf(9));
-    first.gossip.packet(joins("nobody", "back", ENVELOPE), addressOf(9));
-    await scene.sim.advance(40_000);
+    const cluster = new GossipCluster(7);
+    cluster.network.loss = loss;
+    const first = await cluster.start(1, []);
+    const second = await cluster.start(2, [1]);
+    await cluster.sim.advance(5_000);
+    t.deepEqual(pullState(first, "engine", 9).networks, []);
+    await cluster.sim.advance(3_000);
+    first.gossip.packet(joinPacket("engine", "back", ENVELOPE), addressOf(9));
+    first.gossip.packet(joinPacket("nobody", "back", ENVELOPE), addressOf(9));
+    await cluster.sim.advance(40_000);
 
-    t.deepEqual(askAll(second, "later", 8).networks, ["engine back"]);
+    t.deepEqual(pullState(second, "later", 8).networks, ["engine back"]);
     for (const each of [first, second]) await each.end();
   }
 });
 
-test.serial("gossip: one that says farewell is gone at once", async (t) => {
-  const scene = new Scene();
-  const first = await scene.start(1, [2]);
-  const second = await scene.start(2, [1]);
-  await scene.sim.advance(5_000);
+test.serial("gossip: a member that leaves is removed immediately", async (t) => {
+  const cluster = new GossipCluster();
+  const first = await cluster.start(1, [2]);
+  const second = await cluster.start(2, [1]);
+  await cluster.sim.advance(5_000);
   await second.end();
-  await scene.sim.advance(100);
+  await cluster.sim.advance(100);
 
-  t.deepEqual(known(first), []);
+  t.deepEqual(peerHosts(first), []);
   await first.end();
 });
 
-test.serial("gossip: one that was killed comes back under another name, and alone", async (t) => {
-  const scene = new Scene();
-  const first = await scene.start(1, [2]);
-  const second = await scene.start(2, [1]);
-  const third = await scene.start(3, [1]);
-  await scene.sim.advance(5_000);
+test.serial("gossip: a restarted member replaces its old entry", async (t) => {
+  const cluster = new GossipCluster();
+  const first = await cluster.start(1, [2]);
+  const second = await cluster.start(2, [1]);
+  const third = await cluster.start(3, [1]);
+  await cluster.sim.advance(5_000);
   second.process.kill();
-  const again = await scene.start(2, [1]);
-  await scene.sim.advance(5_000);
+  const restarted = await cluster.start(2, [1]);
+  await cluster.sim.advance(5_000);
 
-  t.deepEqual(known(first), ["10.0.0.2", "10.0.0.3"]);
-  t.deepEqual(known(third), ["10.0.0.1", "10.0.0.2"]);
-  t.is(askAll(first, "engine", 9).members.length, 4);
-  for (const each of [first, third, again]) await each.end();
+  t.deepEqual(peerHosts(first), ["10.0.0.2", "10.0.0.3"]);
+  t.deepEqual(peerHosts(third), ["10.0.0.1", "10.0.0.2"]);
+  t.is(pullState(first, "engine", 9).members.length, 4);
+  for (const each of [first, third, restarted]) await each.end();
 });
 
-test.serial("gossip: goes on while keys are renewed, one member after the other", async (t) => {
-  const scene = new Scene();
-  const older = await scene.start(1, [2], KEYS.slice(0, 3));
-  const newer = await scene.start(2, [1], KEYS.slice(1, 4));
-  await scene.sim.advance(5_000);
+test.serial("gossip: members communicate during a rolling key rotation", async (t) => {
+  const cluster = new GossipCluster();
+  const older = await cluster.start(1, [2], KEYS.slice(0, 3));
+  const newer = await cluster.start(2, [1], KEYS.slice(1, 4));
+  await cluster.sim.advance(5_000);
 
-  t.deepEqual(known(older), ["10.0.0.2"]);
-  t.deepEqual(known(newer), ["10.0.0.1"]);
+  t.deepEqual(peerHosts(older), ["10.0.0.2"]);
+  t.deepEqual(peerHosts(newer), ["10.0.0.1"]);
   for (const each of [older, newer]) await each.end();
 });
 
-test.serial("gossip: whoever has no key is not heard, and learns nothing", async (t) => {
-  const scene = new Scene();
-  const member = await scene.start(1, []);
-  const outsider = await scene.start(2, [1], [new Uint8Array(16).fill(9)]);
-  const port = await scene.stranger(3);
-  port.send(addressOf(1), joins("engine", "back", ENVELOPE).fill(0, 0, 4));
-  await scene.sim.advance(5_000);
+test.serial("gossip: a peer without a valid key cannot join or read the member list", async (t) => {
+  const cluster = new GossipCluster();
+  const member = await cluster.start(1, []);
+  const outsider = await cluster.start(2, [1], [new Uint8Array(16).fill(9)]);
+  const port = await cluster.openRawPort(3);
+  port.send(addressOf(1), joinPacket("engine", "back", ENVELOPE).fill(0, 0, 4));
+  await cluster.sim.advance(5_000);
 
-  t.deepEqual(known(member), []);
-  t.deepEqual(known(outsider), []);
-  const lines = scene.sim.logBook.lines.filter(({ level }) => level !== "debug");
+  t.deepEqual(peerHosts(member), []);
+  t.deepEqual(peerHosts(outsider), []);
+  const lines = cluster.sim.logBook.lines.filter(({ level }) => level !== "debug");
   t.deepEqual(
     lines.map(({ message }) => message).filter((message) => message.includes("gossip")),
     [],
@@ -211,10 +211,10 @@ test.serial("gossip: whoever has no key is not heard, and learns nothing", async
   for (const each of [member, outsider]) await each.end();
 });
 
-test.serial("gossip: bytes that mean nothing do no harm, whoever sends them", async (t) => {
-  const scene = new Scene();
-  const { gossip, end } = await scene.start(1, []);
-  askAll({ gossip }, "engine", 9);
+test.serial("gossip: random input neither throws nor changes the member list", async (t) => {
+  const cluster = new GossipCluster();
+  const { gossip, end } = await cluster.start(1, []);
+  pullState({ gossip }, "engine", 9);
   const arbitrary = fc.oneof(
     fc.uint8Array({ maxLength: 100 }),
     fc

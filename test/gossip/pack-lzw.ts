@@ -3,8 +3,8 @@ const END = 257;
 const FULL = 4095;
 
 /**
- * Packs as memberlist does (codes of 9 to 12 bits, the lowest bit first); with `clears` unset it goes on
- * with the codes that there are once all are made.
+ * Compresses like memberlist (9 to 12 bit codes, LSB first). If `clears` is false, a full code
+ * table is never reset.
  */
 export function packLzw(bytes: Uint8Array, clears = true): Uint8Array {
   const output: number[] = [];
@@ -17,7 +17,7 @@ export function packLzw(bytes: Uint8Array, clears = true): Uint8Array {
       bits >>>= 8;
     }
   };
-  /** One more code is known; true when there can be no more. */
+  /** Allocates a code. Returns true if the table is now full. */
   const grow = (): boolean => {
     highest++;
     if (highest === 1 << width) width++;

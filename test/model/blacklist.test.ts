@@ -4,7 +4,7 @@ import { makeCluster } from "../../src/model/generated/types.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
-test("blacklist: a removed node's certificate counts no more, until a week after it expired", (t) => {
+test("blacklist: an entry is kept until a week after the certificate expires", (t) => {
   const removed = withBlacklisted(makeCluster(), "n1", { notAfterMs: 10 * DAY_MS, nowMs: 0 });
   t.true(isBlacklisted(removed, "n1"));
   t.false(isBlacklisted(removed, "n2"));

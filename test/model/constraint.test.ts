@@ -60,19 +60,19 @@ for (const [text, expected] of Object.entries(SATISFIED)) {
   });
 }
 
-test("satisfiesAll: every constraint must hold, and none is always satisfied", (t) => {
+test("satisfiesAll: requires every constraint, and accepts an empty list", (t) => {
   t.true(satisfiesAll(NODE, []));
   t.true(satisfiesAll(NODE, ["node.id==abc", "node.role==manager"]));
   t.false(satisfiesAll(NODE, ["node.id==abc", "node.role==worker"]));
 });
 
-test("satisfiesAll: a node that has told nothing of itself has empty labels", (t) => {
+test("satisfiesAll: a node without a description has empty attributes", (t) => {
   const node = makeNode({ id: "n" });
   t.true(satisfiesAll(node, ["node.labels.a!=b", "engine.labels.a!=b", "node.hostname!=h"]));
   t.false(satisfiesAll(node, ["node.ip==10.0.0.0/8"]));
 });
 
-test("satisfiesAll: a label with the name of something that every object inherits is a label like others", (t) => {
+test("satisfiesAll: label names such as 'constructor' do not match inherited properties", (t) => {
   for (const name of ["constructor", "toString", "__proto__"]) {
     t.false(satisfiesAll(NODE, [`node.labels.${name}==a`]), name);
     t.true(satisfiesAll(NODE, [`engine.labels.${name}!=a`]), name);
@@ -81,7 +81,7 @@ test("satisfiesAll: a label with the name of something that every object inherit
 });
 
 // prettier-ignore
-const MISTAKES: Record<string, string> = {
+const PARSE_ERRORS: Record<string, string> = {
   "node.id": "constraint expected one operator from ==, !=",
   "node.id=abc": "constraint expected one operator from ==, !=",
   "==abc": "key '' is invalid",
@@ -90,13 +90,13 @@ const MISTAKES: Record<string, string> = {
   "node.id==a{b": "value 'a{b' is invalid",
 };
 
-for (const [text, expected] of Object.entries(MISTAKES)) {
+for (const [text, expected] of Object.entries(PARSE_ERRORS)) {
   test(`parseConstraint: '${text}' is refused: ${expected}`, (t) => {
     t.deepEqual(parseConstraint(text), { ok: false, error: expected });
   });
 }
 
-test("parseConstraint: takes the first operator, and spaces around its sides", (t) => {
+test("parseConstraint: trims whitespace around the key and value", (t) => {
   t.deepEqual(parseConstraint(" node.labels.a == b c "), {
     ok: true,
     value: { key: "node.labels.a", operator: "==", value: "b c" },

@@ -14,7 +14,7 @@ const OLD: DemotionCheck = {
   isLeader: false,
 };
 
-test("isFromBeforeDemotion: true for a worker that shows an older manager's certificate", (t) => {
+test("isFromBeforeDemotion: true for a worker that presents an old manager certificate", (t) => {
   t.true(isFromBeforeDemotion(OLD));
   t.true(isFromBeforeDemotion({ ...OLD, isLeader: true }));
 });
@@ -33,7 +33,7 @@ test("isFromBeforeDemotion: a follower accepts a certificate that is newer than 
   t.true(isFromBeforeDemotion({ ...newer, isLeader: true }));
 });
 
-test("isFromBeforeDemotion: the leader judges forwarded calls, which come without a time", (t) => {
+test("isFromBeforeDemotion: only the leader rejects forwarded calls, which have no issue time", (t) => {
   const forwarded = { ...OLD, issuedAtMs: undefined };
   t.true(isFromBeforeDemotion({ ...forwarded, isLeader: true }));
   t.false(isFromBeforeDemotion(forwarded));

@@ -1,9 +1,9 @@
 import test from "ava";
 import { parseDurationMs, durationText } from "../../src/model/duration-text.ts";
 
-test("spanText: says a span in its largest unit", (t) => {
-  const said = [0, 850, 4200, 12_000, 90_000, 12 * 60_000, 3 * 3_600_000, 50 * 3_600_000];
-  t.deepEqual(said.map(durationText), [
+test("durationText: uses the largest unit that fits", (t) => {
+  const durations = [0, 850, 4200, 12_000, 90_000, 12 * 60_000, 3 * 3_600_000, 50 * 3_600_000];
+  t.deepEqual(durations.map(durationText), [
     "0 ms",
     "850 ms",
     "4.2 s",
@@ -15,7 +15,7 @@ test("spanText: says a span in its largest unit", (t) => {
   ]);
 });
 
-test("parseSpanMs: reads what Go writes, and nothing else", (t) => {
+test("parseDurationMs: accepts Go durations and rejects malformed or negative ones", (t) => {
   t.is(parseDurationMs("90s"), 90_000);
   t.is(parseDurationMs("1h30m"), 5_400_000);
   t.is(parseDurationMs("1.5s"), 1500);

@@ -15,7 +15,7 @@ import { holds } from "../support/properties.ts";
 
 const anyAddress = fc.oneof(fc.ipV4(), fc.ipV6());
 
-test("parseIpAddress: takes what Node.js takes for an address", (t) => {
+test("parseIpAddress: accepts the same addresses as Node.js", (t) => {
   holds(
     t,
     fc.property(anyAddress, (text) => isIP(text) !== 0 && parseIpAddress(text) !== undefined),
@@ -70,7 +70,7 @@ test("containsIp: agrees with Node.js's BlockList", (t) => {
   t.is(parseIpSubnet("10.0.0.0"), undefined);
 });
 
-test("addresses are written in their shortest form and read back the same", (t) => {
+test("formatIp: prints the canonical shortest form", (t) => {
   const texts = [
     "10.0.1.2",
     "::",
@@ -84,7 +84,7 @@ test("addresses are written in their shortest form and read back the same", (t) 
   t.is(formatIp(parseIpAddress("2001:DB8:0:0:1:0:0:1")!), "2001:db8::1:0:0:1");
 });
 
-test("addresses are counted across bytes", (t) => {
+test("plusIp, distanceIp: carry across bytes and detect overflow", (t) => {
   const base = parseIpAddress("10.0.0.250")!;
   const later = plusIp(base, 300)!;
   t.is(formatIp(later), "10.0.2.38");
@@ -94,7 +94,7 @@ test("addresses are counted across bytes", (t) => {
   t.is(plusIp(parseIpAddress("ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff")!, 1), undefined);
 });
 
-test("two subnets overlap where one holds the other", (t) => {
+test("overlap: true if either subnet contains the other", (t) => {
   const pairs: readonly (readonly [string, string, boolean])[] = [
     ["10.0.0.0/8", "10.1.0.0/16", true],
     ["10.1.0.0/16", "10.0.0.0/8", true],

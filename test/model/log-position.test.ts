@@ -21,7 +21,7 @@ function line(taskId: string, seconds: number, stream: LogStream, text = ""): Lo
 const OUT = LogStream.LOG_STREAM_STDOUT;
 const ERR = LogStream.LOG_STREAM_STDERR;
 
-test("what was read before an interruption is passed over, however often it comes again", (t) => {
+test("LogPosition: repeated interruptions cause no duplicates or gaps", (t) => {
   const lines = fc.array(
     fc.record({ step: fc.integer({ min: 0, max: 2 }), stream: fc.constantFrom(OUT, ERR) }),
     { maxLength: 40 },
@@ -36,7 +36,7 @@ test("what was read before an interruption is passed over, however often it come
       const position = new LogPosition();
       const read: LogMessage[] = [];
       for (const cut of [...cuts, log.length]) {
-        // Interrupted after `cut` lines of what is sent from where the reader was.
+        // Resume from the current position and stop after `cut` lines.
         const since = position.since(["t"])?.seconds ?? 0;
         const sent = log.filter(({ timestamp }) => (timestamp?.seconds ?? 0) >= since);
         position.resume();
@@ -47,14 +47,14 @@ test("what was read before an interruption is passed over, however often it come
   );
 });
 
-test("a clock that jumps back hides no line of a stream that was not interrupted", (t) => {
+test("LogPosition: a backward clock jump hides no lines of an uninterrupted stream", (t) => {
   const position = new LogPosition();
 
   t.true(position.accept(line("t", 100, OUT)));
   t.true(position.accept(line("t", 50, OUT)));
 });
 
-test("a task that was never heard of is to be read from its beginning", (t) => {
+test("LogPosition: a task without a position is read from the start", (t) => {
   const position = new LogPosition();
   position.accept(line("t1", 100, OUT));
   position.accept(line("t1", 90, ERR));
@@ -63,7 +63,7 @@ test("a task that was never heard of is to be read from its beginning", (t) => {
   t.is(position.since(["t1", "t2"]), undefined);
 });
 
-test("only the tasks that are read again are compared", (t) => {
+test("LogPosition: deduplicates only the resumed tasks", (t) => {
   const position = new LogPosition();
   position.accept(line("t1", 100, OUT));
   position.accept(line("t2", 100, OUT));

@@ -19,8 +19,9 @@ test("retryDelayLimitMs, attemptTimeoutMs: short for the first second", (t) => {
 });
 
 /**
- * Time from the election to the session of an engine whose delay is at its maximum and whose attempt
- * just began. After an outage all managers have the same weight. Source: swarmkit agent, remotes.
+ * Samples an engine's reconnection time after an election, assuming maximum backoff and an attempt
+ * that has just started. After an outage, all managers have equal weight. Source: swarmkit agent,
+ * remotes.
  */
 function engineReturnMs(prng: Prng, managers: number, dead: number): number {
   let atMs = 0;

@@ -3,20 +3,20 @@ import fc from "fast-check";
 import { Heap } from "../../src/scheduler/heap.ts";
 import { holds } from "../support/properties.ts";
 
-test("Heap: gives items in order, from a list or pushed, and finds a greater top its place", (t) => {
+test("Heap: pops in ascending order after construction, push and sinkTop", (t) => {
   holds(
     t,
-    fc.property(fc.array(fc.nat()), fc.array(fc.nat()), fc.nat(), (given, pushed, more) => {
-      const items = given.map((value) => ({ value }));
+    fc.property(fc.array(fc.nat()), fc.array(fc.nat()), fc.nat(), (initial, pushed, increase) => {
+      const items = initial.map((value) => ({ value }));
       const heap = new Heap<{ value: number }>((left, right) => left.value < right.value, items);
       for (const value of pushed) heap.push({ value });
       const top = heap.peek();
       if (top) {
-        top.value += more;
+        top.value += increase;
         heap.sinkTop();
       }
-      const expected = [...given, ...pushed].sort((left, right) => left - right);
-      if (expected.length > 0) expected[0]! += more;
+      const expected = [...initial, ...pushed].sort((left, right) => left - right);
+      if (expected.length > 0) expected[0]! += increase;
       expected.sort((left, right) => left - right);
 
       const actual = [];

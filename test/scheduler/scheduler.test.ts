@@ -21,7 +21,7 @@ import { holds } from "../support/properties.ts";
 const NOW = 1_000_000;
 const ALL = 1_000_000;
 
-function scheduler(nodes: readonly Node[], tasks: readonly Task[]): Scheduler {
+function createScheduler(nodes: readonly Node[], tasks: readonly Task[]): Scheduler {
   const made = new Scheduler();
   for (const one of nodes) made.putNode(one);
   for (const one of tasks) made.putTask(one, NOW);
@@ -29,10 +29,10 @@ function scheduler(nodes: readonly Node[], tasks: readonly Task[]): Scheduler {
 }
 
 function schedule(nodes: readonly Node[], tasks: readonly Task[]): Round {
-  return scheduler(nodes, tasks).schedule(NOW, ALL);
+  return createScheduler(nodes, tasks).schedule(NOW, ALL);
 }
 
-/** `n1:2 n2:1`: how many tasks each node got. */
+/** Formats the number of placements per node, such as `n1:2 n2:1`. */
 function counts(round: Round): string {
   const byNode = new Map<string, number>();
   for (const { nodeId } of round.placements) byNode.set(nodeId, (byNode.get(nodeId) ?? 0) + 1);
@@ -65,7 +65,7 @@ test("schedule: replicas are spread evenly", (t) => {
   t.is(counts(schedule([node("n1"), node("n2"), node("n3")], replicas(7))), "n1:3 n2:2 n3:2");
 });
 
-test("schedule: nodes with fewer tasks of the service are filled first, then those with fewer tasks", (t) => {
+test("schedule: ranks nodes by the service's task count, then by total task count", (t) => {
   const running = [
     ...replicas(3, { serviceId: "other", nodeId: "n3", state: TaskState.RUNNING }),
     task("old1", { slot: 90, nodeId: "n1", state: TaskState.RUNNING }),
@@ -91,7 +91,7 @@ test("schedule: a task that is being shut down holds its resources but is not co
   t.is(counts(schedule(nodes, [leaving, ...replicas(1, { cpus: 2 })])), "");
 });
 
-test("schedule: reservations are subtracted, and what no longer fits waits with an explanation", (t) => {
+test("schedule: a task that exceeds the unreserved resources stays pending with a reason", (t) => {
   const gib = 2 ** 30;
   const round = schedule(
     [node("n1", { memoryBytes: gib }), node("n2", { memoryBytes: 2 * gib })],
@@ -108,18 +108,18 @@ test("schedule: reservations are subtracted, and what no longer fits waits with 
   ]);
 });
 
-test("schedule: says what the nearest node lacks", (t) => {
+test("schedule: reports the missing resources of the closest node", (t) => {
   const nodes = [node("n1", { cpus: 1 }), node("n2", { cpus: 2 }), node("n3", { cpus: 0.5 })];
 
-  const [misfit] = schedule(nodes, replicas(1, { cpus: 2.5 })).misfits;
+  const [unschedulable] = schedule(nodes, replicas(1, { cpus: 2.5 })).misfits;
 
   t.is(
-    misfit?.explanation,
+    unschedulable?.explanation,
     "no suitable node (insufficient resources on 3 nodes): host-n2 lacks 0.5 CPUs",
   );
 });
 
-test("schedule: only nodes that are ready and active take tasks, and reasons come commonest first", (t) => {
+test("schedule: skips unavailable nodes and lists the most frequent reason first", (t) => {
   const nodes = [
     node("n1", { state: NodeStatus_State.DOWN }),
     node("n2", { availability: NodeSpec_Availability.DRAIN }),
@@ -137,24 +137,24 @@ test("schedule: only nodes that are ready and active take tasks, and reasons com
   );
 });
 
-test("schedule: without any node there is nothing to explain", (t) => {
+test("schedule: reports only 'no suitable node' in an empty cluster", (t) => {
   t.is(schedule([], replicas(1)).misfits[0]?.explanation, "no suitable node");
 });
 
-test("schedule: placement constraints must hold, and the one that most nodes fail is named", (t) => {
+test("schedule: enforces constraints and lists the most frequently failed one first", (t) => {
   const nodes = [node("n1", { labels: { zone: "a" } }), node("n2", { labels: { zone: "b" } })];
-  const wanting = (constraints: readonly string[]): Round =>
+  const withConstraints = (constraints: readonly string[]): Round =>
     schedule(nodes, replicas(1, { placement: { constraints } }));
 
-  t.is(counts(wanting(["node.labels.zone==b"])), "n2:1");
+  t.is(counts(withConstraints(["node.labels.zone==b"])), "n2:1");
   t.is(
-    wanting(["node.labels.zone!=a", "node.labels.disk==ssd"]).misfits[0]?.explanation,
+    withConstraints(["node.labels.zone!=a", "node.labels.disk==ssd"]).misfits[0]?.explanation,
     "no suitable node (scheduling constraints not satisfied on 2 nodes): " +
       "node.labels.disk==ssd on 2 nodes, node.labels.zone!=a on 1 node",
   );
 });
 
-test("schedule: an image's platforms must be the node's, whatever they call it", (t) => {
+test("schedule: matches image platforms, including architecture aliases", (t) => {
   const nodes = [
     node("n1", { platform: "linux/aarch64" }),
     node("n2", { platform: "windows/x86_64" }),
@@ -173,7 +173,7 @@ test("schedule: an image's platforms must be the node's, whatever they call it",
   );
 });
 
-test("schedule: a host-mode port is used once on a node", (t) => {
+test("schedule: places at most one task per host-mode port on a node", (t) => {
   const round = schedule([node("n1"), node("n2")], replicas(3, { hostPort: 8080 }));
 
   t.is(counts(round), "n1:1 n2:1");
@@ -183,7 +183,7 @@ test("schedule: a host-mode port is used once on a node", (t) => {
   );
 });
 
-test("schedule: no node gets more replicas than the most allowed", (t) => {
+test("schedule: respects the maximum number of replicas per node", (t) => {
   const round = schedule([node("n1"), node("n2")], replicas(5, { placement: { maxReplicas: 2 } }));
 
   t.is(counts(round), "n1:2 n2:2");
@@ -193,7 +193,7 @@ test("schedule: no node gets more replicas than the most allowed", (t) => {
   );
 });
 
-test("schedule: a unit reserved by name is the one assigned, or the task waits for it", (t) => {
+test("schedule: a task that reserves a named unit gets that unit or stays pending", (t) => {
   const made = new Scheduler();
   made.putNode(node("n1", { generic: ["a", "b", "c"].map((name) => named("gpu", name)) }));
   made.putTask(task("t1", { generic: [counted("gpu", 1), named("gpu", "a")] }), NOW);
@@ -216,9 +216,9 @@ test("schedule: a unit reserved by name is the one assigned, or the task waits f
   );
 });
 
-test("schedule: generic resources are handed out by name, in the order described", (t) => {
+test("schedule: assigns named generic resources in advertised order", (t) => {
   const gpus = ["a", "b", "c"].map((value) => named("gpu", value));
-  const made = scheduler(
+  const made = createScheduler(
     [node("n1", { generic: [...gpus, counted("ssd", 4)] })],
     [
       task("old", {
@@ -249,7 +249,7 @@ test("schedule: generic resources are handed out by name, in the order described
   t.deepEqual(made.schedule(NOW, ALL).placements[0]?.genericResources, [named("gpu", "b")]);
 });
 
-test("schedule: preferences spread over labels, then over labels within them", (t) => {
+test("schedule: applies several spread preferences hierarchically", (t) => {
   const place = (az: string, rack: string): Parameters<typeof node>[1] => ({
     labels: { az, rack },
   });
@@ -268,7 +268,7 @@ test("schedule: preferences spread over labels, then over labels within them", (
   t.is(counts(round), "a1:1 a2:1 a3:2 b1:4");
 });
 
-test("schedule: a branch that is ahead gets nothing until the others have caught up", (t) => {
+test("schedule: spreading fills the zones with fewer tasks first", (t) => {
   const nodes = ["a", "b", "c"].map((az) => node(`n-${az}`, { labels: { az } }));
   const old = replicas(10, { nodeId: "n-a", state: TaskState.RUNNING }).map((one) => ({
     ...one,
@@ -283,7 +283,7 @@ test("schedule: a branch that is ahead gets nothing until the others have caught
   t.is(counts(round), "n-b:3 n-c:2");
 });
 
-test("schedule: what a full branch cannot take goes to the others", (t) => {
+test("schedule: tasks overflow from a full zone to other zones", (t) => {
   const nodes = [
     node("a", { labels: { az: "a" }, cpus: 1 }),
     node("b", { labels: { az: "b" }, cpus: 8 }),
@@ -294,15 +294,15 @@ test("schedule: what a full branch cannot take goes to the others", (t) => {
   t.is(counts(round), "a:1 b:5");
 });
 
-test("schedule: a node on which the service keeps failing comes last, for five minutes", (t) => {
-  const made = scheduler(
+test("schedule: a node with repeated failures is ranked last for five minutes", (t) => {
+  const made = createScheduler(
     [node("n1"), node("n2")],
     replicas(2, { serviceId: "x", nodeId: "n2", state: TaskState.RUNNING }),
   );
   for (let at = 0; at < 5; at++) {
     const failed = task(`f${at}`, { nodeId: "n1", state: TaskState.FAILED });
     made.putTask(failed, NOW);
-    made.putTask(failed, NOW); // Told twice, counted once.
+    made.putTask(failed, NOW); // A duplicate report must count once.
   }
   const place = (id: string, nowMs: number, version = 1): string | undefined => {
     made.putTask(task(id, { version }), nowMs);
@@ -316,8 +316,8 @@ test("schedule: a node on which the service keeps failing comes last, for five m
   t.is(place("t3", NOW + 6 * 60_000), "n1");
 });
 
-test("schedule: a task with a node given beforehand is confirmed there or told why not", (t) => {
-  const made = scheduler(
+test("schedule: a preassigned task is confirmed on its node or gets an explanation", (t) => {
+  const made = createScheduler(
     [node("n1"), node("n2", { cpus: 1 })],
     [
       task("t1", { slot: 0, nodeId: "n1", cpus: 2 }),
@@ -336,8 +336,8 @@ test("schedule: a task with a node given beforehand is confirmed there or told w
   t.is(made.schedule(NOW, ALL).placements[0]?.nodeId, "n2");
 });
 
-test("schedule: a task that fitted nowhere is tried again only when something has changed", (t) => {
-  const made = scheduler([node("n1", { cpus: 1 })], replicas(2, { cpus: 1 }));
+test("schedule: retries an unschedulable task only after a relevant change", (t) => {
+  const made = createScheduler([node("n1", { cpus: 1 })], replicas(2, { cpus: 1 }));
   t.is(made.schedule(NOW, ALL).misfits.length, 1);
 
   t.deepEqual(made.schedule(NOW, ALL), { placements: [], misfits: [], unfinished: false });
@@ -350,8 +350,8 @@ test("schedule: a task that fitted nowhere is tried again only when something ha
   );
 });
 
-test("schedule: a round places no more than its limit and says that there is more", (t) => {
-  const made = scheduler([node("n1"), node("n2")], replicas(5));
+test("schedule: a round stops at its limit and is marked unfinished", (t) => {
+  const made = createScheduler([node("n1"), node("n2")], replicas(5));
 
   const first = made.schedule(NOW, 3);
   const second = made.schedule(NOW, 3);
@@ -361,9 +361,9 @@ test("schedule: a round places no more than its limit and says that there is mor
   t.is(counts({ ...first, placements: [...first.placements, ...second.placements] }), "n1:3 n2:2");
 });
 
-test("schedule: a decision that was not committed is undone by putting the task as it is", (t) => {
+test("schedule: putting a pending task again undoes its uncommitted placement", (t) => {
   const [waiting] = replicas(1, { cpus: 4 });
-  const made = scheduler([node("n1")], [waiting!]);
+  const made = createScheduler([node("n1")], [waiting!]);
   t.is(made.schedule(NOW, ALL).placements.length, 1);
 
   made.putTask(waiting!, NOW);
@@ -371,8 +371,11 @@ test("schedule: a decision that was not committed is undone by putting the task 
   t.is(made.schedule(NOW, ALL).placements[0]?.nodeId, "n1");
 });
 
-test("schedule: tasks of a node that comes later hold their resources there", (t) => {
-  const made = scheduler([], [task("old", { nodeId: "n1", state: TaskState.RUNNING, cpus: 3 })]);
+test("schedule: tasks added before their node still reserve its resources", (t) => {
+  const made = createScheduler(
+    [],
+    [task("old", { nodeId: "n1", state: TaskState.RUNNING, cpus: 3 })],
+  );
   made.putNode(node("n1"));
   made.putTask(task("new", { slot: 2, cpus: 2 }), NOW);
   t.is(made.schedule(NOW, ALL).placements.length, 0);
@@ -395,28 +398,28 @@ const arbitraryTask = fc.record({
   maxReplicas: fc.constantFrom(0, 0, 1),
 });
 
-test("schedule: no filter is ever violated, and what waits fits nowhere", (t) => {
-  const world = fc.record({
+test("schedule: placements pass all filters, and pending tasks fit no node", (t) => {
+  const scenario = fc.record({
     nodes: fc.array(arbitraryNode, { maxLength: 5 }),
     tasks: fc.array(arbitraryTask, { maxLength: 12 }),
     limit: fc.integer({ min: 1, max: 20 }),
   });
   holds(
     t,
-    fc.property(world, ({ nodes, tasks, limit }) => {
+    fc.property(scenario, ({ nodes, tasks, limit }) => {
       const made = nodes.map(({ cpus, zone, state }, at) =>
         node(`n${at}`, { cpus, state, labels: { zone } }),
       );
       const waiting = tasks.map(({ constraints, maxReplicas, hostPort, ...rest }, at) =>
         task(`t${at}`, {
           ...rest,
-          version: at, // Each is a group of its own: they are not alike.
+          version: at, // Puts each task in its own group.
           slot: at + 1,
           placement: { constraints, maxReplicas },
           ...(hostPort === undefined ? {} : { hostPort }),
         }),
       );
-      const one = scheduler(made, waiting);
+      const one = createScheduler(made, waiting);
       const placements: Placement[] = [];
       for (let unfinished = true; unfinished;) {
         const round = one.schedule(NOW, limit);
@@ -424,22 +427,24 @@ test("schedule: no filter is ever violated, and what waits fits nowhere", (t) =>
         ({ unfinished } = round);
       }
       const order = placements.map(({ taskId }) => taskId);
-      /** By definition, next to the tasks placed before it (all of them, for one that waits). */
+      /** Reference check against all earlier placements, or all placements for a pending task. */
       const fits = (candidate: Task, nodeId: string): boolean => {
-        const wanted = tasks[Number(candidate.id.slice(1))]!;
+        const request = tasks[Number(candidate.id.slice(1))]!;
         const at = order.indexOf(candidate.id);
-        const there = placements
+        const colocated = placements
           .filter((placement, nth) => placement.nodeId === nodeId && (at < 0 || nth < at))
           .map(({ taskId }) => tasks[Number(taskId.slice(1))]!);
-        const given = nodes[Number(nodeId.slice(1))]!;
-        const constraint = wanted.constraints[0];
+        const host = nodes[Number(nodeId.slice(1))]!;
+        const constraint = request.constraints[0];
         return (
-          given.state === NodeStatus_State.READY &&
-          wanted.cpus + there.reduce((sum, { cpus }) => sum + cpus, 0) <= given.cpus &&
-          !there.some(({ hostPort }) => hostPort !== undefined && hostPort === wanted.hostPort) &&
-          (constraint === undefined || (given.zone === "a") === constraint.includes("==")) &&
-          (wanted.maxReplicas === 0 ||
-            !there.some(({ serviceId }) => serviceId === wanted.serviceId))
+          host.state === NodeStatus_State.READY &&
+          request.cpus + colocated.reduce((sum, { cpus }) => sum + cpus, 0) <= host.cpus &&
+          !colocated.some(
+            ({ hostPort }) => hostPort !== undefined && hostPort === request.hostPort,
+          ) &&
+          (constraint === undefined || (host.zone === "a") === constraint.includes("==")) &&
+          (request.maxReplicas === 0 ||
+            !colocated.some(({ serviceId }) => serviceId === request.serviceId))
         );
       };
       for (const { taskId, nodeId } of placements) {
@@ -457,17 +462,17 @@ test("schedule: no filter is ever violated, and what waits fits nowhere", (t) =>
   );
 });
 
-test("schedule: equal nodes end up within one task of each other, whatever they had", (t) => {
-  const law = fc.record({
+test("schedule: balances equal nodes to within one task from any initial load", (t) => {
+  const scenario = fc.record({
     held: fc.array(fc.nat({ max: 4 }), { minLength: 1, maxLength: 8 }),
     count: fc.nat({ max: 60 }),
   });
   holds(
     t,
-    fc.property(law, ({ held, count }) => {
+    fc.property(scenario, ({ held, count }) => {
       const nodes = held.map((_, at) => node(`n${at}`));
-      const old = held.flatMap((has, at) =>
-        Array.from({ length: has }, (_, nth) =>
+      const old = held.flatMap((taskCount, at) =>
+        Array.from({ length: taskCount }, (_, nth) =>
           task(`old-${at}-${nth}`, { slot: 100, nodeId: `n${at}`, state: TaskState.RUNNING }),
         ),
       );
@@ -476,13 +481,13 @@ test("schedule: equal nodes end up within one task of each other, whatever they 
         totals[Number(nodeId.slice(1))]! += 1;
       }
       const least = Math.min(...totals);
-      // Only what a node had before may put it further ahead.
+      // A node may exceed the bound only if it received no new tasks.
       return totals.every((total, at) => total <= least + 1 || total === held[at]);
     }),
   );
 });
 
-test("schedule: the same cluster is served alike, in whatever order it was told", (t) => {
+test("schedule: the result does not depend on insertion order", (t) => {
   const nodes = [node("n1"), node("n2"), node("n3")];
   const tasks = replicas(8);
 
@@ -492,16 +497,16 @@ test("schedule: the same cluster is served alike, in whatever order it was told"
   t.deepEqual(backward, forward);
 });
 
-test("schedule: rounds take the lowest slots first, in whatever order they came", (t) => {
+test("schedule: places the lowest slots first regardless of arrival order", (t) => {
   const [one, two, three, four] = replicas(4);
-  const made = scheduler([node("n1")], [three!, one!, four!, two!]);
+  const made = createScheduler([node("n1")], [three!, one!, four!, two!]);
   made.putTask(three!, NOW);
   const rounds = [1, 2, 3].map(() => made.schedule(NOW, 2).placements.map(({ taskId }) => taskId));
   t.deepEqual(rounds, [["s001", "s002"], ["s003", "s004"], []]);
 });
 
-test("schedule: a task that only gets on holds what it held, and frees it when it is over", (t) => {
-  const made = scheduler([node("n1", { cpus: 2 })], [task("a", { cpus: 2 })]);
+test("schedule: a task keeps its reservation until it reaches a terminal state", (t) => {
+  const made = createScheduler([node("n1", { cpus: 2 })], [task("a", { cpus: 2 })]);
   made.schedule(NOW, ALL);
   const at = (state: TaskState): Task => ({
     ...task("a", { cpus: 2, state, nodeId: "n1" }),

@@ -4,18 +4,18 @@ import { digestText, newJoinToken, parseJoinToken } from "../../src/system/join-
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 
-test("join token: carries the digest of the root as Swarm writes it", (t) => {
+test("join token: contains the root digest in Swarm's format", (t) => {
   const digest = x509Certificates(realClock).rootDigest("abc");
   const text = newJoinToken(digestText(digest), realEntropy);
 
-  // SHA-256 of "abc", in base 36, padded to 50 places.
+  // SHA-256 of "abc".
   const expected = BigInt("0xba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
   t.regex(text, /^SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}$/);
   t.is(parseJoinToken(text).digest, expected.toString(36).padStart(50, "0"));
   t.not(newJoinToken(digestText(digest), realEntropy), text);
 });
 
-test("join token: what is none is refused, and its text is not shown", (t) => {
+test("join token: a malformed token is rejected without revealing its secret", (t) => {
   const secret = "s".repeat(25);
   for (const text of [
     "",
@@ -29,7 +29,7 @@ test("join token: what is none is refused, and its text is not shown", (t) => {
   }
 });
 
-test("join token: version 2 is read, and refused with the reason if its swarm requires FIPS", (t) => {
+test("join token: version 2 is accepted unless it requires FIPS", (t) => {
   const [digest, secret] = ["a".repeat(50), "s".repeat(25)];
 
   t.deepEqual(parseJoinToken(`SWMTKN-2-0-${digest}-${secret}`), { digest, secret });

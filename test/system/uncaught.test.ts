@@ -8,13 +8,13 @@ const CAUSES: Readonly<Record<string, string>> = {
   "a rejected promise": `void Promise.reject(new TypeError("a bug"));`,
 };
 
-for (const [what, cause] of Object.entries(CAUSES)) {
-  test(`endOnUncaught: ${what} without a handler is logged with its stack and ends the process`, async (t) => {
+for (const [description, cause] of Object.entries(CAUSES)) {
+  test(`exitOnUncaught: ${description} without a handler is logged with its stack and ends the process`, async (t) => {
     const at = (path: string): string => pathToFileURL(`build/src/${path}`).href;
     const program = `
-      import { endOnUncaught } from "${at("system/real/uncaught.js")}";
+      import { exitOnUncaught } from "${at("system/real/uncaught.js")}";
       import { realLog } from "${at("system/real/log.js")}";
-      endOnUncaught(realLog({ level: "info" }));
+      exitOnUncaught(realLog({ level: "info" }));
       setInterval(() => undefined, 1000);
       ${cause}`;
     const child = spawn(process.execPath, ["--input-type=module", "-e", program]);

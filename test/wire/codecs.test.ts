@@ -37,16 +37,16 @@ function codecOf(name: string): Codec<unknown> {
   return (codecs as unknown as Record<string, Codec<unknown>>)[`${typeName(name)}Codec`]!;
 }
 
-/** Any value of a message, drawn from its schema; nested ones thin out so that it ends. */
+/** Generates messages from the schema, with limited nesting depth. */
 function anyMessage(message: Message, depth = 0): fc.Arbitrary<Record<string, unknown>> {
-  const chosen = new Map<string, fc.Arbitrary<unknown>>();
+  const arbitraries = new Map<string, fc.Arbitrary<unknown>>();
   const oneofs = new Map<string, Field[]>();
   for (const field of message.fields) {
     if (field.oneof === undefined)
-      chosen.set(fieldName(field), anyField(message.name, field, depth));
+      arbitraries.set(fieldName(field), anyField(message.name, field, depth));
     else oneofs.set(field.oneof, [...(oneofs.get(field.oneof) ?? []), field]);
   }
-  const plain = fc.record(Object.fromEntries(chosen));
+  const plain = fc.record(Object.fromEntries(arbitraries));
   const members = [...oneofs.values()].map((fields) =>
     fc.constantFrom(...fields).chain((member) =>
       anySingle(message.name, member, depth).map((value) => ({
@@ -112,7 +112,7 @@ reflection.loadSync(
   },
 );
 
-/** Any value of one of these messages, with its type's name. */
+/** Generates pairs of a type name and a message of that type. */
 function anyOf(names: readonly string[]): fc.Arbitrary<readonly [name: string, value: unknown]> {
   const values = names.map((name) =>
     anyMessage(messages.get(name)!).map((value) => [name, value] as const),
@@ -131,7 +131,7 @@ test("codecs: every message survives a round trip through bytes", (t) => {
   );
 });
 
-test("codecs: an independent implementation reads what is written, and is read", (t) => {
+test("codecs: interoperate with the reflection codecs of protobufjs", (t) => {
   const names = ["Task", "Service", "Node", "Cluster", "SessionMessage", "AssignmentsMessage"];
   holds(
     t,
@@ -146,7 +146,7 @@ test("codecs: an independent implementation reads what is written, and is read",
   );
 });
 
-test("codecs: damaged bytes are rejected, or mean something that survives a round trip", (t) => {
+test("codecs: corrupt input is rejected or decodes to a value that round-trips", (t) => {
   const bytes = anyOf([...messages.keys()]).chain(([name, value]) =>
     nearlyBytes(fc.constant(codecOf(name).encode(value))).map(
       (damaged) => [name, damaged] as const,
@@ -173,25 +173,25 @@ test("codecs: fields that a newer peer sent survive a round trip", (t) => {
   ]);
 
   const task = codecs.TaskCodec.decode(newer);
-  const kept = codecs.TaskCodec.encode({ ...task, slot: 4 });
+  const reencoded = codecs.TaskCodec.encode({ ...task, slot: 4 });
 
   t.is(task.slot, 3);
-  t.deepEqual([...kept.slice(-8)], [0xc2, 0x3e, 2, 7, 7, 0xc8, 0x3e, 5]);
+  t.deepEqual([...reencoded.slice(-8)], [0xc2, 0x3e, 2, 7, 7, 0xc8, 0x3e, 5]);
 });
 
-test("codecs: the largest request, of unknown fields only, is read in no time and kept", (t) => {
+test("codecs: 4 MiB of unknown fields decode quickly and are preserved", (t) => {
   const field = [0xc0, 0x3e, 1];
   const bytes = Buffer.from(Array.from({ length: 4 << 20 }, (_, at) => field[at % 3]!)).subarray(
     0,
     3 * Math.floor((4 << 20) / 3),
   );
-  const began = performance.now();
+  const startMs = performance.now();
 
-  const kept = codecs.TaskCodec.encode(codecs.TaskCodec.decode(bytes));
+  const reencoded = codecs.TaskCodec.encode(codecs.TaskCodec.decode(bytes));
 
-  t.true(bytes.equals(kept));
-  // A hundred times what it takes; copying all of it for each field would take hours.
-  t.true(performance.now() - began < 20_000);
+  t.true(bytes.equals(reencoded));
+  // About 100 times the normal duration. Quadratic copying would take hours.
+  t.true(performance.now() - startMs < 20_000);
 });
 
 test("codecs: raft scalars are written even when zero, as Go peers do", (t) => {
@@ -200,14 +200,14 @@ test("codecs: raft scalars are written even when zero, as Go peers do", (t) => {
   t.deepEqual([...entry], [0x10, 0, 0x18, 0, 0x08, 0]);
 });
 
-test("codecs: a raft id of all 64 bits is exact", (t) => {
+test("codecs: a 64-bit Raft id keeps its precision", (t) => {
   const to = 0xffff_ffff_ffff_fff1n;
   const message = makeRaftpbMessage({ type: RaftpbMessageType.MsgApp, to, from: 9n });
 
-  const back = codecs.RaftpbMessageCodec.decode(codecs.RaftpbMessageCodec.encode(message));
+  const decoded = codecs.RaftpbMessageCodec.decode(codecs.RaftpbMessageCodec.encode(message));
 
-  t.is(back.to, to);
-  t.is(back.from, 9n);
+  t.is(decoded.to, to);
+  t.is(decoded.from, 9n);
 });
 
 test("codecs: the last member of a oneof wins", (t) => {
@@ -222,8 +222,8 @@ test("codecs: the last member of a oneof wins", (t) => {
   t.deepEqual(spec.global, {});
 });
 
-test("codecs: malformed, truncated and too deep messages are refused by name", (t) => {
-  const refused = (bytes: Uint8Array): void => {
+test("codecs: errors for malformed, truncated or deeply nested input name the message type", (t) => {
+  const assertRejected = (bytes: Uint8Array): void => {
     const error = t.throws(() => codecs.RaftpbMessageCodec.decode(bytes), {
       instanceOf: OperationalError,
     });
@@ -242,9 +242,9 @@ test("codecs: malformed, truncated and too deep messages are refused by name", (
       .finish();
   }
 
-  refused(Buffer.from("hello, this is no protobuf"));
-  refused(Buffer.from([0x3a, 0xff, 0xff, 0xff, 0xff, 0x0f]));
-  refused(deep);
+  assertRejected(Buffer.from("hello, this is no protobuf"));
+  assertRejected(Buffer.from([0x3a, 0xff, 0xff, 0xff, 0xff, 0x0f]));
+  assertRejected(deep);
   for (let cut = 1; cut < task.length; cut += 7) {
     t.notThrows(() => {
       try {
@@ -256,7 +256,7 @@ test("codecs: malformed, truncated and too deep messages are refused by name", (
   }
 });
 
-test("codecs: users' integers are exact up to 2^64, and those of the cluster are refused beyond 2^53", (t) => {
+test("codecs: spec integers keep 64 bits, and internal counters above 2^53 are rejected", (t) => {
   const resources = makeResources({ nanoCpus: 2n ** 63n - 1n, memoryBytes: -(2n ** 63n) });
   t.deepEqual(codecs.ResourcesCodec.decode(codecs.ResourcesCodec.encode(resources)), resources);
   const restart = codecs.RestartPolicyCodec;

@@ -2,45 +2,47 @@ import { readFileSync } from "node:fs";
 import test from "ava";
 import { loadSchema, type Definition, type Field } from "../../tools/protos/schema.ts";
 
-// The facts of the protocol, read off Swarm's own: what peers send and expect, number by number.
-interface FactField {
+// A field in `wire.json`, the reference schema extracted from Swarm's protocol.
+interface ReferenceField {
   readonly number: number;
   readonly name: string;
   readonly type: string;
   readonly oneof?: string;
   readonly deprecated?: boolean;
 }
-interface FactMethod {
+interface ReferenceMethod {
   readonly name: string;
   readonly request: string;
   readonly response: string;
   readonly authorized: string;
 }
-interface Fact {
+interface ReferenceDefinition {
   readonly kind: "message" | "enum" | "service";
   readonly name: string;
-  readonly fields?: readonly FactField[];
+  readonly fields?: readonly ReferenceField[];
   readonly values?: Readonly<Record<string, number>>;
-  readonly methods?: readonly FactMethod[];
+  readonly methods?: readonly ReferenceMethod[];
 }
 
-const facts = JSON.parse(readFileSync("test/fixtures/wire.json", "utf8")) as readonly Fact[];
+const reference = JSON.parse(
+  readFileSync("test/fixtures/wire.json", "utf8"),
+) as readonly ReferenceDefinition[];
 const schema = loadSchema("proto");
-const ours = new Map(schema.map((definition) => [definition.name, definition]));
-const known = new Set([...ours.keys(), ...facts.map(({ name }) => name)]);
+const definitions = new Map(schema.map((definition) => [definition.name, definition]));
+const typeNames = new Set([...definitions.keys(), ...reference.map(({ name }) => name)]);
 
-/** The innermost name that `type` can mean inside `scope`, as protobuf resolves it. */
+/** Resolves a type name from the innermost scope outwards, as protobuf does. */
 function resolve(type: string, scope: string): string {
-  if (known.has(type) || type.startsWith("google.")) return type;
+  if (typeNames.has(type) || type.startsWith("google.")) return type;
   const parts = scope.split(".");
   for (let length = parts.length; length > 0; length--) {
     const candidate = [...parts.slice(0, length), type].join(".");
-    if (known.has(candidate)) return candidate;
+    if (typeNames.has(candidate)) return candidate;
   }
   return type;
 }
 
-function resolveWhole(type: string, scope: string): string {
+function resolveFieldType(type: string, scope: string): string {
   const map = /^map<(\w+),(.+)>$/.exec(type);
   if (map) return `map<${map[1]},${resolve(map[2] ?? "", scope)}>`;
   if (type.startsWith("repeated ")) return `repeated ${resolve(type.slice(9), scope)}`;
@@ -55,7 +57,7 @@ function describe(field: Field): string {
   return line({ ...field, type, ...(field.oneof === undefined ? {} : { oneof: field.oneof }) });
 }
 
-function line(field: { [K in keyof FactField]?: FactField[K] | undefined }): string {
+function line(field: { [K in keyof ReferenceField]?: ReferenceField[K] | undefined }): string {
   const oneof = field.oneof === undefined ? "" : ` oneof ${field.oneof}`;
   return `${field.number} ${field.name}: ${field.type}${oneof}${field.deprecated ? " deprecated" : ""}`;
 }
@@ -64,30 +66,30 @@ function find<K extends Definition["kind"]>(
   kind: K,
   name: string,
 ): Extract<Definition, { kind: K }> | undefined {
-  const found = ours.get(name);
+  const found = definitions.get(name);
   return found?.kind === kind ? (found as Extract<Definition, { kind: K }>) : undefined;
 }
 
-test("proto: every message of the protocol has exactly its fields, numbers, types and oneofs", (t) => {
-  const messages = facts.filter(({ kind }) => kind === "message");
+test("proto: message fields, numbers, types and oneofs match Swarm's", (t) => {
+  const messages = reference.filter(({ kind }) => kind === "message");
   t.is(messages.length, 287);
   for (const { name, fields = [] } of messages) {
     const message = find("message", name);
     const expected = fields.map((field) =>
-      line({ ...field, type: resolveWhole(field.type, name) }),
+      line({ ...field, type: resolveFieldType(field.type, name) }),
     );
     t.deepEqual(message?.fields.map(describe).sort(), expected.sort(), name);
   }
 });
 
-test("proto: every enum of the protocol has exactly its values", (t) => {
-  const enums = facts.filter(({ kind }) => kind === "enum");
+test("proto: enum values match Swarm's", (t) => {
+  const enums = reference.filter(({ kind }) => kind === "enum");
   t.is(enums.length, 42);
   for (const { name, values } of enums) t.deepEqual(find("enum", name)?.values, values, name);
 });
 
-test("proto: every service has exactly its methods, streams and authorized roles", (t) => {
-  const services = facts.filter(({ kind }) => kind === "service");
+test("proto: service methods, streams and authorized roles match Swarm's", (t) => {
+  const services = reference.filter(({ kind }) => kind === "service");
   t.is(services.length, 11);
   for (const { name, methods = [] } of services) {
     const actual = find("service", name)?.methods.map((method) => ({
@@ -110,14 +112,14 @@ function resolveStreamed(type: string, scope: string): string {
   return `${stream ? "stream " : ""}${resolve(stream ? type.slice(7) : type, scope)}`;
 }
 
-test("proto: nothing under the protocol's packages is our own invention", (t) => {
-  const theirs = new Set(facts.map(({ name }) => name));
-  // What engines gossip among themselves is no part of what they speak with managers.
+test("proto: Swarm's packages contain no additional definitions", (t) => {
+  const referenceNames = new Set(reference.map(({ name }) => name));
+  // The engines' gossip protocol is separate from the manager protocol.
   const others = ["google.", "skein.", "networkdb.", "libnetwork."];
-  const invented = [...ours.keys()].filter(
-    (name) => !theirs.has(name) && !others.some((prefix) => name.startsWith(prefix)),
+  const extra = [...definitions.keys()].filter(
+    (name) => !referenceNames.has(name) && !others.some((prefix) => name.startsWith(prefix)),
   );
-  t.deepEqual(invented, []);
+  t.deepEqual(extra, []);
 });
 
 test("proto: lists that Go peers write unpacked are written unpacked", (t) => {

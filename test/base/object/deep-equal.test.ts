@@ -17,7 +17,7 @@ const data = fc.letrec((tie) => ({
   ),
 })).value;
 
-test("deepEqual: agrees with the platform on plain data", (t) => {
+test("deepEqual: agrees with isDeepStrictEqual on plain data", (t) => {
   holds(
     t,
     fc.property(data, data, (a, b) => deepEqual(a, b) === isDeepStrictEqual(a, b)),
@@ -28,7 +28,7 @@ test("deepEqual: agrees with the platform on plain data", (t) => {
   );
 });
 
-test("deepEqual: a property that is undefined is an absent one", (t) => {
+test("deepEqual: an undefined property equals a missing property", (t) => {
   t.true(deepEqual({ a: 1, b: undefined }, { a: 1 }));
   t.true(deepEqual({ a: 1 }, { a: 1, b: undefined }));
   t.false(deepEqual({ a: 1 }, { a: 1, b: 0 }));

@@ -2,14 +2,14 @@ import test from "ava";
 import { ownValue } from "../../../src/base/object/own-value.ts";
 import { hasLabels } from "../../../src/manager/store/filters.ts";
 
-test("ownValue: returns what was put there, and nothing that objects inherit", (t) => {
+test("ownValue: returns own properties and ignores inherited ones", (t) => {
   t.is(ownValue({ a: 1 }, "a"), 1);
   for (const key of ["b", "constructor", "toString", "__proto__"]) {
     t.is(ownValue({ a: 1 }, key), undefined, key);
   }
 });
 
-test("hasLabels: a filter for a label that objects inherit matches only what has it", (t) => {
+test("hasLabels: a filter on the label 'constructor' ignores the inherited property", (t) => {
   t.false(hasLabels({}, { constructor: "" }));
   t.true(hasLabels({ constructor: "a" }, { constructor: "" }));
 });

@@ -7,7 +7,7 @@ import { holds } from "../../support/properties.ts";
 
 const LIMIT = 1 << 20;
 
-test("lzw: gives back what was packed", (t) => {
+test("lzw: round-trips arbitrary bytes", (t) => {
   holds(
     t,
     fc.property(
@@ -20,7 +20,7 @@ test("lzw: gives back what was packed", (t) => {
   );
 });
 
-test("lzw: goes on when all codes are used up, with and without a clear code", (t) => {
+test("lzw: handles a full code table with and without a clear code", (t) => {
   let state = 1;
   const bytes = Uint8Array.from({ length: 60_000 }, () => {
     state = (state * 1_103_515_245 + 12_345) % 2 ** 31;
@@ -31,20 +31,20 @@ test("lzw: goes on when all codes are used up, with and without a clear code", (
   t.deepEqual(Buffer.from(unpackLzw(packLzw(bytes, false), LIMIT)), Buffer.from(bytes));
 });
 
-test("lzw: a run of one byte uses each code in the moment it is made", (t) => {
+test("lzw: decodes a code that is not in the table yet", (t) => {
   const bytes = new Uint8Array(10_000).fill(7);
 
   t.deepEqual(Buffer.from(unpackLzw(packLzw(bytes), LIMIT)), Buffer.from(bytes));
 });
 
-test("lzw: refuses what grows beyond the limit, and what ends too early", (t) => {
+test("lzw: rejects oversized output and truncated input", (t) => {
   const packed = packLzw(new Uint8Array(10_000));
 
   t.throws(() => unpackLzw(packed, 9_999), { instanceOf: OperationalError });
   t.throws(() => unpackLzw(packed.subarray(0, 20), LIMIT), { instanceOf: OperationalError });
 });
 
-test("lzw: bytes that mean nothing are refused, never worse", (t) => {
+test("lzw: random input throws only OperationalError", (t) => {
   holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {

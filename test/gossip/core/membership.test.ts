@@ -29,9 +29,11 @@ function suspect(node: string, from: string, incarnation = 1): FailureReport {
   return { kind: "suspect", node, from, incarnation };
 }
 
-/** What it sends, by whom it is sent to. */
-function sent(one: Membership): readonly { readonly to: string; readonly message: Message }[] {
-  return one.takePackets().flatMap(({ to, messages }) =>
+/** Drains and decodes the outgoing messages. */
+function sentMessages(
+  membership: Membership,
+): readonly { readonly to: string; readonly message: Message }[] {
+  return membership.takePackets().flatMap(({ to, messages }) =>
     messages.flatMap((bytes) => {
       const message = decodeMessage(bytes);
       return message ? [{ to: to.host, message }] : [];
@@ -39,28 +41,28 @@ function sent(one: Membership): readonly { readonly to: string; readonly message
   );
 }
 
-function stateOf(one: Membership, node: string): string | undefined {
-  return one.localState().find((each) => each.node === node)?.state;
+function stateOf(membership: Membership, node: string): string | undefined {
+  return membership.localState().find((each) => each.node === node)?.state;
 }
 
-test("membership: answers a ping for it, and none for an earlier life of its", (t) => {
-  const one = member();
-  one.receive({ kind: "ping", sequence: 7, node: "manager" }, ENGINE, 0);
-  one.receive({ kind: "ping", sequence: 8, node: "" }, ENGINE, 0);
-  one.receive({ kind: "ping", sequence: 9, node: "before" }, ENGINE, 0);
+test("membership: acks its own pings and ignores pings for another name", (t) => {
+  const membership = member();
+  membership.receive({ kind: "ping", sequence: 7, node: "manager" }, ENGINE, 0);
+  membership.receive({ kind: "ping", sequence: 8, node: "" }, ENGINE, 0);
+  membership.receive({ kind: "ping", sequence: 9, node: "before" }, ENGINE, 0);
 
-  t.deepEqual(sent(one), [
+  t.deepEqual(sentMessages(membership), [
     { to: ENGINE.host, message: { kind: "ack", sequence: 7 } },
     { to: ENGINE.host, message: { kind: "ack", sequence: 8 } },
   ]);
 });
 
-test("membership: pings for another one, and passes on the answer, or that none came", (t) => {
-  const one = member();
-  const asked = { kind: "indirectPing", target: OTHER, node: "c", nack: true } as const;
-  one.receive({ ...asked, sequence: 70 }, ENGINE, 0);
-  one.receive({ ...asked, sequence: 71 }, ENGINE, 0);
-  const pings = sent(one);
+test("membership: an indirect ping relays the ack, or sends a nack on timeout", (t) => {
+  const membership = member();
+  const request = { kind: "indirectPing", target: OTHER, node: "c", nack: true } as const;
+  membership.receive({ ...request, sequence: 70 }, ENGINE, 0);
+  membership.receive({ ...request, sequence: 71 }, ENGINE, 0);
+  const pings = sentMessages(membership);
   t.deepEqual(
     pings.map(({ to, message }) => [to, message.kind]),
     [
@@ -70,46 +72,53 @@ test("membership: pings for another one, and passes on the answer, or that none 
   );
   const [first] = pings;
   const sequence = first?.message.kind === "ping" ? first.message.sequence : 0;
-  one.receive({ kind: "ack", sequence }, OTHER, 100);
-  t.deepEqual(sent(one), [{ to: ENGINE.host, message: { kind: "ack", sequence: 70 } }]);
+  membership.receive({ kind: "ack", sequence }, OTHER, 100);
+  t.deepEqual(sentMessages(membership), [
+    { to: ENGINE.host, message: { kind: "ack", sequence: 70 } },
+  ]);
 
-  t.is(one.dueMs(), 500);
-  one.tick(500);
-  t.deepEqual(sent(one), [{ to: ENGINE.host, message: { kind: "nack", sequence: 71 } }]);
-  t.is(one.dueMs(), Infinity);
+  t.is(membership.dueMs(), 500);
+  membership.tick(500);
+  t.deepEqual(sentMessages(membership), [
+    { to: ENGINE.host, message: { kind: "nack", sequence: 71 } },
+  ]);
+  t.is(membership.dueMs(), Infinity);
 });
 
-test("membership: tells on what is news, so often as the number of members asks, and then no more", (t) => {
-  const one = member();
-  one.receive(alive("a"), ENGINE, 0);
-  one.receive(alive("b", OTHER), ENGINE, 0);
-  const told: string[] = [];
+test("membership: rebroadcasts an update up to the retransmit limit", (t) => {
+  const membership = member();
+  membership.receive(alive("a"), ENGINE, 0);
+  membership.receive(alive("b", OTHER), ENGINE, 0);
+  const broadcastNodes: string[] = [];
   for (let nowMs = 0; nowMs < 10_000; nowMs += 200) {
-    one.tick(nowMs);
-    for (const { message } of sent(one)) if (message.kind === "alive") told.push(message.node);
+    membership.tick(nowMs);
+    for (const { message } of sentMessages(membership))
+      if (message.kind === "alive") broadcastNodes.push(message.node);
   }
 
-  t.deepEqual(told.filter((node) => node === "a").length, 4);
-  t.deepEqual(told.filter((node) => node === "b").length, 4);
-  t.is(one.dueMs(), Infinity);
-  one.receive(alive("a"), ENGINE, 10_000);
-  t.is(one.dueMs(), Infinity);
+  t.deepEqual(broadcastNodes.filter((node) => node === "a").length, 4);
+  t.deepEqual(broadcastNodes.filter((node) => node === "b").length, 4);
+  t.is(membership.dueMs(), Infinity);
+  membership.receive(alive("a"), ENGINE, 10_000);
+  t.is(membership.dueMs(), Infinity);
 });
 
-test("membership: contradicts whoever says that it is dead or suspect, with a later incarnation", (t) => {
-  const one = member();
-  one.receive(alive("a"), ENGINE, 0);
-  one.receive(dead("manager", "a", 5), ENGINE, 0);
-  one.receive(suspect("manager", "a", 1), ENGINE, 0);
-  one.tick(0);
+test("membership: refutes a report of its own failure with a higher incarnation", (t) => {
+  const membership = member();
+  membership.receive(alive("a"), ENGINE, 0);
+  membership.receive(dead("manager", "a", 5), ENGINE, 0);
+  membership.receive(suspect("manager", "a", 1), ENGINE, 0);
+  membership.tick(0);
 
-  const [self] = sent(one).filter(({ message }) => "node" in message && message.node === "manager");
+  const [self] = sentMessages(membership).filter(
+    ({ message }) => "node" in message && message.node === "manager",
+  );
   t.like(self?.message, { kind: "alive", incarnation: 6, endpoint: SELF });
-  t.like(one.localState()[0], { node: "manager", incarnation: 6, state: "alive" });
+  t.like(membership.localState()[0], { node: "manager", incarnation: 6, state: "alive" });
 });
 
-test("membership: of what is said of another one the later incarnation holds, and of one the worse", (t) => {
-  for (const [story, state] of [
+test("membership: the higher incarnation wins, and the worse state breaks a tie", (t) => {
+  for (const [history, state] of [
     [[alive("a")], "alive"],
     [[alive("a"), suspect("a", "b")], "suspect"],
     [[alive("a"), suspect("a", "b"), alive("a")], "suspect"],
@@ -122,78 +131,86 @@ test("membership: of what is said of another one the later incarnation holds, an
     [[alive("a", ENGINE, 3), dead("a", "b", 2)], "alive"],
     [[dead("a", "b")], undefined],
   ] as const) {
-    const one = member();
-    for (const message of story) one.receive(message, ENGINE, 0);
-    t.is(stateOf(one, "a"), state, JSON.stringify(story));
+    const membership = member();
+    for (const message of history) membership.receive(message, ENGINE, 0);
+    t.is(stateOf(membership, "a"), state, JSON.stringify(history));
   }
 });
 
-test("membership: a name keeps its address until it is gone", (t) => {
-  const one = member();
-  one.receive(alive("a"), ENGINE, 0);
-  one.receive(alive("a", OTHER, 2), ENGINE, 0);
-  t.deepEqual(one.others(), [ENGINE]);
+test("membership: a member's address cannot change while it is active", (t) => {
+  const membership = member();
+  membership.receive(alive("a"), ENGINE, 0);
+  membership.receive(alive("a", OTHER, 2), ENGINE, 0);
+  t.deepEqual(membership.others(), [ENGINE]);
 
-  one.receive(dead("a", "a", 1), ENGINE, 0);
-  one.receive(alive("a", OTHER, 2), ENGINE, 0);
-  t.deepEqual(one.others(), [OTHER]);
+  membership.receive(dead("a", "a", 1), ENGINE, 0);
+  membership.receive(alive("a", OTHER, 2), ENGINE, 0);
+  t.deepEqual(membership.others(), [OTHER]);
 });
 
-test("membership: takes over what another member knows, but only suspects whom that one calls dead", (t) => {
-  const one = member();
-  one.receive(alive("b", OTHER), ENGINE, 0);
+test("membership: merging a peer's state downgrades dead members to suspect", (t) => {
+  const membership = member();
+  membership.receive(alive("b", OTHER), ENGINE, 0);
   const members = [
     { ...alive("a"), state: "alive" },
     { ...alive("b", OTHER), state: "dead" },
     { ...alive("c"), state: "left" },
   ] as const;
-  one.merge({ members, join: false, userState: new Uint8Array(0) }, 0);
+  membership.merge({ members, join: false, userState: new Uint8Array(0) }, 0);
 
-  t.is(stateOf(one, "a"), "alive");
-  t.is(stateOf(one, "b"), "suspect");
-  t.is(stateOf(one, "c"), undefined);
+  t.is(stateOf(membership, "a"), "alive");
+  t.is(stateOf(membership, "b"), "suspect");
+  t.is(stateOf(membership, "c"), undefined);
 });
 
-test("membership: whom it has just spoken with is no earlier life at the same address", (t) => {
-  const one = member();
-  one.receive(alive("before"), ENGINE, 0);
-  one.receive(alive("now"), ENGINE, 0);
-  one.confirmAddress("now", 0);
+test("membership: direct contact marks other members at the same address dead", (t) => {
+  const membership = member();
+  membership.receive(alive("before"), ENGINE, 0);
+  membership.receive(alive("now"), ENGINE, 0);
+  membership.confirmAddress("now", 0);
 
-  t.is(stateOf(one, "before"), "dead");
-  t.is(stateOf(one, "now"), "alive");
-  one.tick(0);
-  t.true(sent(one).some(({ message }) => message.kind === "dead" && message.node === "before"));
+  t.is(stateOf(membership, "before"), "dead");
+  t.is(stateOf(membership, "now"), "alive");
+  membership.tick(0);
+  t.true(
+    sentMessages(membership).some(
+      ({ message }) => message.kind === "dead" && message.node === "before",
+    ),
+  );
 });
 
-test("membership: says that an earlier life of its own is over", (t) => {
-  const one = member();
-  one.receive(alive("a"), ENGINE, 0);
-  one.receive(alive("yesterday", SELF), ENGINE, 0);
-  one.tick(0);
+test("membership: declares a stale member at its own address dead", (t) => {
+  const membership = member();
+  membership.receive(alive("a"), ENGINE, 0);
+  membership.receive(alive("yesterday", SELF), ENGINE, 0);
+  membership.tick(0);
 
-  t.is(stateOf(one, "yesterday"), undefined);
-  t.true(sent(one).some(({ message }) => message.kind === "dead" && message.node === "yesterday"));
+  t.is(stateOf(membership, "yesterday"), undefined);
+  t.true(
+    sentMessages(membership).some(
+      ({ message }) => message.kind === "dead" && message.node === "yesterday",
+    ),
+  );
 });
 
-test("membership: forgets who has been dead for a minute", (t) => {
-  const one = member();
-  one.receive(alive("a"), ENGINE, 0);
-  one.receive(dead("a", "b"), ENGINE, 1_000);
-  one.tick(60_999);
-  t.true(one.isMember("a"));
-  one.tick(61_000);
-  t.false(one.isMember("a"));
+test("membership: removes a dead member after one minute", (t) => {
+  const membership = member();
+  membership.receive(alive("a"), ENGINE, 0);
+  membership.receive(dead("a", "b"), ENGINE, 1_000);
+  membership.tick(60_999);
+  t.true(membership.isMember("a"));
+  membership.tick(61_000);
+  t.false(membership.isMember("a"));
 });
 
-test("membership: says farewell to everybody at once", (t) => {
-  const one = member();
-  one.receive(alive("a"), ENGINE, 0);
-  one.receive(alive("b", OTHER), ENGINE, 0);
-  one.leave([]);
+test("membership: sends its leave message to every peer immediately", (t) => {
+  const membership = member();
+  membership.receive(alive("a"), ENGINE, 0);
+  membership.receive(alive("b", OTHER), ENGINE, 0);
+  membership.leave([]);
 
   t.deepEqual(
-    sent(one).map(({ to, message }) => [to, message.kind]),
+    sentMessages(membership).map(({ to, message }) => [to, message.kind]),
     [
       [ENGINE.host, "dead"],
       [OTHER.host, "dead"],
@@ -201,15 +218,15 @@ test("membership: says farewell to everybody at once", (t) => {
   );
 });
 
-test("membership: knows that it was called dead, until it was asked", (t) => {
-  const one = member();
-  one.receive(suspect("manager", "a"), ENGINE, 0);
-  t.false(one.takeDeclaredDead());
-  one.receive(dead("manager", "a"), ENGINE, 0);
-  t.true(one.takeDeclaredDead());
-  t.false(one.takeDeclaredDead());
+test("membership: takeDeclaredDead returns true once per dead report", (t) => {
+  const membership = member();
+  membership.receive(suspect("manager", "a"), ENGINE, 0);
+  t.false(membership.takeDeclaredDead());
+  membership.receive(dead("manager", "a"), ENGINE, 0);
+  t.true(membership.takeDeclaredDead());
+  t.false(membership.takeDeclaredDead());
 
   const members = [{ ...alive("manager", SELF), state: "dead" }] as const;
-  one.merge({ members, join: false, userState: new Uint8Array(0) }, 0);
-  t.true(one.takeDeclaredDead());
+  membership.merge({ members, join: false, userState: new Uint8Array(0) }, 0);
+  t.true(membership.takeDeclaredDead());
 });

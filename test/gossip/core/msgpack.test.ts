@@ -6,13 +6,13 @@ import { holds } from "../../support/properties.ts";
 
 const hex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "hex"));
 
-test("msgpack: writes as memberlist's encoder does", (t) => {
+test("msgpack: output matches memberlist's encoder", (t) => {
   const packed = packMap({ SeqNo: 300, Node: "a", Nack: true });
 
   t.is(Buffer.from(packed).toString("hex"), "83a55365714e6fcd012ca44e6f6465a161a44e61636bc3");
 });
 
-test("msgpack: an object comes back as it was", (t) => {
+test("msgpack: round-trips a map", (t) => {
   holds(
     t,
     fc.property(
@@ -33,7 +33,7 @@ test("msgpack: an object comes back as it was", (t) => {
   );
 });
 
-test("msgpack: reads every kind of number, text, list and object", (t) => {
+test("msgpack: decodes the integer, string, array and map formats", (t) => {
   for (const [bytes, value] of [
     ["7f", 127],
     ["ff", -1],
@@ -57,7 +57,7 @@ test("msgpack: reads every kind of number, text, list and object", (t) => {
   t.is(new Fields(hex("de0001a16105")).number("a"), 5);
 });
 
-test("msgpack: an absent field is zero or empty, one of another type is refused", (t) => {
+test("msgpack: a missing field reads as zero, and a mistyped field is rejected", (t) => {
   const fields = new Fields(packMap({ a: "text" }));
 
   t.is(fields.number("b"), 0);
@@ -68,7 +68,7 @@ test("msgpack: an absent field is zero or empty, one of another type is refused"
   t.throws(() => new Fields(packMap({ a: hex("00") })).text("a"), { message: /plain text/ });
 });
 
-test("msgpack: bytes that mean nothing are refused, never worse", (t) => {
+test("msgpack: random input throws only OperationalError", (t) => {
   t.throws(() => unpack(new Uint8Array(100).fill(0x91)), { message: /within/ });
   holds(
     t,

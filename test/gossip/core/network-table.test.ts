@@ -9,8 +9,8 @@ import {
 } from "../../../src/model/generated/types.ts";
 
 function event(type: "JOIN" | "LEAVE", lTime: number, networkId = "net"): NetworkdbNetworkEvent {
-  const what = NetworkdbNetworkEvent_Type[type];
-  return makeNetworkdbNetworkEvent({ type: what, lTime, nodeName: "a", networkId });
+  const eventType = NetworkdbNetworkEvent_Type[type];
+  return makeNetworkdbNetworkEvent({ type: eventType, lTime, nodeName: "a", networkId });
 }
 
 function networksIn(table: NetworkTable): readonly string[] {
@@ -21,7 +21,7 @@ function networksIn(table: NetworkTable): readonly string[] {
     );
 }
 
-test("network table: news are told on once, and what is older than them never", (t) => {
+test("NetworkTable: rebroadcasts new events but not duplicate or stale ones", (t) => {
   const table = new NetworkTable("self");
 
   t.true(table.networkEvent(event("JOIN", 5), true, 0));
@@ -32,7 +32,7 @@ test("network table: news are told on once, and what is older than them never", 
   t.deepEqual(networksIn(table), ["a net 6 leaving"]);
 });
 
-test("network table: nothing is kept of nodes that nobody knows, nor leaving of what was never joined", (t) => {
+test("NetworkTable: ignores unknown nodes and leaves without a prior join", (t) => {
   const table = new NetworkTable("self");
 
   t.false(table.networkEvent(event("JOIN", 5), false, 0));
@@ -40,7 +40,7 @@ test("network table: nothing is kept of nodes that nobody knows, nor leaving of 
   t.deepEqual(networksIn(table), []);
 });
 
-test("network table: another member's knowledge is taken over, and its clock", (t) => {
+test("NetworkTable: merge adopts a peer's entries and advances the clock", (t) => {
   const [table, other] = [new NetworkTable("self"), new NetworkTable("other")];
   other.networkEvent(event("JOIN", 5), true, 0);
   other.networkEvent(event("JOIN", 6, "gone"), true, 0);
@@ -53,7 +53,7 @@ test("network table: another member's knowledge is taken over, and its clock", (
   t.true(table.ownLeave().lTime > 8);
 });
 
-test("network table: a node that leaves takes its networks along, and is told on once", (t) => {
+test("NetworkTable: a node's leave removes its networks and is rebroadcast once", (t) => {
   const table = new NetworkTable("self");
   table.networkEvent(event("JOIN", 5), true, 0);
   const leave = makeNetworkdbNodeEvent({
@@ -65,7 +65,7 @@ test("network table: a node that leaves takes its networks along, and is told on
   t.deepEqual(networksIn(table), []);
 });
 
-test("network table: forgets members that are gone, and networks left half an hour ago", (t) => {
+test("NetworkTable: prunes former members and tombstones older than 30 minutes", (t) => {
   const table = new NetworkTable("self");
   table.networkEvent(event("JOIN", 5), true, 0);
   table.networkEvent(event("JOIN", 6, "other"), true, 0);
@@ -78,16 +78,16 @@ test("network table: forgets members that are gone, and networks left half an ho
   t.deepEqual(networksIn(table), []);
 });
 
-test("network table: this member's own presence is its own word alone", (t) => {
+test("NetworkTable: ignores peers' events about the local member", (t) => {
   const table = new NetworkTable("self");
   const joined = table.ownPresence("net", true);
-  const lie = { ...joined, type: NetworkdbNetworkEvent_Type.LEAVE, lTime: joined.lTime + 5 };
-  t.false(table.networkEvent(lie, true, 0));
+  const falseLeave = { ...joined, type: NetworkdbNetworkEvent_Type.LEAVE, lTime: joined.lTime + 5 };
+  t.false(table.networkEvent(falseLeave, true, 0));
   table.networkEvent(event("JOIN", 3), true, 0);
 
   t.deepEqual(table.presenceOf("self", "net"), joined);
   t.deepEqual(table.nodesOn("net"), ["a"]);
   t.is(networksIn(table).length, 2);
-  t.true(table.ownPresence("net", false).lTime > lie.lTime);
+  t.true(table.ownPresence("net", false).lTime > falseLeave.lTime);
   t.is(table.presenceOf("self", "net"), undefined);
 });

@@ -53,18 +53,18 @@ function plain(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value));
 }
 
-test("packets: every message comes back as it was, alone or with others", (t) => {
+test("packets: round-trips single and compound messages", (t) => {
   holds(
     t,
     fc.property(fc.array(message, { minLength: 1, maxLength: 255 }), (messages) => {
-      const back = decodePacket(encodePacket(messages.map(encodeMessage))).map(decodeMessage);
-      t.deepEqual(plain(back), plain(messages));
+      const decoded = decodePacket(encodePacket(messages.map(encodeMessage))).map(decodeMessage);
+      t.deepEqual(plain(decoded), plain(messages));
     }),
     50,
   );
 });
 
-test("packets: what two members tell each other comes back as it was", (t) => {
+test("packets: round-trips a push/pull", (t) => {
   const members = fc.array(
     fc.tuple(alive, fc.constantFrom(...STATES)).map(([one, state]) => ({ ...one, state })),
   );
@@ -78,7 +78,7 @@ test("packets: what two members tell each other comes back as it was", (t) => {
   );
 });
 
-test("packets: what Docker Engine sends is understood", (t) => {
+test("packets: decodes traffic captured from Docker Engine", (t) => {
   const [first, second] = decodePacket(CAPTURED.events).map(decodeMessage);
   t.is(first?.kind, "user");
   t.is(second?.kind, "user");
@@ -95,10 +95,10 @@ test("packets: what Docker Engine sends is understood", (t) => {
   );
 
   const { members, join, userState } = decodePushPull(streamMessage(CAPTURED.pushPull));
-  const here = { host: "10.77.0.3", port: 7946 };
+  const sender = { host: "10.77.0.3", port: 7946 };
   t.deepEqual(plain(members), [
     plain({
-      ...{ kind: "alive", node: "f7b865670509", incarnation: 1, endpoint: here },
+      ...{ kind: "alive", node: "f7b865670509", incarnation: 1, endpoint: sender },
       ...{ meta: EMPTY, versions: VERSIONS, state: "alive" },
     }),
   ]);
@@ -106,7 +106,7 @@ test("packets: what Docker Engine sends is understood", (t) => {
   t.is(userState.length, 20);
 });
 
-test("packets: compression within a compression, and more than a packet may hold, are refused", (t) => {
+test("packets: rejects deeply nested, oversized or unknown compression", (t) => {
   const compress = (body: Uint8Array): Uint8Array =>
     new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 0, Buf: packLzw(body) })]);
   const ping = encodeMessage({ kind: "ping", sequence: 1, node: "" });
@@ -116,11 +116,11 @@ test("packets: compression within a compression, and more than a packet may hold
     message: /within/,
   });
   t.throws(() => decodePacket(compress(new Uint8Array(300_000))), { message: /262144/ });
-  const otherwise = new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 1, Buf: ping })]);
-  t.throws(() => decodePacket(otherwise), { message: /compression/ });
+  const unknownAlgorithm = new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 1, Buf: ping })]);
+  t.throws(() => decodePacket(unknownAlgorithm), { message: /compression/ });
 });
 
-test("packets: packets within one share its limits, so that a small one is not much work", (t) => {
+test("packets: nested packets share the limits of the outer packet", (t) => {
   const compress = (body: Uint8Array): Uint8Array =>
     new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 0, Buf: packLzw(body) })]);
   const many = (part: Uint8Array, count: number): Uint8Array =>
@@ -133,7 +133,7 @@ test("packets: packets within one share its limits, so that a small one is not m
   t.is(decodePacket(many(compress(new Uint8Array(100_000)), 2)).length, 2);
 });
 
-test("packets: a message on a stream may have 20 MiB once it is decompressed", (t) => {
+test("packets: accepts a stream message that decompresses to 20 MiB", (t) => {
   const body = new Uint8Array(20 * 2 ** 20);
   const buffer = packMap({ Algo: 0, Buf: packLzw(body) });
   const message = new Uint8Array([MESSAGE.compress, ...buffer]);
@@ -141,22 +141,22 @@ test("packets: a message on a stream may have 20 MiB once it is decompressed", (
 });
 
 test("packets: a wrong checksum is refused", (t) => {
-  const wrong = new Uint8Array(CAPTURED.events);
-  wrong[20] = (wrong[20] ?? 0) ^ 1;
+  const corrupt = new Uint8Array(CAPTURED.events);
+  corrupt[20] = (corrupt[20] ?? 0) ^ 1;
 
-  t.throws(() => decodePacket(wrong), { message: /checksum/ });
+  t.throws(() => decodePacket(corrupt), { message: /checksum/ });
 });
 
-test("packets: bytes that mean nothing are refused, never worse", (t) => {
-  const started = fc
+test("packets: random input throws only OperationalError", (t) => {
+  const randomPacket = fc
     .tuple(fc.constantFrom(...Object.values(MESSAGE)), fc.uint8Array({ maxLength: 60 }))
     .map(([type, rest]) => Uint8Array.of(type, ...rest));
-  const changed = fc
+  const mutatedPacket = fc
     .tuple(fc.constantFrom(...Object.values(CAPTURED)), fc.nat(200), fc.nat(255))
     .map(([packet, at, byte]) => packet.with(Math.min(at, packet.length - 1), byte));
   holds(
     t,
-    fc.property(fc.oneof(started, changed), (packet) => {
+    fc.property(fc.oneof(randomPacket, mutatedPacket), (packet) => {
       for (const read of [
         () => decodePacket(packet).map(decodeMessage),
         () => decodePushPull(streamMessage(packet)),

@@ -4,7 +4,7 @@ import {
   parseRequestedNetworks,
 } from "../../../src/model/labels/requested-networks.ts";
 
-test("asked networks: names with commas between them, each with its aliases", (t) => {
+test("parseRequestedNetworks: parses comma-separated networks with aliases", (t) => {
   t.deepEqual(parseRequestedNetworks(" back, front:www: shop ,"), [
     { network: "back", aliases: [] },
     { network: "front", aliases: ["www", "shop"] },

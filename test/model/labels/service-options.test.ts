@@ -1,7 +1,7 @@
 import test from "ava";
 import { findOptionError } from "../../../src/model/labels/service-options.ts";
 
-test("faultOfOptions: names the first label whose value cannot be read", (t) => {
+test("findOptionError: names the first label with an invalid value", (t) => {
   t.is(
     findOptionError({ "skein.drain": "start-first", "skein.affinity": "10m", team: "core" }),
     undefined,
@@ -16,6 +16,6 @@ test("faultOfOptions: names the first label whose value cannot be read", (t) => 
   );
 });
 
-test("faultOfOptions: labels named after properties of all objects are ordinary ones", (t) => {
+test("findOptionError: accepts label names such as 'constructor'", (t) => {
   t.is(findOptionError({ constructor: "x", toString: "y", ["__proto__"]: "z" }), undefined);
 });

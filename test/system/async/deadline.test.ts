@@ -5,7 +5,7 @@ import { Simulation } from "../../sim/simulation.ts";
 
 const NEVER = new AbortController().signal;
 
-test.serial("withDeadline: gives up on a peer that says nothing", async (t) => {
+test.serial("withDeadline: throws deadlineExceeded after the timeout", async (t) => {
   const sim = new Simulation(1);
   const { clock } = sim.process("w");
   const work = withDeadline(
@@ -26,7 +26,7 @@ test.serial("withDeadline: gives up on a peer that says nothing", async (t) => {
   t.is(sim.pendingCount, 0);
 });
 
-test.serial("withDeadline: a pause of this process itself is not the peer's silence", async (t) => {
+test.serial("withDeadline: a sliced timeout survives a process stall", async (t) => {
   const sim = new Simulation(1);
   const process = sim.process("w");
   const work = withDeadline(
@@ -49,7 +49,7 @@ test.serial("withDeadline: a pause of this process itself is not the peer's sile
   t.is(await sim.finish(work), "answer");
 });
 
-test.serial("withDeadline: an abort from outside comes through as it is", async (t) => {
+test.serial("withDeadline: propagates the parent's abort reason", async (t) => {
   const sim = new Simulation(1);
   const { clock } = sim.process("w");
   const controller = new AbortController();

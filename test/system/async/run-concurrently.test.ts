@@ -7,24 +7,24 @@ function untilAborted(signal: AbortSignal): Promise<void> {
   );
 }
 
-test("together: one failure ends the others and is what is thrown", async (t) => {
+test("runConcurrently: the first error aborts the other operations and is thrown", async (t) => {
   const ended: string[] = [];
-  const patient = async (signal: AbortSignal): Promise<void> => {
+  const waiter = async (signal: AbortSignal): Promise<void> => {
     await untilAborted(signal);
-    ended.push("patient");
+    ended.push("waiter");
     throw new Error("consequence");
   };
 
   const all = runConcurrently(new AbortController().signal, [
-    patient,
+    waiter,
     async () => Promise.reject(new Error("cause")),
   ]);
 
   await t.throwsAsync(all, { message: "cause" });
-  t.deepEqual(ended, ["patient"]);
+  t.deepEqual(ended, ["waiter"]);
 });
 
-test("together: ends with its parent, and not before", async (t) => {
+test("runConcurrently: keeps running after one operation returns, until the parent aborts", async (t) => {
   const parent = new AbortController();
   let done = false;
   const all = runConcurrently(parent.signal, [untilAborted, async () => undefined]).then(() => {
@@ -38,7 +38,7 @@ test("together: ends with its parent, and not before", async (t) => {
   t.true(done);
 });
 
-test("together: untilFirst ends all when one returns", async (t) => {
+test("runConcurrently: with untilFirst, the first return aborts the other operations", async (t) => {
   const { signal } = new AbortController();
   await runConcurrently(signal, [untilAborted, async () => undefined], { untilFirst: true });
   t.pass();

@@ -4,40 +4,40 @@ import { Simulation } from "../../sim/simulation.ts";
 
 const NEVER = new AbortController().signal;
 
-/** A job that ends when told to, and notes when it began. */
-function job(name: string, began: string[]): { run: () => Promise<void>; end: () => void } {
+/** Creates a job that records its start and runs until `end` is called. */
+function job(name: string, startOrder: string[]): { run: () => Promise<void>; end: () => void } {
   let end = (): void => undefined;
   const ended = new Promise<void>((resolve) => (end = resolve));
   const run = (): Promise<void> => {
-    began.push(name);
+    startOrder.push(name);
     return ended;
   };
   return { run, end };
 }
 
-test("Semaphore: runs no more jobs at once than it allows, in the order they came", async (t) => {
+test("Semaphore: limits concurrency and starts jobs in FIFO order", async (t) => {
   const semaphore = new Semaphore(2);
-  const began: string[] = [];
-  const jobs = ["a", "b", "c", "d"].map((name) => job(name, began));
+  const startOrder: string[] = [];
+  const jobs = ["a", "b", "c", "d"].map((name) => job(name, startOrder));
 
   const running = jobs.map(({ run }) => semaphore.run(NEVER, run));
   await Promise.resolve();
-  t.deepEqual(began, ["a", "b"]);
+  t.deepEqual(startOrder, ["a", "b"]);
 
   jobs[1]?.end();
   await running[1];
   await Promise.resolve();
-  t.deepEqual(began, ["a", "b", "c"]);
+  t.deepEqual(startOrder, ["a", "b", "c"]);
 
   for (const { end } of jobs) end();
   await Promise.all(running);
-  t.deepEqual(began, ["a", "b", "c", "d"]);
+  t.deepEqual(startOrder, ["a", "b", "c", "d"]);
 });
 
-test("Semaphore: who gives up waiting neither runs nor keeps others from it", async (t) => {
+test("Semaphore: an aborted waiter does not run or block later waiters", async (t) => {
   const semaphore = new Semaphore(1);
-  const began: string[] = [];
-  const [first, second, third] = [job("a", began), job("b", began), job("c", began)];
+  const startOrder: string[] = [];
+  const [first, second, third] = [job("a", startOrder), job("b", startOrder), job("c", startOrder)];
   const controller = new AbortController();
 
   const running = [
@@ -51,10 +51,10 @@ test("Semaphore: who gives up waiting neither runs nor keeps others from it", as
   third.end();
   await Promise.all([running[0], running[2]]);
 
-  t.deepEqual(began, ["a", "c"]);
+  t.deepEqual(startOrder, ["a", "c"]);
 });
 
-test("Semaphore: a job that fails makes room", async (t) => {
+test("Semaphore: a failed job releases its permit", async (t) => {
   const semaphore = new Semaphore(1);
 
   await t.throwsAsync(
@@ -65,55 +65,61 @@ test("Semaphore: a job that fails makes room", async (t) => {
   t.is(await semaphore.run(NEVER, () => Promise.resolve(7)), 7);
 });
 
-test.serial("Semaphore: so many begin at once, the others as these end, in order", async (t) => {
-  const sim = new Simulation(1);
-  const { clock } = sim.process("w");
-  const permits = new Semaphore(2, { clock, holdMs: 1_000 });
-  const begun: number[] = [];
-  const all = Promise.all(
-    [0, 1, 2, 3, 4].map((index) =>
-      permits.run(NEVER, async () => {
-        begun.push(index);
-        await clock.sleep(100, NEVER);
-      }),
-    ),
-  );
+test.serial(
+  "Semaphore: expiring permits are released on completion and leave no timers",
+  async (t) => {
+    const sim = new Simulation(1);
+    const { clock } = sim.process("w");
+    const permits = new Semaphore(2, { clock, holdMs: 1_000 });
+    const started: number[] = [];
+    const all = Promise.all(
+      [0, 1, 2, 3, 4].map((index) =>
+        permits.run(NEVER, async () => {
+          started.push(index);
+          await clock.sleep(100, NEVER);
+        }),
+      ),
+    );
 
-  await sim.advance(50);
-  t.deepEqual(begun, [0, 1]);
-  await sim.advance(100);
-  t.deepEqual(begun, [0, 1, 2, 3]);
-  await sim.finish(all);
-  t.is(sim.pendingCount, 0);
-});
+    await sim.advance(50);
+    t.deepEqual(started, [0, 1]);
+    await sim.advance(100);
+    t.deepEqual(started, [0, 1, 2, 3]);
+    await sim.finish(all);
+    t.is(sim.pendingCount, 0);
+  },
+);
 
-test.serial("Semaphore: a work that takes long keeps nobody from beginning", async (t) => {
-  const sim = new Simulation(1);
-  const { clock } = sim.process("w");
-  const permits = new Semaphore(1, { clock, holdMs: 1_000 });
-  const slow = permits.run(NEVER, () => clock.sleep(60_000, NEVER));
-  let begun = 0;
-  const others = Promise.all([1, 2].map(() => permits.run(NEVER, async () => (begun += 1))));
+test.serial(
+  "Semaphore: with expiring permits, a slow operation does not block new ones",
+  async (t) => {
+    const sim = new Simulation(1);
+    const { clock } = sim.process("w");
+    const permits = new Semaphore(1, { clock, holdMs: 1_000 });
+    const slow = permits.run(NEVER, () => clock.sleep(60_000, NEVER));
+    let started = 0;
+    const others = Promise.all([1, 2].map(() => permits.run(NEVER, async () => (started += 1))));
 
-  await sim.advance(900);
-  t.is(begun, 0);
-  await sim.finish(others, 200);
-  t.is(begun, 2);
+    await sim.advance(900);
+    t.is(started, 0);
+    await sim.finish(others, 200);
+    t.is(started, 2);
 
-  // The slow one's end gives back nothing a second time.
-  await sim.finish(slow, 70_000);
-  let running = 0;
-  let most = 0;
-  const work = async (): Promise<void> => {
-    most = Math.max(most, ++running);
-    await clock.sleep(10, NEVER);
-    running--;
-  };
-  await sim.finish(Promise.all([1, 2, 3].map(() => permits.run(NEVER, work))));
-  t.is(most, 1);
-});
+    // The expired permit must not be released a second time.
+    await sim.finish(slow, 70_000);
+    let running = 0;
+    let peak = 0;
+    const work = async (): Promise<void> => {
+      peak = Math.max(peak, ++running);
+      await clock.sleep(10, NEVER);
+      running--;
+    };
+    await sim.finish(Promise.all([1, 2, 3].map(() => permits.run(NEVER, work))));
+    t.is(peak, 1);
+  },
+);
 
-test.serial("Semaphore: an abort while waiting ends the wait and holds no permit", async (t) => {
+test.serial("Semaphore: an aborted waiter does not leak an expiring permit", async (t) => {
   const sim = new Simulation(1);
   const { clock } = sim.process("w");
   const permits = new Semaphore(1, { clock, holdMs: 1_000 });

@@ -1,7 +1,7 @@
 import test from "ava";
 import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
 
-test("SerialQueue: the next begins when the one before has ended, however it ended", async (t) => {
+test("SerialQueue: starts an operation after the previous one settles, even with an error", async (t) => {
   const queue = new SerialQueue();
   const order: string[] = [];
   let release: () => void = () => undefined;
@@ -24,7 +24,7 @@ test("SerialQueue: the next begins when the one before has ended, however it end
   t.is(await second, 2);
 });
 
-test("SerialQueue: who gave up before its turn does not run", async (t) => {
+test("SerialQueue: skips an operation whose signal has aborted", async (t) => {
   const queue = new SerialQueue();
   const controller = new AbortController();
   controller.abort();

@@ -3,7 +3,7 @@ import { Wake } from "../../../src/system/async/wake.ts";
 
 const never = new AbortController().signal;
 
-test("Wake: a wake before the wait is remembered, once", async (t) => {
+test("Wake: several calls to set before a wait count as one wake-up", async (t) => {
   const wake = new Wake();
   wake.set();
   wake.set();

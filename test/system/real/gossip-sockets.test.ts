@@ -8,13 +8,13 @@ import { gossipSockets } from "../../../src/system/real/gossip-sockets.ts";
 const NEVER = new AbortController().signal;
 let lastPort = 41_000 + (process.pid % 5_000);
 
-/** Opens a port that nobody else has. */
+/** Listens on the next free port. */
 async function open(listener: Partial<GossipListener>): Promise<[GossipPort, number]> {
   for (;;) {
     const port = lastPort++;
     try {
-      const whole = { packet: () => undefined, message: () => undefined, ...listener };
-      return [await gossipSockets.open({ host: "127.0.0.1", port }, whole), port];
+      const handlers = { packet: () => undefined, message: () => undefined, ...listener };
+      return [await gossipSockets.open({ host: "127.0.0.1", port }, handlers), port];
     } catch (error) {
       if (lastPort > 60_000) throw error;
     }
@@ -28,32 +28,32 @@ function message(body: string): Uint8Array {
   return Buffer.concat([head, Buffer.from(body)]);
 }
 
-test("gossip sockets: packets and messages go there and back", async (t) => {
-  const heard = new Promise<string>((resolve) => {
+test("gossip sockets: deliver packets, stream messages and responses", async (t) => {
+  const receivedPacket = new Promise<string>((resolve) => {
     void open({
       packet: (packet, { host }) => resolve(`${Buffer.from(packet).toString()} from ${host}`),
-      message: (asked) => message(`${Buffer.from(asked.subarray(5)).toString()} yes`),
-    }).then(async ([there, port]) => {
-      const [here] = await open({});
+      message: (request) => message(`${Buffer.from(request.subarray(5)).toString()} yes`),
+    }).then(async ([server, port]) => {
+      const [client] = await open({});
       const to = { host: "127.0.0.1", port };
-      here.send(to, Buffer.from("hello"));
-      const answer = await here.exchange(to, message("is it?"), NEVER);
-      t.is(Buffer.from(answer.subarray(5)).toString(), "is it? yes");
-      await here.close();
-      await there.close();
+      client.send(to, Buffer.from("hello"));
+      const response = await client.exchange(to, message("is it?"), NEVER);
+      t.is(Buffer.from(response.subarray(5)).toString(), "is it? yes");
+      await client.close();
+      await server.close();
     });
   });
 
-  t.is(await heard, "hello from 127.0.0.1");
+  t.is(await receivedPacket, "hello from 127.0.0.1");
 });
 
 test("gossip sockets: a packet to port 0 is dropped", async (t) => {
-  const [here] = await open({});
-  t.notThrows(() => here.send({ host: "127.0.0.1", port: 0 }, Buffer.from("an answer")));
-  await here.close();
+  const [client] = await open({});
+  t.notThrows(() => client.send({ host: "127.0.0.1", port: 0 }, Buffer.from("an answer")));
+  await client.close();
 });
 
-test("gossip sockets: a port that is taken is refused, and nothing stays open", async (t) => {
+test("gossip sockets: opening a port in use fails without leaking a socket", async (t) => {
   const [first, port] = await open({});
   const at = { host: "127.0.0.1", port };
   const listener = { packet: () => undefined, message: () => undefined };
@@ -64,23 +64,23 @@ test("gossip sockets: a port that is taken is refused, and nothing stays open", 
   await second.close();
 });
 
-test("gossip sockets: an exchange ends when nobody is there, or nothing is said", async (t) => {
-  const [here] = await open({});
-  await t.throwsAsync(here.exchange({ host: "127.0.0.1", port: 1 }, message("a"), NEVER), {
+test("gossip sockets: an exchange fails on a refused connection or a missing response", async (t) => {
+  const [client] = await open({});
+  await t.throwsAsync(client.exchange({ host: "127.0.0.1", port: 1 }, message("a"), NEVER), {
     message: /ECONNREFUSED/,
   });
   const [silent, port] = await open({ message: () => undefined });
-  await t.throwsAsync(here.exchange({ host: "127.0.0.1", port }, message("a"), NEVER));
-  await here.close();
+  await t.throwsAsync(client.exchange({ host: "127.0.0.1", port }, message("a"), NEVER));
+  await client.close();
   await silent.close();
 });
 
-test("gossip sockets: a stream that begins otherwise, or with too much, is cut at once", async (t) => {
+test("gossip sockets: an invalid type or length in the header closes the connection", async (t) => {
   let count = 0;
   const message = (): undefined => {
     count++;
   };
-  const [there, port] = await open({ message });
+  const [server, port] = await open({ message });
   for (const head of [
     [9, 0, 0, 0, 1, 1],
     [10, 255, 255, 255, 255, 1],
@@ -93,15 +93,15 @@ test("gossip sockets: a stream that begins otherwise, or with too much, is cut a
   }
 
   t.is(count, 0);
-  await there.close();
+  await server.close();
 });
 
-test("gossip sockets: messages of up to 20 MiB are received, two of them at once", async (t) => {
-  const [there, port] = await open({ message: (asked) => asked });
+test("gossip sockets: accept messages of up to 20 MiB, at most two concurrently", async (t) => {
+  const [server, port] = await open({ message: (request) => request });
   const to = { host: "127.0.0.1", port };
-  const [here] = await open({});
+  const [client] = await open({});
   const body = "x".repeat(20 * 2 ** 20 - 1);
-  t.is((await here.exchange(to, message(body), NEVER)).length, body.length + 5);
+  t.is((await client.exchange(to, message(body), NEVER)).length, body.length + 5);
 
   const begin = async (): Promise<Socket> => {
     const stream = connect(to);
@@ -112,27 +112,27 @@ test("gossip sockets: messages of up to 20 MiB are received, two of them at once
     return stream;
   };
   const unfinished = [await begin(), await begin(), await begin()];
-  // Whichever came last is cut off; small messages still pass.
+  // The third large message is rejected, but small messages are still accepted.
   await Promise.race(unfinished.map((stream) => once(stream, "close")));
-  t.is((await here.exchange(to, message("small"), NEVER)).length, 10);
+  t.is((await client.exchange(to, message("small"), NEVER)).length, 10);
   for (const stream of unfinished) stream.destroy();
-  await here.close();
-  await there.close();
+  await client.close();
+  await server.close();
 });
 
-test("gossip sockets: whoever is never done holds up nobody's end", async (t) => {
-  t.timeout(5_000, "closing waits for a stream until that has had its time");
-  const [there, port] = await open({});
+test("gossip sockets: close does not wait for an incomplete message", async (t) => {
+  t.timeout(5_000, "close waited for the stream timeout");
+  const [server, port] = await open({});
   const slow = connect({ host: "127.0.0.1", port });
   await once(slow, "connect");
   slow.on("error", () => undefined);
   slow.write(message("a message that goes on").subarray(0, 7));
-  // Its beginning has arrived once a packet behind it has been answered.
+  // A later exchange ensures that the partial message has arrived.
   const to = { host: "127.0.0.1", port };
-  const [here] = await open({});
-  await t.throwsAsync(here.exchange(to, message("answered by nobody"), NEVER));
-  await there.close();
-  await here.close();
+  const [client] = await open({});
+  await t.throwsAsync(client.exchange(to, message("answered by nobody"), NEVER));
+  await server.close();
+  await client.close();
   t.pass();
   slow.destroy();
 });

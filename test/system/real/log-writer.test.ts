@@ -4,25 +4,25 @@ import type { Readable, Writable } from "node:stream";
 import test from "ava";
 
 const MODULE = JSON.stringify(new URL("../../../src/system/real/log.js", import.meta.url).href);
-const BEGIN = `
+const PRELUDE = `
 import { printFatalError, realLog } from ${MODULE};
 const log = realLog({ level: "info" });
 const write = (from, to) => { for (let at = from; at < to; at++) log.info("x".repeat(100), { count: at }); };
-const heard = () => new Promise((resolve) => process.stdin.once("data", resolve));
+const waitForInput = () => new Promise((resolve) => process.stdin.once("data", resolve));
 `;
 
-interface Logging {
+interface LoggingProcess {
   readonly stdin: Writable;
   readonly stdout: Readable;
   readonly exit: Promise<number | null>;
-  /** Begins to read standard error; returns its text up to a match of `end`, or all of it. */
+  /** Reads stderr until `end` matches or the stream ends. */
   readonly read: (end?: RegExp) => Promise<string>;
 }
 
-/** A process that logs to a socket, as under systemd, or to a pipe, as before `| tee`. */
-function start(script: string, kind: "socket" | "pipe"): Logging {
-  const run = [process.execPath, "--input-type=module", "-e", BEGIN + script];
-  // Node.js gives its children sockets; a shell connects its own by pipes. This `cat` reads on demand.
+/** Starts a process that logs to a socket (as under systemd) or a pipe (as with `| tee`). */
+function start(script: string, kind: "socket" | "pipe"): LoggingProcess {
+  const run = [process.execPath, "--input-type=module", "-e", PRELUDE + script];
+  // Node.js connects children with sockets, so a real pipe needs a shell. `cat` starts on demand.
   const relay = ["bash", "-c", '"$@" 2> >(read -r go <&3; exec cat >&2)', "bash", ...run];
   const [program = "", ...args] = kind === "socket" ? run : relay;
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe", "pipe"] });
@@ -45,7 +45,7 @@ function start(script: string, kind: "socket" | "pipe"): Logging {
   return { stdin, stdout, exit, read };
 }
 
-/** The numbers of the lines, and in place of a gap its negative length. */
+/** Returns the line numbers. A notice of n dropped lines becomes -n. */
 function numbersIn(text: string): number[] {
   return text
     .trimEnd()
@@ -60,12 +60,12 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) 
 
 for (const kind of ["socket", "pipe"] as const) {
   test(`log: a ${kind} that is not read does not block, and the gap is reported`, async (t) => {
-    const script = `write(0, 20_000); process.stdout.write("free"); await heard(); write(20_000, 20_010);
+    const script = `write(0, 20_000); process.stdout.write("free"); await waitForInput(); write(20_000, 20_010);
       process.exit(0);`;
     const logging = start(script, kind);
-    const [word] = (await once(logging.stdout, "data")) as [Buffer];
-    t.is(word.toString(), "free");
-    // The gap is reported once there is room, without another line.
+    const [output] = (await once(logging.stdout, "data")) as [Buffer];
+    t.is(output.toString(), "free");
+    // The notice must appear as soon as the buffer drains, without a further log call.
     await logging.read(/dropped.*\n$/);
     logging.stdin.write("go on");
     const numbers = numbersIn(await logging.read());
@@ -77,7 +77,7 @@ for (const kind of ["socket", "pipe"] as const) {
     t.is(await logging.exit, 0);
   });
 
-  test(`log: at exit a slow reader of a ${kind} gets every line, and the reason`, async (t) => {
+  test(`log: at exit a slow reader of a ${kind} gets every line and the fatal error`, async (t) => {
     const script = `write(0, 5_000); process.stdout.write("ending"); printFatalError("skeind: the reason\\n");
       process.exit(1);`;
     const logging = start(script, kind);

@@ -29,7 +29,7 @@ import { realLog } from "../../../src/system/real/log.ts";
 import type { Log } from "../../../src/system/log.ts";
 import { clockConformance } from "../../conformance/clock.ts";
 
-// Timers count whole milliseconds, and may be one early by the finer clock.
+// Timers have millisecond resolution and may fire 1 ms early according to `performance.now`.
 clockConformance("real", test, () => ({
   clock: realClock,
   run: (work) => work(),
@@ -42,7 +42,7 @@ function folder(t: ExecutionContext): string {
   return path;
 }
 
-test("entropy: ids and raft ids have their form and do not repeat", (t) => {
+test("entropy: object ids and Raft ids are well-formed and unique", (t) => {
   const ids = Array.from({ length: 100 }, () => newId(realEntropy));
   const raftIds = Array.from({ length: 100 }, () => newRaftId(realEntropy));
 
@@ -52,7 +52,7 @@ test("entropy: ids and raft ids have their form and do not repeat", (t) => {
   t.not(realEntropy.prng().uint32(), realEntropy.prng().uint32());
 });
 
-test("files: a file is replaced as a whole, with its mode, and nothing else is left", async (t) => {
+test("files: an atomic write sets the mode and leaves no temporary file", async (t) => {
   const path = folder(t);
   const file = join(path, "key");
   t.is(await readFileIfExists(file), undefined);
@@ -64,7 +64,7 @@ test("files: a file is replaced as a whole, with its mode, and nothing else is l
   t.deepEqual(readdirSync(path), ["key"]);
 });
 
-test("files: a secret is never readable by others, whatever an earlier crash left", async (t) => {
+test("files: a secret gets mode 0600 despite a leftover world-readable temporary file", async (t) => {
   const path = folder(t);
   const file = join(path, "key");
   writeFileSync(`${file}.new`, "half of a lon", { mode: 0o644 });
@@ -76,7 +76,7 @@ test("files: a secret is never readable by others, whatever an earlier crash lef
   t.is(statSync(file).mode & 0o777, 0o600);
 });
 
-test("files: what cannot be written or read is named, and the old file stays", async (t) => {
+test("files: read and write errors name the path and leave no temporary file", async (t) => {
   const path = folder(t);
   const file = join(path, "taken");
   mkdirSync(join(file, "below"), { recursive: true });
@@ -91,7 +91,7 @@ test("files: what cannot be written or read is named, and the old file stays", a
   });
 });
 
-test("files: a private directory is made for this user only", async (t) => {
+test("files: a private directory has mode 0700", async (t) => {
   const path = join(folder(t), "a", "b");
   await ensurePrivateDirectory(path);
   await ensurePrivateDirectory(path);
@@ -99,7 +99,7 @@ test("files: a private directory is made for this user only", async (t) => {
   t.is(statSync(path).mode & 0o777, 0o700);
 });
 
-function logged(
+function captureLog(
   t: ExecutionContext,
   level: string,
   write: (log: Log) => void,
@@ -115,7 +115,7 @@ function logged(
 }
 
 test("log: lines are JSON with level, time, component and fields", (t) => {
-  const lines = logged(t, "info", (log) => {
+  const lines = captureLog(t, "info", (log) => {
     log.debug("not shown");
     log.child("raft", { nodeId: "n1" }).child("peer").warn("is late", { peer: "n2", count: 3 });
   });
@@ -132,9 +132,9 @@ test("log: lines are JSON with level, time, component and fields", (t) => {
   t.true(Math.abs(Date.parse(String(lines[0]?.["time"])) - Date.now()) < 60_000);
 });
 
-test("log: an error is told with its causes, and a bug with its place", (t) => {
+test("log: errors include their causes, and only bugs include a stack trace", (t) => {
   const cause = new Error("disk full", { cause: new Error("ENOSPC") });
-  const lines = logged(t, "debug", (log) => {
+  const lines = captureLog(t, "debug", (log) => {
     log.error("refused", { error: new OperationalError("unavailable", "Cannot write", { cause }) });
     log.error("broken", { error: new TypeError("x is not a function") });
     log.error("odd", { error: "just text" });
@@ -146,14 +146,14 @@ test("log: an error is told with its causes, and a bug with its place", (t) => {
   t.is(lines[2]?.["error"], "just text");
 });
 
-test("log: no secret is shown, by its name or within a text", (t) => {
+test("log: redacts secrets in known fields and inside strings", (t) => {
   const token = `SWMTKN-1-${"d".repeat(50)}-${"s".repeat(25)}`;
   const key = "-----BEGIN EC PRIVATE KEY-----\nabc\n-----END EC PRIVATE KEY-----";
-  // Fields that the type does not know, as a careless spread would bring.
-  const careless = { token, detail: { key: "k", token: "t" } } as object;
+  // A spread can add fields that `LogFields` does not declare.
+  const undeclaredFields = { token, detail: { key: "k", token: "t" } } as object;
   const text = JSON.stringify(
-    logged(t, "debug", (log) => {
-      log.info("a", careless);
+    captureLog(t, "debug", (log) => {
+      log.info("a", undeclaredFields);
       log.info("b", { reason: `bad token ${token}!`, error: new Error(`cannot parse ${key}`) });
       log.error("c", { error: new Error(`${key} and SWMKEY-1-abcdefgh`) });
       log.child("x", { reason: token }).info("d");
@@ -165,7 +165,7 @@ test("log: no secret is shown, by its name or within a text", (t) => {
   t.regex(text, /cannot parse \[private key redacted\]/);
 });
 
-test("log: lines that cannot be written end nothing and pile up nowhere", async (t) => {
+test("log: write failures neither crash the process nor leak memory", async (t) => {
   const module = new URL("../../../src/system/real/log.js", import.meta.url).href;
   const script = `import { realLog } from ${JSON.stringify(module)};
     const log = realLog({ level: "info" });
@@ -175,7 +175,7 @@ test("log: lines that cannot be written end nothing and pile up nowhere", async 
       if (line % 100 === 0) await new Promise((resolve) => setImmediate(resolve));
     }
     process.stdout.write(String((process.memoryUsage.rss() - before) / 2 ** 20));`;
-  // A full disk, and a pipe that nobody reads any more.
+  // Covers a full disk and a broken pipe.
   for (const redirect of ["exec 2> /dev/full", "exec 2> >(exec true); sleep 0.2"]) {
     const { stdout } = await promisify(execFile)("bash", [
       "-c",

@@ -84,17 +84,17 @@ test("LevelDB storage: kill -9 loses no batch that was acknowledged as synced", 
       t.true(value?.length === 2000 && value.every((byte) => byte === (index & 0xff)), `${index}`);
     }
   }
-  // Of the batch that was under way, both changes or none.
+  // The batch in flight must be atomic.
   const next = await Promise.all(
     [`a${acknowledged + 1}`, `b${acknowledged + 1}`].map((key) => storage.get(key)),
   );
   t.is(next[0] === undefined, next[1] === undefined);
 });
 
-test("LevelDB storage: after a failed write all others are rejected until it is opened again", async (t) => {
+test("LevelDB storage: a failed write blocks further writes until the storage is reopened", async (t) => {
   const path = join(folder(t), "db");
   const module = new URL("../../../src/system/real/storage.js", import.meta.url).href;
-  // A limit on the size of files, as it can be lifted again, fails writes as a full disk does.
+  // A file size limit simulates a full disk and can be lifted afterwards.
   const script = `import { execFileSync } from "node:child_process";
     import { openLevelStorage } from ${JSON.stringify(module)};
     const limit = (bytes) => execFileSync("prlimit", ["--pid", process.pid, "--fsize=" + bytes + ":"]);
@@ -123,7 +123,7 @@ test("LevelDB storage: after a failed write all others are rejected until it is 
   t.deepEqual((await read(storage)).length, 2);
 });
 
-test("LevelDB storage: a database that must be there is not made anew", async (t) => {
+test("LevelDB storage: a missing database is notFound when create is false", async (t) => {
   const path = join(folder(t), "db");
   await t.throwsAsync(openLevelStorage(path, { create: false }), {
     message: `There is no database in ${path}`,
@@ -139,7 +139,7 @@ test("LevelDB storage: a database that must be there is not made anew", async (t
   t.is(error.code, "notFound");
 });
 
-test("LevelDB storage: damage is told as damage, with the place and the remedy", async (t) => {
+test("LevelDB storage: corruption on open is dataLoss with the path and a remedy", async (t) => {
   const damages: readonly (readonly [string, (path: string) => void])[] = [
     ["CURRENT cut short", (path) => truncateSync(join(path, "CURRENT"), 3)],
     ["CURRENT names nothing", (path) => writeFileSync(join(path, "CURRENT"), "MANIFEST-000099\n")],
@@ -164,7 +164,7 @@ test("LevelDB storage: damage is told as damage, with the place and the remedy",
   }
 });
 
-test("LevelDB storage: damage found while reading is told as damage", async (t) => {
+test("LevelDB storage: corruption during a read is dataLoss", async (t) => {
   const path = join(folder(t), "db");
   // LevelDB moves the log into tables when it is opened again.
   for (let round = 0; round < 2; round++) {
@@ -186,7 +186,7 @@ test("LevelDB storage: damage found while reading is told as damage", async (t) 
   t.is(error.code, "dataLoss");
 });
 
-test("LevelDB storage: a second owner is told so", async (t) => {
+test("LevelDB storage: opening a database in use fails with failedPrecondition", async (t) => {
   const path = join(folder(t), "db");
   const storage = await openLevelStorage(path, { create: true });
   t.teardown(() => storage.close());
@@ -198,7 +198,7 @@ test("LevelDB storage: a second owner is told so", async (t) => {
   t.is(error.code, "failedPrecondition");
 });
 
-test("directory lock: names the process that has the directory, and is gone with it", async (t) => {
+test("directory lock: the error names the holder, and the lock is released when it exits", async (t) => {
   const path = folder(t);
   const module = new URL("../../../src/system/real/directory-lock.js", import.meta.url).href;
   const script = `import { lockDirectory } from ${JSON.stringify(module)};
@@ -226,7 +226,7 @@ test("directory lock: names the process that has the directory, and is gone with
   await (await lockDirectory(path)).release();
 });
 
-test("directory lock: an owner that cannot be read is not named", async (t) => {
+test("directory lock: the error omits the process id if the owner file is empty", async (t) => {
   const path = folder(t);
   const lock = await lockDirectory(path);
   t.teardown(() => lock.release());
@@ -235,7 +235,7 @@ test("directory lock: an owner that cannot be read is not named", async (t) => {
   await t.throwsAsync(lockDirectory(path), { message: /^Another skeind uses the state directory/ });
 });
 
-test("storage and clock of a process hold it open no longer than they are used", async (t) => {
+test("storage, clock: a closed database and a cancelled timer do not keep the process alive", async (t) => {
   const path = join(folder(t), "db");
   const storageModule = new URL("../../../src/system/real/storage.js", import.meta.url).href;
   const clockModule = new URL("../../../src/system/real/clock.js", import.meta.url).href;

@@ -21,7 +21,7 @@ import type { Storage } from "../../../src/system/storage/storage.ts";
 import { put, read, storageConformance } from "../../conformance/storage.ts";
 import { PowerCut } from "../../support/power-cut.ts";
 
-// Real ciphers, keys and LevelDB.
+// These tests use real ciphers, key files and LevelDB.
 
 const SECRET = "correct horse battery staple";
 const draw = (count: number): Uint8Array => realEntropy.bytes(count);
@@ -45,12 +45,12 @@ async function open(
   return (await openEncrypted(level, await keysIn(path))).storage;
 }
 
-async function inClear(path: string): Promise<Storage> {
+async function openPlaintext(path: string): Promise<Storage> {
   return openLevelStorage(join(path, "db"), { create: true });
 }
 
-/** Whether any file of the database holds the text. */
-function holds(path: string, text: string): boolean {
+/** Searches the raw database files for `text`. */
+function diskContains(path: string, text: string): boolean {
   const db = join(path, "db");
   return readdirSync(db).some((name) => readFileSync(join(db, name)).includes(text));
 }
@@ -63,7 +63,7 @@ storageConformance("encrypted", test, (t) => {
   return { open: () => open(path), run: (work) => work() };
 });
 
-test("encrypted storage: no value reaches the disk in clear, and its keys are for this user only", async (t) => {
+test("encrypted storage: writes no plaintext values, and the key file has mode 0600", async (t) => {
   const path = folder(t);
   const storage = await open(path);
   for (let index = 0; index < 50; index++) {
@@ -72,73 +72,73 @@ test("encrypted storage: no value reaches the disk in clear, and its keys are fo
   await storage.purge();
   await storage.close();
 
-  t.false(holds(path, SECRET));
-  t.true(holds(path, "k0"), "storage keys are in clear");
+  t.false(diskContains(path, SECRET));
+  t.true(diskContains(path, "k0"), "storage keys are in clear");
   t.is(statSync(join(path, "keys.json")).mode & 0o777, 0o600);
-  const again = await open(path);
-  t.is((await read(again)).length, 50);
-  await again.close();
+  const reopened = await open(path);
+  t.is((await read(reopened)).length, 50);
+  await reopened.close();
 });
 
-test("encrypted storage: what was written in clear is encrypted when it is opened, and gone from the disk", async (t) => {
+test("encrypted storage: opening a plaintext store encrypts it and purges the plaintext", async (t) => {
   const path = folder(t);
-  const before = await inClear(path);
+  const before = await openPlaintext(path);
   for (let index = 0; index < 100; index++) {
     await before.batch([put(`k${index}`, `${SECRET} ${index}`)], { sync: true });
   }
   const expected = await read(before);
   await before.close();
-  t.true(holds(path, SECRET));
+  t.true(diskContains(path, SECRET));
 
   for (let round = 0; round < 2; round++) {
     const storage = await open(path);
     t.deepEqual(await read(storage), expected);
     await storage.close();
-    t.false(holds(path, SECRET));
+    t.false(diskContains(path, SECRET));
   }
 });
 
 /** Fails after `count` operations. */
-function dying(storage: Storage, count: number): Storage {
+function failingAfter(storage: Storage, count: number): Storage {
   let done = 0;
-  const live = async (work: () => Promise<void>): Promise<void> => {
+  const guard = async (work: () => Promise<void>): Promise<void> => {
     if (++done > count) throw new Error("Power is gone");
     await work();
   };
   return {
     get: (key) => storage.get(key),
     range: (range) => storage.range(range),
-    batch: (batch, options) => live(() => storage.batch(batch, options)),
-    purge: () => live(() => storage.purge()),
+    batch: (batch, options) => guard(() => storage.batch(batch, options)),
+    purge: () => guard(() => storage.purge()),
     close: () => storage.close(),
   };
 }
 
-test("encrypted storage: wherever a crash stops the encrypting, the next opening completes it", async (t) => {
+test("encrypted storage: initial encryption resumes after a crash at any step", async (t) => {
   const before = Array.from({ length: 40 }, (_, index) => put(`k${index}`, `${SECRET} ${index}`));
   let operations = 0;
-  for (let isWhole = false; !isWhole; operations++) {
+  for (let isComplete = false; !isComplete; operations++) {
     const path = folder(t);
-    const storage = await inClear(path);
+    const storage = await openPlaintext(path);
     await storage.batch(before, { sync: true });
     const expected = await read(storage);
     await storage.close();
     try {
-      await (await open(path, (level) => dying(level, operations))).close();
-      isWhole = true;
+      await (await open(path, (level) => failingAfter(level, operations))).close();
+      isComplete = true;
     } catch (error) {
       t.like(error, { message: "Power is gone" });
     }
 
-    const again = await open(path);
-    t.deepEqual(await read(again), expected);
-    await again.close();
-    t.false(holds(path, SECRET), `after ${operations} operations`);
+    const reopened = await open(path);
+    t.deepEqual(await read(reopened), expected);
+    await reopened.close();
+    t.false(diskContains(path, SECRET), `after ${operations} operations`);
   }
   t.true(operations > 4);
 });
 
-test("encrypted storage: a new key while others write and read, and the old one is forgotten", async (t) => {
+test("encrypted storage: rotation allows concurrent access and removes the old key", async (t) => {
   const path = folder(t);
   const storage = await open(path);
   const expected = new Map<string, string>();
@@ -162,24 +162,24 @@ test("encrypted storage: a new key while others write and read, and the old one 
   const stored = [...expected].map(([key, value]) => `${key}=${value}`).sort();
   t.deepEqual((await read(storage)).sort(), stored);
   await storage.close();
-  const again = await open(path);
-  t.deepEqual((await read(again)).sort(), stored);
-  await again.close();
+  const reopened = await open(path);
+  t.deepEqual((await read(reopened)).sort(), stored);
+  await reopened.close();
 });
 
-test("encrypted storage: a rotation that a crash cut short is finished by the next opening", async (t) => {
+test("encrypted storage: opening completes an interrupted rotation", async (t) => {
   const path = folder(t);
   const storage = await open(path);
   await storage.batch([put("a", SECRET)], { sync: true });
   await storage.close();
-  // As when the process dies right after the new key is durable.
+  // Simulate a crash right after the new key is saved.
   await (await DataKeys.open(await keysIn(path), false)).rotate();
   t.is(keyCount(path), 2);
 
-  const again = await open(path);
+  const reopened = await open(path);
   t.is(keyCount(path), 1);
-  t.deepEqual(await read(again), [`a=${SECRET}`]);
-  await again.close();
+  t.deepEqual(await read(reopened), [`a=${SECRET}`]);
+  await reopened.close();
 });
 
 test("encrypted storage: a loss of power right after a rotation leaves every record readable", async (t) => {
@@ -199,46 +199,46 @@ test("encrypted storage: a loss of power right after a rotation leaves every rec
   cut?.copyTo(join(crashed, "db"));
   t.is(keyCount(crashed), 1);
 
-  const again = await open(crashed);
-  t.deepEqual(await read(again), expected);
-  await again.close();
+  const reopened = await open(crashed);
+  t.deepEqual(await read(reopened), expected);
+  await reopened.close();
   await storage.close();
 });
 
-test("encrypted storage: a value that was damaged, or put elsewhere, is refused by name", async (t) => {
+test("encrypted storage: a corrupt or moved value fails with an error that names its key", async (t) => {
   const path = folder(t);
   const storage = await open(path);
   await storage.batch([put("a", SECRET), put("b", "other"), put("c", "third")], { sync: true });
   await storage.close();
-  const raw = await inClear(path);
+  const raw = await openPlaintext(path);
   const [a, b] = [await raw.get("a"), await raw.get("b")];
-  const rotten = Uint8Array.from(b ?? []);
-  rotten[20] = (rotten[20] ?? 0) ^ 1;
+  const corrupt = Uint8Array.from(b ?? []);
+  corrupt[20] = (corrupt[20] ?? 0) ^ 1;
   await raw.batch(
     [
       { type: "put", key: "a", value: b ?? new Uint8Array(0) },
-      { type: "put", key: "b", value: rotten },
+      { type: "put", key: "b", value: corrupt },
       { type: "put", key: "c", value: (a ?? new Uint8Array(0)).subarray(0, 3) },
     ],
     { sync: true },
   );
   await raw.close();
 
-  const again = await open(path);
+  const reopened = await open(path);
   for (const [key, problem] of [
     ["a", /record a cannot be read: it is not what was encrypted there\. This manager must not/],
     ["b", /record b cannot be read: it is not what was encrypted there/],
     ["c", /record c cannot be read: it is cut short/],
   ] as const) {
-    const error = await t.throwsAsync(again.get(key), { instanceOf: OperationalError });
+    const error = await t.throwsAsync(reopened.get(key), { instanceOf: OperationalError });
     t.is(error.code, "dataLoss");
     t.regex(error.message, problem);
     t.notRegex(error.message, new RegExp(SECRET));
   }
-  await again.close();
+  await reopened.close();
 });
 
-test("log keys: a file that is missing or damaged is refused without a word of what is in it", async (t) => {
+test("log keys: a missing or corrupt key file is rejected without revealing keys", async (t) => {
   const path = folder(t);
   await (await open(path)).close();
   const file = join(path, "keys.json");

@@ -24,7 +24,7 @@ async function putAll(storage: Storage, from: number, to: number, sync = true): 
   for (let index = from; index < to; index++) await storage.batch([change(index)], { sync });
 }
 
-/** LevelDB's newest log: how long it is, and how much of that are zeros at its end. */
+/** Returns the name, size and number of trailing zeros of LevelDB's newest log. */
 function newestLog(path: string): { name: string; bytes: number; zeros: number } {
   const name = readdirSync(path)
     .filter((each) => each.endsWith(".log"))
@@ -34,7 +34,7 @@ function newestLog(path: string): { name: string; bytes: number; zeros: number }
   return { name, bytes: bytes.length, zeros: bytes.length - 1 - bytes.findLastIndex((b) => b > 0) };
 }
 
-test("log reserve: small batches are written over zeros, and the file grows by many at once", async (t) => {
+test("LogPreallocation: small batches overwrite zeros, and the log grows in 256 KiB steps", async (t) => {
   const path = join(directory(t), "db");
   const storage = await openLevelStorage(path, { create: true, reserve: true });
   await putAll(storage, 0, 20);
@@ -51,38 +51,38 @@ test("log reserve: small batches are written over zeros, and the file grows by m
   await storage.close();
 });
 
-test("log reserve: whenever the process is killed everything is there and nothing is cut", async (t) => {
+test("LogPreallocation: a killed process leaves all records intact and no torn tail", async (t) => {
   const folder = directory(t);
   const path = join(folder, "db");
   const storage = await openLevelStorage(path, { create: true, reserve: true });
   for (const until of [33, 40, 600, 9000, 12_000]) {
     await putAll(storage, until === 33 ? 0 : 1, until);
-    // What a process that is killed leaves behind: no lock, nothing closed.
+    // Copying the open database simulates a kill.
     const copy = join(folder, `at ${until}`);
     cpSync(path, copy, { recursive: true });
     t.deepEqual(await checkLevelFiles(copy), []);
-    const again = await openLevelStorage(copy, { create: false, onTorn: () => t.fail() });
+    const reopened = await openLevelStorage(copy, { create: false, onTorn: () => t.fail() });
     for (const index of [0, 1, until - 1]) {
       t.deepEqual(
-        await again.get(change(index).key),
+        await reopened.get(change(index).key),
         (change(index) as { value: Uint8Array }).value,
       );
     }
     let count = 0;
-    for await (const [key] of again.range({ gte: "key", lt: "kez" })) count += key ? 1 : 0;
+    for await (const [key] of reopened.range({ gte: "key", lt: "kez" })) count += key ? 1 : 0;
     t.is(count, until);
-    await again.close();
+    await reopened.close();
   }
   await storage.close();
 });
 
-test("log reserve: space is ahead of batches that wait for one another as of single ones", async (t) => {
+test("LogPreallocation: queued and sequential batches preallocate the same space", async (t) => {
   const folder = directory(t);
   const open = (name: string): Promise<Storage> =>
     openLevelStorage(join(folder, name), { create: true, reserve: true });
   const single = await open("single");
   await putAll(single, 0, 1500);
-  // All are asked for before the first is written: none is counted before its turn.
+  // Queued batches must be counted when they are written, not when they are queued.
   const waiting = await open("waiting");
   const all = Array.from({ length: 1500 }, (_, at) => waiting.batch([change(at)], { sync: true }));
   await Promise.all(all);
@@ -91,7 +91,7 @@ test("log reserve: space is ahead of batches that wait for one another as of sin
   await waiting.close();
 });
 
-test("log reserve: LevelDB's next log has it too, and large batches ask for none", async (t) => {
+test("LogPreallocation: resumes in a new log file and is not triggered by large batches", async (t) => {
   const path = join(directory(t), "db");
   const storage = await openLevelStorage(path, {
     create: true,
@@ -111,32 +111,34 @@ test("log reserve: LevelDB's next log has it too, and large batches ask for none
   await storage.close();
 });
 
-test("log reserve: says when a batch may come to lie on zeros", async (t) => {
+test("LogPreallocation: inUse is true while preallocated space may remain", async (t) => {
   const path = directory(t);
   const storage = await openLevelStorage(join(path, "db"), { create: true });
-  const reserve = new LogPreallocation(join(path, "db"));
-  t.false(reserve.inUse);
-  let asked = 0;
-  for (let index = 0; index < 40; index++) asked += reserve.count([change(index)]) ? 1 : 0;
-  t.is(asked, 1, "once, until it is there");
-  await reserve.extend();
-  t.true(reserve.inUse);
+  const preallocation = new LogPreallocation(join(path, "db"));
+  t.false(preallocation.inUse);
+  let extensions = 0;
+  for (let index = 0; index < 40; index++)
+    extensions += preallocation.count([change(index)]) ? 1 : 0;
+  t.is(extensions, 1, "once, until it is there");
+  await preallocation.extend();
+  t.true(preallocation.inUse);
   t.is(statSync(join(path, "db", newestLog(join(path, "db")).name)).size, 256 * KB);
   for (let bytes = 0; bytes < 256 * KB; bytes += 64 * KB) {
-    t.true(reserve.inUse);
-    t.false(reserve.count([change(0, 64 * KB)]), "large ones need none");
+    t.true(preallocation.inUse);
+    t.false(preallocation.count([change(0, 64 * KB)]), "large ones need none");
   }
-  t.false(reserve.inUse);
-  t.true(reserve.count([change(0)]));
+  t.false(preallocation.inUse);
+  t.true(preallocation.count([change(0)]));
   await storage.close();
 });
 
-test("log reserve: a file system that refuses it is not asked again", async (t) => {
-  const reserve = new LogPreallocation(join(directory(t), "nowhere"));
-  const ask = (): number =>
-    Array.from({ length: 40 }, (_, index) => reserve.count([change(index)])).filter(Boolean).length;
-  t.is(ask(), 1);
-  await t.notThrowsAsync(reserve.extend());
-  t.is(ask(), 0);
-  t.false(reserve.inUse);
+test("LogPreallocation: is disabled after a file system error", async (t) => {
+  const preallocation = new LogPreallocation(join(directory(t), "nowhere"));
+  const countExtensions = (): number =>
+    Array.from({ length: 40 }, (_, index) => preallocation.count([change(index)])).filter(Boolean)
+      .length;
+  t.is(countExtensions(), 1);
+  await t.notThrowsAsync(preallocation.extend());
+  t.is(countExtensions(), 0);
+  t.false(preallocation.inUse);
 });
