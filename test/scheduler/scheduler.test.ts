@@ -1,5 +1,4 @@
 import test from "ava";
-import fc from "fast-check";
 import {
   NodeSpec_Availability,
   NodeStatus_State,
@@ -11,44 +10,12 @@ import {
   makePlatform,
   makeSpreadOver,
   type GenericResource,
-  type Node,
   type Task,
 } from "../../src/model/generated/types.ts";
-import { Scheduler, type Placement, type Round } from "../../src/scheduler/scheduler.ts";
+import { Scheduler, type Round } from "../../src/scheduler/scheduler.ts";
 import { node, task } from "../support/build.ts";
-import { holds } from "../support/properties.ts";
+import { ALL, counts, createScheduler, NOW, replicas, schedule } from "./support.ts";
 
-const NOW = 1_000_000;
-const ALL = 1_000_000;
-
-function createScheduler(nodes: readonly Node[], tasks: readonly Task[]): Scheduler {
-  const made = new Scheduler();
-  for (const one of nodes) made.putNode(one);
-  for (const one of tasks) made.putTask(one, NOW);
-  return made;
-}
-
-function schedule(nodes: readonly Node[], tasks: readonly Task[]): Round {
-  return createScheduler(nodes, tasks).schedule(NOW, ALL);
-}
-
-/** Formats the number of placements per node, such as `n1:2 n2:1`. */
-function counts(round: Round): string {
-  const byNode = new Map<string, number>();
-  for (const { nodeId } of round.placements) byNode.set(nodeId, (byNode.get(nodeId) ?? 0) + 1);
-  return [...byNode]
-    .sort()
-    .map(([id, count]) => `${id}:${count}`)
-    .join(" ");
-}
-
-const replicas = (count: number, options: Parameters<typeof task>[1] = {}): readonly Task[] =>
-  Array.from({ length: count }, (_, at) =>
-    task(`${options.serviceId ?? "s"}${String(at + 1).padStart(3, "0")}`, {
-      slot: at + 1,
-      ...options,
-    }),
-  );
 const spreadOver = (
   ...keys: readonly string[]
 ): { preferences: ReturnType<typeof makePlacementPreference>[] } => ({
@@ -194,14 +161,14 @@ test("schedule: respects the maximum number of replicas per node", (t) => {
 });
 
 test("schedule: a task that reserves a named unit gets that unit or stays pending", (t) => {
-  const made = new Scheduler();
-  made.putNode(node("n1", { generic: ["a", "b", "c"].map((name) => named("gpu", name)) }));
-  made.putTask(task("t1", { generic: [counted("gpu", 1), named("gpu", "a")] }), NOW);
-  made.putTask(task("t2", { serviceId: "s2", generic: [named("gpu", "a")] }), NOW);
+  const scheduler = new Scheduler();
+  scheduler.putNode(node("n1", { generic: ["a", "b", "c"].map((name) => named("gpu", name)) }));
+  scheduler.putTask(task("t1", { generic: [counted("gpu", 1), named("gpu", "a")] }), NOW);
+  scheduler.putTask(task("t2", { serviceId: "s2", generic: [named("gpu", "a")] }), NOW);
   const [one, c] = [counted("gpu", 1), named("gpu", "c")];
-  made.putTask(task("t3", { serviceId: "s3", generic: [one, c] }), NOW);
+  scheduler.putTask(task("t3", { serviceId: "s3", generic: [one, c] }), NOW);
 
-  const { placements, misfits } = made.schedule(NOW, ALL);
+  const { placements, misfits } = scheduler.schedule(NOW, ALL);
 
   t.deepEqual(
     placements.map(({ taskId, genericResources }) => [taskId, genericResources]),
@@ -218,7 +185,7 @@ test("schedule: a task that reserves a named unit gets that unit or stays pendin
 
 test("schedule: assigns named generic resources in advertised order", (t) => {
   const gpus = ["a", "b", "c"].map((value) => named("gpu", value));
-  const made = createScheduler(
+  const scheduler = createScheduler(
     [node("n1", { generic: [...gpus, counted("ssd", 4)] })],
     [
       task("old", {
@@ -231,7 +198,7 @@ test("schedule: assigns named generic resources in advertised order", (t) => {
     ],
   );
 
-  const { placements } = made.schedule(NOW, ALL);
+  const { placements } = scheduler.schedule(NOW, ALL);
 
   t.deepEqual(
     placements.map(({ genericResources }) => genericResources),
@@ -240,13 +207,13 @@ test("schedule: assigns named generic resources in advertised order", (t) => {
       [named("gpu", "c"), counted("ssd", 2)],
     ],
   );
-  made.putTask(task("s003", { slot: 3, generic: [counted("gpu", 1)] }), NOW);
+  scheduler.putTask(task("s003", { slot: 3, generic: [counted("gpu", 1)] }), NOW);
   t.is(
-    made.schedule(NOW, ALL).misfits[0]?.explanation,
+    scheduler.schedule(NOW, ALL).misfits[0]?.explanation,
     "no suitable node (insufficient resources on 1 node): host-n1 lacks 1 gpu",
   );
-  made.removeTask("old");
-  t.deepEqual(made.schedule(NOW, ALL).placements[0]?.genericResources, [named("gpu", "b")]);
+  scheduler.removeTask("old");
+  t.deepEqual(scheduler.schedule(NOW, ALL).placements[0]?.genericResources, [named("gpu", "b")]);
 });
 
 test("schedule: applies several spread preferences hierarchically", (t) => {
@@ -295,19 +262,19 @@ test("schedule: tasks overflow from a full zone to other zones", (t) => {
 });
 
 test("schedule: a node with repeated failures is ranked last for five minutes", (t) => {
-  const made = createScheduler(
+  const scheduler = createScheduler(
     [node("n1"), node("n2")],
     replicas(2, { serviceId: "x", nodeId: "n2", state: TaskState.RUNNING }),
   );
   for (let at = 0; at < 5; at++) {
     const failed = task(`f${at}`, { nodeId: "n1", state: TaskState.FAILED });
-    made.putTask(failed, NOW);
-    made.putTask(failed, NOW); // A duplicate report must count once.
+    scheduler.putTask(failed, NOW);
+    scheduler.putTask(failed, NOW); // A duplicate report must count once.
   }
   const place = (id: string, nowMs: number, version = 1): string | undefined => {
-    made.putTask(task(id, { version }), nowMs);
-    const [placement] = made.schedule(nowMs, ALL).placements;
-    made.removeTask(id);
+    scheduler.putTask(task(id, { version }), nowMs);
+    const [placement] = scheduler.schedule(nowMs, ALL).placements;
+    scheduler.removeTask(id);
     return placement?.nodeId;
   };
 
@@ -317,7 +284,7 @@ test("schedule: a node with repeated failures is ranked last for five minutes", 
 });
 
 test("schedule: a preassigned task is confirmed on its node or gets an explanation", (t) => {
-  const made = createScheduler(
+  const scheduler = createScheduler(
     [node("n1"), node("n2", { cpus: 1 })],
     [
       task("t1", { slot: 0, nodeId: "n1", cpus: 2 }),
@@ -325,36 +292,36 @@ test("schedule: a preassigned task is confirmed on its node or gets an explanati
     ],
   );
 
-  const round = made.schedule(NOW, ALL);
+  const round = scheduler.schedule(NOW, ALL);
 
   t.deepEqual(
     round.placements.map(({ taskId, nodeId, preassigned }) => [taskId, nodeId, preassigned]),
     [["t1", "n1", true]],
   );
   t.is(round.misfits[0]?.explanation, "insufficient resources on 1 node: host-n2 lacks 1 CPU");
-  made.putNode(node("n2", { cpus: 2 }));
-  t.is(made.schedule(NOW, ALL).placements[0]?.nodeId, "n2");
+  scheduler.putNode(node("n2", { cpus: 2 }));
+  t.is(scheduler.schedule(NOW, ALL).placements[0]?.nodeId, "n2");
 });
 
 test("schedule: retries an unschedulable task only after a relevant change", (t) => {
-  const made = createScheduler([node("n1", { cpus: 1 })], replicas(2, { cpus: 1 }));
-  t.is(made.schedule(NOW, ALL).misfits.length, 1);
+  const scheduler = createScheduler([node("n1", { cpus: 1 })], replicas(2, { cpus: 1 }));
+  t.is(scheduler.schedule(NOW, ALL).misfits.length, 1);
 
-  t.deepEqual(made.schedule(NOW, ALL), { placements: [], misfits: [], unfinished: false });
-  made.putTask(task("s001", { nodeId: "n1", cpus: 1, state: TaskState.RUNNING }), NOW);
-  t.is(made.schedule(NOW, ALL).misfits.length, 0);
-  made.putTask(task("s001", { nodeId: "n1", cpus: 1, state: TaskState.COMPLETE }), NOW);
+  t.deepEqual(scheduler.schedule(NOW, ALL), { placements: [], misfits: [], unfinished: false });
+  scheduler.putTask(task("s001", { nodeId: "n1", cpus: 1, state: TaskState.RUNNING }), NOW);
+  t.is(scheduler.schedule(NOW, ALL).misfits.length, 0);
+  scheduler.putTask(task("s001", { nodeId: "n1", cpus: 1, state: TaskState.COMPLETE }), NOW);
   t.deepEqual(
-    made.schedule(NOW, ALL).placements.map(({ taskId }) => taskId),
+    scheduler.schedule(NOW, ALL).placements.map(({ taskId }) => taskId),
     ["s002"],
   );
 });
 
 test("schedule: a round stops at its limit and is marked unfinished", (t) => {
-  const made = createScheduler([node("n1"), node("n2")], replicas(5));
+  const scheduler = createScheduler([node("n1"), node("n2")], replicas(5));
 
-  const first = made.schedule(NOW, 3);
-  const second = made.schedule(NOW, 3);
+  const first = scheduler.schedule(NOW, 3);
+  const second = scheduler.schedule(NOW, 3);
 
   t.deepEqual([first.placements.length, first.unfinished], [3, true]);
   t.deepEqual([second.placements.length, second.unfinished], [2, false]);
@@ -363,128 +330,26 @@ test("schedule: a round stops at its limit and is marked unfinished", (t) => {
 
 test("schedule: putting a pending task again undoes its uncommitted placement", (t) => {
   const [waiting] = replicas(1, { cpus: 4 });
-  const made = createScheduler([node("n1")], [waiting!]);
-  t.is(made.schedule(NOW, ALL).placements.length, 1);
+  const scheduler = createScheduler([node("n1")], [waiting!]);
+  t.is(scheduler.schedule(NOW, ALL).placements.length, 1);
 
-  made.putTask(waiting!, NOW);
+  scheduler.putTask(waiting!, NOW);
 
-  t.is(made.schedule(NOW, ALL).placements[0]?.nodeId, "n1");
+  t.is(scheduler.schedule(NOW, ALL).placements[0]?.nodeId, "n1");
 });
 
 test("schedule: tasks added before their node still reserve its resources", (t) => {
-  const made = createScheduler(
+  const scheduler = createScheduler(
     [],
     [task("old", { nodeId: "n1", state: TaskState.RUNNING, cpus: 3 })],
   );
-  made.putNode(node("n1"));
-  made.putTask(task("new", { slot: 2, cpus: 2 }), NOW);
-  t.is(made.schedule(NOW, ALL).placements.length, 0);
+  scheduler.putNode(node("n1"));
+  scheduler.putTask(task("new", { slot: 2, cpus: 2 }), NOW);
+  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
 
-  made.removeNode("n1");
-  made.putNode(node("n1"));
-  t.is(made.schedule(NOW, ALL).placements.length, 0);
-});
-
-const arbitraryNode = fc.record({
-  cpus: fc.nat({ max: 3 }),
-  zone: fc.constantFrom("a", "b"),
-  state: fc.constantFrom(NodeStatus_State.READY, NodeStatus_State.READY, NodeStatus_State.DOWN),
-});
-const arbitraryTask = fc.record({
-  serviceId: fc.constantFrom("s", "x"),
-  cpus: fc.nat({ max: 2 }),
-  hostPort: fc.option(fc.constantFrom(80, 443), { nil: undefined, freq: 3 }),
-  constraints: fc.constantFrom<string[]>([], ["node.labels.zone==a"], ["node.labels.zone!=a"]),
-  maxReplicas: fc.constantFrom(0, 0, 1),
-});
-
-test("schedule: placements pass all filters, and pending tasks fit no node", (t) => {
-  const scenario = fc.record({
-    nodes: fc.array(arbitraryNode, { maxLength: 5 }),
-    tasks: fc.array(arbitraryTask, { maxLength: 12 }),
-    limit: fc.integer({ min: 1, max: 20 }),
-  });
-  holds(
-    t,
-    fc.property(scenario, ({ nodes, tasks, limit }) => {
-      const made = nodes.map(({ cpus, zone, state }, at) =>
-        node(`n${at}`, { cpus, state, labels: { zone } }),
-      );
-      const waiting = tasks.map(({ constraints, maxReplicas, hostPort, ...rest }, at) =>
-        task(`t${at}`, {
-          ...rest,
-          version: at, // Puts each task in its own group.
-          slot: at + 1,
-          placement: { constraints, maxReplicas },
-          ...(hostPort === undefined ? {} : { hostPort }),
-        }),
-      );
-      const one = createScheduler(made, waiting);
-      const placements: Placement[] = [];
-      for (let unfinished = true; unfinished;) {
-        const round = one.schedule(NOW, limit);
-        placements.push(...round.placements);
-        ({ unfinished } = round);
-      }
-      const order = placements.map(({ taskId }) => taskId);
-      /** Reference check against all earlier placements, or all placements for a pending task. */
-      const fits = (candidate: Task, nodeId: string): boolean => {
-        const request = tasks[Number(candidate.id.slice(1))]!;
-        const at = order.indexOf(candidate.id);
-        const colocated = placements
-          .filter((placement, nth) => placement.nodeId === nodeId && (at < 0 || nth < at))
-          .map(({ taskId }) => tasks[Number(taskId.slice(1))]!);
-        const host = nodes[Number(nodeId.slice(1))]!;
-        const constraint = request.constraints[0];
-        return (
-          host.state === NodeStatus_State.READY &&
-          request.cpus + colocated.reduce((sum, { cpus }) => sum + cpus, 0) <= host.cpus &&
-          !colocated.some(
-            ({ hostPort }) => hostPort !== undefined && hostPort === request.hostPort,
-          ) &&
-          (constraint === undefined || (host.zone === "a") === constraint.includes("==")) &&
-          (request.maxReplicas === 0 ||
-            !colocated.some(({ serviceId }) => serviceId === request.serviceId))
-        );
-      };
-      for (const { taskId, nodeId } of placements) {
-        t.true(
-          fits(
-            waiting.find(({ id }) => id === taskId)!,
-            nodeId,
-          ),
-        );
-      }
-      for (const candidate of waiting.filter(({ id }) => !order.includes(id))) {
-        t.false(made.some(({ id }) => fits(candidate, id)));
-      }
-    }),
-  );
-});
-
-test("schedule: balances equal nodes to within one task from any initial load", (t) => {
-  const scenario = fc.record({
-    held: fc.array(fc.nat({ max: 4 }), { minLength: 1, maxLength: 8 }),
-    count: fc.nat({ max: 60 }),
-  });
-  holds(
-    t,
-    fc.property(scenario, ({ held, count }) => {
-      const nodes = held.map((_, at) => node(`n${at}`));
-      const old = held.flatMap((taskCount, at) =>
-        Array.from({ length: taskCount }, (_, nth) =>
-          task(`old-${at}-${nth}`, { slot: 100, nodeId: `n${at}`, state: TaskState.RUNNING }),
-        ),
-      );
-      const totals = [...held];
-      for (const { nodeId } of schedule(nodes, [...old, ...replicas(count)]).placements) {
-        totals[Number(nodeId.slice(1))]! += 1;
-      }
-      const least = Math.min(...totals);
-      // A node may exceed the bound only if it received no new tasks.
-      return totals.every((total, at) => total <= least + 1 || total === held[at]);
-    }),
-  );
+  scheduler.removeNode("n1");
+  scheduler.putNode(node("n1"));
+  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
 });
 
 test("schedule: the result does not depend on insertion order", (t) => {
@@ -499,25 +364,27 @@ test("schedule: the result does not depend on insertion order", (t) => {
 
 test("schedule: places the lowest slots first regardless of arrival order", (t) => {
   const [one, two, three, four] = replicas(4);
-  const made = createScheduler([node("n1")], [three!, one!, four!, two!]);
-  made.putTask(three!, NOW);
-  const rounds = [1, 2, 3].map(() => made.schedule(NOW, 2).placements.map(({ taskId }) => taskId));
+  const scheduler = createScheduler([node("n1")], [three!, one!, four!, two!]);
+  scheduler.putTask(three!, NOW);
+  const rounds = [1, 2, 3].map(() =>
+    scheduler.schedule(NOW, 2).placements.map(({ taskId }) => taskId),
+  );
   t.deepEqual(rounds, [["s001", "s002"], ["s003", "s004"], []]);
 });
 
 test("schedule: a task keeps its reservation until it reaches a terminal state", (t) => {
-  const made = createScheduler([node("n1", { cpus: 2 })], [task("a", { cpus: 2 })]);
-  made.schedule(NOW, ALL);
+  const scheduler = createScheduler([node("n1", { cpus: 2 })], [task("a", { cpus: 2 })]);
+  scheduler.schedule(NOW, ALL);
   const at = (state: TaskState): Task => ({
     ...task("a", { cpus: 2, state, nodeId: "n1" }),
   });
   for (const state of [TaskState.ASSIGNED, TaskState.STARTING, TaskState.RUNNING]) {
-    made.putTask(at(state), NOW);
+    scheduler.putTask(at(state), NOW);
   }
-  made.putTask(task("b", { cpus: 1, slot: 2 }), NOW);
-  t.is(made.schedule(NOW, ALL).placements.length, 0);
-  made.putTask({ ...at(TaskState.RUNNING), desiredState: TaskState.SHUTDOWN }, NOW);
-  t.is(made.schedule(NOW, ALL).placements.length, 0);
-  made.putTask(at(TaskState.SHUTDOWN), NOW);
-  t.deepEqual(counts(made.schedule(NOW, ALL)), "n1:1");
+  scheduler.putTask(task("b", { cpus: 1, slot: 2 }), NOW);
+  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
+  scheduler.putTask({ ...at(TaskState.RUNNING), desiredState: TaskState.SHUTDOWN }, NOW);
+  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
+  scheduler.putTask(at(TaskState.SHUTDOWN), NOW);
+  t.deepEqual(counts(scheduler.schedule(NOW, ALL)), "n1:1");
 });
