@@ -74,7 +74,10 @@ export class Gossip implements GossipListener {
     this.#members = new Membership(node, deps.address, this.#prng);
     this.#table = new NetworkTable(node);
     this.#publisher = new Publisher({
-      ...{ clock: deps.clock, node, table: this.#table, published: deps.published },
+      clock: deps.clock,
+      node,
+      table: this.#table,
+      published: deps.published,
       announce: (event) => {
         const message = userMessage(TYPE.NETWORK_EVENT, NetworkdbNetworkEventCodec.encode(event));
         this.#members.broadcast(`network ${node} ${event.networkId}`, message);

@@ -181,7 +181,10 @@ export class Publisher {
       return event ? [wrap(TYPE.NETWORK_EVENT, NetworkdbNetworkEventCodec.encode(event))] : [];
     });
     const bulk = makeNetworkdbBulkSyncMessage({
-      ...{ lTime: this.#localTables.clock, unsolicited, nodeName: node, networks: networkIds },
+      lTime: this.#localTables.clock,
+      unsolicited,
+      nodeName: node,
+      networks: networkIds,
       payload: compound(
         events.map((event) => wrap(TYPE.TABLE_EVENT, NetworkdbTableEventCodec.encode(event))),
       ),

@@ -49,7 +49,10 @@ class GossipCluster {
     const process = this.sim.process(`m${number}`);
     const address = addressOf(number);
     const gossip = new Gossip({
-      ...{ clock: process.clock, entropy: process.entropy, log: process.log, address },
+      clock: process.clock,
+      entropy: process.entropy,
+      log: process.log,
+      address,
       envelope: new Envelope(simGossipCipher, () => keys),
       peers: () => peers.map(addressOf),
       published: () => ({ version: 0, networks: new Map() }),
@@ -88,7 +91,10 @@ function peerHosts({ gossip }: RunningMember): readonly string[] {
 /** Encodes an engine's network join event as a packet. */
 function joinPacket(nodeName: string, networkId: string, envelope: Envelope): Uint8Array {
   const event = makeNetworkdbNetworkEvent({
-    ...{ type: NetworkdbNetworkEvent_Type.JOIN, lTime: 3, nodeName, networkId },
+    type: NetworkdbNetworkEvent_Type.JOIN,
+    lTime: 3,
+    nodeName,
+    networkId,
   });
   const type = NetworkdbGossipMessage_Type.NETWORK_EVENT;
   const data = NetworkdbNetworkEventCodec.encode(event);

@@ -61,7 +61,9 @@ function setUp() {
   const announced: string[] = [];
   const unreachable = new Set<string>();
   const publisher = new Publisher({
-    ...{ clock, node: "self", table },
+    clock,
+    node: "self",
+    table,
     published: (): PublishedState => ({ version: 10, networks }),
     announce: ({ type, networkId }) => {
       const { JOIN } = NetworkdbNetworkEvent_Type;
@@ -169,8 +171,13 @@ test.serial("Publisher: republishes an entry that a previous leader overwrote", 
   addEngine("e1", "net");
   await takeMessages();
   const older = makeNetworkdbTableEvent({
-    ...{ type: NetworkdbTableEvent_Type.CREATE, nodeName: "older", lTime: 500 },
-    ...{ networkId: "net", tableName: "endpoint_table", key: "a", value: Uint8Array.of(0) },
+    type: NetworkdbTableEvent_Type.CREATE,
+    nodeName: "older",
+    lTime: 500,
+    networkId: "net",
+    tableName: "endpoint_table",
+    key: "a",
+    value: Uint8Array.of(0),
   });
   publisher.tableEvent(older);
   t.deepEqual(await takeMessages(), [

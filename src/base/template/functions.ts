@@ -118,7 +118,12 @@ function sprint(values: readonly unknown[]): string {
 
 /** Source: Go, text/template/funcs.go. */
 const HTML: Readonly<Record<string, string>> = {
-  ...{ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&#34;", "'": "&#39;", "\0": "\ufffd" },
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&#34;",
+  "'": "&#39;",
+  "\0": "\ufffd",
 };
 
 function escapeJs(character: string): string {

@@ -45,12 +45,24 @@ function quote(text: string): string {
 }
 
 const SHORT_ESCAPES: Readonly<Record<string, string>> = {
-  ...{ '"': '\\"', "\\": "\\\\", "\x07": "\\a", "\b": "\\b", "\f": "\\f" },
-  ...{ "\n": "\\n", "\r": "\\r", "\t": "\\t", "\v": "\\v" },
+  '"': '\\"',
+  "\\": "\\\\",
+  "\x07": "\\a",
+  "\b": "\\b",
+  "\f": "\\f",
+  "\n": "\\n",
+  "\r": "\\r",
+  "\t": "\\t",
+  "\v": "\\v",
 };
 
 const BASES: Readonly<Record<string, readonly [base: number, prefix: string]>> = {
-  ...{ v: [10, ""], d: [10, ""], b: [2, "0b"], o: [8, "0"], O: [8, "0o"], x: [16, "0x"] },
+  v: [10, ""],
+  d: [10, ""],
+  b: [2, "0b"],
+  o: [8, "0"],
+  O: [8, "0o"],
+  x: [16, "0x"],
   X: [16, "0x"],
 };
 

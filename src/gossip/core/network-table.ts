@@ -83,7 +83,9 @@ export class NetworkTable {
     const networks = [...this.#networks].flatMap(([node, presences]) =>
       [...presences].map(([networkId, { lamportTime, leftAtMs }]) =>
         makeNetworkdbNetworkEntry({
-          ...{ networkId, lTime: lamportTime, nodeName: node },
+          networkId,
+          lTime: lamportTime,
+          nodeName: node,
           leaving: leftAtMs !== undefined,
         }),
       ),

@@ -30,9 +30,14 @@ export function fileMounts({ secrets, configs }: ContainerSpec): readonly FileMo
         ? []
         : [
             {
-              ...{ kind: "secret", objectId: secretId, objectName: secretName, name: file.name },
+              kind: "secret",
+              objectId: secretId,
+              objectName: secretName,
+              name: file.name,
               target: absolute(SECRETS_DIRECTORY, file.name),
-              ...{ uid: parseOwnerId(file.uid), gid: parseOwnerId(file.gid), mode: file.mode },
+              uid: parseOwnerId(file.uid),
+              gid: parseOwnerId(file.gid),
+              mode: file.mode,
             },
           ],
     ),
@@ -41,9 +46,14 @@ export function fileMounts({ secrets, configs }: ContainerSpec): readonly FileMo
         ? []
         : [
             {
-              ...{ kind: "config", objectId: configId, objectName: configName, name: file.name },
+              kind: "config",
+              objectId: configId,
+              objectName: configName,
+              name: file.name,
               target: absolute("", file.name),
-              ...{ uid: parseOwnerId(file.uid), gid: parseOwnerId(file.gid), mode: file.mode },
+              uid: parseOwnerId(file.uid),
+              gid: parseOwnerId(file.gid),
+              mode: file.mode,
             },
           ],
     ),

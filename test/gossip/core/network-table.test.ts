@@ -57,7 +57,9 @@ test("NetworkTable: a node's leave removes its networks and is rebroadcast once"
   const table = new NetworkTable("self");
   table.networkEvent(event("JOIN", 5), true, 0);
   const leave = makeNetworkdbNodeEvent({
-    ...{ type: NetworkdbNodeEvent_Type.LEAVE, lTime: 9, nodeName: "a" },
+    type: NetworkdbNodeEvent_Type.LEAVE,
+    lTime: 9,
+    nodeName: "a",
   });
 
   t.true(table.nodeEvent(leave, true));

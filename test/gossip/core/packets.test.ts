@@ -31,20 +31,28 @@ const endpoint = fc.record({
 });
 const alive = fc.record({
   kind: fc.constant("alive" as const),
-  ...{ node, incarnation: number, endpoint, meta: bytes },
+  node,
+  incarnation: number,
+  endpoint,
+  meta: bytes,
   versions: fc.uint8Array({ minLength: 6, maxLength: 6 }),
 });
 const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("ping" as const), sequence: number, node }),
   fc.record({
     kind: fc.constant("indirectPing" as const),
-    ...{ sequence: number, target: endpoint, node, nack: fc.boolean() },
+    sequence: number,
+    target: endpoint,
+    node,
+    nack: fc.boolean(),
   }),
   fc.record({ kind: fc.constantFrom("ack" as const, "nack" as const), sequence: number }),
   alive,
   fc.record({
     kind: fc.constantFrom("suspect" as const, "dead" as const),
-    ...{ node, incarnation: number, from: node },
+    node,
+    incarnation: number,
+    from: node,
   }),
   fc.record({ kind: fc.constant("user" as const), payload: bytes }),
 );
@@ -98,8 +106,13 @@ test("packets: decodes traffic captured from Docker Engine", (t) => {
   const sender = { host: "10.77.0.3", port: 7946 };
   t.deepEqual(plain(members), [
     plain({
-      ...{ kind: "alive", node: "f7b865670509", incarnation: 1, endpoint: sender },
-      ...{ meta: EMPTY, versions: VERSIONS, state: "alive" },
+      kind: "alive",
+      node: "f7b865670509",
+      incarnation: 1,
+      endpoint: sender,
+      meta: EMPTY,
+      versions: VERSIONS,
+      state: "alive",
     }),
   ]);
   t.true(join);

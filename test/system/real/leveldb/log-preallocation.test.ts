@@ -16,7 +16,8 @@ function directory(t: ExecutionContext): string {
 }
 
 const change = (index: number, bytes = 400): StorageChange => ({
-  ...{ type: "put", key: `key ${String(index).padStart(6, "0")}` },
+  type: "put",
+  key: `key ${String(index).padStart(6, "0")}`,
   value: new Uint8Array(bytes).fill((index % 255) + 1),
 });
 
