@@ -53,6 +53,6 @@ export class Envelope {
       const plain = this.#cipher.unseal(key, sealed, header);
       if (plain) return plain;
     }
-    throw new OperationalError("permissionDenied", "It is sealed with none of the gossip keys");
+    throw new OperationalError("permissionDenied", "No gossip key decrypts the message");
   }
 }

@@ -156,7 +156,7 @@ export class Gossip implements GossipListener {
     try {
       return work();
     } catch (error) {
-      this.#deps.log.debug("gossip was dropped", { address: from?.host, error });
+      this.#deps.log.debug("dropped an invalid gossip message", { address: from?.host, error });
       return undefined;
     } finally {
       if (this.#members.dueMs() < this.#nextTickMs) this.#wake.set();
@@ -210,7 +210,7 @@ export class Gossip implements GossipListener {
       this.#merge(streamMessage(envelope.openMessage(response)));
       this.#wake.set();
     } catch (error) {
-      log.debug("no gossip with a peer", { address: peer.host, error });
+      log.debug("gossip push/pull failed", { address: peer.host, error });
     }
   }
 
@@ -226,7 +226,7 @@ export class Gossip implements GossipListener {
     const pushPull = decodePushPull(plain);
     const { type, data } = NetworkdbGossipMessageCodec.decode(pushPull.userState);
     if (type !== TYPE.PUSH_PULL) {
-      throw new OperationalError("invalidArgument", "A push/pull without networks");
+      throw new OperationalError("invalidArgument", "The push/pull contains no network state");
     }
     const networks = NetworkdbNetworkPushPullCodec.decode(data);
     const nowMs = this.#nowMs();
@@ -248,7 +248,7 @@ export class Gossip implements GossipListener {
       );
       return true;
     } catch (error) {
-      log.debug("an engine was not told", { address: to.host, error });
+      log.debug("sending gossip to an engine failed", { address: to.host, error });
       return false;
     }
   }

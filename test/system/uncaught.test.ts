@@ -25,7 +25,7 @@ for (const [description, cause] of Object.entries(CAUSES)) {
 
     t.is(code, 1);
     const line = JSON.parse(output) as Readonly<Record<string, string>>;
-    t.is(line["msg"], "uncaught exception, the daemon ends");
+    t.is(line["msg"], "uncaught exception, exiting");
     t.regex(line["reason"] ?? "", /^TypeError: a bug\n +at /);
   });
 }

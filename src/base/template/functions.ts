@@ -134,7 +134,7 @@ function escapeJs(character: string): string {
 /** Slices an array or a string. String indexes count bytes, as in Go. */
 function sliceOf(value: unknown, indexes: readonly unknown[]): unknown {
   if (typeof value !== "string" && !Array.isArray(value)) {
-    throw new ExecutionError("error calling slice: only texts and lists can be sliced");
+    throw new ExecutionError("error calling slice: only strings and lists can be sliced");
   }
   const length = lengthOf(value);
   const [from = 0, to = length] = indexes.map(Number);

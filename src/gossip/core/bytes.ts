@@ -24,7 +24,7 @@ export function asciiBytes(text: string): Uint8Array {
 
 /** Decodes a name. Throws `invalidArgument` if it is too long or not printable ASCII. */
 export function asciiText(bytes: Uint8Array): string {
-  if (bytes.length > MAX_NAME) throw malformed(`a name of ${bytes.length} bytes`);
+  if (bytes.length > MAX_NAME) throw malformed(`name too long (${bytes.length} bytes)`);
   let text = "";
   for (const byte of bytes) {
     if (byte < 0x20 || byte > 0x7e) throw malformed("a name that is not plain text");
@@ -50,7 +50,7 @@ export function uint32(value: number): Uint8Array {
  * Reads a big-endian integer of `size` bytes. Throws `invalidArgument` if the input is truncated.
  */
 export function uintAt(bytes: Uint8Array, at: number, size: number): number {
-  if (at + size > bytes.length) throw malformed("it ends too early");
+  if (at + size > bytes.length) throw malformed("truncated input");
   let value = 0;
   for (let index = at; index < at + size; index++) value = value * 256 + (bytes[index] ?? 0);
   return value;

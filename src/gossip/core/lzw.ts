@@ -31,7 +31,7 @@ export function unpackLzw(packed: Uint8Array, limit: number): Uint8Array {
       continue;
     }
     const isNew = code === highest && last !== NONE;
-    if (code > highest) throw malformed("an LZW code before its time");
+    if (code > highest) throw malformed("undefined LZW code");
     // Expand backwards. A code that is not in the table yet is the previous string plus its first
     // byte.
     let start = run.length;
@@ -74,7 +74,7 @@ class CodeReader {
   next(width: number): number {
     while (this.#count < width) {
       const byte = this.#packed[this.#at++];
-      if (byte === undefined) throw malformed("LZW without an end");
+      if (byte === undefined) throw malformed("missing LZW end code");
       this.#bits |= byte << this.#count;
       this.#count += 8;
     }
@@ -96,7 +96,7 @@ class Output {
 
   add(run: Uint8Array, start: number): void {
     const length = this.#length + run.length - start;
-    if (length > this.#limit) throw malformed(`more than ${this.#limit} bytes once unpacked`);
+    if (length > this.#limit) throw malformed(`more than ${this.#limit} bytes after decompression`);
     if (length > this.#bytes.length) {
       const larger = new Uint8Array(Math.max(length, 2 * this.#bytes.length));
       larger.set(this.#bytes.subarray(0, this.#length));

@@ -114,7 +114,7 @@ export function decodeMessage(bytes: Uint8Array): Message | undefined {
 /** Decodes an `alive` message or a push/pull entry. They differ only in the name field. */
 export function decodeAlive(fields: Fields, nameField: "Node" | "Name"): Alive {
   const meta = fields.bytes("Meta");
-  if (meta.length > MAX_META) throw malformed(`a member with ${meta.length} bytes about itself`);
+  if (meta.length > MAX_META) throw malformed(`member metadata too large (${meta.length} bytes)`);
   return {
     kind: "alive",
     node: fields.text(nameField),
@@ -174,8 +174,8 @@ function addressBytes(host: string): Uint8Array {
 }
 
 function endpointOf(bytes: Uint8Array, port: number): Endpoint {
-  if (port < 1 || port > 0xffff) throw malformed(`port ${port}`);
-  if (bytes.length !== 4 && bytes.length !== 16) throw malformed("an address of no known kind");
+  if (port < 1 || port > 0xffff) throw malformed(`invalid port ${port}`);
+  if (bytes.length !== 4 && bytes.length !== 16) throw malformed("invalid address length");
   const mapped = bytes.length === 4 ? [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, ...bytes] : bytes;
   return { host: formatIp([...mapped]), port };
 }

@@ -44,7 +44,7 @@ export function unpack(
   at = 0,
   depth = 0,
 ): { readonly value: Packed; readonly end: number } {
-  if (depth > MAX_DEPTH) throw malformed("values within values");
+  if (depth > MAX_DEPTH) throw malformed("values nested too deeply");
   const tag = uintAt(bytes, at, 1);
   const next = at + 1;
   if (tag < 0x80) return { value: tag, end: next };
@@ -83,7 +83,7 @@ export function unpack(
     case 0xde:
       return unpackMap(bytes, next + 2, readLength(2), depth);
     default:
-      throw malformed(`a value of type ${tag}`);
+      throw malformed(`unsupported value type ${tag}`);
   }
 }
 
@@ -104,7 +104,7 @@ function unpackRaw(
   length: number,
 ): { readonly value: Uint8Array; readonly end: number } {
   const end = at + length;
-  if (end > bytes.length) throw malformed("it ends too early");
+  if (end > bytes.length) throw malformed("truncated input");
   return { value: bytes.subarray(at, end), end };
 }
 
@@ -134,7 +134,7 @@ function unpackMap(
   let end = at;
   for (let index = 0; index < count; index++) {
     const name = unpack(bytes, end, depth + 1);
-    if (!(name.value instanceof Uint8Array)) throw malformed("a field without a name");
+    if (!(name.value instanceof Uint8Array)) throw malformed("map key is not a string");
     const item = unpack(bytes, name.end, depth + 1);
     entries.set(asciiText(name.value), item.value);
     end = item.end;
@@ -150,14 +150,15 @@ export class Fields {
   /** Throws `invalidArgument` if the value at offset `at` is not a map. */
   constructor(bytes: Uint8Array, at = 0) {
     const { value, end } = unpack(bytes, at);
-    if (!(value instanceof Map)) throw malformed("no object");
+    if (!(value instanceof Map)) throw malformed("expected a map");
     this.#entries = value as ReadonlyMap<string, Packed>;
     this.end = end;
   }
 
   number(name: string): number {
     const value = this.#entries.get(name) ?? 0;
-    if (typeof value !== "number" || value < 0) throw malformed(`${name} is no number`);
+    if (typeof value !== "number" || value < 0)
+      throw malformed(`${name} is not an unsigned number`);
     return value;
   }
 
@@ -168,7 +169,7 @@ export class Fields {
   bytes(name: string): Uint8Array {
     const value = this.#entries.get(name) ?? new Uint8Array(0);
     if (value instanceof Uint8Array) return value;
-    throw malformed(`${name} is no text`);
+    throw malformed(`${name} is not a string`);
   }
 
   text(name: string): string {

@@ -22,7 +22,7 @@ export function decodePacket(packet: Uint8Array): readonly Uint8Array[] {
   if (body[0] === MESSAGE.crc && body.length > CRC_BYTES) {
     const sum = uintAt(body, 1, 4);
     body = body.subarray(CRC_BYTES);
-    if (crc32(body) !== sum) throw malformed("a checksum that is wrong");
+    if (crc32(body) !== sum) throw malformed("checksum mismatch");
   }
   const unwrapped: Unwrapped = { messages: [], bodies: 0, decompressed: 0 };
   unwrap(body, unwrapped, 0);
@@ -37,8 +37,8 @@ interface Unwrapped {
 }
 
 function unwrap(body: Uint8Array, into: Unwrapped, depth: number): void {
-  if (depth > MAX_NESTING) throw malformed("packets within packets");
-  if (++into.bodies > MAX_BODIES) throw malformed("too many packets within packets");
+  if (depth > MAX_NESTING) throw malformed("packets nested too deeply");
+  if (++into.bodies > MAX_BODIES) throw malformed("too many nested packets");
   if (body[0] === MESSAGE.compress) {
     const inner = decompress(body, MAX_PACKET - into.decompressed);
     into.decompressed += inner.length;
@@ -54,7 +54,7 @@ function unwrap(body: Uint8Array, into: Unwrapped, depth: number): void {
 /** Throws `invalidArgument` if the output exceeds `limit` bytes. */
 export function decompress(message: Uint8Array, limit: number): Uint8Array {
   const fields = new Fields(message, 1);
-  if (fields.number("Algo") !== LZW) throw malformed("an unknown compression");
+  if (fields.number("Algo") !== LZW) throw malformed("unknown compression algorithm");
   return unpackLzw(fields.bytes("Buf"), limit);
 }
 
@@ -64,7 +64,7 @@ function partsOf(compound: Uint8Array): readonly Uint8Array[] {
   return Array.from({ length: count }, (_, index) => {
     const start = at;
     at += uintAt(compound, 2 + 2 * index, 2);
-    if (at > compound.length) throw malformed("it ends too early");
+    if (at > compound.length) throw malformed("truncated input");
     return compound.subarray(start, at);
   });
 }

@@ -26,20 +26,20 @@ export function streamMessage(plain: Uint8Array): Uint8Array {
 
 /** Throws `invalidArgument` for malformed input. */
 export function decodePushPull(message: Uint8Array): PushPull {
-  if (message[0] !== MESSAGE.pushPull) throw malformed("no push/pull");
+  if (message[0] !== MESSAGE.pushPull) throw malformed("expected a push/pull");
   const header = new Fields(message, 1);
   const count = header.number("Nodes");
-  if (count > MAX_MEMBERS) throw malformed(`${count} members`);
+  if (count > MAX_MEMBERS) throw malformed(`too many members: ${count}`);
   let at = header.end;
   const members = Array.from({ length: count }, () => {
     const fields = new Fields(message, at);
     at = fields.end;
     const state = STATES[fields.number("State")];
-    if (state === undefined) throw malformed("a member in no known state");
+    if (state === undefined) throw malformed("unknown member state");
     return { ...decodeAlive(fields, "Name"), state };
   });
   const length = header.number("UserStateLen");
-  if (at + length > message.length) throw malformed("it ends too early");
+  if (at + length > message.length) throw malformed("truncated input");
   return { members, join: header.flag("Join"), userState: message.subarray(at, at + length) };
 }
 

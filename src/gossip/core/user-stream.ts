@@ -12,6 +12,6 @@ export function encodeUserMessage(payload: Uint8Array): Uint8Array {
 export function decodeUserMessage(message: Uint8Array): Uint8Array {
   const header = new Fields(message, 1);
   const end = header.end + header.number("UserMsgLen");
-  if (end > message.length) throw malformed("it ends too early");
+  if (end > message.length) throw malformed("truncated input");
   return message.subarray(header.end, end);
 }

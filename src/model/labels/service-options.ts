@@ -44,7 +44,7 @@ export function findOptionError(labels: Readonly<Record<string, string>>): strin
       return `label ${label}=${value}: it must be ${allowed.join(" or ")}`;
     }
     if (DURATION_LABELS.includes(label) && parseDurationMs(value) === undefined) {
-      return `label ${label}=${value}: it must be a span of time such as 90s or 10m`;
+      return `label ${label}=${value}: it must be a duration such as 90s or 10m`;
     }
   }
   return undefined;

@@ -27,7 +27,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
       : "Another skeind";
     throw new OperationalError(
       "failedPrecondition",
-      `${holder} uses the state directory ${directory}: stop it first, or give this one its own with --state-dir`,
+      `${holder} uses the state directory ${directory}: stop it first, or choose another directory with --state-dir`,
       { cause: error },
     );
   }

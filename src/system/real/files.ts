@@ -59,7 +59,7 @@ export async function ensurePrivateDirectory(path: string): Promise<void> {
     if (code === "ENOSPC" || code === "EROFS" || code === "EIO") {
       throw new StorageFailure("unavailable", `${text}. Check the disk`, { cause: error });
     }
-    const remedy = "Run as a user who may, or choose another";
+    const remedy = "Run as a user with write access, or choose another directory";
     throw new OperationalError("permissionDenied", `${text}. ${remedy}`, { cause: error });
   }
 }

@@ -117,15 +117,15 @@ async function withConnection<T>(
   work: (stream: Socket) => Promise<T>,
 ): Promise<T> {
   const stream = connect({ host, port });
-  const timer = setTimeout(() => stream.destroy(new Error("It took too long")), STREAM_TIMEOUT_MS);
-  const abort = (): void => void stream.destroy(new Error("Not waited for"));
+  const timer = setTimeout(() => stream.destroy(new Error("Timed out")), STREAM_TIMEOUT_MS);
+  const abort = (): void => void stream.destroy(new Error("Aborted"));
   signal.addEventListener("abort", abort, { once: true });
   if (signal.aborted) abort();
   try {
     return await work(stream);
   } catch (error) {
     if (error instanceof OperationalError) throw error;
-    throw new OperationalError("unavailable", `No gossip with ${host}: ${messageOf(error)}`, {
+    throw new OperationalError("unavailable", `Gossip with ${host} failed: ${messageOf(error)}`, {
       cause: error,
     });
   } finally {
@@ -170,7 +170,7 @@ async function readMessage(stream: Socket, large: LargeMessages): Promise<Uint8A
   } finally {
     if (isLarge) large.count--;
   }
-  throw new OperationalError("unavailable", "The stream ended before the message did");
+  throw new OperationalError("unavailable", "The connection closed in the middle of a message");
 }
 
 /** Rejecting is safe: memberlist sends the state again in its next exchange. */
@@ -186,7 +186,7 @@ function lengthOf(chunks: readonly Buffer[]): number {
   const head = Buffer.concat(chunks).subarray(0, STREAM_HEAD_BYTES);
   const length = head.readUInt32BE(1);
   if (head[0] !== STREAM_KIND || length === 0 || length > MAX_STREAM_BYTES) {
-    throw new OperationalError("invalidArgument", "No encrypted gossip");
+    throw new OperationalError("invalidArgument", "Invalid gossip message header");
   }
   return STREAM_HEAD_BYTES + length;
 }

@@ -10,6 +10,6 @@ export async function notifyReady(log: Log): Promise<void> {
     // Node.js does not support Unix datagram sockets.
     await promisify(execFile)("systemd-notify", ["--ready"]);
   } catch (error) {
-    log.warn("systemd was not told that the daemon is ready", { reason: messageOf(error) });
+    log.warn("systemd readiness notification failed", { reason: messageOf(error) });
   }
 }

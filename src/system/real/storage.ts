@@ -218,7 +218,7 @@ function diskFailure(
   const isFull = /no space left|file too large|quota exceeded/i.test(reason);
   const remedy = isFull
     ? ". Free some space and start again: nothing that was acknowledged is lost"
-    : ". Look at the disk, and start again when it is well";
+    : ". Check the disk, then start again";
   const text = `Cannot ${operation} the database ${directory}: ${reason}${remedy}`;
   return new StorageFailure("unavailable", text, { cause });
 }

@@ -5,7 +5,7 @@ export function exitOnUncaught(log: Log): void {
   // Node.js also emits this event for unhandled rejections.
   process.on("uncaughtException", (error: unknown) => {
     const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    log.error("uncaught exception, the daemon ends", { reason });
+    log.error("uncaught exception, exiting", { reason });
     process.exit(1);
   });
 }

@@ -199,9 +199,9 @@ export class EncryptedStorage implements Storage {
     if (plain) return plain;
     const problem =
       keyId === undefined
-        ? "it is cut short"
+        ? "it is truncated"
         : cipher
-          ? "it is not what was encrypted there"
+          ? "authentication failed"
           : `its key, number ${keyId}, is not known`;
     throw new OperationalError(
       "dataLoss",

@@ -69,7 +69,7 @@ test("msgpack: a missing field reads as zero, and a mistyped field is rejected",
 });
 
 test("msgpack: random input throws only OperationalError", (t) => {
-  t.throws(() => unpack(new Uint8Array(100).fill(0x91)), { message: /within/ });
+  t.throws(() => unpack(new Uint8Array(100).fill(0x91)), { message: /nested too deeply/ });
   holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {

@@ -126,7 +126,7 @@ test("packets: rejects deeply nested, oversized or unknown compression", (t) => 
 
   t.deepEqual(decodePacket(compress(encodePacket([ping, ping]))).length, 2);
   t.throws(() => decodePacket(compress(compress(compress(compress(compress(ping)))))), {
-    message: /within/,
+    message: /nested too deeply/,
   });
   t.throws(() => decodePacket(compress(new Uint8Array(300_000))), { message: /262144/ });
   const unknownAlgorithm = new Uint8Array([MESSAGE.compress, ...packMap({ Algo: 1, Buf: ping })]);

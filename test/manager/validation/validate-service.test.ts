@@ -85,7 +85,7 @@ const INVALID_SPECS: readonly (readonly [text: string, spec: ServiceSpec])[] = [
     labelled({ "skein.drain": "never" }),
   ],
   [
-    "invalidArgument: Annotations: label skein.update.limit=5: it must be a span of time such as 90s or 10m",
+    "invalidArgument: Annotations: label skein.update.limit=5: it must be a duration such as 90s or 10m",
     labelled({ "skein.update.limit": "5" }),
   ],
   [

@@ -12,7 +12,7 @@ test("findOptionError: names the first label with an invalid value", (t) => {
   );
   t.is(
     findOptionError({ "skein.drain.limit": "soon" }),
-    "label skein.drain.limit=soon: it must be a span of time such as 90s or 10m",
+    "label skein.drain.limit=soon: it must be a duration such as 90s or 10m",
   );
 });
 

@@ -215,7 +215,7 @@ test("directory lock: the error names the holder, and the lock is released when 
   t.is(error.code, "failedPrecondition");
   t.is(
     error.message,
-    `Another skeind (process ${child.pid}) uses the state directory ${path}: stop it first, or give this one its own with --state-dir`,
+    `Another skeind (process ${child.pid}) uses the state directory ${path}: stop it first, or choose another directory with --state-dir`,
   );
   child.kill("SIGKILL");
   await exited;

@@ -226,9 +226,9 @@ test("encrypted storage: a corrupt or moved value fails with an error that names
 
   const reopened = await open(path);
   for (const [key, problem] of [
-    ["a", /record a cannot be read: it is not what was encrypted there\. This manager must not/],
-    ["b", /record b cannot be read: it is not what was encrypted there/],
-    ["c", /record c cannot be read: it is cut short/],
+    ["a", /record a cannot be read: authentication failed\. This manager must not/],
+    ["b", /record b cannot be read: authentication failed/],
+    ["c", /record c cannot be read: it is truncated/],
   ] as const) {
     const error = await t.throwsAsync(reopened.get(key), { instanceOf: OperationalError });
     t.is(error.code, "dataLoss");

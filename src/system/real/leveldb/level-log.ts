@@ -1,8 +1,8 @@
 import { crc32c } from "../../../base/crc32c.ts";
 
 /**
- * LevelDB's logs, read as it reads them but with no leniency: LevelDB itself drops whatever has a
- * wrong checksum, and all that follows in the same block, without a word.
+ * Strict reader for LevelDB's log format. LevelDB itself silently drops a record with a bad
+ * checksum, along with the rest of its block.
  *
  *   block   32 KiB of records; fewer than 7 bytes at its end are not used
  *   record  ┌ checksum 4 ┬ length 2 ┬ type 1 ┬ data ─┐   little-endian; the checksum covers type and data
@@ -53,7 +53,7 @@ export function readLog(bytes: Uint8Array): LogContents {
       return endWith(classifyFailure(bytes, at, startOfRecord));
     }
     if ((fragment.type === FULL || fragment.type === FIRST) === (fragments !== undefined)) {
-      const problem = "its parts do not follow one another";
+      const problem = "its fragments are out of order";
       return endWith({ kind: "damaged", offset: at, problem });
     }
     fragments = [...(fragments ?? []), fragment.data];
@@ -92,7 +92,7 @@ function fragmentAt(bytes: Uint8Array, at: number, assumedLength?: number): Frag
 function classifyFailure(bytes: Uint8Array, at: number, startOfRecord: number): LogEnd {
   const damaged = (problem: string): LogEnd => ({ kind: "damaged", offset: at, problem });
   if (hasValidFragmentAfter(bytes, at + 1))
-    return damaged("it is not sound, and sound records follow it");
+    return damaged("it is corrupt, but valid records follow it");
   const torn: LogEnd = { kind: "torn", offset: startOfRecord };
   if (at + HEADER_BYTES > bytes.length || isZero(bytes, at)) return torn;
   // The checksum does not cover the length field.

@@ -18,7 +18,7 @@ export class LevelReader {
 
   byte(): number {
     const byte = this.#bytes[this.#at];
-    if (byte === undefined) throw new RangeError("it ends too soon");
+    if (byte === undefined) throw new RangeError("it is truncated");
     this.#at++;
     return byte;
   }
@@ -31,11 +31,11 @@ export class LevelReader {
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
     }
-    throw new RangeError("a number in it has no end");
+    throw new RangeError("unterminated varint");
   }
 
   bytes(count: number): Uint8Array {
-    if (this.#at + count > this.#bytes.length) throw new RangeError("it ends too soon");
+    if (this.#at + count > this.#bytes.length) throw new RangeError("it is truncated");
     this.#at += count;
     return this.#bytes.subarray(this.#at - count, this.#at);
   }

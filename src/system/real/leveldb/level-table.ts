@@ -3,12 +3,12 @@ import { maskedCrc } from "./level-log.ts";
 import { decompressSnappy } from "./snappy.ts";
 
 /**
- * Checks every block of a table: LevelDB compares their checksums only when it is told to, which its
- * binding for Node.js cannot do.
+ * Verifies the block checksums of a table. LevelDB has an option for this, but its Node.js
+ * binding does not expose it.
  *
  *   table   ┌ blocks ─┬ index block ┬ footer 48 ─────────────────────────────────────┐
  *   block   ┌ contents ─┬ compression 1 ┬ checksum 4 ┐
- *   footer  ┌ where the meta index is ┬ where the index is ┬ … ┬ magic 8 ┐
+ *   footer  ┌ meta index handle ┬ index handle ┬ … ┬ magic 8 ┐
  *
  * Source: LevelDB doc/table_format.md.
  */
@@ -25,7 +25,7 @@ interface BlockHandle {
 /** Throws a RangeError that describes the corruption and its offset. */
 export function checkTable(bytes: Uint8Array): void {
   const footerAt = bytes.length - FOOTER_BYTES;
-  if (footerAt < 0) throw new RangeError("it ends too soon");
+  if (footerAt < 0) throw new RangeError("it is truncated");
   const view = new DataView(bytes.buffer, bytes.byteOffset + footerAt, FOOTER_BYTES);
   if (view.getBigUint64(FOOTER_BYTES - 8, true) !== MAGIC) throw new RangeError("it has no footer");
   const footer = new LevelReader(bytes, footerAt);
@@ -38,7 +38,7 @@ export function checkTable(bytes: Uint8Array): void {
 function blockAt(bytes: Uint8Array, { offset, size }: BlockHandle): Uint8Array {
   const at = `the block at byte ${offset}`;
   const end = offset + size;
-  if (end + TRAILER_BYTES > bytes.length) throw new RangeError(`${at} ends too soon`);
+  if (end + TRAILER_BYTES > bytes.length) throw new RangeError(`${at} is truncated`);
   const stored = new DataView(bytes.buffer, bytes.byteOffset + end + 1, 4).getUint32(0, true);
   if (maskedCrc(bytes.subarray(offset, end + 1)) !== stored) {
     throw new RangeError(`${at} has a wrong checksum`);
@@ -46,12 +46,12 @@ function blockAt(bytes: Uint8Array, { offset, size }: BlockHandle): Uint8Array {
   const contents = bytes.subarray(offset, end);
   if (bytes[end] === PLAIN) return contents;
   if (bytes[end] === SNAPPY) return decompressSnappy(contents);
-  throw new RangeError(`${at} is compressed in an unknown way`);
+  throw new RangeError(`${at} has an unknown compression type`);
 }
 
 /** The handles are the values of the index entries, which precede the restart points. */
 function readIndexHandles(block: Uint8Array): readonly BlockHandle[] {
-  if (block.length < 4) throw new RangeError("its index ends too soon");
+  if (block.length < 4) throw new RangeError("its index is truncated");
   const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
   const entriesEnd = block.length - 4 - 4 * view.getUint32(block.length - 4, true);
   const handles: BlockHandle[] = [];

@@ -15,12 +15,12 @@ export function decompressSnappy(compressed: Uint8Array): Uint8Array {
     }
     const { offset, length } = copyOf(tag, reader);
     if (offset === 0 || offset > at || at + length > output.length) {
-      throw new RangeError("it copies from outside of itself");
+      throw new RangeError("Snappy copy is out of bounds");
     }
     // Copy byte by byte, because source and destination may overlap.
     for (const end = at + length; at < end; at++) output[at] = output[at - offset] ?? 0;
   }
-  if (at !== output.length) throw new RangeError("it ends too soon");
+  if (at !== output.length) throw new RangeError("it is truncated");
   return output;
 }
 
