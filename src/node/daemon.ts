@@ -142,7 +142,7 @@ export class Daemon implements NodeControl {
     if (member?.manager) return member.manager.control();
     this.#checkUnlocked();
     if (this.status().localState === "inactive")
-      throw new OperationalError("unavailable", NO_SWARM);
+      throw new OperationalError("unavailable", NO_SWARM, { reason: "notInSwarm" });
     throw new OperationalError("unavailable", member?.hasManagerRole ? PREPARING : WORKER);
   }
 
