@@ -15,18 +15,25 @@ export class InvalidTextError extends OperationalError {}
 export function decodeText(bytes: Uint8Array, file: string): string {
   const [, , encoding = "utf-8"] =
     BYTE_ORDER_MARKS.find(([first, second]) => bytes[0] === first && bytes[1] === second) ?? [];
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    // Classic Mac programs and some spreadsheet exports end lines with a bare CR.
-    return text.includes("\n") ? text : text.replaceAll("\r", "\n");
-  } catch (cause) {
-    const line = firstInvalidLine(bytes, encoding);
+  const invalid = (line: number, cause?: unknown): InvalidTextError => {
     const message = `${file}: line ${line} is not valid UTF-8: save the file as UTF-8`;
-    throw new InvalidTextError("invalidArgument", message, { cause });
+    return new InvalidTextError("invalidArgument", message, { cause });
+  };
+  let text: string;
+  try {
+    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch (cause) {
+    throw invalid(lineOf("\uFFFD", new TextDecoder(encoding).decode(bytes)), cause);
   }
+  // UTF-32, or UTF-16 without a mark, which PowerShell's `>>` also appends to UTF-8 files.
+  if (text.includes("\0")) throw invalid(lineOf("\0", text));
+  // `copy` on Windows appends Ctrl-Z.
+  return (text.endsWith("\x1A") ? text.slice(0, -1) : text)
+    .replaceAll("\r\r\n", "\r\n") // Converted to CRLF twice.
+    .replace(/\r(?!\n)/g, "\n") // Classic Mac programs and some spreadsheet exports.
+    .replace(/^\uFEFF/gm, ""); // Concatenated files.
 }
 
-function firstInvalidLine(bytes: Uint8Array, encoding: string): number {
-  const lenient = new TextDecoder(encoding).decode(bytes);
-  return lenient.slice(0, lenient.indexOf("\uFFFD") + 1).split("\n").length;
+function lineOf(character: string, text: string): number {
+  return text.slice(0, text.indexOf(character) + 1).split("\n").length;
 }

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -61,6 +61,23 @@ test("tls: connects with certificates from flags or from DOCKER_CERT_PATH", asyn
   );
   t.is(await nameOf(host, byFolder.ok ? byFolder.value : undefined), "far");
   close();
+});
+
+test("tls: reads PEM files that are indented and saved as UTF-16", async (t) => {
+  using ca = await TestCa.create();
+  const { host, close } = await daemonOf(await ca.issue("daemon"));
+  t.teardown(close);
+  const { ca: tlscacert, certificate: tlscert, key: tlskey } = await ca.issue("client");
+  for (const path of [tlscacert, tlscert, tlskey]) {
+    writeFileSync(
+      path,
+      `\uFEFF${readFileSync(path, "utf8").replaceAll("\n", "\r\n  ")}`,
+      "utf16le",
+    );
+  }
+  const tls = await clientTls({ tlscacert, tlscert, tlskey }, environmentWith({}));
+
+  t.is(await nameOf(host, tls.ok ? tls.value : undefined), "far");
 });
 
 test("tls: rejects a daemon certificate from another CA with a clear error", async (t) => {

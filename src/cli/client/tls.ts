@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { messageOf } from "../../base/errors.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { configFolder } from "./docker-config.ts";
+import { decodeText } from "../decode-text.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
 /** Trusted CA, client certificate and private key, in PEM format. */
@@ -41,7 +42,7 @@ export async function clientTls(
   for (const { member, flag, usual } of FILES) {
     const path = flags[flag] ?? join(folder, usual);
     try {
-      contents[member] = await readFile(path);
+      contents[member] = normalizedPem(await readFile(path), path);
     } catch (error) {
       return err(
         `--${flag} ${path}: cannot read the file: ${messageOf(error)}. Specify the file with --${flag}, or its directory with DOCKER_CERT_PATH`,
@@ -49,6 +50,14 @@ export async function clientTls(
     }
   }
   return ok(contents as ClientTls); // The loop has set every field.
+}
+
+/** OpenSSL silently skips certificates that are UTF-16, indented, or joined without a newline. */
+function normalizedPem(bytes: Uint8Array, path: string): Uint8Array {
+  // Comments between certificates may be in any code page.
+  const text = bytes.includes(0) ? decodeText(bytes, path) : Buffer.from(bytes).toString();
+  const lines = text.replaceAll("----------BEGIN ", "-----\n-----BEGIN ").split(/[\r\n]+/);
+  return Buffer.from(lines.map((line) => line.trim()).join("\n"));
 }
 
 function isSet(value: string | undefined): value is string {

@@ -14,6 +14,14 @@ export interface InterpolationResult {
 /** Limits nested defaults, to prevent a stack overflow. */
 const MAX_DEPTH = 100;
 const NAME = /[A-Za-z_][A-Za-z0-9_]*/y;
+const UNNESTED_WORD = /[^{}]*(?=\})/y;
+const PASSWORD_HASH =
+  /(?:^|:)\$(?:\d[a-z]?|y|apr1|argon2(?:id|i|d)|scrypt|pbkdf2(?:-sha\d+)?)\$[^${]/;
+
+/** Recognizes crypt(3) and htpasswd hashes with unescaped dollars, such as `admin:$apr1$salt$hash`. */
+export function isPasswordHash(text: string): boolean {
+  return PASSWORD_HASH.test(text) && !text.includes("${");
+}
 
 /**
  * Expands `$A`, `${A}`, `${A:-default}`, `${A-default}`, `${A:?message}`, `${A?message}`,
@@ -105,7 +113,7 @@ class Interpolator {
     const isWordUsed = operator.endsWith("+") ? isSet : !isSet;
     if (!isWordUsed) this.#skipDepth++;
     this.#depth++;
-    const word = this.read(true);
+    const word = this.#readWord();
     this.#depth--;
     if (!isWordUsed) this.#skipDepth--;
     if (!word.ok) return word;
@@ -117,6 +125,16 @@ class Interpolator {
       `required variable ${name} is missing a value${word.value === "" ? "" : `: ${word.value}`}: ` +
         "set it in the environment or in .env",
     );
+  }
+
+  /** Reads the text after an operator. As in Docker, a hash or a lone dollar in it is literal. */
+  #readWord(): Result<string, string> {
+    UNNESTED_WORD.lastIndex = this.#at;
+    const [word = ""] = UNNESTED_WORD.exec(this.#text) ?? [];
+    const hasLoneDollar = /\$(?![A-Za-z_])/.test(word.replaceAll("$$", ""));
+    if (!hasLoneDollar && !isPasswordHash(word)) return this.read(true);
+    this.#at += word.length;
+    return ok(word);
   }
 
   #name(): string | undefined {

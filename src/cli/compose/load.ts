@@ -1,12 +1,12 @@
 import { interpolateAll, type Lookup } from "./interpolate.ts";
-import type { Located, LocatedEntry, LocatedMap } from "./located.ts";
-import { mergeFiles } from "./merge.ts";
+import { valueOf, type Located, type LocatedEntry, type LocatedMap } from "./located.ts";
+import { mergeFiles, withoutResets } from "./merge.ts";
 import { mapOf, record, text, type ReadResult } from "./read.ts";
 import type { ComposeModel } from "./model.ts";
 import { configs, networks, secrets, volumes } from "./read-resources.ts";
 import { readService } from "./read-service.ts";
 import { checkReferences } from "./references.ts";
-import { Report, type Finding } from "./report.ts";
+import { Report, type Finding, type TypedValues } from "./report.ts";
 
 export interface LoadOptions {
   /** Variables for interpolation. Undefined disables interpolation. */
@@ -20,11 +20,13 @@ export interface LoadResult {
   readonly model: ComposeModel;
   /** The merged and interpolated document. */
   readonly merged: LocatedMap;
+  readonly typedValues?: TypedValues;
   readonly errors: readonly Finding[];
   readonly warnings: readonly Finding[];
 }
 
-const SECTIONS = new Set(["services", "networks", "volumes", "secrets", "configs", "name"]);
+/** Top-level keys whose values are interpolated. */
+export const SECTIONS = new Set(["services", "networks", "volumes", "secrets", "configs", "name"]);
 
 /** Service names become part of hostnames. */
 function serviceNameProblem(name: string): string | undefined {
@@ -64,6 +66,7 @@ export function loadCompose(files: readonly Located[], options: LoadOptions): Lo
   }
   const at = files[0]?.at ?? { file: "", line: 1, column: 1 };
   merged ??= { kind: "map", at, entries: new Map() };
+  merged = withoutTemplates(withoutResets(merged), report);
   const document = file(merged, { path: "", report });
   const model = activeModel(document, options.profiles, report);
   if (report.errors.length === 0) {
@@ -71,7 +74,22 @@ export function loadCompose(files: readonly Located[], options: LoadOptions): Lo
       report.error(at, "services", "is empty: define at least one service");
     checkReferences(model, report);
   }
-  return { model, merged, errors: report.errors, warnings: report.warnings };
+  const { typedValues, errors, warnings } = report;
+  return { model, merged, typedValues, errors, warnings };
+}
+
+/** An `x-…` entry under `services` that has no image only holds an anchor. */
+function withoutTemplates(document: LocatedMap, report: Report): LocatedMap {
+  const section = document.entries.get("services");
+  if (section?.value.kind !== "map") return document;
+  const entries = new Map(section.value.entries);
+  for (const [name, { keyAt, value }] of entries) {
+    if (!name.startsWith("x-") || valueOf(value, "image")) continue;
+    report.warn(keyAt, `services.${name}`, "is skipped: add an image, or move it to the top level");
+    entries.delete(name);
+  }
+  const services = { ...section, value: { ...section.value, entries } };
+  return { ...document, entries: new Map(document.entries).set("services", services) };
 }
 
 function interpolateSections(node: LocatedMap, lookup: Lookup, report: Report): LocatedMap {

@@ -1,11 +1,15 @@
 import {
   isNull,
+  plainOf,
   scalarAt,
   type Located,
   type LocatedEntry,
   type LocatedList,
   type LocatedMap,
 } from "./located.ts";
+import { ports, type PublishedPort } from "./read-port.ts";
+import { splitPaths } from "./read-volume.ts";
+import { Report } from "./report.ts";
 
 /** Merge strategy for a field that two files both set. */
 type Rule =
@@ -13,6 +17,7 @@ type Rule =
   | { readonly by: "replacing" }
   /** `KEY=value` lists and maps are merged into one map. */
   | { readonly by: "key"; readonly separator: string }
+  | { readonly by: "function"; readonly merge: (earlier: Located, later: Located) => Located }
   /** A later list item replaces an earlier item with the same identity. */
   | { readonly by: "identity"; readonly identity: (item: Located) => string };
 
@@ -33,7 +38,12 @@ const RULES: readonly (readonly [path: string, rule: Rule])[] = [
   ["services.*.volumes", { by: "identity", identity: volumeTarget }],
   ["services.*.secrets", { by: "identity", identity: fileTarget }],
   ["services.*.configs", { by: "identity", identity: fileTarget }],
-  ["services.*.ports", { by: "identity", identity: portIdentity }],
+  ["services.*.ports", { by: "function", merge: mergePorts }],
+  ["services.*.tmpfs", { by: "identity", identity: tmpfsTarget }],
+  ["services.*.extra_hosts", { by: "function", merge: mergeHosts }],
+  ["services.*.logging", { by: "function", merge: mergeLogging }],
+  ["services.*.logging.options", KEYED],
+  ["networks.*.ipam.config", REPLACING],
   ["networks.*.labels", KEYED],
   ["volumes.*.labels", KEYED],
   ["secrets.*.labels", KEYED],
@@ -67,7 +77,12 @@ function merge(earlier: Located, later: Located, path: readonly string[]): Locat
   switch (rule?.by) {
     case "replacing":
       return later;
+    case "function":
+      return rule.merge(earlier, later);
     case "key":
+      // Keep an invalid value, so that its reader reports it.
+      if (!isKeyed(earlier)) return earlier;
+      if (!isKeyed(later)) return later;
       return mergeMaps(toMap(earlier, rule.separator), toMap(later, rule.separator), path);
     case "identity":
       return mergeItems(toList(earlier), toList(later), rule.identity);
@@ -98,9 +113,58 @@ function mergeItems(
   later: LocatedList,
   identity: (item: Located) => string,
 ): LocatedList {
-  const items = new Map(earlier.items.map((item) => [identity(item), item]));
-  for (const item of later.items) items.set(identity(item), item);
-  return { ...later, items: [...items.values()] };
+  const items = [...earlier.items];
+  const indexes = new Map(items.map((item, index) => [identity(item), index]));
+  for (const item of later.items) {
+    items[indexes.get(identity(item)) ?? items.length] = item;
+    // Keep duplicates within one file, so that they are reported.
+    indexes.delete(identity(item));
+  }
+  return { ...later, items };
+}
+
+/** Engines reject the options of another driver. */
+function mergeLogging(earlier: Located, later: Located): Located {
+  if (earlier.kind !== "map" || later.kind !== "map") return later;
+  const [before, after] = [field(earlier, "driver"), field(later, "driver")];
+  if (before !== "" && after !== "" && before !== after) return later;
+  return mergeMaps(earlier, later, ["services", "*", "logging"]);
+}
+
+function mergeHosts(earlier: Located, later: Located): Located {
+  if (earlier.kind === "map" && later.kind === "map") {
+    return mergeMaps(earlier, later, ["services", "*", "extra_hosts"]);
+  }
+  const items = [earlier, later].flatMap((node) =>
+    node.kind !== "map"
+      ? toList(node).items
+      : hostEntries(node).flatMap(([host, { value }]) =>
+          toList(value).items.map((ip) =>
+            ip.kind === "scalar" ? scalarAt(ip.at, `${host}:${ip.text}`) : ip,
+          ),
+        ),
+  );
+  return { kind: "list", at: later.at, items };
+}
+
+/** Returns the entries of an `extra_hosts` map in Docker's order. */
+export function hostEntries(node: LocatedMap): readonly (readonly [string, LocatedEntry])[] {
+  return [...node.entries].sort(([a], [b]) => (`${a}:` < `${b}:` ? -1 : 1));
+}
+
+function isKeyed(node: Located): boolean {
+  if (node.kind !== "list") return node.kind === "map" || isNull(node);
+  return node.items.every((item) => item.kind === "scalar" && /^[^=]/.test(item.text));
+}
+
+/** Removes `!reset` values that had no earlier value to remove. */
+export function withoutResets(node: LocatedMap): LocatedMap {
+  const entries = new Map<string, LocatedEntry>();
+  for (const [key, { keyAt, value }] of node.entries) {
+    if (value.mark === "reset") continue;
+    entries.set(key, { keyAt, value: value.kind === "map" ? withoutResets(value) : value });
+  }
+  return { ...node, entries };
 }
 
 function toList(node: Located): LocatedList {
@@ -135,19 +199,41 @@ function fileTarget(item: Located): string {
 }
 
 function volumeTarget(item: Located): string {
-  if (item.kind !== "scalar") return field(item, "target");
-  const [first = "", second = first] = item.text.split(":");
-  return /^[A-Za-z]$/.test(first) ? item.text : second;
+  const [first = "", target = first] =
+    item.kind === "scalar" ? splitPaths(item.text) : [field(item, "target")];
+  return target.replace(/\/$/, "");
+}
+
+function tmpfsTarget(item: Located): string {
+  return item.kind === "scalar" ? (item.text.split(":")[0] ?? "") : "";
+}
+
+/** A published port has one target, so a later entry replaces an earlier one, even within a range. */
+function mergePorts(earlier: Located, later: Located): Located {
+  const split = (node: Located): LocatedList => ({
+    ...toList(node),
+    items: toList(node).items.flatMap(splitRange),
+  });
+  return mergeItems(split(earlier), split(later), portIdentity);
+}
+
+function splitRange(item: Located): readonly Located[] {
+  const range = portsOf(item);
+  if (range.length < 2 || item.kind !== "scalar") return [item];
+  // Keep the host address, so that the reader warns about it.
+  const address = item.text.split(":").slice(0, -2);
+  return range.map(({ published = "", target, protocol }) =>
+    scalarAt(item.at, [...address, published, `${target}/${protocol}`].join(":")),
+  );
 }
 
 function portIdentity(item: Located): string {
-  if (item.kind === "scalar") {
-    const [ports = "", protocol = "tcp"] = item.text.split("/");
-    const parts = ports.split(":");
-    const target = parts.pop() ?? "";
-    return [parts.join(":"), target, protocol].join("|");
-  }
-  const ip = field(item, "host_ip");
-  const published = [ip, field(item, "published")].filter((part) => part !== "").join(":");
-  return [published, field(item, "target"), field(item, "protocol") || "tcp"].join("|");
+  const [port] = portsOf(item);
+  if (!port) return JSON.stringify(plainOf(item));
+  return `${port.published ?? `:${port.target}`}/${port.protocol}`;
+}
+
+/** Discards errors: they are reported when the merged document is read. */
+function portsOf(item: Located): readonly PublishedPort[] {
+  return ports(toList(item), { path: "", report: new Report() }) ?? [];
 }

@@ -1,5 +1,5 @@
 import type { Located, Position } from "./located.ts";
-import { choice, integer, record, text, type FieldContext } from "./read.ts";
+import { childContext, choice, integer, record, text, typed, type FieldContext } from "./read.ts";
 
 /** A port published on every node ("ingress") or only on nodes that run a task ("host"). */
 export interface PublishedPort {
@@ -51,8 +51,8 @@ function readLongPort(node: Located, context: FieldContext): readonly PublishedP
     return [];
   }
   if (ip !== undefined) warnHostIpIgnored(ip, at, context);
-  const range = published === undefined || published === "" ? undefined : portRange(published);
-  if (target > MAX_PORT || (published && range?.length !== 1)) {
+  const range = isFixed(published) ? portRange(published) : undefined;
+  if (target > MAX_PORT || (isFixed(published) && range?.length !== 1)) {
     context.report.error(
       at,
       context.path,
@@ -60,6 +60,7 @@ function readLongPort(node: Located, context: FieldContext): readonly PublishedP
     );
     return [];
   }
+  typed(range?.[0] ?? 0, childContext(context, "published"));
   return [
     { at, target, published: range?.[0], protocol, mode, ...(name !== undefined && { name }) },
   ];
@@ -99,6 +100,11 @@ function readShortPort(raw: string, at: Position, context: FieldContext): readon
     return [];
   }
   return targets.map((target, index) => port(target, published?.[index]));
+}
+
+/** False if the swarm chooses the published port. */
+function isFixed(published: string | undefined): published is string {
+  return published !== undefined && published !== "" && published !== "0";
 }
 
 function warnHostIpIgnored(ip: string, at: Position, { report, path }: FieldContext): void {

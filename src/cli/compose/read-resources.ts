@@ -70,7 +70,7 @@ export type ComposeNetwork = NonNullable<ReadResult<typeof network>>;
 export type ComposeVolume = NonNullable<ReadResult<typeof volume>>;
 export type ComposeSecretOrConfig = NonNullable<ReadResult<typeof secretOrConfig>>;
 
-/** Rejects all keys but `name` on external resources, because the stack does not create them. */
+/** Warns about all keys but `name` on external resources, because the stack does not create them. */
 function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read<T> {
   return (node, context) => {
     if (isNull(node)) return read({ kind: "map", at: node.at, entries: new Map() }, context);
@@ -79,10 +79,10 @@ function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read
     const others = Object.keys(value).filter(
       (key) => !["at", "keysAt", "external", "name"].includes(key),
     );
-    const [other] = others;
-    if (other !== undefined) {
-      const message = `cannot be set here: external resources are not created by this stack`;
-      context.report.error(keyAt(value, other), `${context.path}.${other}`, message);
+    for (const other of others) {
+      const message =
+        "cannot be set here: external resources are not created by this stack, so it is ignored";
+      context.report.warn(keyAt(value, other), `${context.path}.${other}`, message);
     }
     return value;
   };

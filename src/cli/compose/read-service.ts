@@ -1,11 +1,13 @@
 import { parsePositiveDuration } from "../notation/duration.ts";
 import { parseShellWords } from "../notation/shell-words.ts";
-import { isNull, type Located } from "./located.ts";
+import { isNull, valueOf, type Located } from "./located.ts";
+import { hostEntries } from "./merge.ts";
 import { deploy } from "./read-deploy.ts";
 import { ports } from "./read-port.ts";
 import { tmpfs, volumeUse } from "./read-volume.ts";
 import {
   choice,
+  fileMode,
   flag,
   integer,
   list,
@@ -16,6 +18,7 @@ import {
   record,
   shortOrLong,
   text,
+  typed,
   childContext,
   type FieldContext,
   type Read,
@@ -37,7 +40,7 @@ const envFile = shortOrLong<RecordOf<typeof ENV_FILE_FIELDS>>(
   record(ENV_FILE_FIELDS),
 );
 
-const FILE_FIELDS = { source: text, target: text, uid: text, gid: text, mode: integer() };
+const FILE_FIELDS = { source: text, target: text, uid: text, gid: text, mode: fileMode };
 
 /** Reads a reference to a secret or config that is mounted as a file. */
 const fileUse = shortOrLong<RecordOf<typeof FILE_FIELDS>>(
@@ -89,7 +92,7 @@ export type NetworkUse = NonNullable<ReadResult<typeof networkUse>>;
 /** Reads a list of `host:ip` or `host=ip` strings, or a map. */
 const extraHosts: Read<readonly (readonly [host: string, address: string])[]> = (node, context) => {
   if (node.kind === "map") {
-    return [...node.entries].flatMap(([host, { value }]) =>
+    return hostEntries(node).flatMap(([host, { value }]) =>
       (oneOrMany(text)(value, childContext(context, host)) ?? []).map(
         (ip) => [host, stripBrackets(ip)] as const,
       ),
@@ -147,7 +150,8 @@ const RESTARTS = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
 const restart: Read<string> = (node, context) => {
   // Some YAML tools turn an unquoted `no` into `false`.
   const raw = node.kind === "scalar" && node.value === false ? "no" : text(node, context);
-  if (raw === undefined || RESTARTS.test(raw)) return raw;
+  if (raw === undefined) return undefined;
+  if (RESTARTS.test(raw)) return typed(raw, context);
   context.report.error(
     node.at,
     context.path,
@@ -275,7 +279,7 @@ export function readService(node: Located, context: FieldContext): ComposeServic
     return undefined;
   }
   const read = service(node, context);
-  if (read && (read.image ?? "") === "") {
+  if (read && (read.image ?? "") === "" && !valueOf(node, "extends")) {
     context.report.error(
       read.at,
       context.path,

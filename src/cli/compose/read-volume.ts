@@ -3,7 +3,7 @@ import type { Position } from "./located.ts";
 import {
   choice,
   flag,
-  integer,
+  fileMode,
   mapOf,
   notation,
   oneOrMany,
@@ -34,7 +34,7 @@ const longVolume = record(
       },
     ),
     volume: record({ nocopy: flag, subpath: text, labels: mapOf(text) }),
-    tmpfs: record({ size: notation(parseBytes), mode: integer() }),
+    tmpfs: record({ size: notation(parseBytes), mode: fileMode }),
     cluster: record({}),
   },
   { refused: { image: "put the files into the service's own image" } },
@@ -119,11 +119,18 @@ function shortVolume(raw: string, at: Position, context: FieldContext): VolumeUs
         context.path,
         `option ${option} is ignored: a swarm does not relabel files`,
       );
-    } else if (option !== "rw") {
+    } else if (/^\s*(?:ro|read[-_]?only)\s*$/i.test(option)) {
+      // Ignoring this option would make the mount writable.
       context.report.error(
         at,
         context.path,
-        `option ${JSON.stringify(option)} is unknown: ${REMEDY}`,
+        `option ${JSON.stringify(option)} is unknown: write ro`,
+      );
+    } else if (option !== "rw") {
+      context.report.warn(
+        at,
+        context.path,
+        `option ${JSON.stringify(option)} is unknown and ignored: ${REMEDY}`,
       );
     }
   }
@@ -131,7 +138,7 @@ function shortVolume(raw: string, at: Position, context: FieldContext): VolumeUs
 }
 
 /** Splits at colons, except after a Windows drive letter. */
-function splitPaths(raw: string): readonly string[] {
+export function splitPaths(raw: string): readonly string[] {
   const parts: string[] = [];
   for (const part of raw.split(":")) {
     const last = parts.at(-1);

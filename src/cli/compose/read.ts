@@ -49,6 +49,15 @@ function reportError(node: Located, { report, path }: FieldContext, message: str
   report.error(node.at, path, message);
 }
 
+/** Records the parsed value of a field for `stack config`, and returns it. */
+export function typed<T extends string | number | boolean>(
+  value: T,
+  { report, path }: FieldContext,
+): T {
+  report.typedValues.set(path, value);
+  return value;
+}
+
 function describeValue(node: Located): string {
   if (node.kind !== "scalar") return `a ${node.kind}`;
   return node.value === null ? "nothing" : JSON.stringify(node.text);
@@ -57,7 +66,11 @@ function describeValue(node: Located): string {
 /** Reads the source text of a string, number or boolean. */
 export const text: Read<string> = (node, context) => {
   if (node.kind === "scalar" && node.value !== null) return node.text;
-  reportError(node, context, `must be a string, not ${describeValue(node)}`);
+  const remedy =
+    node.kind === "map"
+      ? ': put the text in quotes, or write KEY=value instead of "KEY: value"'
+      : "";
+  reportError(node, context, `must be a string, not ${describeValue(node)}${remedy}`);
   return undefined;
 };
 
@@ -82,7 +95,7 @@ export function integer(min = 0): Read<number> {
       : /^[-+]?\d+$/.test(raw)
         ? Number(raw)
         : NaN;
-    if (Number.isSafeInteger(value) && value >= min) return value;
+    if (Number.isSafeInteger(value) && value >= min) return typed(value, context);
     reportError(
       node,
       context,
@@ -92,11 +105,20 @@ export function integer(min = 0): Read<number> {
   };
 }
 
+/** Reads permission bits. As in Docker, `440` is decimal. */
+export const fileMode: Read<number> = (node, context) => {
+  if (node.kind === "scalar" && /^1?[4-7](?:00|[4-7][04-7])$/.test(node.text)) {
+    const message = `${node.text} is decimal and means 0${Number(node.text).toString(8)}: write 0${node.text} for an octal mode`;
+    context.report.warn(node.at, context.path, message);
+  }
+  return integer()(node, context);
+};
+
 /** Both bounds are inclusive. */
 export function decimal(min: number, max: number): Read<number> {
   return (node, context) => {
     const value = node.kind === "scalar" ? parseDecimal(node.text.trim()) : NaN;
-    if (value >= min && value <= max) return value;
+    if (value >= min && value <= max) return typed(value, context);
     reportError(
       node,
       context,
@@ -109,16 +131,18 @@ export function decimal(min: number, max: number): Read<number> {
 /** Reads a boolean. Accepts strings too, because interpolation produces them. */
 export const flag: Read<boolean> = (node, context) => {
   const word = node.kind === "scalar" ? node.text.toLowerCase() : "";
-  if (["true", "y", "yes", "on"].includes(word)) return true;
-  if (["false", "n", "no", "off"].includes(word)) return false;
+  if (["true", "y", "yes", "on"].includes(word)) return typed(true, context);
+  if (["false", "n", "no", "off"].includes(word)) return typed(false, context);
   reportError(node, context, `must be true or false, not ${describeValue(node)}`);
   return undefined;
 };
 
 export function choice<const T extends string>(...choices: readonly T[]): Read<T> {
   return (node, context) => {
-    const found = choices.find((each) => node.kind === "scalar" && each === node.text);
-    if (found !== undefined) return found;
+    const found = choices.find(
+      (each) => node.kind === "scalar" && each === node.text.toLowerCase(),
+    );
+    if (found !== undefined) return typed(found, context);
     reportError(node, context, `must be one of ${choices.join(", ")}, not ${describeValue(node)}`);
     return undefined;
   };
@@ -161,7 +185,6 @@ export function mapOf<T>(
     }
     const values = new Map<string, T>();
     for (const [name, { keyAt, value }] of node.entries) {
-      if (name.startsWith("x-")) continue;
       const problem = nameProblem(name);
       if (problem !== undefined)
         context.report.error(keyAt, childContext(context, name).path, problem);
@@ -195,6 +218,10 @@ export function pairs<T>(blank: T): Read<ReadonlyMap<string, string | T>> {
       const raw = text(item, childContext(context, index));
       if (raw === undefined) continue;
       const at = raw.indexOf("=");
+      if (/\s/.test(at === -1 ? raw : raw.slice(0, at))) {
+        const message = 'the name contains whitespace: write "KEY=value" without spaces';
+        context.report.warn(item.at, childContext(context, index).path, message);
+      }
       if (at === 0)
         reportError(item, childContext(context, index), 'has no name before "=": use "KEY=value"');
       else if (at === -1) values.set(raw, blank);

@@ -8,10 +8,14 @@ export interface Finding {
   readonly message: string;
 }
 
+/** Parsed values by field path, for fields whose type does not follow from their YAML spelling. */
+export type TypedValues = ReadonlyMap<string, string | number | boolean>;
+
 /** Collects errors and warnings, so that one run reports all of them. */
 export class Report {
   readonly errors: Finding[] = [];
   readonly warnings: Finding[] = [];
+  readonly typedValues = new Map<string, string | number | boolean>();
   readonly #warned = new Set<string>();
 
   error(at: Position, path: string, message: string): void {

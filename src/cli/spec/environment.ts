@@ -54,13 +54,20 @@ export function parseEnvironmentFile(
     const line = untrimmed.trimStart();
     if (line === "" || line.startsWith("#")) return [];
     // Do not quote the line in the error: it may contain a password.
-    if (!/^[^=\s]+(?:=|$)/.test(line)) {
+    if (!hasValidName(line)) {
       const message = `${file}: line ${index + 1} must be NAME=value, with no whitespace in or after the name`;
       throw new InvalidTextError("invalidArgument", message);
     }
     const variable = withInheritedValue(line, callerEnv);
     return line.includes("=") || variable !== line ? [variable] : [];
   });
+}
+
+/** Rejects `NAME:value` and the rest of a multi-line value, but not .NET's `Section:Key=value`. */
+function hasValidName(line: string): boolean {
+  if (!line.includes("=")) return /^[\w.-]+$/.test(line);
+  const name = nameOf(line);
+  return name !== "" && !/[\s\p{Cf}"']|:\//u.test(name);
 }
 
 function nameOf(variable: string): string {

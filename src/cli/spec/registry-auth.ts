@@ -3,6 +3,7 @@ import { refuse } from "../command.ts";
 import { queryCredentialHelper, type Credentials } from "../client/credential-helper.ts";
 import { configFolder } from "../client/docker-config.ts";
 import { isRecord } from "../../base/object/is-record.ts";
+import { InvalidTextError } from "../decode-text.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -121,7 +122,8 @@ async function readConfig(cli: CliEnvironment): Promise<JsonObject> {
   let text: string;
   try {
     text = await cli.readTextFile(path);
-  } catch {
+  } catch (error) {
+    if (error instanceof InvalidTextError) throw error;
     return {}; // No config file means no logins.
   }
   return parseConfig(text, path);

@@ -13,6 +13,7 @@ import {
 } from "yaml";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Located, LocatedEntry, MergeMark, Position } from "../compose/located.ts";
+import { explainYamlError, scalarProblem } from "./yaml-hints.ts";
 
 /** Limits alias expansion ("billion laughs"). Real files stay far below this. */
 const MAX_ALIASED_NODES = 1_000_000;
@@ -41,12 +42,12 @@ export function readYaml(text: string, file: string): Result<Located, string> {
     const [parseError] = document.errors;
     if (parseError) {
       const position = at(parseError.pos[0]);
-      throw new YamlError(position, explain(parseError.message, text, position.line));
+      throw new YamlError(position, explainYamlError(parseError, text, position.line));
     }
     if (second?.contents) {
       throw new YamlError(
         at(second.range[0]),
-        "found a second document: only one is allowed per file",
+        "found a second document: move it to its own file, and pass each file with -c",
       );
     }
     return ok(new Converter(at).convert(document.contents, 0).value);
@@ -68,7 +69,7 @@ function documentsIn(
     uniqueKeys: false,
     customTags: MARKS,
   });
-  return [...composer.compose(parser.parse(text))];
+  return [...composer.compose(parser.parse(text))].filter((each) => !isBlank(each));
 }
 
 /** Rejects deep nesting early, before the recursive composer can overflow the stack. */
@@ -88,16 +89,9 @@ class DepthLimitedParser extends Parser {
   }
 }
 
-/** Adds a hint to the parser's message for common mistakes. */
-function explain(message: string, text: string, line: number): string {
-  if (message.includes("flow-map-start")) {
-    return `${message}: inside {…} and […] put values with "\${…}" in quotes`;
-  }
-  const lines = text.split("\n").slice(Math.max(0, line - 2), line + 1);
-  const hasNoBreakSpace = lines.some((each) => each.includes("\u00A0"));
-  return hasNoBreakSpace
-    ? `${message}: found a no-break space (common in text copied from web pages): replace it with a normal space`
-    : message;
+/** True for the document that a stray `---` begins. */
+function isBlank({ contents, errors }: Document.Parsed): boolean {
+  return errors.length === 0 && (!contents || (isScalar(contents) && contents.source === ""));
 }
 
 class YamlError extends Error {
@@ -143,7 +137,7 @@ class Converter {
     if (!target) {
       const problem = this.#anchors.has(source)
         ? "refers to a value that contains it"
-        : "has no anchor before it";
+        : "has no anchor before it: define one, or put the text in quotes";
       throw new YamlError(at, `the alias *${source} ${problem}`);
     }
     this.#aliasedNodes += target.size;
@@ -167,6 +161,7 @@ class Converter {
       const size = converted.reduce((sum, item) => sum + item.size, 1);
       return { value: { kind: "list", at, items, ...marked }, size };
     }
+    checkScalar(node, at);
     return { value: { kind: "scalar", at, ...scalarOf(node), ...marked }, size: 1 };
   }
 
@@ -180,6 +175,9 @@ class Converter {
     for (const pair of map.items) {
       if (!isPair(pair)) continue;
       const keyAt = this.#positionOf(pair.key);
+      checkScalar(pair.key, keyAt);
+      if (map.flow === true && isMap(pair.key))
+        throw new YamlError(keyAt, '"{{" begins a map: put the text in quotes');
       const key = keyOf(pair.key);
       if (key === "") throw new YamlError(keyAt, "a key must be a string");
       const converted: ConvertedNode = pair.value
@@ -212,6 +210,11 @@ class Converter {
     const range = isNode(node) ? node.range : undefined;
     return this.#at(range?.[0] ?? 0);
   }
+}
+
+function checkScalar(node: unknown, at: Position): void {
+  const problem = isScalar(node) ? scalarProblem(node) : undefined;
+  if (problem !== undefined) throw new YamlError(at, problem);
 }
 
 function isNode(node: unknown): node is Node {

@@ -59,6 +59,7 @@ export async function readStackData(
     configs: await readSpecs("configs"),
     environments,
   };
+  for (const warning of report.warnings) cli.stderr.write(`${findingText(warning)}\n`);
   if (report.errors.length > 0) throw new ExitError(report.errors.map(findingText).join("\n"));
   return data;
 }
@@ -127,7 +128,7 @@ async function environmentOf(
   { files: { folder, lookup }, report }: ReadContext,
 ): Promise<readonly string[]> {
   const byName = new Map<string, string | null>();
-  for (const { path = "", required = true, at } of service.env_file ?? []) {
+  for (const { path = "", required = true, format, at } of service.env_file ?? []) {
     const text = await readOptional(cli, resolve(folder, path));
     if (text === undefined) {
       if (required) reportMissing(report, at, `services.${name}.env_file`, path);
@@ -136,6 +137,10 @@ async function environmentOf(
     for (const variable of parseEnvironmentFile(text, path, cli.env)) {
       const [key, value = ""] = cut(variable, "=");
       byName.set(key, value);
+      if (format !== "raw" && /^["']/.test(value)) {
+        const message = `quotes in ${path} become part of the values: remove them, or set format: raw to keep them`;
+        report.warn(at, `services.${name}.env_file`, message);
+      }
     }
   }
   for (const [key, value] of service.environment ?? [])

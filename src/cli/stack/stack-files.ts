@@ -5,7 +5,7 @@ import { parseDotEnv } from "../compose/dot-env.ts";
 import { loadCompose } from "../compose/load.ts";
 import type { Located, LocatedMap } from "../compose/located.ts";
 import type { ComposeModel } from "../compose/model.ts";
-import { findingText } from "../compose/report.ts";
+import { findingText, type TypedValues } from "../compose/report.ts";
 import { decodeText, InvalidTextError } from "../decode-text.ts";
 import { ExitError } from "../exit.ts";
 import { readYaml } from "./read-yaml.ts";
@@ -25,6 +25,7 @@ export interface StackFileOptions {
 export interface StackFiles {
   readonly model: ComposeModel;
   readonly merged: LocatedMap;
+  readonly typedValues?: TypedValues | undefined;
   /** Base directory for relative paths in the files. */
   readonly folder: string;
   /** Looks up a variable in the environment, then in `.env`. */
@@ -49,13 +50,13 @@ export async function readStackFiles(
     documents.push(read.value);
   }
   const profiles = [...(options.profile ?? []), ...(lookup("COMPOSE_PROFILES") ?? "").split(",")];
-  const { model, merged, errors, warnings } = loadCompose(documents, {
+  const { model, merged, typedValues, errors, warnings } = loadCompose(documents, {
     lookup: options.skipInterpolation === true ? undefined : lookup,
     profiles: profiles.filter((profile) => profile !== ""),
   });
   for (const warning of warnings) stderr.write(`${findingText(warning)}\n`);
   if (errors.length > 0) throw new ExitError(errors.map(findingText).join("\n"));
-  return { model, merged, folder, lookup };
+  return { model, merged, typedValues, folder, lookup };
 }
 
 interface SourceFile {
@@ -110,11 +111,18 @@ async function variables(
   for (const path of files ?? [join(folder, ".env")]) {
     try {
       const text = await cli.readTextFile(path);
-      const parsed = parseDotEnv(text);
+      const parsed = parseDotEnv(text, {
+        environment: (name) => ownValue(cli.env, name),
+        earlier: fromFiles,
+        warn: (message) => cli.stderr.write(`${path}: ${message}\n`),
+      });
       if (!parsed.ok) throw new InvalidTextError("invalidArgument", `${path}: ${parsed.error}`);
       for (const [name, value] of parsed.value) fromFiles.set(name, value);
     } catch (cause) {
       if (cause instanceof InvalidTextError) throw cause;
+      if (cause instanceof Error && "code" in cause && cause.code === "EACCES") {
+        throw new ExitError(`cannot read ${path}: check its permissions`, undefined, { cause });
+      }
       if (files === undefined) continue; // The default .env is optional.
       throw new ExitError(`cannot read --env-file ${path}: check that it exists`, undefined, {
         cause,

@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
 import { defineCommand } from "../../command.ts";
-import { plainOf } from "../../compose/located.ts";
 import { choiceFlag, switchFlag } from "../../flags/flag.ts";
 import { readStackFiles } from "../../stack/stack-files.ts";
+import { printedConfig } from "./printed-config.ts";
 import { STACK_FILE_FLAGS } from "./stack-flags.ts";
 
 export const config = defineCommand({
@@ -25,9 +25,15 @@ export const config = defineCommand({
     format: choiceFlag("format", "Output format, default yaml", ["yaml", "json"]),
   },
   run: async (context, flags) => {
-    const { merged } = await readStackFiles(context, flags);
-    const plain = plainOf(merged);
+    const files = await readStackFiles(context, flags);
+    const plain = printedConfig(files, {
+      isInterpolated: flags.skipInterpolation !== true,
+      folder: context.folder,
+    });
     const isJson = flags.format === "json";
-    context.stdout.write(isJson ? `${JSON.stringify(plain, null, 2)}\n` : stringify(plain));
+    // Quote `yes` and `22:22`, which YAML 1.1 parsers do not read as strings.
+    context.stdout.write(
+      isJson ? `${JSON.stringify(plain, null, 2)}\n` : stringify(plain, { compat: "yaml-1.1" }),
+    );
   },
 });
