@@ -5,7 +5,7 @@ export function splitAddress(address: string): { readonly host: string; readonly
   const match = /^(?:\[([^\]]*)\]|([^:]*)):(\d{1,5})$/.exec(address);
   const port = Number(match?.[3]);
   if (!match || port < 1 || port > 65_535) {
-    throw new OperationalError("invalidArgument", `Not an address: "${address}": use host:port`);
+    throw new OperationalError("invalidArgument", `Invalid address "${address}": use host:port`);
   }
   return { host: match[1] ?? match[2] ?? "", port };
 }

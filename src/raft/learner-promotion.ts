@@ -85,15 +85,15 @@ async function promote(
   const fields = { nodeId, peer: String(raftId), address };
   const reason = explainUnsafePromotion(status, raftId);
   if (reason !== undefined) {
-    log.warn("manager gets no vote yet", { ...fields, reason });
+    log.warn("learner promotion postponed", { ...fields, reason });
     return false;
   }
   try {
     await raft.promoteLearner(raftId, signal);
-    log.info("manager has caught up and votes from now on", fields);
+    log.info("learner promoted to voter", fields);
     return true;
   } catch (error) {
-    if (!signal.aborted) log.warn("manager gets no vote yet", { ...fields, error });
+    if (!signal.aborted) log.warn("learner promotion postponed", { ...fields, error });
     return false;
   }
 }
@@ -105,5 +105,5 @@ function explainUnsafePromotion({ members }: RaftStatus, raftId: RaftId): string
   const needed = majorityOf(voters.length);
   if (voters.length - unreachable.length >= needed) return undefined;
   const missing = unreachable.map(({ nodeId }) => nodeId).join(", ");
-  return `of then ${voters.length} managers ${needed} are needed, and these cannot be reached: ${missing}`;
+  return `the quorum would be ${needed} of ${voters.length} managers, but these are unreachable: ${missing}`;
 }

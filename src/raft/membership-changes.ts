@@ -43,7 +43,10 @@ export class MembershipChanges {
     const check = (): OperationalError | undefined =>
       this.#deps.registry.members.has(raftId)
         ? undefined
-        : new OperationalError("notFound", `Cannot promote member ${raftId}: there is none`);
+        : new OperationalError(
+            "notFound",
+            `Cannot promote member ${raftId}: it is not in the member list`,
+          );
     await this.#propose({ kind: "addVoter", raftId }, member ? [member] : [], signal, check);
   }
 
@@ -75,7 +78,7 @@ export class MembershipChanges {
     if (removed === undefined) return undefined;
     return new OperationalError(
       "failedPrecondition",
-      `Cannot add member ${removed.raftId}: it was removed, and an id is never used again`,
+      `Cannot add member ${removed.raftId}: it was removed, and raft ids cannot be reused`,
     );
   }
 

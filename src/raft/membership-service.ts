@@ -92,7 +92,10 @@ class MemberAdmission {
       node.checkLeader();
       if (node.isRemoved(raftId)) return {}; // A retry after a lost response.
       if (!node.memberOf(raftId)) {
-        throw new OperationalError("notFound", `Cannot remove member ${raftId}: there is none`);
+        throw new OperationalError(
+          "notFound",
+          `Cannot remove member ${raftId}: it is not in the member list`,
+        );
       }
       await node.removeMember(raftId, signal);
       return {};
@@ -136,7 +139,8 @@ class MemberAdmission {
       const { status } = await withDeadline(clock, HEALTH_TIMEOUT_MS, signal, (deadline) =>
         channel.unary(HealthService.Check, { service: RAFT_HEALTH }, { signal: deadline }),
       );
-      if (status !== ServingStatus.SERVING) throw new Error(`it answers ${status}, not SERVING`);
+      if (status !== ServingStatus.SERVING)
+        throw new Error(`its health status is ${status}, not SERVING`);
     } catch (error) {
       throw new OperationalError(
         "failedPrecondition",

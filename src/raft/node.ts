@@ -202,12 +202,12 @@ export class RaftNode {
    * - `resourceExhausted` if `data` is too large or too many proposals are pending
    */
   async propose(data: Uint8Array, local: unknown, signal: AbortSignal): Promise<LogIndex> {
-    assert(data.length > 0, "RaftNode.propose: empty data is the mark of a new leader");
+    assert(data.length > 0, "RaftNode.propose: empty data is reserved for no-op entries");
     this.checkLeader();
     if (data.length > this.#maxEntryBytes) {
       throw new OperationalError(
         "resourceExhausted",
-        `A change of ${data.length} bytes is too large for the raft log, which takes ${this.#maxEntryBytes} at a time`,
+        `A change of ${data.length} bytes is too large for the raft log (the limit is ${this.#maxEntryBytes})`,
       );
     }
     const outcome = this.#proposals.propose(data, local, signal);
@@ -259,7 +259,7 @@ export class RaftNode {
     if (successor === undefined || !raft.view().configuration.voters.has(successor)) {
       throw new OperationalError(
         "failedPrecondition",
-        "Cannot transfer leadership: there is no other manager that could take it",
+        "Cannot transfer leadership: no eligible manager is available",
       );
     }
     raft.transferLeadership(successor);
@@ -378,6 +378,6 @@ export class RaftNode {
 function neverInitialised(): OperationalError {
   return new OperationalError(
     "failedPrecondition",
-    "The raft log was never initialised: begin a new swarm or join one",
+    "The raft log was never initialised: create a new swarm or join one",
   );
 }

@@ -25,5 +25,5 @@ export function explainUnsafeRemoval(
   const needed = majorityOf(remaining.length);
   if (reachable >= needed) return undefined;
   const missing = unreachable.map(({ nodeId }) => nodeId).join(", ");
-  return `of the ${remaining.length} managers that would remain ${reachable} can be reached, and ${needed} are needed; not reachable: ${missing}`;
+  return `only ${reachable} of the remaining ${remaining.length} managers can be reached, but the quorum is ${needed}; not reachable: ${missing}`;
 }

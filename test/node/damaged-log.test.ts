@@ -19,7 +19,7 @@ import { openLevelStorage } from "../../src/system/real/storage.ts";
 
 // Corrupts an encrypted raft log in a real LevelDB in various ways.
 
-const REMEDY = /skein node rm --force.*skein leave --force.*join anew.*--force-new-cluster/s;
+const REMEDY = /skein node rm --force.*skein leave --force.*join again.*--force-new-cluster/s;
 
 function recordingLog(): {
   readonly log: Log;

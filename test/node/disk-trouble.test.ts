@@ -206,7 +206,7 @@ test.serial("daemon: reports a damaged log, and can leave and create a new clust
   t.is(info.LocalNodeState, "error");
   t.regex(
     info.Error,
-    /raft is damaged: the file CURRENT is missing\. .*skein leave --force.* and join anew/,
+    /raft is damaged: the file CURRENT is missing\. .*skein leave --force.* and join again/,
   );
   t.not((await call(damaged, "GET", "/services"))?.status, 200);
 

@@ -46,7 +46,7 @@ test.serial("learner: a slow-starting second manager does not depose the leader"
   await sim.runUntil(() => isVoter(first, second), 3000, "the second manager's vote");
 
   await cluster.converge();
-  t.is(first.running.status().term, term, "nobody else has led");
+  t.is(first.running.status().term, term, "no election took place");
   t.deepEqual(second.ledger.lines, first.ledger.lines);
 });
 

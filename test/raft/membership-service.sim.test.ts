@@ -157,7 +157,7 @@ test.serial("Join: a wildcard address is replaced by the caller's source address
 });
 
 for (const [condition, name, addr] of [
-  ["nobody answers at its address", "fresh", "elsewhere:2377"],
+  ["its address is unreachable", "fresh", "elsewhere:2377"],
   ["it does not serve raft", "sick", "sick:2377"],
 ] as const) {
   test.serial(`Join: a manager is not admitted when ${condition}`, async (t) => {
@@ -233,7 +233,7 @@ test.serial("Leave: is rejected if it would break the quorum", async (t) => {
   t.is(errorCodeOf(error), "failedPrecondition");
   t.regex(
     messageOf(error),
-    /of the 2 managers that would remain 1 can be reached, and 2 are needed/,
+    /only 1 of the remaining 2 managers can be reached, but the quorum is 2/,
   );
   await sim.finish(caller.leave(leader, first!.raftId));
   t.is(membersOf(leader).length, 2);

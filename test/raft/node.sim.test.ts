@@ -239,7 +239,7 @@ test.serial("RaftNode: an oversized proposal is rejected", async (t) => {
   const error = await t.throwsAsync(sim.finish(cluster.propose(cluster.leader(), "x".repeat(101))));
 
   t.is(errorCodeOf(error), "resourceExhausted");
-  t.regex(messageOf(error), /101 bytes .* takes 100/);
+  t.regex(messageOf(error), /101 bytes .* limit is 100/);
 });
 
 test.serial("RaftNode: too many waiting proposals are refused", async (t) => {

@@ -41,7 +41,7 @@ export class Inflights {
   /** Frees all appends that end at or before `index`. */
   freeUpTo(index: LogIndex): void {
     while (this.#count > 0) {
-      const oldest = must(this.#ring[this.#start], "Inflights: an empty place in the ring");
+      const oldest = must(this.#ring[this.#start], "Inflights: empty ring slot");
       if (oldest.index > index) return;
       this.#bytes -= oldest.bytes;
       this.#count--;

@@ -148,7 +148,7 @@ export class RaftLog {
     if (index <= this.#commit) return;
     assert(
       index <= this.lastIndex,
-      `Commit index ${index} is beyond the last entry ${this.lastIndex}: this member's log lost entries that it had acknowledged; remove the member and let it join anew`,
+      `Commit index ${index} is beyond the last entry ${this.lastIndex}: this member's log lost entries that it had acknowledged; remove the member and let it join again`,
     );
     this.#commit = index;
   }
@@ -210,7 +210,7 @@ export class RaftLog {
     const from = Math.max(0, index - this.#compacted.index);
     const until = this.#commit - this.#compacted.index;
     for (let at = from; at < until; at++) {
-      if (must(this.#entries[at], "Log: a hole").type !== "normal") return true;
+      if (must(this.#entries[at], "Log: missing entry").type !== "normal") return true;
     }
     return false;
   }
@@ -243,7 +243,7 @@ export class RaftLog {
   compact(snapshot: SnapshotMeta, compactTo: LogIndex): void {
     assert(
       snapshot.index <= this.#applied,
-      "Log.compact: the snapshot is ahead of what is applied",
+      "Log.compact: the snapshot is ahead of the applied index",
     );
     assert(compactTo <= snapshot.index, "Log.compact: entries after the snapshot are needed");
     if (snapshot.index > (this.#snapshot?.index ?? 0)) this.#snapshot = snapshot;
@@ -273,7 +273,7 @@ function limitBytes(
   let end = from;
   let bytes = 0;
   while (end < until) {
-    bytes += entryBytes(must(entries[end], "Log: a hole"));
+    bytes += entryBytes(must(entries[end], "Log: missing entry"));
     if (end > from && bytes > maxBytes) break;
     end++;
   }

@@ -58,7 +58,7 @@ export class Raft {
 
   constructor(options: RaftOptions, stored: StoredState) {
     const { electionTicks, heartbeatTicks, id } = options;
-    assert(id !== 0n, "A raft id is not 0");
+    assert(id !== 0n, "The raft id must not be 0");
     assert(
       heartbeatTicks > 0 && electionTicks > heartbeatTicks,
       "Election ticks must exceed heartbeat ticks",
@@ -368,7 +368,7 @@ export class Raft {
   }
 
   #becomeFollower(term: Term, leader: RaftId | undefined): RoleBehaviour {
-    assert(term >= this.#ctx.term, "The term went back");
+    assert(term >= this.#ctx.term, "The term must not decrease");
     if (term > this.#ctx.term) {
       this.#ctx.term = term;
       this.#ctx.vote = undefined;
@@ -377,7 +377,7 @@ export class Raft {
   }
 
   #becomeLeader(reason: CampaignReason): void {
-    assert(this.#role.role === "candidate", "Only a candidate is elected");
+    assert(this.#role.role === "candidate", "Only a candidate can become leader");
     this.#enter(new Leader(this.#ctx, reason));
   }
 

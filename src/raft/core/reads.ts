@@ -105,7 +105,7 @@ export class LeaderReads {
     if (this.#waiting.length === 0) return;
     const confirmed = this.confirmedRound(configuration, self);
     while (this.#waiting.length > 0) {
-      const read = must(this.#waiting[0], "LeaderReads: a hole");
+      const read = must(this.#waiting[0], "LeaderReads: missing read");
       if (read.round > confirmed) return;
       this.#waiting.shift();
       this.#respond(read, read.index);

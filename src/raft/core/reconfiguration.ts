@@ -53,7 +53,7 @@ function enterJoint(
   { autoLeave }: { readonly autoLeave: boolean },
 ): Result<Configuration, string> {
   if (isJoint(from)) return err("an earlier change is not finished: the membership is joint");
-  if (from.voters.size === 0) return err("there are no voters that could decide on it");
+  if (from.voters.size === 0) return err("the current membership has no voters");
   return applyAll({ ...from, outgoing: from.voters, autoLeave }, changes);
 }
 

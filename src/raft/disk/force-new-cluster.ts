@@ -33,14 +33,14 @@ export async function forceNewCluster(
   if (!members.includes(self.raftId)) {
     throw new OperationalError(
       "failedPrecondition",
-      "Cannot make a new cluster of this manager: by its own log it is not a member, and was removed or never admitted",
+      "Cannot force a new cluster: this manager's log shows that it was removed or never admitted",
     );
   }
   const term = firstTermAfter(Math.max(seenEpoch, epochOf(store.hardState.term)), prng);
   if (term === undefined) {
     throw new OperationalError(
       "failedPrecondition",
-      "Cannot make a new cluster of this manager: it was done too often, and raft has no terms left. Begin a new " +
+      "Cannot force a new cluster: all raft epochs are used up. Create a new " +
         "swarm instead: leave with --force, then init",
     );
   }

@@ -62,7 +62,7 @@ export async function recover(storage: Storage): Promise<RecoveredLog | undefine
   const compacted = await storage.get(KEYS.compacted);
   const mark = compacted ? unpackEntryId(compacted, "the compaction mark") : NO_ENTRY;
   const meta = await storage.get(KEYS.snapshotMeta);
-  const snapshot = meta ? unpackSnapshotMeta(meta, "the snapshot's description") : undefined;
+  const snapshot = meta ? unpackSnapshotMeta(meta, "the snapshot metadata") : undefined;
   const stored = snapshot && (await findChunks(storage, snapshot.index));
   const { batches, entries } = await readEntries(storage, mark);
   const hardState = await storage.get(KEYS.hardState);
@@ -87,12 +87,12 @@ export async function recover(storage: Storage): Promise<RecoveredLog | undefine
 async function findChunks(storage: Storage, index: LogIndex): Promise<StoredChunks> {
   const location = await storage.get(KEYS.snapshotPlace);
   if (!location) return migrateLegacySnapshot(storage, index);
-  return unpackChunkLocation(location, index, "where the snapshot's bytes are");
+  return unpackChunkLocation(location, index, "the snapshot location");
 }
 
 async function refuseWithoutIdentity(storage: Storage): Promise<void> {
   for await (const [key] of storage.range({ gte: KEYS.all, lt: KEYS.allEnd, limit: 1 })) {
-    throw corruptionError("the member's identity", `it is missing, and there is ${key}`);
+    throw corruptionError("the member's identity", `it is missing, but the store contains ${key}`);
   }
 }
 
@@ -122,7 +122,7 @@ async function readEntries(
 function checkIndexes({ entries }: Batch, first: LogIndex): void {
   entries.forEach(({ index }, at) => {
     if (index === first + at) return;
-    throw corruptionError(`entry ${first + at}`, `in its place is entry ${index}`);
+    throw corruptionError(`entry ${first + at}`, `found entry ${index} instead`);
   });
 }
 
@@ -132,7 +132,7 @@ function checkContinuity({ previous }: Batch, before: EntryId | undefined): void
   const index = previous.index;
   throw corruptionError(
     `entry ${index}`,
-    `it is of term ${before.term}, and the one that its successor was written behind was of term ${previous.term}: a batch is missing`,
+    `it has term ${before.term}, but the next batch expects term ${previous.term}: a batch is missing`,
   );
 }
 

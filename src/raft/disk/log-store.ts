@@ -122,7 +122,7 @@ export class LogStore {
     if (this.#identity) {
       throw new OperationalError(
         "alreadyExists",
-        `The raft log already belongs to member ${this.#identity.raftId}: restart it, or clear the state directory to begin anew`,
+        `The raft log already belongs to member ${this.#identity.raftId}: restart it, or clear the state directory to start over`,
       );
     }
     const { raftId, introduced } = identity;
@@ -165,7 +165,7 @@ export class LogStore {
 
   /** Merges writes that need no sync into the next write. */
   defer(writes: readonly Write[]): void {
-    assert(!writes.some(({ mustSync }) => mustSync), "LogStore.defer: this must not be lost");
+    assert(!writes.some(({ mustSync }) => mustSync), "LogStore.defer: the write requires a sync");
     this.#deferred = mergeWrites(writes).hardState ?? this.#deferred;
   }
 
@@ -314,7 +314,7 @@ function overwrite(
 ): readonly Entry[] {
   const [first] = entries;
   if (!first || index <= first.index) return fresh;
-  const last = must(entries.at(-1), "entries without a last one");
+  const last = must(entries.at(-1), "mergeWrites: no last entry");
   assert(index <= last.index + 1, "mergeWrites: a gap between writes");
   return [...entries.slice(0, index - first.index), ...fresh];
 }

@@ -82,12 +82,12 @@ export function unpackEntries(bytes: Uint8Array, batchLabel: string): Batch {
   let count: number | undefined;
   for (let at = 0, record = 1; at < bytes.length; record++) {
     const label = `${batchLabel}, record ${record}`;
-    if (at + LENGTH_BYTES > bytes.length) throw corruptionError(label, "it is cut short");
+    if (at + LENGTH_BYTES > bytes.length) throw corruptionError(label, "it is truncated");
     const length = view.getUint32(at);
     const end = at + LENGTH_BYTES + length;
-    if (end > bytes.length) throw corruptionError(label, "it is cut short");
+    if (end > bytes.length) throw corruptionError(label, "it is truncated");
     const payload = unseal(bytes.subarray(at + LENGTH_BYTES, end), label);
-    if (payload.length < ENTRY_HEADER_BYTES) throw corruptionError(label, "it is cut short");
+    if (payload.length < ENTRY_HEADER_BYTES) throw corruptionError(label, "it is truncated");
     if (record === 1 && payload[16] === PREVIOUS) {
       previous = unpackHeader(payload);
       count = unpackCount(payload);
@@ -96,10 +96,7 @@ export function unpackEntries(bytes: Uint8Array, batchLabel: string): Batch {
   }
   if (entries.length === 0) throw corruptionError(batchLabel, "it is empty");
   if (count !== undefined && entries.length !== count) {
-    throw corruptionError(
-      batchLabel,
-      `${count} were stored there, and there are ${entries.length}`,
-    );
+    throw corruptionError(batchLabel, `expected ${count} entries, found ${entries.length}`);
   }
   return { previous, entries };
 }
@@ -135,7 +132,7 @@ export function seal(payload: Uint8Array): Uint8Array {
 
 /** Verifies the checksum and returns the payload. Throws `dataLoss` on a mismatch. */
 export function unseal(bytes: Uint8Array, label: string): Uint8Array {
-  if (bytes.length < CRC_BYTES) throw corruptionError(label, "it is cut short");
+  if (bytes.length < CRC_BYTES) throw corruptionError(label, "it is truncated");
   const payload = bytes.subarray(CRC_BYTES);
   const stored = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0);
   const computed = crc32c(payload);
@@ -214,10 +211,10 @@ export function unpackChunk(
   label: string,
 ): Uint8Array {
   const payload = unseal(bytes, label);
-  if (payload.length < CHUNK_HEADER_BYTES) throw corruptionError(label, "it is cut short");
+  if (payload.length < CHUNK_HEADER_BYTES) throw corruptionError(label, "it is truncated");
   const view = new DataView(payload.buffer, payload.byteOffset, CHUNK_HEADER_BYTES);
   if (view.getBigUint64(0) !== BigInt(snapshotId) || view.getBigUint64(8) !== BigInt(at)) {
-    throw corruptionError(label, "in its place is another");
+    throw corruptionError(label, "found a different chunk");
   }
   return payload.subarray(CHUNK_HEADER_BYTES);
 }
@@ -241,7 +238,7 @@ export function unpackChunkLocation(
   if (storedIndex !== index)
     throw corruptionError(
       label,
-      `it is of the snapshot at ${storedIndex}, and there is one at ${index}`,
+      `it refers to index ${storedIndex}, but the snapshot is at ${index}`,
     );
   return { place, count, bytes: size };
 }
@@ -253,11 +250,11 @@ export function packFormat(): Uint8Array {
 
 /** Rejects a store written in a newer format. */
 export function checkFormat(bytes: Uint8Array): void {
-  const [format = 0n] = unpackNumbers(bytes, "the layout's number", 1);
+  const [format = 0n] = unpackNumbers(bytes, "the format version", 1);
   if (format <= FORMAT) return;
   throw new OperationalError(
     "unimplemented",
-    `The raft log on disk has layout ${format}, and this version knows up to ${FORMAT}: start the newer version`,
+    `The raft log on disk has format ${format}, but this version supports only up to ${FORMAT}: start the newer version`,
   );
 }
 
@@ -271,7 +268,7 @@ function packNumbers(numbers: readonly bigint[]): Uint8Array {
 function unpackNumbers(bytes: Uint8Array, label: string, atLeast: number): bigint[] {
   const payload = unseal(bytes, label);
   if (payload.length % 8 !== 0 || payload.length < atLeast * 8) {
-    throw corruptionError(label, "it is cut short");
+    throw corruptionError(label, "it is truncated");
   }
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   return Array.from({ length: payload.length / 8 }, (_, at) => view.getBigUint64(at * 8));
@@ -279,11 +276,11 @@ function unpackNumbers(bytes: Uint8Array, label: string, atLeast: number): bigin
 
 /** Recovery instructions for the operator of a manager with a corrupt log. */
 export const LOG_REMEDY =
-  "This manager must not go on with it, as it may have forgotten a vote or an acknowledgement. " +
-  "While a majority of the other managers is healthy: demote and remove this node there " +
-  "(`skein node demote`, `skein node rm --force`), leave here (`skein leave --force`) and join anew. " +
-  "Without a majority: restore the state directory from a backup, or make a new cluster from a " +
-  "manager that is whole (`skein init --force-new-cluster`)";
+  "This manager must not use it: a vote or an acknowledged write may be missing. " +
+  "If a majority of the other managers is healthy: demote and remove this node there " +
+  "(`skein node demote`, `skein node rm --force`), leave here (`skein leave --force`) and join again. " +
+  "Without a majority: restore the state directory from a backup, or force a new cluster on an " +
+  "undamaged manager (`skein init --force-new-cluster`)";
 
 export function corruptionError(label: string, problem: string): OperationalError {
   return new OperationalError(

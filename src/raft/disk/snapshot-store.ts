@@ -164,7 +164,7 @@ export class SnapshotReader implements SnapshotData {
 
   async #readChunk(at: number): Promise<Uint8Array> {
     const { place: snapshotId, count } = this.stored;
-    const label = `piece ${at + 1} of ${count} of the snapshot`;
+    const label = `chunk ${at + 1} of ${count} of the snapshot`;
     try {
       const chunk = await this.#storage.get(chunkKey(snapshotId, at));
       if (chunk) return unpackChunk(chunk, snapshotId, at, label);

@@ -58,7 +58,7 @@ export class Applier {
   async restore({ index }: SnapshotMeta): Promise<void> {
     const { store, stateMachine, log } = this.#deps;
     const stored = store.openSnapshot();
-    assert(stored, "A snapshot was stored and is gone");
+    assert(stored, "The stored snapshot is missing");
     try {
       this.#restored = await stateMachine.restore(index, stored.reader);
     } finally {
@@ -90,7 +90,7 @@ export class Applier {
     if (raft.restoring || this.#snapshotting) return;
     this.#snapshotWanted = false;
     const term = raft.log.termAt(index);
-    assert(term !== undefined, "The applied entry is gone");
+    assert(term !== undefined, "The last applied entry is missing");
     const compactIndex = Math.max(raft.log.firstIndex - 1, compaction.dropUpTo(index));
     const compactTerm = raft.log.termAt(compactIndex);
     const compactTo =

@@ -229,7 +229,7 @@ export class Driver {
   }
 
   #fail(error: unknown): void {
-    if (!this.#fault) this.#log.error("raft cannot go on", { error });
+    if (!this.#fault) this.#log.error("raft stopped after a fatal error", { error });
     this.#fault ??= { error };
     this.#controller.abort();
   }

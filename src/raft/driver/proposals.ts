@@ -40,7 +40,7 @@ export class Proposals {
       return Promise.reject(
         new OperationalError(
           "resourceExhausted",
-          `Too many proposals wait to be committed: ${waiting}; try again later`,
+          `Too many pending proposals: ${waiting}; try again later`,
         ),
       );
     }

@@ -54,7 +54,7 @@ export class ReadBarriers {
     if (this.#rejecters.size >= MAX_CALLERS) {
       throw new OperationalError(
         "resourceExhausted",
-        `${MAX_CALLERS} readers wait for raft already: try again later`,
+        `${MAX_CALLERS} raft reads are already pending: try again later`,
       );
     }
     await new Promise<void>((resolve, reject) => {
@@ -140,7 +140,7 @@ function keyOf(context: Uint8Array): string {
 }
 
 function cancelled(reason: unknown): OperationalError {
-  return new OperationalError("cancelled", "Gave up waiting to read what is committed", {
+  return new OperationalError("cancelled", "Gave up waiting for the raft read index", {
     cause: reason,
   });
 }

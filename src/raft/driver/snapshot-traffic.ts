@@ -87,7 +87,7 @@ export class SnapshotTraffic {
   async #send({ from, to, term }: SnapshotOrder): Promise<void> {
     const { store, compaction, peers, fail } = this.#deps;
     const newest = store.openSnapshot();
-    assert(newest, "A snapshot was ordered and there is none");
+    assert(newest, "No stored snapshot to send");
     const { meta, reader } = newest;
     const release = compaction.pin(meta.index);
     try {

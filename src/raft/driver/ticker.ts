@@ -65,7 +65,7 @@ export class Ticker {
     const factor = Math.min(MAX_FACTOR, 2 ** Math.ceil(Math.log2(durationMs / half + 1)));
     if (factor <= this.#factor) return;
     this.#factor = factor;
-    log.warn("this machine stalls: elections are given more time", {
+    log.warn("event loop or disk stalled, raising the election timeout", {
       reason: source,
       durationMs: Math.round(durationMs),
       count: factor,
@@ -103,7 +103,7 @@ export class Ticker {
     if (nowMs - this.#lastStallMs < DECAY_MS) return;
     this.#lastStallMs = nowMs;
     this.#factor /= 2;
-    this.#options.log.info("no stall lately: elections are given less time again", {
+    this.#options.log.info("no recent stalls, lowering the election timeout", {
       count: this.#factor,
     });
   }

@@ -17,7 +17,7 @@ export class Tracer {
         this.#noteRole(record);
         break;
       case "quorumLost":
-        this.#log.warn("stepping down: no majority of the managers answers", {
+        this.#log.warn("lost contact with the quorum, stepping down", {
           term: record.term,
         });
         break;
@@ -40,7 +40,7 @@ export class Tracer {
         this.#log.debug("voters", { index: record.index, count: record.conf.voters.length });
         break;
       case "changeRefused":
-        this.#log.error("membership change without effect", {
+        this.#log.error("ignored an invalid membership change", {
           index: record.index,
           reason: record.reason,
         });

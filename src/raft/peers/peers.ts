@@ -142,7 +142,7 @@ export class Peers {
         if (addr !== "" && !this.#peers.has(raftId)) this.#setPeer(raftId, addr);
         break;
       } catch (error) {
-        log.debug("member does not know a peer's address", {
+        log.debug("peer address lookup failed", {
           peer: String(raftId),
           address,
           error,

@@ -28,7 +28,8 @@ export interface Mailbox {
 export function raftRoutes(mailbox: Mailbox): readonly Route[] {
   return [
     serve(RaftService.ProcessRaftMessage, async ({ message }, context) => {
-      if (!message) throw new OperationalError("invalidArgument", "A raft call without a message");
+      if (!message)
+        throw new OperationalError("invalidArgument", "The raft request contains no message");
       refuseDemoted(mailbox, message.from, context);
       deliver(mailbox, message);
       return {};
@@ -51,7 +52,7 @@ export function raftRoutes(mailbox: Mailbox): readonly Route[] {
     }),
     serve(RaftService.ResolveAddress, async ({ raftId }) => {
       const member = mailbox.memberOf(raftId);
-      if (!member) throw new OperationalError("notFound", `No member ${raftId} is known here`);
+      if (!member) throw new OperationalError("notFound", `Unknown raft member ${raftId}`);
       return { addr: member.address };
     }),
   ];

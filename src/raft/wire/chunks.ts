@@ -40,9 +40,9 @@ export interface IncomingMessage {
 export async function joinMessage(chunks: Chunks): Promise<IncomingMessage> {
   const rest: AsyncIterator<Chunk, unknown> = chunks[Symbol.asyncIterator]();
   const next = await rest.next();
-  if (next.done === true) throw new OperationalError("invalidArgument", "An empty raft stream");
+  if (next.done === true) throw new OperationalError("invalidArgument", "The raft stream is empty");
   const first = next.value.message;
-  if (!first) throw new OperationalError("invalidArgument", "A raft stream without a message");
+  if (!first) throw new OperationalError("invalidArgument", "The raft stream contains no message");
   const { snapshot } = first;
   const message = snapshot ? { ...first, snapshot: { ...snapshot, data: NO_DATA } } : first;
   return { message, data: dataOf(first, rest) };
@@ -74,6 +74,6 @@ function sameMessage(first: RaftpbMessage, next: RaftpbMessage | undefined): Raf
   if (next && same && first.type === RaftpbMessageType.MsgSnap) return next;
   throw new OperationalError(
     "invalidArgument",
-    "A raft stream carries the pieces of one snapshot, or one message",
+    "A raft stream must contain the chunks of one snapshot, or one message",
   );
 }

@@ -192,7 +192,7 @@ function snapshotToWire({ index, term, conf, data }: Snapshot): RaftpbSnapshot {
 function snapshotFromWire(wire: RaftpbSnapshot | undefined): Snapshot {
   const metadata = wire?.metadata;
   if (!wire || !metadata) {
-    throw new OperationalError("invalidArgument", "A raft snapshot without metadata");
+    throw new OperationalError("invalidArgument", "The raft snapshot has no metadata");
   }
   const { index, term, confState } = metadata;
   return { index, term, conf: confStateFromWire(confState), data: wire.data };

@@ -151,7 +151,7 @@ test("state directory: a missing raft log is reported as data loss", async (t) =
   await (await directory.openRaft({ begun: false, log })).close();
   rmSync(join(path, "raft", "CURRENT"));
   await t.throwsAsync(directory.openRaft({ begun: true, log }), {
-    message: /is damaged: the file CURRENT is missing\. .*join anew/,
+    message: /is damaged: the file CURRENT is missing\. .*join again/,
   });
 });
 

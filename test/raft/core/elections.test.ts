@@ -27,7 +27,7 @@ test("election: `leading` becomes true only after entries of earlier terms are a
   [2, 3].forEach((id) => lab.collect(id));
   lab.deliver();
   t.is(role(lab, 1), "leader");
-  t.false(raft.leading, "its own first entry, which comes after all of theirs, is not applied");
+  t.false(raft.leading, "its no-op entry is not applied yet");
   lab.settle();
   t.true(raft.leading);
 });
@@ -251,7 +251,7 @@ test("pre-vote: a partitioned member does not disrupt the leader when it reconne
   lab.isolate(3);
   lab.tick(3, 200);
   lab.settle();
-  t.is(term(lab, 3), 2, "its term stands still");
+  t.is(term(lab, 3), 2, "its term is unchanged");
   lab.heal();
   lab.tick(3, 20);
   lab.settle();

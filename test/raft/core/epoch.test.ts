@@ -64,7 +64,12 @@ test("epoch: the highest term round-trips through the disk and wire formats", (t
   t.deepEqual([batch.previous, batch.entries[0]?.term], [previous, term]);
   const message: Message = {
     type: "appendRequest",
-    ...{ from: 1n, to: 2n, term, previous, commitIndex: 8, entries: [entry] },
+    from: 1n,
+    to: 2n,
+    term,
+    previous,
+    commitIndex: 8,
+    entries: [entry],
   };
   const wire = RaftpbMessageCodec.decode(RaftpbMessageCodec.encode(messageToWire(message)));
   t.deepEqual(messageFromWire(wire), {

@@ -9,7 +9,7 @@ test("forwarding: fails if it is disabled or no leader is known", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
   t.false(forward(lab, 2, "x"));
-  t.true(forward(lab, 1, "the leader's own is none"));
+  t.true(forward(lab, 1, "proposed on the leader"));
   t.false(forward(new Lab(3, { forwardProposals: true }), 2, "x"));
 });
 
@@ -28,7 +28,7 @@ test("forwarding: proposals from non-members or during a transfer are dropped", 
   const lab = new Lab(3, { forwardProposals: true });
   const leader = lab.elect(1);
   const { lastIndex } = leader.raft.view();
-  const payloads = [text("of a stranger")];
+  const payloads = [text("from a non-member")];
   leader.raft.step({ type: "proposalRequest", from: 9n, to: 1n, term: 0, payloads });
   t.is(leader.raft.view().lastIndex, lastIndex);
   lab.isolate(3);

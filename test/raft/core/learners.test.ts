@@ -74,8 +74,12 @@ test("learner: grants votes, since it may not have applied its promotion yet", (
   const { term, lastIndex } = lab.member(learner).raft.view();
   const last = { index: lastIndex, term };
   lab.member(learner).raft.step({
-    ...{ type: "voteRequest", from: 2n, to: BigInt(learner), term: term + 1 },
-    ...{ last, transfer: false },
+    type: "voteRequest",
+    from: 2n,
+    to: BigInt(learner),
+    term: term + 1,
+    last,
+    transfer: false,
   } as const);
   lab.collect(learner);
   t.like(lab.inFlight.at(-1), { type: "voteResponse", granted: true });

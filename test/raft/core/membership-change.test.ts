@@ -49,7 +49,7 @@ test("membership: a second change is rejected until the first is applied", (t) =
 test("membership: a new leader rejects changes until earlier entries are applied", (t) => {
   const lab = new Lab(3);
   lab.elect(1);
-  lab.propose(1, "may be a membership change for all the next one knows");
+  lab.propose(1, "unapplied entry");
   lab.collect(1);
   lab.deliver();
   const next = lab.member(2).raft;
@@ -145,7 +145,7 @@ test("membership: a follower without the removal entry does not count as acknowl
     lab.tick(1, 1);
     lab.settle();
   }
-  t.is(role(lab, 1), "leader", "member 3 answers, and has nothing to know it from");
+  t.is(role(lab, 1), "leader", "member 3 responds but lacks the removal entry");
   lab.heal();
   for (let ticks = 0; ticks < 3; ticks++) {
     lab.tick(1, 1);

@@ -17,7 +17,7 @@ test("read: returns the commit index once a majority acknowledges a heartbeat", 
   lab.settle();
   t.true(read(leader, "r"));
   lab.collect(1);
-  t.deepEqual(answers(leader), [], "not before anybody has answered");
+  t.deepEqual(answers(leader), [], "no heartbeat response yet");
   lab.settle();
   t.deepEqual(answers(leader), ["r@3"]);
 });
@@ -100,7 +100,7 @@ test("read: waits for the first commit of the term, even with a single voter", (
 
 test("read: a follower forwards to the leader, and fails without a leader", (t) => {
   const lab = new Lab(3);
-  t.false(read(lab.member(2), "nobody leads"));
+  t.false(read(lab.member(2), "no leader"));
   lab.elect(1);
   t.true(read(lab.member(2), "r"));
   lab.settle();

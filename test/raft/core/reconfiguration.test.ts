@@ -157,7 +157,7 @@ test("nextConfiguration: rejects invalid changes with a reason", (t) => {
     [
       configurationOf({ voters: [] }),
       { transition: "implicit", changes: [{ kind: "addVoter", raftId: 1n }] },
-      "there are no voters that could decide on it",
+      "the current membership has no voters",
     ],
   ] as const) {
     t.deepEqual(nextConfiguration(from, change), { ok: false, error: reason });

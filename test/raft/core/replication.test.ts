@@ -56,7 +56,7 @@ test("commit: entries of earlier terms are not committed by counting", (t) => {
   const old = leader.raft.view().lastIndex - 1;
   t.true((leader.raft.log.termAt(old) ?? 0) < term);
   leader.raft.step({ type: "appendResponse", from: 2n, to: 1n, term, index: old });
-  t.is(leader.raft.view().commitIndex, commitIndex, "a majority holds it, and it is older");
+  t.is(leader.raft.view().commitIndex, commitIndex, "replicated, but from an earlier term");
   leader.raft.step({ type: "appendResponse", from: 2n, to: 1n, term, index: old + 1 });
   t.is(leader.raft.view().commitIndex, old + 1);
 });
@@ -66,7 +66,7 @@ test("commit: a follower commits only up to the last entry that the append match
   const { raft } = lab.member(2);
   raft.step(append(2, START, [entry(2, 2), entry(3, 2)]));
   raft.step(append(3, START, [entry(2, 2)], 3));
-  t.is(raft.view().commitIndex, 2, "entry 3 is another leader's, for all we know");
+  t.is(raft.view().commitIndex, 2, "entry 3 may be from another leader");
 });
 
 test("commit: a heartbeat's commit index is capped at the follower's match index", (t) => {
@@ -147,7 +147,7 @@ test("leader: sends before its own write, commits without it, and applies only a
   lab.deliver();
   lab.inFlight.push(...leader.turn());
   t.is(leader.raft.view().commitIndex, 3);
-  t.is(leader.applied.at(-1), "", "a crash now would forget it here");
+  t.is(leader.applied.at(-1), "", "not locally durable yet");
   while (leader.writes.length > 0) leader.completeWrite();
   leader.turn();
   t.is(leader.applied.at(-1), "fast");

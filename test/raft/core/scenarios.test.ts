@@ -9,7 +9,7 @@ const update = process.env["UPDATE"] !== undefined;
 
 function explain(file: string, { line, command, expected, actual }: Difference): string {
   const lines = (words: readonly string[]): string => words.map((word) => `    ${word}\n`).join("");
-  return `${file}:${line} ${command}\n  expected\n${lines(expected)}  said\n${lines(actual)}`;
+  return `${file}:${line} ${command}\n  expected\n${lines(expected)}  actual\n${lines(actual)}`;
 }
 
 for (const file of readdirSync(folder).sort()) {
@@ -22,6 +22,6 @@ for (const file of readdirSync(folder).sort()) {
     const { differences, rewritten } = runScenario(text, (command) => lab.run(command));
     if (update && rewritten !== text) writeFileSync(url, rewritten);
     const problems = update ? [] : differences.map((difference) => explain(file, difference));
-    t.deepEqual(problems, [], "UPDATE=1 rewrites what is expected; look at every change");
+    t.deepEqual(problems, [], "UPDATE=1 rewrites the expected output; review the diff");
   });
 }

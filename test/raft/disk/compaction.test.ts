@@ -71,7 +71,7 @@ test("compaction: pinned entries are retained up to a byte limit", (t) => {
   const release = compaction.pin(300);
   t.is(compaction.dropUpTo(1000), 300);
   applyEach(compaction, entries(1001, 6000));
-  t.is(compaction.dropUpTo(6000), 2000, "400,000 bytes are the most");
+  t.is(compaction.dropUpTo(6000), 2000, "at most 400,000 bytes are pinned");
   const releaseLater = compaction.pin(5500);
   release();
   t.is(compaction.dropUpTo(6000), 5500);

@@ -222,14 +222,14 @@ const CORRUPTION_CASES = [
   ["raft/identity", /the member's identity: its checksum/],
   ["raft/hard-state", /the hard state: its checksum/],
   ["raft/compacted", /the compaction mark: its checksum/],
-  ["raft/snapshot-meta", /the snapshot's description: its checksum/],
-  ["raft/snapshot-place", /where the snapshot's bytes are: its checksum/],
-  ["raft/format", /the layout's number: its checksum/],
+  ["raft/snapshot-meta", /the snapshot metadata: its checksum/],
+  ["raft/snapshot-place", /the snapshot location: its checksum/],
+  ["raft/format", /the format version: its checksum/],
   ["raft/log/0000000000000004", /entries from 4, record [12]/],
 ] as const;
 
 for (const [key, problem] of CORRUPTION_CASES) {
-  test.serial(`LogStore: damage of ${key} is found, named, and what to do is said`, async (t) => {
+  test.serial(`LogStore: a corrupt ${key} is reported with the record and a remedy`, async (t) => {
     for (const fault of ["rot", "tear"] as const) {
       const fixture = await LogStoreFixture.fresh();
       await fill(fixture);
@@ -237,7 +237,7 @@ for (const [key, problem] of CORRUPTION_CASES) {
       await assertDataLoss(
         t,
         fixture,
-        fault === "rot" ? problem : /damaged|is cut short|it is empty/,
+        fault === "rot" ? problem : /damaged|is truncated|it is empty/,
       );
     }
   });
@@ -250,7 +250,7 @@ test.serial("LogStore: a corrupt snapshot chunk is detected on read", async (t) 
   fixture.disk.rot(key);
   const error = await t.throwsAsync(fixture.snapshot());
   t.is(errorCodeOf(error), "dataLoss");
-  t.regex(messageOf(error), /piece 1 of 1 of the snapshot: its checksum/);
+  t.regex(messageOf(error), /chunk 1 of 1 of the snapshot: its checksum/);
 });
 
 test.serial("LogStore: a missing batch is detected", async (t) => {
@@ -285,7 +285,7 @@ async function assertDataLoss(
   const error = await t.throwsAsync(fixture.open());
   t.is(errorCodeOf(error), "dataLoss");
   t.regex(messageOf(error), problem);
-  t.regex(messageOf(error), /join anew/);
+  t.regex(messageOf(error), /join again/);
 }
 
 test.serial("LogStore: matches an array-based model for any sequence of writes", async (t) => {
@@ -472,9 +472,9 @@ test.serial("LogStore: a missing or misplaced chunk throws an error that names i
     await fixture.run(fixture.storage.batch([change], { sync: true }));
     const error = await t.throwsAsync(fixture.snapshot());
     t.is(errorCodeOf(error), "dataLoss");
-    const problem = fault === "missing" ? "it is missing" : "in its place is another";
+    const problem = fault === "missing" ? "it is missing" : "found a different chunk";
     t.true(
-      messageOf(error).includes(`piece 1 of ${newer.stored?.count} of the snapshot: ${problem}`),
+      messageOf(error).includes(`chunk 1 of ${newer.stored?.count} of the snapshot: ${problem}`),
     );
   }
 });
@@ -514,7 +514,7 @@ test.serial(
     await assertDataLoss(
       t,
       fixture,
-      /entry 3: it is of term 1, and .* was of term 2: a batch is missing/,
+      /entry 3: it has term 1, but .* expects term 2: a batch is missing/,
     );
   },
 );
@@ -523,7 +523,7 @@ test.serial(
   "LogStore: rejects a missing identity, a missing hard state and a newer format",
   async (t) => {
     for (const [key, problem] of [
-      ["raft/identity", /the member's identity: it is missing, and there is raft\//],
+      ["raft/identity", /the member's identity: it is missing, but the store contains raft\//],
       ["raft/hard-state", /the hard state .*: it is missing/],
     ] as const) {
       const fixture = await LogStoreFixture.fresh();
@@ -538,7 +538,7 @@ test.serial(
     } as const;
     await fixture.run(fixture.storage.batch([newer], { sync: true }));
     const error = await t.throwsAsync(fixture.open());
-    t.regex(messageOf(error), /has layout \d+, and this version knows up to \d/);
+    t.regex(messageOf(error), /has format \d+, but this version supports only up to \d/);
   },
 );
 

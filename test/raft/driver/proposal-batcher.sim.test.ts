@@ -22,7 +22,7 @@ test.serial("ProposalBatcher: proposals wait while the previous batch is uncommi
   const { batcher } = setup();
   batcher.appended(10);
   t.true(batcher.shouldWait(1, 9));
-  t.false(batcher.shouldWait(2, 10), "committed, and all who were there are here");
+  t.false(batcher.shouldWait(2, 10), "committed, and the peak is reached");
 });
 
 test.serial(
@@ -32,7 +32,7 @@ test.serial(
     t.false(batcher.shouldWait(16, 0));
     batcher.appended(16);
     await sim.advance(1);
-    t.true(batcher.shouldWait(3, 16), "of sixteen who were answered three are back");
+    t.true(batcher.shouldWait(3, 16), "only 3 of 16 callers have proposed again");
     t.true(batcher.shouldWait(15, 16));
     t.false(batcher.shouldWait(16, 16));
   },

@@ -52,7 +52,7 @@ test("Proposals: failAll reports an unknown outcome only for appended proposals"
   t.regex(messageOf(await t.throwsAsync(appended)), /unknown, it may still be committed/);
   t.is(await t.throwsAsync(queued), notLeader);
   t.is(await t.throwsAsync(change), notLeader);
-  t.is(proposals.take(entry(7, 3)), undefined, "nobody gets a local value any more");
+  t.is(proposals.take(entry(7, 3)), undefined, "the request was dropped");
 });
 
 test("Proposals: an aborted proposal is rejected within two ticks and its local value is dropped", async (t) => {

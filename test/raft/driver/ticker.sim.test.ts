@@ -33,7 +33,7 @@ test.serial("Ticker: a long pause produces a single tick, flagged as late", asyn
   process.resume();
   await sim.advance(49);
   t.deepEqual(
-    ticks.map(({ overslept }) => overslept),
+    ticks.map(({ overslept }) => missTicks),
     [true],
   );
 });
@@ -70,7 +70,7 @@ test.serial(
     t.is(ticks.length, 40);
     t.is(ticks.filter(({ election }) => election).length, 10);
     ticker.noteStall("event loop", 100_000);
-    t.is(ticker.factor, 8, "not without end");
+    t.is(ticker.factor, 8, "the factor is capped");
     await sim.advance(35_000);
     t.is(ticker.factor, 1);
   },

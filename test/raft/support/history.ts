@@ -57,7 +57,7 @@ export class History {
   #checkLedger({ ledger, name }: RaftHost): void {
     for (let at = this.#checked.get(ledger) ?? 0; at < ledger.lines.length; at++) {
       const [, index, payload] = /^(\d+):(.*)$/.exec(ledger.lines[at] ?? "") ?? [];
-      assert(index !== undefined && payload !== undefined, `${name}: an odd line`);
+      assert(index !== undefined && payload !== undefined, `${name}: malformed ledger line`);
       const known = this.#applied.get(Number(index));
       assert(known === undefined || known === payload, `${name} at ${index}: ${payload}, ${known}`);
       const before = this.#indexOf.get(payload);
@@ -73,7 +73,7 @@ export class History {
 
   #checkStatus({ running, raftId, name }: RaftHost): void {
     const { role, term, appliedIndex, commitIndex } = running.status();
-    assert(appliedIndex <= commitIndex, `${name} applied what is not committed`);
+    assert(appliedIndex <= commitIndex, `${name} applied an uncommitted entry`);
     assert(term >= (this.#terms.get(raftId) ?? 0), `${name}: its term went back`);
     this.#terms.set(raftId, term);
     if (role !== "leader") return;

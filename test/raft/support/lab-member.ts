@@ -116,7 +116,7 @@ export class LabMember {
 
   /** Completes the oldest write and returns the messages that were waiting for it. */
   completeWrite(): readonly Message[] {
-    const write = must(this.writes.shift(), "no write under way");
+    const write = must(this.writes.shift(), "no write in progress");
     this.disk.apply(write);
     if (write.snapshot) this.#restore(write.snapshot);
     this.raft.written(write);

@@ -214,7 +214,7 @@ export class RaftCluster {
     const leaders = this.alive().filter(({ running }) => running.status().leading);
     // A deposed leader may not have stepped down yet, so pick the highest term.
     const [newest] = leaders.sort((a, b) => b.running.status().term - a.running.status().term);
-    return must(newest, "nobody leads");
+    return must(newest, "no leader");
   }
 
   hasLeader(): boolean {

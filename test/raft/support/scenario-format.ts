@@ -27,7 +27,7 @@ function body(message: Message): string {
     }
     case "appendResponse": {
       const { hint, index } = message;
-      return hint ? `refuses what follows ${index}, hint ${formatEntryId(hint)}` : `holds ${index}`;
+      return hint ? `refuses append after ${index}, hint ${formatEntryId(hint)}` : `holds ${index}`;
     }
     case "snapshotRequest":
       return `snapshot ${formatEntryId(message.snapshot)}`;
@@ -60,7 +60,7 @@ function body(message: Message): string {
 
 function context(bytes: Uint8Array): string {
   if (bytes.length === 0) return "";
-  if (bytes.length !== 8) return " marked as the last";
+  if (bytes.length !== 8) return " with leader removal";
   return ` round ${new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0)}`;
 }
 
@@ -77,18 +77,18 @@ export function formatTrace(id: bigint, record: TraceRecord): string | undefined
       return `  ${id} is ${record.role}${leaderSuffix} in term ${record.term}`;
     }
     case "leaseKept":
-      return `  ${id} hears its leader and ignores ${record.candidate}`;
+      return `  ${id} holds a lease and ignores ${record.candidate}`;
     case "quorumLost":
-      return `  ${id} hears no majority`;
+      return `  ${id} lost the quorum`;
     case "snapshotReceived":
-      return `  ${id} takes a snapshot at ${record.index}`;
+      return `  ${id} accepts a snapshot at ${record.index}`;
     case "membership": {
       const { voters, outgoing, learners, learnersNext } = record.conf;
       const parts = [`voters ${voters.join(" ")}`];
       if (outgoing) parts.push(`and ${outgoing.join(" ")}`);
       if (learners) parts.push(`learners ${learners.join(" ")}`);
       if (learnersNext) parts.push(`learners next ${learnersNext.join(" ")}`);
-      return `  ${id} knows at ${record.index}: ${parts.join(", ")}`;
+      return `  ${id} has membership at ${record.index}: ${parts.join(", ")}`;
     }
     default:
       return undefined;

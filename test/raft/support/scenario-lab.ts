@@ -67,7 +67,7 @@ export class ScenarioLab {
       tick: ([id, count]) => this.#lab.tick(Number(id), Number(count ?? 1)),
       campaign: ([id]) => this.#member(id).raft.campaign(),
       elect: ([id]) => void this.#lab.elect(Number(id)),
-      overslept: ([id]) => this.#member(id).raft.ticksMissed(),
+      missTicks: ([id]) => this.#member(id).raft.ticksMissed(),
       isolate: (ids) => this.#lab.isolate(...ids.map(Number)),
       heal: () => this.#lab.heal(),
     };
@@ -89,10 +89,10 @@ export class ScenarioLab {
       },
       transfer: ([id, to]) => this.#member(id).raft.transferLeadership(BigInt(to ?? "")),
       read: ([id, readId]) => {
-        const asked = this.#member(id).raft.readIndex(text(readId ?? ""));
-        if (!asked.ok) this.#print(`refused: ${asked.error.code}`);
+        const outcome = this.#member(id).raft.readIndex(text(readId ?? ""));
+        if (!outcome.ok) this.#print(`refused: ${outcome.error.code}`);
       },
-      feed: ([id]) => this.#member(id).raft.flushDeferred(),
+      flush: ([id]) => this.#member(id).raft.flushDeferred(),
       unreachable: ([id, peer]) => this.#member(id).raft.reportUnreachable(BigInt(peer ?? "")),
       snapshot: ([id, peer, outcome]) =>
         this.#member(id).raft.reportSnapshot(
@@ -132,7 +132,7 @@ export class ScenarioLab {
         this.#lab.inFlight.push(...rest);
         this.#print(`${picked.length} delivered`);
       },
-      hand: ([id, , ...words]) => {
+      inject: ([id, , ...words]) => {
         this.#member(id).raft.step(appendOf(BigInt(id ?? ""), words.join(" ")));
       },
       repeat: (words) => {
@@ -161,8 +161,8 @@ export class ScenarioLab {
     return {
       state: (ids) => {
         const all = [...this.#lab.members.values()];
-        const asked = ids.length > 0 ? ids.map((id) => this.#member(id)) : all;
-        this.#print(...asked.map(formatState));
+        const members = ids.length > 0 ? ids.map((id) => this.#member(id)) : all;
+        this.#print(...members.map(formatState));
       },
       progress: ([id]) => this.#print(...formatProgress(this.#member(id))),
       disk: ([id]) => this.#print(formatLog(this.#member(id))),

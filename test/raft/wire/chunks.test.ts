@@ -73,7 +73,7 @@ test("joinMessage: rejects chunks of different messages and an empty stream", as
     [one, vote],
     [vote, vote],
   ]) {
-    await t.throwsAsync(read(stream(chunks)), { message: /pieces of one snapshot/ });
+    await t.throwsAsync(read(stream(chunks)), { message: /chunks of one snapshot/ });
   }
   await t.throwsAsync(read(stream([])), { message: /empty/ });
 });

@@ -44,6 +44,6 @@ export class LeaderRemoval {
   successor({ voters }: Voters, matchOf: (member: RaftId) => LogIndex): RaftId {
     const candidates = [...this.#ackedBy].filter((member) => voters.has(member));
     const [best] = candidates.sort((a, b) => matchOf(b) - matchOf(a));
-    return must(best, "Departure: complete, and nobody is informed");
+    return must(best, "LeaderRemoval: no voter has acknowledged the removal");
   }
 }

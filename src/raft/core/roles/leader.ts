@@ -171,7 +171,7 @@ export class Leader implements RoleBehaviour {
   }
 
   step(message: Message): void {
-    assert(!isFromLeader(message), `Two leaders in term ${message.term}: ${message.from} and this`);
+    assert(!isFromLeader(message), `Two leaders in term ${message.term}: ${message.from} and self`);
     switch (message.type) {
       case "appendResponse":
         if (this.replicator.onAppendResponse(message)) this.#onProgress(message.from);

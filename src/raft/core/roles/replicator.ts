@@ -77,7 +77,7 @@ export class Replicator {
     const { log } = this.#ctx;
     assert(
       response.index <= log.lastIndex,
-      `Member ${response.from} acknowledges entry ${response.index}, and the leader's last is ${log.lastIndex}`,
+      `Member ${response.from} acknowledges entry ${response.index}, but the leader's last index is ${log.lastIndex}`,
     );
     const advanced = progress.acknowledge(response.index);
     const probed = progress.mode === "probe" && progress.match === response.index;
@@ -167,7 +167,7 @@ export class Replicator {
     if (this.#due.size === 0) return;
     if (options.mayHold) this.#deferSmallAppends();
     for (const [follower, sendMode] of this.#due) {
-      const progress = must(this.#progress.get(follower), "Replicator: due to a stranger");
+      const progress = must(this.#progress.get(follower), "Replicator: unknown follower");
       this.#deferred.delete(follower);
       const advancesCommit = progress.wouldLearnCommit(this.#ctx.log.commitIndex);
       let more = this.#send(follower, progress, {
@@ -190,7 +190,7 @@ export class Replicator {
     const isBusy = log.lastIndex - log.commitIndex > heldEntries / BUSY_DIVISOR;
     const quorum = this.#fastestQuorum.members(this.#progress, id, configuration);
     for (const [follower, sendMode] of this.#due) {
-      const progress = must(this.#progress.get(follower), "Replicator: due to a stranger");
+      const progress = must(this.#progress.get(follower), "Replicator: unknown follower");
       if (sendMode === "always" || progress.mode !== "replicate") continue;
       const count = log.lastIndex - progress.next + 1;
       if (count >= heldEntries || (count > 0 && (isBusy || quorum.has(follower)))) continue;
