@@ -1,116 +1,20 @@
 import test, { type ExecutionContext } from "ava";
 import fc from "fast-check";
 import { errorCodeOf, messageOf } from "../../../src/base/errors.ts";
-import type { Entry, Snapshot } from "../../../src/raft/core/messages.ts";
+import type { Entry } from "../../../src/raft/core/messages.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
 import { LogStore, mergeWrites } from "../../../src/raft/disk/log-store.ts";
 import { seal } from "../../../src/raft/disk/records.ts";
-import type { Storage } from "../../../src/system/storage/storage.ts";
-import { CALM_DISK, SimDisk } from "../../sim/disk.ts";
-import { Simulation } from "../../sim/simulation.ts";
-import { text } from "../support/lab-member.ts";
+import { CALM_DISK } from "../../sim/disk.ts";
 import { holdsLater } from "../../support/properties.ts";
-
-const entry = (index: number, term: number): Entry => ({
-  index,
-  term,
-  type: index % 7 === 0 ? "confChange" : "normal",
-  data: text(`${index}@${term}`),
-});
-
-const write = (fields: Partial<Write>): Write => ({
-  hardState: undefined,
-  entries: [],
-  snapshot: undefined,
-  mustSync: true,
-  promises: [],
-  ownVotes: [],
-  term: 1,
-  last: { term: 0, index: 0 },
-  ...fields,
-});
-
-const hardState = (term: number, commitIndex: number): Write["hardState"] => ({
-  term,
-  vote: 7n,
-  commitIndex,
-});
-
-const snapshotAt = (index: number, term: number): Snapshot => ({
-  index,
-  term,
-  conf: { voters: [1n, 1n << 62n] },
-  data: text(`state at ${index}`),
-});
-
-/** A log store on a simulated disk that can be reopened after a crash. */
-class LogStoreFixture {
-  readonly sim: Simulation;
-  readonly disk: SimDisk;
-  store!: LogStore;
-  storage!: Storage;
-  #count = 0;
-
-  constructor(seed = 1) {
-    this.sim = new Simulation(seed);
-    this.disk = new SimDisk(this.sim, "raft");
-  }
-
-  static async fresh(seed = 1): Promise<LogStoreFixture> {
-    const fixture = new LogStoreFixture(seed);
-    await fixture.open();
-    await fixture.run(fixture.store.initialise({ identity: { raftId: 7n, introduced: [] } }));
-    return fixture;
-  }
-
-  run<T>(work: Promise<T>): Promise<T> {
-    return this.sim.finish(work);
-  }
-
-  /** Simulates a power failure and reopens the store. */
-  async open(): Promise<void> {
-    for (const process of this.sim.processes) process.kill();
-    this.disk.losePower();
-    await this.reopen();
-  }
-
-  /** Reopens the store in a new process, without a power failure. */
-  async reopen(): Promise<void> {
-    for (const process of this.sim.processes) process.kill();
-    const process = this.sim.process(`opener ${this.#count++}`);
-    this.storage = this.disk.open(process);
-    this.store = await this.run(LogStore.open(this.storage));
-  }
-
-  async write(...writes: Write[]): Promise<void> {
-    await this.run(this.store.write(writes));
-  }
-
-  async snapshot(): Promise<Snapshot | undefined> {
-    const found = this.store.openSnapshot();
-    if (!found) return undefined;
-    const data = await this.run(readAll(found.reader));
-    await this.run(found.reader.close());
-    return { ...found.meta, data };
-  }
-
-  get chunkKeys(): string[] {
-    return [...this.disk.contents.keys()].filter((key) => key.startsWith("raft/snapshot-data/"));
-  }
-
-  get terms(): string {
-    return this.store
-      .takeLog()
-      .entries.map(({ index, term }) => `${index}@${term}`)
-      .join(" ");
-  }
-}
-
-async function readAll(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const parts: number[] = [];
-  for await (const chunk of chunks) for (const byte of chunk) parts.push(byte);
-  return Uint8Array.from(parts);
-}
+import {
+  entry,
+  write,
+  hardState,
+  snapshotAt,
+  LogStoreFixture,
+  fill,
+} from "../support/log-store-fixture.ts";
 
 test.serial("LogStore: synced writes survive a power failure", async (t) => {
   const fixture = await LogStoreFixture.fresh();
@@ -243,16 +147,6 @@ for (const [key, problem] of CORRUPTION_CASES) {
   });
 }
 
-test.serial("LogStore: a corrupt snapshot chunk is detected on read", async (t) => {
-  const fixture = await LogStoreFixture.fresh();
-  await fill(fixture);
-  const [key = ""] = fixture.chunkKeys;
-  fixture.disk.rot(key);
-  const error = await t.throwsAsync(fixture.snapshot());
-  t.is(errorCodeOf(error), "dataLoss");
-  t.regex(messageOf(error), /chunk 1 of 1 of the snapshot: its checksum/);
-});
-
 test.serial("LogStore: a missing batch is detected", async (t) => {
   const fixture = await LogStoreFixture.fresh();
   await fill(fixture);
@@ -268,14 +162,6 @@ test.serial("LogStore: missing committed entries at the end are detected", async
   await fixture.run(fixture.storage.batch([{ type: "del", key }], { sync: true }));
   await assertDataLoss(t, fixture, /entries 6 to 6: they were committed and are missing/);
 });
-
-/** Stores a snapshot at index 3 and entries 4 to 6, one per batch. */
-async function fill(fixture: LogStoreFixture): Promise<void> {
-  for (let index = 1; index <= 6; index++) {
-    await fixture.write(write({ entries: [entry(index, 1)], hardState: hardState(1, index) }));
-  }
-  await fixture.run(fixture.store.saveSnapshot(snapshotAt(3, 1), { term: 1, index: 3 }));
-}
 
 async function assertDataLoss(
   t: ExecutionContext,
@@ -391,114 +277,6 @@ async function stateOf(fixture: LogStoreFixture): Promise<unknown> {
   const { hardState, identity } = fixture.store;
   return [hardState, identity, fixture.store.peekLog(), await fixture.snapshot()];
 }
-
-/** Stages a snapshot of `size` bytes at `index`. */
-async function stage(fixture: LogStoreFixture, index: number, size: number): Promise<Snapshot> {
-  const writer = fixture.store.stage();
-  const data = Uint8Array.from({ length: size }, (_, at) => (at * index) & 0xff);
-  for (let at = 0; at < size; at += 100_000) {
-    await fixture.run(writer.write(data.subarray(at, at + 100_000)));
-  }
-  const { conf } = snapshotAt(index, 1);
-  const stored = await fixture.run(writer.finish());
-  return { index, term: 1, conf, data: new Uint8Array(0), stored };
-}
-
-test.serial("LogStore: a saved multi-chunk snapshot survives a power failure", async (t) => {
-  const fixture = await LogStoreFixture.fresh();
-  await fixture.write(write({ entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1, 2) }));
-  const local = await stage(fixture, 2, 650_000);
-  t.true(await fixture.run(fixture.store.saveSnapshot(local, { term: 1, index: 2 })));
-  await fixture.open();
-  t.is((await fixture.snapshot())?.data.length, 650_000);
-  t.is((await fixture.snapshot())?.data[3], 6);
-
-  const fromLeader = await stage(fixture, 9, 300_000);
-  await fixture.write(write({ snapshot: fromLeader, hardState: hardState(1, 9) }));
-  await fixture.open();
-  t.is((await fixture.snapshot())?.data.length, 300_000);
-  t.is(fixture.chunkKeys.length, fromLeader.stored?.count ?? 0);
-});
-
-test.serial("LogStore: unused staged chunks are deleted", async (t) => {
-  const fixture = await LogStoreFixture.fresh();
-  await fill(fixture);
-  // The power fails before the snapshot is saved.
-  await stage(fixture, 6, 300_000);
-  t.true(fixture.chunkKeys.length > 1);
-  await fixture.open();
-  t.is(fixture.chunkKeys.length, 1);
-  // The stored snapshot is newer.
-  const old = await stage(fixture, 2, 300_000);
-  t.false(await fixture.run(fixture.store.saveSnapshot(old, { term: 1, index: 2 })));
-  t.is(fixture.chunkKeys.length, 1);
-  // A second snapshot arrives before the first is stored.
-  const [first, second] = [await stage(fixture, 20, 300_000), await stage(fixture, 30, 300_000)];
-  await fixture.write(write({ snapshot: first }), write({ snapshot: second }));
-  t.is(fixture.chunkKeys.length, second.stored?.count ?? 0);
-  t.is((await fixture.snapshot())?.index, 30);
-});
-
-test.serial(
-  "LogStore: a superseded snapshot is retained until its last reader closes",
-  async (t) => {
-    const fixture = await LogStoreFixture.fresh();
-    await fill(fixture);
-    const readers = [fixture.store.openSnapshot(), fixture.store.openSnapshot()];
-    const newer = await stage(fixture, 5, 300_000);
-    await fixture.run(fixture.store.saveSnapshot(newer, { term: 1, index: 5 }));
-    const count = newer.stored?.count ?? 0;
-    for (const found of readers) {
-      t.is(fixture.chunkKeys.length, count + 1);
-      t.deepEqual(await fixture.run(readAll(found!.reader)), snapshotAt(3, 1).data);
-      await fixture.run(found!.reader.close());
-    }
-    t.is(fixture.chunkKeys.length, count);
-  },
-);
-
-test.serial("LogStore: a missing or misplaced chunk throws an error that names it", async (t) => {
-  for (const fault of ["missing", "another"] as const) {
-    const fixture = await LogStoreFixture.fresh();
-    await fill(fixture);
-    const newer = await stage(fixture, 5, 600_000);
-    await fixture.run(fixture.store.saveSnapshot(newer, { term: 1, index: 5 }));
-    const [one = "", other = ""] = fixture.chunkKeys;
-    const value = fixture.disk.contents.get(other) ?? new Uint8Array(0);
-    const change =
-      fault === "missing"
-        ? ({ type: "del", key: one } as const)
-        : ({ type: "put", key: one, value } as const);
-    await fixture.run(fixture.storage.batch([change], { sync: true }));
-    const error = await t.throwsAsync(fixture.snapshot());
-    t.is(errorCodeOf(error), "dataLoss");
-    const problem = fault === "missing" ? "it is missing" : "found a different chunk";
-    t.true(
-      messageOf(error).includes(`chunk 1 of ${newer.stored?.count} of the snapshot: ${problem}`),
-    );
-  }
-});
-
-test.serial("LogStore: migrates a store in the first format", async (t) => {
-  const fixture = await LogStoreFixture.fresh();
-  await fill(fixture);
-  const [key = ""] = fixture.chunkKeys;
-  const del = (one: string) => ({ type: "del", key: one }) as const;
-  const whole = {
-    type: "put",
-    key: "raft/snapshot-data/3",
-    value: seal(snapshotAt(3, 1).data),
-  } as const;
-  const changes = [del("raft/format"), del("raft/snapshot-place"), del(key), whole];
-  await fixture.run(fixture.storage.batch(changes, { sync: true }));
-
-  for (let round = 0; round < 2; round++) {
-    await fixture.open();
-    t.is(fixture.terms, "4@1 5@1 6@1");
-    t.deepEqual(await fixture.snapshot(), snapshotAt(3, 1));
-    t.is(fixture.chunkKeys.length, 1);
-  }
-});
 
 test.serial(
   "LogStore: a lost batch is detected even if it leaves no gap in the indexes",
