@@ -1,7 +1,7 @@
 /**
- * `npm run mutants`: puts deliberate bugs into a copy of the build, one at a time, and shows what
- * catches each: a test, or a number of simulated seeds. Fails when one survives.
- * `npm run mutants -- NAME…` tries those whose names contain one of the words.
+ * `npm run mutants`: puts deliberate bugs into a copy of the build, one at a time, and reports the
+ * test or simulation seed that catches each. Fails if any survives.
+ * `npm run mutants -- NAME…` selects mutants by substring.
  */
 import { spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -10,47 +10,52 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { MUTANTS, type Mutant } from "./mutants/list.ts";
 
-/** At most so many seeds are run where no test catches a mutant. */
+/** Seeds to simulate if no test catches a mutant. */
 const SEEDS = 200;
-/** A bug may make a test wait for ever. */
+/** Timeout per run, because a mutant can make a test hang. */
 const TEST_MS = 120_000;
 
-const words = process.argv.slice(2);
-const chosen = MUTANTS.filter(
-  ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+const filters = process.argv.slice(2);
+const selected = MUTANTS.filter(
+  ({ name }) => filters.length === 0 || filters.some((filter) => name.includes(filter)),
 );
-const home = mkdtempSync(join(tmpdir(), "skein-mutants-"));
-process.once("exit", () => rmSync(home, { recursive: true, force: true }));
-cpSync("build", join(home, "build"), { recursive: true });
+const workDir = mkdtempSync(join(tmpdir(), "skein-mutants-"));
+process.once("exit", () => rmSync(workDir, { recursive: true, force: true }));
+cpSync("build", join(workDir, "build"), { recursive: true });
 for (const name of ["node_modules", "package.json", "proto", "layers.mjs", "test"]) {
-  symlinkSync(join(process.cwd(), name), join(home, name));
+  symlinkSync(join(process.cwd(), name), join(workDir, name));
 }
-writeFileSync(join(home, "ava.config.js"), "export default { timeout: '60s', failFast: true };\n");
+writeFileSync(
+  join(workDir, "ava.config.js"),
+  "export default { timeout: '60s', failFast: true };\n",
+);
 
-const sets = new Map(chosen.map(({ tests }) => [tests.join(" "), tests]));
+const sets = new Map(selected.map(({ tests }) => [tests.join(" "), tests]));
 for (const tests of sets.values()) {
   const failure = await failingTest(tests);
-  if (failure !== undefined) throw new Error(`Without any mutant, this fails: ${failure}`);
+  if (failure !== undefined) throw new Error(`A test fails without any mutant: ${failure}`);
 }
 let survivors = 0;
-for (const mutant of chosen) {
-  const caughtBy = await tryOut(mutant);
+for (const mutant of selected) {
+  const caughtBy = await testMutant(mutant);
   if (caughtBy === undefined) survivors++;
   console.log(`${mutant.name.padEnd(40)} ${caughtBy ?? "SURVIVES"}`);
   if (caughtBy === undefined) console.log(`  ${mutant.bug} (${mutant.file})`);
 }
 console.log(
-  `\n${chosen.length} mutants, ${chosen.length - survivors} caught, ${survivors} survive`,
+  `\n${selected.length} mutants, ${selected.length - survivors} caught, ${survivors} survive`,
 );
 process.exitCode = survivors > 0 ? 1 : 0;
 
-/** What catches the mutant; undefined when nothing does. */
-async function tryOut(mutant: Mutant): Promise<string | undefined> {
-  const path = join(home, "build", mutant.file);
+/** Returns the test or seed count that catches the mutant, or undefined if it survives. */
+async function testMutant(mutant: Mutant): Promise<string | undefined> {
+  const path = join(workDir, "build", mutant.file);
   const text = readFileSync(path, "utf8");
   const parts = text.split(mutant.find);
   if (parts.length !== 2) {
-    throw new Error(`"${mutant.name}": its text is ${parts.length - 1} times in ${mutant.file}`);
+    throw new Error(
+      `"${mutant.name}": the search text occurs ${parts.length - 1} times in ${mutant.file}`,
+    );
   }
   writeFileSync(path, parts.join(mutant.replace));
   try {
@@ -63,7 +68,7 @@ async function tryOut(mutant: Mutant): Promise<string | undefined> {
   }
 }
 
-/** The first of the tests that fails, by its title; undefined when all pass. */
+/** Returns the title of the first failing test, if any. */
 async function failingTest(tests: readonly string[]): Promise<string | undefined> {
   let title: string | undefined;
   const code = await run(["node_modules/ava/entrypoints/cli.mjs", "--tap", ...tests], (line) => {
@@ -72,21 +77,21 @@ async function failingTest(tests: readonly string[]): Promise<string | undefined
   return code === 0 ? undefined : (title ?? `the tests ended with ${code}`);
 }
 
-/** How many seeds it takes; undefined when so many do not suffice. */
+/** Returns the first failing seed, if any. */
 async function seedsUntilCaught(profile: string): Promise<number | undefined> {
-  let found: string | undefined;
+  let failingSeed: string | undefined;
   const main = "build/test/simulation/main.js";
-  const wide = ["--profile", profile, "--seeds", String(SEEDS), "--jobs", "1", "--no-shrink"];
-  const code = await run([main, ...wide, "--until-first"], (line) => {
-    found ??= /^seed (\d+):/.exec(line)?.[1];
+  const args = ["--profile", profile, "--seeds", String(SEEDS), "--jobs", "1", "--no-shrink"];
+  const code = await run([main, ...args, "--until-first"], (line) => {
+    failingSeed ??= /^seed (\d+):/.exec(line)?.[1];
   });
-  return code === 0 ? undefined : Number(found ?? 1);
+  return code === 0 ? undefined : Number(failingSeed ?? 1);
 }
 
-/** Runs Node.js on `args` in the copy, shows each line to `onLine`, and gives the exit code. */
+/** Runs Node.js on `args` in the copy, passes each line to `onLine` and returns the exit code. */
 async function run(args: readonly string[], onLine: (line: string) => void): Promise<number> {
   const child = spawn(process.execPath, args, {
-    cwd: home,
+    cwd: workDir,
     stdio: ["ignore", "pipe", "ignore"],
     timeout: TEST_MS,
     killSignal: "SIGKILL",

@@ -1,13 +1,13 @@
-/** A deliberate bug: one piece of the build replaced by another. */
+/** A deliberate bug: a text replacement in the compiled code. */
 export interface Mutant {
   readonly name: string;
-  /** What is wrong, in one sentence. */
+  /** One-sentence description. */
   readonly bug: string;
-  /** A file of the build, and the text in it that is replaced; it must be there once. */
+  /** Path below build/. It must contain `find` exactly once. */
   readonly file: string;
   readonly find: string;
   readonly replace: string;
-  /** Tests of the build that may catch it; where none does, seeds of this profile are run. */
+  /** Tests to try first. If they all pass, the simulation `profile` runs. */
   readonly tests: readonly string[];
   readonly profile: string;
 }
@@ -16,6 +16,8 @@ const CORE = "src/raft/core";
 const CORE_TESTS = ["build/test/raft/core/*.test.js", "!build/test/raft/core/*.sim.test.js"];
 const DISK_TESTS = [
   "build/test/raft/disk/log-store.sim.test.js",
+  "build/test/raft/disk/snapshot-store.sim.test.js",
+  "build/test/raft/membership-changes.sim.test.js",
   "build/test/raft/node.sim.test.js",
 ];
 
@@ -30,50 +32,31 @@ export const MUTANTS: readonly Mutant[] = [
   ...inCore("raft.js", [
     {
       name: "vote twice",
-      bug: "A member votes for everybody who asks in a term.",
-      find: "const free = shared.vote === request.from ||",
-      replace: "const free = true || shared.vote === request.from ||",
+      bug: "A member grants several votes in one term.",
+      find: "const canVote = ctx.vote === request.from ||",
+      replace: "const canVote = true || ctx.vote === request.from ||",
     },
     {
       name: "vote for a shorter log",
-      bug: "A member votes for a candidate that lacks entries it has itself.",
-      find: "const granted = free && !isOlder(request.last, shared.log.last);",
-      replace: "const granted = free;",
+      bug: "A member votes for a candidate whose log is behind its own.",
+      find: "const granted = canVote && !isOlder(request.last, ctx.log.last);",
+      replace: "const granted = canVote;",
     },
     {
-      name: "promise before the sync",
-      bug: "Votes and acknowledgements leave before what they rest on is durable.",
-      find: "const { requests: messages, reads } = shared;",
-      replace:
-        "const { reads } = shared; const messages = [...shared.requests, ...shared.promises.filter(({ to }) => to !== this.id)];",
-    },
-    {
-      name: "vote without a sync",
-      bug: "A vote is written, but may be lost with the power after it was given.",
-      find: "votedAnew ||",
-      replace: "",
-    },
-    {
-      name: "old writes prove new entries",
-      bug: "The end of a write of an earlier term counts for entries put back since.",
-      find: "if (write.term === this.#shared.term) {",
-      replace: "if (true) {",
-    },
-    {
-      name: "disturbing candidates",
-      bug: "A member that hears its leader lets a candidate's term end the leadership.",
+      name: "lease ignored",
+      bug: "A follower of a live leader adopts a candidate's term.",
       find: "if (!forced && this.#options.checkQuorum && this.#role.holdsLease) {",
       replace: "if (false) {",
     },
     {
       name: "pre-votes start terms",
-      bug: "The question whether an election could be won makes its receivers change their term.",
+      bug: "A pre-vote request changes the receiver's term.",
       find: 'if (type === "preVoteRequest" || (type === "preVoteResponse" && message.granted))',
       replace: "if (false)",
     },
     {
-      name: "silence towards late leaders",
-      bug: "A member with a higher term does not answer a leader of an earlier one: both are stuck.",
+      name: "no response to a stale leader",
+      bug: "A member with a higher term ignores a stale leader and never rejoins.",
       find: 'if (message.type === "appendRequest" || message.type === "heartbeatRequest") {',
       replace: "if (false) {",
     },
@@ -85,30 +68,51 @@ export const MUTANTS: readonly Mutant[] = [
     },
     {
       name: "late membership changes",
-      bug: "A change that a snapshot has overtaken is applied on top of the snapshot's membership.",
-      find: "if (index <= shared.configurationIndex)",
+      bug: "A change that a snapshot already covers is applied again.",
+      find: "if (index <= ctx.configurationIndex)",
       replace: "if (false)",
     },
     {
       name: "leading too early",
-      bug: "A new leader shows its state before it has applied what its predecessors committed.",
-      find: "return role instanceof Leader && this.#shared.log.appliedIndex >= role.startIndex;",
+      bug: "A new leader exposes its state before applying entries of earlier terms.",
+      find: "return role instanceof Leader && this.#ctx.log.appliedIndex >= role.startIndex;",
       replace: "return role instanceof Leader;",
+    },
+  ]),
+  ...inCore("ready.js", [
+    {
+      name: "respond before the sync",
+      bug: "Votes and acknowledgements are sent before they are durable.",
+      find: "const { messages, reads } = ctx;",
+      replace:
+        "const { reads } = ctx; const messages = [...ctx.messages, ...ctx.messagesAfterWrite.filter(({ to }) => to !== ctx.id)];",
+    },
+    {
+      name: "vote without a sync",
+      bug: "A granted vote can be lost in a power failure.",
+      find: "termOrVoteChanged ||",
+      replace: "",
+    },
+    {
+      name: "stale write marks entries stable",
+      bug: "A write from an earlier term marks re-appended entries as stable.",
+      find: "if (write.term === this.#ctx.term) {",
+      replace: "if (true) {",
     },
   ]),
   ...inCore("role-context.js", [
     {
       name: "forget the vote",
-      bug: "A member that restarts does not know whom it voted for.",
+      bug: "A restart loses the stored vote.",
       find: "this.vote = stored.hardState.vote;",
       replace: "this.vote = undefined;",
     },
   ]),
   ...inCore("roles/leader.js", [
     {
-      name: "removal held back",
-      bug: "A member is not told of its removal before it is not spoken to any more.",
-      find: "const isChanging = this.#pendingChangeIndex > this.#shared.log.appliedIndex;",
+      name: "removal deferred",
+      bug: "Replication to a removed member stops before it learns of its removal.",
+      find: "const isChanging = this.#pendingChangeIndex > this.#ctx.log.appliedIndex;",
       replace: "const isChanging = false;",
     },
     {
@@ -118,35 +122,34 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "if (index <= log.commitIndex)",
     },
     {
-      name: "read before the own term",
-      bug: "A new leader answers reads before it knows what its predecessors committed.",
+      name: "read before the first commit",
+      bug: "A new leader serves reads with a stale commit index.",
       find: "if (commitIndex < this.startIndex)",
       replace: "if (false)",
     },
     {
       name: "two changes at once",
-      bug: "A membership change is begun while another is not applied.",
-      find: "if (this.#pendingChangeIndex > this.#shared.log.appliedIndex) {",
+      bug: "A membership change is accepted while another is pending.",
+      find: "if (this.#pendingChangeIndex > this.#ctx.log.appliedIndex) {",
       replace: "if (false) {",
     },
     {
-      name: "a removed leader just leaves",
-      bug: "A leader that was removed steps down before the others know that it is.",
-      find: "if (!this.#departure?.isComplete(configuration))",
-      replace:
-        "if (this.#departure) this.#shared.becomeFollower(this.#shared.term, undefined); if (true)",
+      name: "removed leader steps down early",
+      bug: "A removed leader steps down before a majority acknowledges the removal.",
+      find: "if (!this.#removal?.isComplete(configuration))",
+      replace: "if (this.#removal) this.#ctx.becomeFollower(this.#ctx.term, undefined); if (true)",
     },
     {
-      name: "lonely leaders",
-      bug: "A leader that hears nobody goes on leading.",
-      find: "if (this.replicator.checkQuorum((heard) => isJointQuorum(configuration, heard)))",
+      name: "no quorum check",
+      bug: "A leader without a quorum never steps down.",
+      find: "if (this.replicator.checkQuorum((isActive) => isJointQuorum(configuration, isActive)))",
       replace:
-        "if (this.replicator.checkQuorum((heard) => isJointQuorum(configuration, heard)) || true)",
+        "if (this.replicator.checkQuorum((isActive) => isJointQuorum(configuration, isActive)) || true)",
     },
     {
       name: "hand over to a stale successor",
       bug: "Leadership is handed over before the successor's log is complete.",
-      find: "if (this.replicator.matchOf(to) !== this.#shared.log.lastIndex)",
+      find: "if (this.replicator.matchOf(to) !== this.#ctx.log.lastIndex)",
       replace: "if (false)",
     },
   ]),
@@ -160,66 +163,66 @@ export const MUTANTS: readonly Mutant[] = [
   ]),
   ...inCore("roles/replicator.js", [
     {
-      name: "the leader's own disk",
-      bug: "A leader counts its own entries before they are on its disk.",
-      find: "return this.#shared.log.stableIndex;",
-      replace: "return this.#shared.log.lastIndex;",
+      name: "leader counts unstable entries",
+      bug: "A leader counts its own entries before they are durable.",
+      find: "return this.#ctx.log.stableIndex;",
+      replace: "return this.#ctx.log.lastIndex;",
     },
     {
       name: "heartbeats commit too much",
-      bug: "A heartbeat tells a follower to commit entries that it may not have.",
+      bug: "A heartbeat's commit index exceeds the follower's match index.",
       find: "commitIndex: Math.min(progress.match, log.commitIndex),",
       replace: "commitIndex: log.commitIndex,",
     },
     {
       name: "a lost window",
-      bug: "A follower whose appends were all lost is never sent to again after a heartbeat.",
+      bug: "Replication never resumes after all in-flight appends are lost.",
       find: "progress.unpause();",
       replace: "",
     },
   ]),
   ...inCore("roles/follower.js", [
     {
-      name: "wrong bound of the commit",
-      bug: "A follower commits entries behind those that the message has proved.",
+      name: "commit beyond the match",
+      bug: "A follower commits entries that the append did not match.",
       find: "log.commitTo(Math.min(request.commitIndex, match));",
       replace: "log.commitTo(Math.min(request.commitIndex, log.lastIndex));",
     },
     {
-      name: "snapshots drop what was acknowledged",
-      bug: "A snapshot of what the log already holds throws away the entries behind it.",
-      find: "if (log.holds(snapshot)) {",
+      name: "snapshot drops acknowledged entries",
+      bug: "A snapshot that the log already covers discards later entries.",
+      find: "if (log.matches(snapshot)) {",
       replace: "if (false) {",
     },
   ]),
   ...inCore("log.js", [
     {
       name: "late duplicates shorten the log",
-      bug: "An append that is already there truncates what came after it.",
-      find: "const conflict = entries.findIndex((entry) => !this.holds(entry));",
+      bug: "A duplicate append truncates later entries.",
+      find: "const conflict = entries.findIndex((entry) => !this.matches(entry));",
       replace: "const conflict = entries.length > 0 ? 0 : -1;",
     },
     {
       name: "append without a match",
-      bug: "Entries are taken behind a previous entry that the log does not hold.",
-      find: "if (!this.holds(previous))",
+      bug: "Entries are appended although the previous entry does not match.",
+      find: "if (!this.matches(previous))",
       replace: "if (previous.index > this.lastIndex)",
     },
     {
-      name: "apply before the disk",
-      bug: "Entries are applied that a crash of this member could still lose.",
+      name: "apply before the sync",
+      bug: "Entries are applied before they are locally durable.",
       find: "const until = Math.min(this.#commit, this.#stable) - this.#compacted.index;",
       replace: "const until = this.#commit - this.#compacted.index;",
     },
     {
       name: "apply twice",
-      bug: "What a snapshot holds is applied again after it.",
+      bug: "Entries covered by a snapshot are applied again.",
       find: "this.#applying = Math.max(this.#applying, index);",
       replace: "",
     },
     {
       name: "overwritten entries stay stable",
-      bug: "Entries that replace others count as durable because those were.",
+      bug: "Overwriting entries does not lower the stable index.",
       find: "this.#stable = Math.min(this.#stable, index - 1);",
       replace: "",
     },
@@ -227,13 +230,13 @@ export const MUTANTS: readonly Mutant[] = [
   ...inCore("progress.js", [
     {
       name: "a stale rejection while probing",
-      bug: "A leader that probes believes a rejection of an earlier probe.",
+      bug: "A leader acts on the rejection of an earlier probe.",
       find: "if (this.#next - 1 !== rejected)",
       replace: "if (false)",
     },
     {
       name: "a stale rejection while replicating",
-      bug: "A leader starts again at what a follower has long acknowledged.",
+      bug: "A leader acts on a rejection below the match index.",
       find: "if (rejected <= this.#match)",
       replace: "if (false)",
     },
@@ -244,8 +247,8 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "return true;",
     },
     {
-      name: "a snapshot without an end",
-      bug: "A snapshot whose outcome nobody reported is waited for without end.",
+      name: "no snapshot timeout",
+      bug: "An unreported snapshot pauses replication permanently.",
       find: "if (this.#snapshotTicks >= limit)",
       replace: "if (false)",
     },
@@ -259,16 +262,16 @@ export const MUTANTS: readonly Mutant[] = [
     },
     {
       name: "commit in one half of a joint membership",
-      bug: "The outgoing voters are not asked whether an entry is committed.",
+      bug: "The commit rule ignores the outgoing voters.",
       find: "return outgoing.size === 0 ? index : Math.min(index, majorityIndex(outgoing, matchOf));",
       replace: "return index;",
     },
   ]),
   ...inCore("roles/candidate.js", [
     {
-      name: "answers to an earlier election",
-      bug: "A candidate counts votes that were given to it in another campaign.",
-      find: "if (this.#answersUs(message))",
+      name: "stale votes",
+      bug: "A candidate counts votes from an earlier campaign.",
+      find: "if (this.#isForThisCampaign(message))",
       replace: "if (true)",
     },
   ]),
@@ -282,17 +285,17 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "raft-only",
   },
   {
-    name: "believing the page cache",
-    bug: "What is read after a write that failed is promised, though a loss of power takes it.",
+    name: "no sync on open",
+    bug: "Unsynced entries recovered after a failed write are acknowledged.",
     file: "src/raft/disk/log-store.js",
-    find: "if (found.hardState !== NOTHING_YET) {",
+    find: "if (recovered.hardState !== EMPTY_HARD_STATE) {",
     replace: "if (false) {",
     tests: DISK_TESTS,
     profile: "raft-only",
   },
   {
-    name: "damage unseen",
-    bug: "A record whose checksum is wrong is believed.",
+    name: "checksum ignored",
+    bug: "A record with a wrong checksum is accepted.",
     file: "src/raft/disk/records.js",
     find: "if (stored !== computed) {",
     replace: "if (false) {",
@@ -301,7 +304,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "write after a failure",
-    bug: "A store accepts batches after one that failed, behind its truncated record.",
+    bug: "A store appends batches after the truncated record of a failed write.",
     file: "src/system/storage/fail-stop.js",
     find: "if (this.#failure)",
     replace: "if (false)",
@@ -309,8 +312,8 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "key-renewal",
   },
   {
-    name: "still in clear",
-    bug: "A crash after the last value was encrypted leaves the old values on the disk.",
+    name: "plaintext left on disk",
+    bug: "A crash at the end of the initial encryption leaves plaintext on disk.",
     file: "src/system/storage/encrypted-storage.js",
     find: "let wasInClear = mark !== undefined;",
     replace: "let wasInClear = false;",
