@@ -170,6 +170,10 @@ export class PeersFixture {
   }
 }
 
-function identityOf(raftId: bigint): { nodeId: string; role: NodeRole; organization: string } {
+export function identityOf(raftId: bigint): {
+  nodeId: string;
+  role: NodeRole;
+  organization: string;
+} {
   return { nodeId: `n${raftId}`, role: NodeRole.MANAGER, organization: "swarm" };
 }
