@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { errorCodeOf, messageOf } from "../../../src/base/errors.ts";
 import type { Entry } from "../../../src/raft/core/messages.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
-import { LogStore, mergeWrites } from "../../../src/raft/disk/log-store.ts";
+import { mergeWrites } from "../../../src/raft/disk/log-store.ts";
 import { seal } from "../../../src/raft/disk/records.ts";
 import { CALM_DISK } from "../../sim/disk.ts";
 import { holdsLater } from "../../support/properties.ts";

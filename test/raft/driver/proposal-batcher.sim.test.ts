@@ -76,7 +76,7 @@ test.serial("ProposalBatcher: each new proposal extends the delay", async (t) =>
   t.true(batcher.shouldWait(2, 16));
   await sim.advance(1);
   t.is(wakeCount(), 1);
-  t.true(batcher.shouldWait(2, 16), "wakeCount by the timer of the first, and looks again");
+  t.true(batcher.shouldWait(2, 16), "the second proposal extended the delay");
   await sim.advance(1);
   t.false(batcher.shouldWait(2, 16));
 });

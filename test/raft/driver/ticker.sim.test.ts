@@ -33,7 +33,7 @@ test.serial("Ticker: a long pause produces a single tick, flagged as late", asyn
   process.resume();
   await sim.advance(49);
   t.deepEqual(
-    ticks.map(({ overslept }) => missTicks),
+    ticks.map(({ overslept }) => overslept),
     [true],
   );
 });
