@@ -7,7 +7,7 @@ import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import { openLevelStorage } from "../../src/system/real/storage.ts";
 import { runAgent } from "../../src/worker/agent/agent.ts";
-import { HeldObjects } from "../../src/worker/agent/tasks/dependency-store.ts";
+import { DependencyStore } from "../../src/worker/agent/tasks/dependency-store.ts";
 import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
 import { LoneManager, SILENT } from "./lone-manager.ts";
 import { rigTests } from "./rig/guard.ts";
@@ -40,7 +40,7 @@ async function startAgent(manager: LoneManager, host: Host, directory: string) {
       managers: [manager.address],
       engine,
       storage,
-      held: new HeldObjects(),
+      held: new DependencyStore(),
       clock: realClock,
       entropy: realEntropy,
       log: SILENT,

@@ -7,7 +7,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import type { TaskFile } from "../../src/model/task/task-file.ts";
 import { isTerminal } from "../../src/model/task/task-state.ts";
-import type { HeldObjects } from "../../src/worker/agent/tasks/dependency-store.ts";
+import type { DependencyStore } from "../../src/worker/agent/tasks/dependency-store.ts";
 import { complainOfData } from "./data-convergence.ts";
 import { complainOfJob } from "./job-convergence.ts";
 import { complainOfRoot } from "./root-convergence.ts";
@@ -20,7 +20,7 @@ export interface Host {
   readonly containers: readonly SimContainer[];
   /** Secret and config files by task id. `held` contains the objects that the agent received. */
   readonly files: ReadonlyMap<string, readonly TaskFile[]>;
-  readonly held: HeldObjects | undefined;
+  readonly held: DependencyStore | undefined;
   /** False for a lost machine. The only check for it is that its node is marked down. */
   readonly present: boolean;
 }

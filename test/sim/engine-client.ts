@@ -18,7 +18,7 @@ import {
   exitOf,
   type Engine,
   type Exit,
-  type HeldTask,
+  type EngineTask,
   type LogLine,
   type RunStatus,
 } from "../../src/worker/engine/engine.ts";
@@ -135,7 +135,7 @@ export class SimEngine implements Engine {
     });
   }
 
-  async list(signal: AbortSignal): Promise<readonly HeldTask[]> {
+  async list(signal: AbortSignal): Promise<readonly EngineTask[]> {
     return this.#request(0, signal, () =>
       this.#host.containers.map(({ task, phase }) => ({
         taskId: task.id,

@@ -1,7 +1,7 @@
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import type {
-  AskingContainer,
+  StandaloneContainer,
   AttachedContainer,
   EngineNetwork,
   EngineNetworks,
@@ -10,12 +10,12 @@ import type {
   BridgeSpec,
   Kernel,
   Link,
-  Place,
+  NetworkNamespace,
   Route,
-  TunnelWish,
+  TunnelSpec,
   WireGuard,
   WireGuardState,
-  WireGuardWish,
+  WireGuardSpec,
 } from "../../src/worker/network/kernel/kernel.ts";
 import { bareAddress } from "../../src/worker/overlay/addresses.ts";
 import {
@@ -46,7 +46,7 @@ export class SimHostNetworks {
   readonly meshBridges = new Set<string>();
   /** Log of deleted UDP conntrack entries, as `namespace: addresses`. */
   readonly forgotten: string[] = [];
-  asking: readonly AskingContainer[] = [];
+  asking: readonly StandaloneContainer[] = [];
   /** Number of mutating calls. */
   changeCount = 0;
   /** Latency of inspecting a container. */
@@ -137,7 +137,7 @@ export class SimKernel implements Kernel {
     return this.#call(() => 1500);
   }
 
-  putTunnel({ name, vxlanId, port, bridge, mtu, local, over, alias }: TunnelWish): Promise<void> {
+  putTunnel({ name, vxlanId, port, bridge, mtu, local, over, alias }: TunnelSpec): Promise<void> {
     return this.#change(() => {
       for (const needed of [bridge, over])
         if (needed !== undefined && !this.#host.links.has(needed))
@@ -193,7 +193,7 @@ export class SimKernel implements Kernel {
     });
   }
 
-  runRules(namespace: Place, lines: readonly string[]): Promise<void> {
+  runRules(namespace: NetworkNamespace, lines: readonly string[]): Promise<void> {
     return this.#change(() => {
       try {
         this.#rules(namespace).run(lines);
@@ -204,14 +204,14 @@ export class SimKernel implements Kernel {
     });
   }
 
-  fingerprint(namespace: Place, table: string): Promise<string | undefined> {
+  fingerprint(namespace: NetworkNamespace, table: string): Promise<string | undefined> {
     return this.#call(() => {
       const listing = this.#rules(namespace).listing(table);
       return listing === undefined ? undefined : JSON.stringify(listing);
     });
   }
 
-  forgetFlows(namespace: Place, addresses: readonly string[]): Promise<void> {
+  forgetFlows(namespace: NetworkNamespace, addresses: readonly string[]): Promise<void> {
     const where = namespace === "host" ? namespace : `container ${namespace.pid}`;
     return this.#call(() => void this.#host.forgotten.push(`${where}: ${addresses.join(" ")}`));
   }
@@ -224,7 +224,7 @@ export class SimKernel implements Kernel {
     return this.#call(() => void this.#host.meshBridges.delete(bridge));
   }
 
-  #rules(namespace: Place): NftModel {
+  #rules(namespace: NetworkNamespace): NftModel {
     if (namespace === "host") return this.#host.host;
     const found = [...this.#host.containers.values()].find(
       ({ container }) => container.pid === namespace.pid,
@@ -273,7 +273,7 @@ class SimWireGuard implements WireGuard {
     });
   }
 
-  configure({ device, mtu, alias, ...spec }: WireGuardWish): Promise<void> {
+  configure({ device, mtu, alias, ...spec }: WireGuardSpec): Promise<void> {
     return this.#host.perform(this.#process, () => {
       this.#host.changeCount++;
       const link = this.#host.links.get(device);
@@ -335,7 +335,7 @@ export class SimEngineNetworks implements EngineNetworks {
     );
   }
 
-  asking(): Promise<readonly AskingContainer[]> {
+  asking(): Promise<readonly StandaloneContainer[]> {
     return this.#host.perform(this.#process, () => this.#host.asking);
   }
 

@@ -52,8 +52,8 @@ export function openNetworks(
     clock,
     log,
     names: () => networks.names,
-    asker: (networkId, address, signal) => networks.asker(networkId, address, signal),
-    mayTell: (addresses, signal) => networks.mayTell(addresses, signal),
+    asker: (networkId, address, signal) => networks.identifyClient(networkId, address, signal),
+    mayTell: (addresses, signal) => networks.waitUntilAnswerable(addresses, signal),
     forwarder: new DnsForwarder({ clock, entropy, resolvConf: RESOLV_CONF }),
   });
   const networks: NodeNetworks = new NodeNetworks({

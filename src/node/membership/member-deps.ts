@@ -1,7 +1,7 @@
 import type { NodeDescription } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
-import type { CarriedNetworks } from "../../worker/agent/agent-networks.ts";
+import type { AgentNetworks } from "../../worker/agent/agent-networks.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
@@ -12,7 +12,7 @@ import type { NodeState } from "../state/state-file.ts";
 export interface MemberDeps extends ManagerContext {
   readonly engine: Engine;
   /** Absent if this node does not support overlay networks. */
-  readonly networks?: CarriedNetworks | undefined;
+  readonly networks?: AgentNetworks | undefined;
   /** Absent if managers may not access this host's containers. */
   readonly passages?: PassageServer | undefined;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;

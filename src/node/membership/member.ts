@@ -7,7 +7,7 @@ import { Wake } from "../../system/async/wake.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
-import { HeldObjects } from "../../worker/agent/tasks/dependency-store.ts";
+import { DependencyStore } from "../../worker/agent/tasks/dependency-store.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { ManagerOptions } from "../manager/manager-deps.ts";
 import type { Manager, ManagerHandle, ManagerHost } from "../manager/manager.ts";
@@ -32,7 +32,7 @@ const REMOVED =
  */
 export class Member implements ManagerHost {
   /** Secrets and configs assigned to this node, in memory only. */
-  readonly dependencies = new HeldObjects();
+  readonly dependencies = new DependencyStore();
   readonly renewer: CertificateRenewer;
   readonly dialer: Dialer;
   /** Rejects managers of a replaced cluster. */

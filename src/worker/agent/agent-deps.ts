@@ -7,8 +7,8 @@ import type { Channel, Dialer } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import type { Engine } from "../engine/engine.ts";
-import type { CarriedNetworks } from "./agent-networks.ts";
-import type { HeldObjects } from "./tasks/dependency-store.ts";
+import type { AgentNetworks } from "./agent-networks.ts";
+import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 
 /** How the agent times things. */
@@ -42,11 +42,11 @@ export interface AgentDeps {
   /** Set if the engine's kind was changed; called once all tasks that were assigned before are rejected. */
   readonly onEarlierTasksRejected?: (() => void) | undefined;
   /** Absent where this node carries no networks: tasks on some are refused. */
-  readonly networks?: CarriedNetworks | undefined;
+  readonly networks?: AgentNetworks | undefined;
   /** Absent where this host's containers are not to be reached through managers. */
   readonly passages?: PassageServer | undefined;
   /** Where the engine finds secrets and configs. */
-  readonly held: HeldObjects;
+  readonly held: DependencyStore;
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;

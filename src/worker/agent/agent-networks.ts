@@ -16,20 +16,20 @@ import type { Channel } from "../../system/rpc.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
-import type { AskingContainers } from "../engine/engine-networks.ts";
+import type { StandaloneContainers } from "../engine/engine-networks.ts";
 import { overlaysOf } from "../engine/docker/joined-networks.ts";
 
 /** What the agent needs of the networks of its node. */
-export interface CarriedNetworks {
+export interface AgentNetworks {
   /** Messages of another stream follow; gives its number. */
   begin(): number;
   accept(change: OverlayChange, signal: AbortSignal): Promise<void>;
   /** Waits until something else is in force than `told`. */
-  news(told: InForce | undefined, signal: AbortSignal): Promise<InForce>;
+  news(lastReported: AppliedVersion | undefined, signal: AbortSignal): Promise<AppliedVersion>;
   /** This manager knows nothing of networks: nobody waits for what it will not say. */
   unheard(): void;
   /** Containers of nobody's service that ask to be on networks. */
-  readonly containers: AskingContainers;
+  readonly containers: StandaloneContainers;
   ready(networkIds: readonly string[], signal: AbortSignal): Promise<void>;
   /** What this node finds when it looks at a network. */
   check(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]>;
@@ -37,7 +37,7 @@ export interface CarriedNetworks {
   run(signal: AbortSignal, managers: () => readonly string[]): Promise<void>;
 }
 
-export interface InForce {
+export interface AppliedVersion {
   readonly stream: number;
   readonly version: number;
   readonly failed: Readonly<Record<string, string>>;
@@ -45,7 +45,7 @@ export interface InForce {
 
 export interface OverlayCall {
   readonly channel: Channel;
-  readonly networks: CarriedNetworks;
+  readonly networks: AgentNetworks;
   readonly sessionId: string;
   readonly clock: Clock;
   readonly log: Log;
@@ -55,7 +55,7 @@ export interface OverlayCall {
 const RETRY_MS = 500;
 const MAX_CHECKS = 16;
 /** A manager that knows nothing of networks may be replaced by one that does. */
-const UNKNOWN_RETRY_MS = 30_000;
+const UNIMPLEMENTED_RETRY_MS = 30_000;
 
 /**
  * Hears from the session's manager what this node's networks are like, and tells it what is in force,
@@ -67,17 +67,17 @@ export async function followOverlays(call: OverlayCall, signal: AbortSignal): Pr
     let retryInMs = RETRY_MS;
     try {
       const stream = call.networks.begin();
-      const asked = new AskedChecks();
-      const works = [
-        (inner: AbortSignal) => watch(call, asked, inner),
-        (inner: AbortSignal) => answerChecks(call, asked, inner),
+      const pending = new PendingChecks();
+      const loops = [
+        (inner: AbortSignal) => watch(call, pending, inner),
+        (inner: AbortSignal) => answerChecks(call, pending, inner),
         (inner: AbortSignal) => acknowledge(call, stream, inner),
       ];
-      await runConcurrently(signal, works, { untilFirst: true });
+      await runConcurrently(signal, loops, { untilFirst: true });
     } catch (error) {
       if (signal.aborted) return;
       if (errorCodeOf(error) === "unimplemented") {
-        retryInMs = UNKNOWN_RETRY_MS;
+        retryInMs = UNIMPLEMENTED_RETRY_MS;
         call.networks.unheard();
       } else log.info("networks are not heard of", { retryInMs, reason: messageOf(error) });
     }
@@ -91,7 +91,7 @@ export function networkIdsOf(task: Task): readonly string[] {
 }
 
 /** Checks that a manager has asked for, and that are not answered. */
-class AskedChecks {
+class PendingChecks {
   readonly wake = new Wake();
   #waiting: OverlayCheck[] = [];
 
@@ -109,29 +109,29 @@ class AskedChecks {
 
 async function watch(
   { channel, networks, sessionId }: OverlayCall,
-  asked: AskedChecks,
+  pending: PendingChecks,
   signal: AbortSignal,
 ): Promise<void> {
   const request = makeWatchOverlaysRequest({ sessionId });
   const changes = channel.serverStream(OverlaysService.Watch, request, { signal });
   for await (const change of changes) {
     await networks.accept(change, signal);
-    asked.put(change.checks);
+    pending.put(change.checks);
   }
 }
 
 async function answerChecks(
   { channel, networks, sessionId, clock, rpcTimeoutMs }: OverlayCall,
-  asked: AskedChecks,
+  pending: PendingChecks,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    await asked.wake.wait(signal);
-    for (const { id: checkId, networkId } of asked.take()) {
-      const findings = await look(networks, networkId, signal);
+    await pending.wake.wait(signal);
+    for (const { id: checkId, networkId } of pending.take()) {
+      const findings = await runCheck(networks, networkId, signal);
       const request = makeNetworkCheckedRequest({ sessionId, checkId, findings });
-      await withDeadline(clock, rpcTimeoutMs, signal, (inTime) =>
-        channel.unary(OverlaysService.Checked, request, { signal: inTime }),
+      await withDeadline(clock, rpcTimeoutMs, signal, (deadline) =>
+        channel.unary(OverlaysService.Checked, request, { signal: deadline }),
       );
     }
   }
@@ -142,22 +142,22 @@ async function acknowledge(
   stream: number,
   signal: AbortSignal,
 ): Promise<void> {
-  let told: InForce | undefined;
+  let lastReported: AppliedVersion | undefined;
   for (;;) {
-    const news = await networks.news(told, signal);
-    told = news;
+    const current = await networks.news(lastReported, signal);
+    lastReported = current;
     // What an earlier manager said is nothing to this one.
-    if (news.stream !== stream) continue;
-    const { version, failed } = news;
+    if (current.stream !== stream) continue;
+    const { version, failed } = current;
     const request = makeOverlaysAppliedRequest({ sessionId, version, failed });
-    await withDeadline(clock, rpcTimeoutMs, signal, (inTime) =>
-      channel.unary(OverlaysService.Applied, request, { signal: inTime }),
+    await withDeadline(clock, rpcTimeoutMs, signal, (deadline) =>
+      channel.unary(OverlaysService.Applied, request, { signal: deadline }),
     );
   }
 }
 
-async function look(
-  networks: CarriedNetworks,
+async function runCheck(
+  networks: AgentNetworks,
   networkId: string,
   signal: AbortSignal,
 ): Promise<readonly NetworkFinding[]> {

@@ -12,17 +12,17 @@ import type { Engine } from "../engine/engine.ts";
 import { AGENT_DEFAULTS } from "./agent-deps.ts";
 import type { AgentDeps, AgentOptions } from "./agent-deps.ts";
 import { SessionBackoff, retry } from "../../system/async/retry.ts";
-import { askForNetworks } from "./attachments.ts";
+import { requestAttachments } from "./attachments.ts";
 import { followOverlays } from "./agent-networks.ts";
 import { EarlierTasks } from "./tasks/earlier-tasks.ts";
 import { ExpandingEngine } from "./tasks/expanding-engine.ts";
 import { KnownManagers } from "./known-managers.ts";
 import { findLeader } from "./leader-search.ts";
 import { NodeDescriber } from "./node-describer.ts";
-import { LogAnswers } from "./log-publisher.ts";
-import { PassageAnswers } from "./passages.ts";
+import { LogPublisher } from "./log-publisher.ts";
+import { PassageAcceptor } from "./passages.ts";
 import { Reporter } from "./tasks/reporter.ts";
-import { DescriptionChanged, holdSession } from "./session.ts";
+import { DescriptionChanged, runSession } from "./session.ts";
 import { TaskJournal } from "./tasks/task-journal.ts";
 import { TaskSet } from "./tasks/task-set.ts";
 
@@ -40,13 +40,13 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const journal = new TaskJournal(storage, clock);
   const reporter = new Reporter({ clock, log, rpcTimeoutMs: options.rpcTimeoutMs });
   const tasks = new TaskSet({ engine, clock, log, journal, reporter, held, earlier });
-  const logs = new LogAnswers({ engine, clock, log, tasks });
+  const logs = new LogPublisher({ engine, clock, log, tasks });
   const { passages: server } = deps;
-  const passages = server && new PassageAnswers({ server, clock, log, tasks });
+  const passages = server && new PassageAcceptor({ server, clock, log, tasks });
   const managers = new KnownManagers([...(await journal.readManagers()), ...deps.managers]);
-  const known = await journal.readTasks();
-  await withdrawLeftovers(engine, known, log, signal);
-  tasks.adopt(known);
+  const journaledTasks = await journal.readTasks();
+  await removeLeftoverFiles(engine, journaledTasks, log, signal);
+  tasks.adopt(journaledTasks);
   const sessions = new Sessions(
     { ...deps, log, options },
     { journal, reporter, tasks, logs, passages, managers },
@@ -63,20 +63,20 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
  * Files of tasks that ended, or were forgotten, while no daemon ran. What runs keeps its files though
  * the journal is lost: its managers say soon whether it is this node's, and the rest is swept then.
  */
-async function withdrawLeftovers(
+async function removeLeftoverFiles(
   engine: Engine,
-  known: readonly Task[],
+  journaledTasks: readonly Task[],
   log: Log,
   signal: AbortSignal,
 ): Promise<void> {
-  const provided = await engine.provided();
-  if (provided.length === 0) return;
+  const taskIds = await engine.provided();
+  if (taskIds.length === 0) return;
   const alive = new Map(
-    known.map(({ id, status }) => [id, !isTerminal(status?.state ?? TaskState.NEW)]),
+    journaledTasks.map(({ id, status }) => [id, !isTerminal(status?.state ?? TaskState.NEW)]),
   );
-  const isForgotten = provided.some((taskId) => !alive.has(taskId));
-  const running = isForgotten ? await runningIn(engine, signal) : undefined;
-  for (const taskId of provided) {
+  const hasUnknownTask = taskIds.some((taskId) => !alive.has(taskId));
+  const running = hasUnknownTask ? await runningTaskIds(engine, signal) : undefined;
+  for (const taskId of taskIds) {
     if (alive.get(taskId) ?? running?.has(taskId) ?? true) continue;
     log.info("files of a task that is over removed", { taskId });
     await engine.withdraw(taskId);
@@ -84,32 +84,32 @@ async function withdrawLeftovers(
 }
 
 /** What the engine runs, if it can be asked. */
-async function runningIn(
+async function runningTaskIds(
   engine: Engine,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string> | undefined> {
   try {
-    const held = await engine.list(signal);
-    return new Set(held.flatMap(({ taskId, running }) => (running ? taskId : [])));
+    const tasks = await engine.list(signal);
+    return new Set(tasks.flatMap(({ taskId, running }) => (running ? taskId : [])));
   } catch (error) {
     if (signal.aborted || !isTemporary(error)) throw error;
     return undefined;
   }
 }
 
-interface Parts {
+interface AgentComponents {
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
   readonly tasks: TaskSet;
-  readonly logs: LogAnswers;
-  readonly passages: PassageAnswers | undefined;
+  readonly logs: LogPublisher;
+  readonly passages: PassageAcceptor | undefined;
   readonly managers: KnownManagers;
 }
 
 type SessionsDeps = AgentDeps & { readonly options: AgentOptions };
 
 /** A session that lasted this long was a good one: losing it is the first failure. */
-const GOOD_SESSION_MS = 1_000;
+const STABLE_SESSION_MS = 1_000;
 const MAX_OPEN_MS = attemptTimeoutMs(Infinity);
 const DESCRIBE_RETRY_MS = 1_000;
 const WARN_FROM_MS = 500;
@@ -117,26 +117,26 @@ const WARN_FROM_MS = 500;
 /** Holds a session with one manager after another. */
 class Sessions {
   readonly #deps: SessionsDeps;
-  readonly #parts: Parts;
+  readonly #components: AgentComponents;
   readonly #prng: Prng;
   readonly #backoff: SessionBackoff;
-  readonly #described: Wake;
+  readonly #descriptionChanged: Wake;
   readonly #describer: NodeDescriber;
   #sessionId = "";
-  #justTried: string | undefined;
+  #lastAddress: string | undefined;
   #openTimeoutMs: number;
   /** When the last session was opened, in monotonic time; absent when it was not. */
   #openedAtMs: number | undefined;
   /** When the last good session was lost, or this agent started. */
   #lostAtMs: number;
 
-  constructor(deps: SessionsDeps, parts: Parts) {
+  constructor(deps: SessionsDeps, components: AgentComponents) {
     this.#deps = deps;
-    this.#parts = parts;
+    this.#components = components;
     this.#prng = deps.entropy.prng();
     this.#backoff = new SessionBackoff(this.#prng);
-    this.#described = deps.described ?? new Wake();
-    this.#describer = new NodeDescriber({ ...deps, described: this.#described });
+    this.#descriptionChanged = deps.described ?? new Wake();
+    this.#describer = new NodeDescriber({ ...deps, described: this.#descriptionChanged });
     this.#openTimeoutMs = deps.options.openTimeoutMs;
     this.#lostAtMs = deps.clock.monotonicMs();
   }
@@ -145,20 +145,20 @@ class Sessions {
     let description = await this.#describe(signal);
     while (!signal.aborted) {
       try {
-        await this.#hold(description, signal);
+        await this.#runSession(description, signal);
       } catch (error) {
         if (signal.aborted) return;
         if (error instanceof DescriptionChanged) {
           description = error.description;
-          this.#justTried = undefined;
+          this.#lastAddress = undefined;
           this.#lostAtMs = this.#deps.clock.monotonicMs();
           continue;
         }
-        this.#learn();
+        this.#recordFailure();
         this.#deps.onNoSession?.(error);
         const retryInMs = Math.round(this.#backoff.nextMs());
         const { log, clock } = this.#deps;
-        const fields = { address: this.#justTried, retryInMs, reason: messageOf(error) };
+        const fields = { address: this.#lastAddress, retryInMs, reason: messageOf(error) };
         if (retryInMs < WARN_FROM_MS) log.info("no session", fields);
         else log.warn("no session", fields);
         await clock.sleep(retryInMs, signal);
@@ -167,16 +167,16 @@ class Sessions {
   }
 
   /** One session, from opening it to its loss, which is thrown. */
-  async #hold(description: NodeDescription | undefined, signal: AbortSignal): Promise<void> {
+  async #runSession(description: NodeDescription | undefined, signal: AbortSignal): Promise<void> {
     const { clock, log, options } = this.#deps;
-    const { managers, reporter, tasks, logs, passages } = this.#parts;
+    const { managers, reporter, tasks, logs, passages } = this.#components;
     this.#openedAtMs = undefined;
-    const [lostAtMs, justTried] = [this.#lostAtMs, this.#justTried];
+    const [lostAtMs, justTried] = [this.#lostAtMs, this.#lastAddress];
     const search = { ...this.#deps, managers, prng: this.#prng };
     const target = await findLeader(search, { lostAtMs, justTried }, signal);
     if (target === undefined) throw new Error("No manager is known");
     const { channel, address } = target;
-    this.#justTried = address;
+    this.#lastAddress = address;
     const onMessage = (message: SessionMessage): void => {
       if (this.#openedAtMs === undefined) {
         this.#openedAtMs = clock.monotonicMs();
@@ -186,14 +186,14 @@ class Sessions {
       this.#onMessage(message);
     };
     try {
-      await holdSession(
+      await runSession(
         {
           channel,
           clock,
           log,
           options,
           describe: (inner) => this.#describer.describe(inner),
-          described: this.#described,
+          described: this.#descriptionChanged,
           description,
           sessionId: this.#sessionId,
           openTimeoutMs: this.#openTimeoutMs,
@@ -209,7 +209,7 @@ class Sessions {
             const call = { channel, networks, containers, sessionId, clock, log, rpcTimeoutMs };
             await runConcurrently(inner, [
               (each) => followOverlays(call, each),
-              (each) => askForNetworks(call, each),
+              (each) => requestAttachments(call, each),
             ]);
           },
           report: (sessionId, inner) => reporter.run(channel, sessionId, inner),
@@ -222,20 +222,21 @@ class Sessions {
   }
 
   #onMessage(message: SessionMessage): void {
-    const { managers, journal } = this.#parts;
+    const { managers, journal } = this.#components;
     this.#sessionId = message.sessionId;
     if (managers.replace(message.managers)) journal.putManagers(managers.addresses);
     this.#deps.onSession(message);
   }
 
   /** Every session ends by a failure; how soon says whether to hurry. */
-  #learn(): void {
+  #recordFailure(): void {
     const { clock, options } = this.#deps;
-    if (this.#justTried !== undefined) this.#parts.managers.observe(this.#justTried, "badly");
+    if (this.#lastAddress !== undefined)
+      this.#components.managers.observe(this.#lastAddress, "badly");
     if (this.#openedAtMs === undefined) {
       // A busy machine gets more time with every attempt.
       this.#openTimeoutMs = Math.min(this.#openTimeoutMs * 1.5, MAX_OPEN_MS);
-    } else if (clock.monotonicMs() - this.#openedAtMs >= GOOD_SESSION_MS) {
+    } else if (clock.monotonicMs() - this.#openedAtMs >= STABLE_SESSION_MS) {
       this.#openTimeoutMs = options.openTimeoutMs;
       this.#lostAtMs = clock.monotonicMs();
       this.#backoff.reset();

@@ -11,11 +11,11 @@ import type { Channel } from "../../system/rpc.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { ResourceAllocatorService } from "../../wire/generated/services.ts";
-import type { AskingContainer, AskingContainers } from "../engine/engine-networks.ts";
+import type { StandaloneContainer, StandaloneContainers } from "../engine/engine-networks.ts";
 
 export interface AttachmentCall {
   readonly channel: Channel;
-  readonly containers: AskingContainers;
+  readonly containers: StandaloneContainers;
   readonly clock: Clock;
   readonly log: Log;
   readonly rpcTimeoutMs: number;
@@ -29,16 +29,16 @@ const REFUSED_RETRY_MS = 10_000;
  * Asks the managers for networks for containers of this node's engine that belong to no service and
  * carry a label that names them. Each becomes a task of this node; asking twice gives the same one.
  */
-export async function askForNetworks(call: AttachmentCall, signal: AbortSignal): Promise<void> {
+export async function requestAttachments(call: AttachmentCall, signal: AbortSignal): Promise<void> {
   const wake = new Wake();
   wake.set();
   await runConcurrently(signal, [
-    (inner) => follow(call, wake, inner),
-    (inner) => askOverAndOver(call, wake, inner),
+    (inner) => watchContainers(call, wake, inner),
+    (inner) => runRequestLoop(call, wake, inner),
   ]);
 }
 
-async function follow(
+async function watchContainers(
   { containers, clock, log }: AttachmentCall,
   wake: Wake,
   signal: AbortSignal,
@@ -55,61 +55,65 @@ async function follow(
   }
 }
 
-async function askOverAndOver(
+async function runRequestLoop(
   call: AttachmentCall,
   wake: Wake,
   signal: AbortSignal,
 ): Promise<void> {
   const { containers, clock, log } = call;
-  let settled: ReadonlySet<string> = new Set();
-  let cancelAgain = (): void => undefined;
-  signal.addEventListener("abort", () => cancelAgain(), { once: true });
+  let previousGrants: ReadonlySet<string> = new Set();
+  let cancelRetry = (): void => undefined;
+  signal.addEventListener("abort", () => cancelRetry(), { once: true });
   while (!signal.aborted) {
     await wake.wait(signal);
-    cancelAgain();
+    cancelRetry();
     if (signal.aborted) return;
-    const granted = new Set<string>();
-    let againInMs: number | undefined;
+    const grants = new Set<string>();
+    let retryDelayMs: number | undefined;
     try {
       for (const container of await containers.asking(signal)) {
-        for (const asked of container.networks) {
-          const key = `${container.id} ${asked.network}`;
-          if (settled.has(key) || (await ask(call, container, asked, signal))) granted.add(key);
-          else againInMs = REFUSED_RETRY_MS;
+        for (const request of container.networks) {
+          const key = `${container.id} ${request.network}`;
+          if (
+            previousGrants.has(key) ||
+            (await requestAttachment(call, container, request, signal))
+          )
+            grants.add(key);
+          else retryDelayMs = REFUSED_RETRY_MS;
         }
       }
-      settled = granted;
+      previousGrants = grants;
     } catch (error) {
       if (signal.aborted) return;
-      againInMs = RETRY_MS;
+      retryDelayMs = RETRY_MS;
       log.info("networks for containers cannot be asked for", {
-        retryInMs: againInMs,
+        retryInMs: retryDelayMs,
         reason: messageOf(error),
       });
     }
-    if (againInMs !== undefined) cancelAgain = clock.after(againInMs, () => wake.set());
+    if (retryDelayMs !== undefined) cancelRetry = clock.after(retryDelayMs, () => wake.set());
   }
 }
 
 /** Whether it was granted; a refusal is logged. */
-async function ask(
+async function requestAttachment(
   { channel, clock, log, rpcTimeoutMs }: AttachmentCall,
-  { id, name }: AskingContainer,
+  { id, name }: StandaloneContainer,
   { network, aliases }: RequestedNetwork,
   signal: AbortSignal,
 ): Promise<boolean> {
   const config = makeNetworkAttachmentConfig({ target: network, aliases: [name, ...aliases] });
   const request = makeAttachNetworkRequest({ config, containerId: id });
   try {
-    await withDeadline(clock, rpcTimeoutMs, signal, (inTime) =>
-      channel.unary(ResourceAllocatorService.AttachNetwork, request, { signal: inTime }),
+    await withDeadline(clock, rpcTimeoutMs, signal, (deadline) =>
+      channel.unary(ResourceAllocatorService.AttachNetwork, request, { signal: deadline }),
     );
     log.info("container is to join a network", { path: name, network });
     return true;
   } catch (error) {
     const code = errorCodeOf(error);
-    const refused = ["notFound", "permissionDenied", "unimplemented", "invalidArgument"];
-    if (!refused.includes(code)) throw error;
+    const refusalCodes = ["notFound", "permissionDenied", "unimplemented", "invalidArgument"];
+    if (!refusalCodes.includes(code)) throw error;
     log.warn("container may not join a network", {
       ...{ path: name, network },
       reason: messageOf(error),

@@ -24,13 +24,13 @@ export class KnownManagers {
   /** Takes the cluster's own list; true when the addresses changed. An empty list says nothing. */
   replace(managers: readonly WeightedPeer[]): boolean {
     const before = this.addresses;
-    const told = new Map<string, number>();
+    const newWeights = new Map<string, number>();
     for (const { peer, weight } of managers) {
-      if (peer !== undefined && peer.addr !== "") told.set(peer.addr, weight);
+      if (peer !== undefined && peer.addr !== "") newWeights.set(peer.addr, weight);
     }
-    if (told.size === 0) return false;
-    for (const address of before) if (!told.has(address)) this.#weights.delete(address);
-    for (const [address, weight] of told) {
+    if (newWeights.size === 0) return false;
+    for (const address of before) if (!newWeights.has(address)) this.#weights.delete(address);
+    for (const [address, weight] of newWeights) {
       // What was learnt of a manager here counts more than what it is told to be.
       if (!this.#weights.has(address)) this.#weights.set(address, clamp(weight));
     }
@@ -39,10 +39,10 @@ export class KnownManagers {
   }
 
   /** Notes how a call to a manager went. */
-  observe(address: string, went: "well" | "badly"): void {
+  observe(address: string, outcome: "well" | "badly"): void {
     const known = this.#weights.get(address);
     if (known === undefined) return;
-    const observed = went === "well" ? OBSERVATION : -OBSERVATION;
+    const observed = outcome === "well" ? OBSERVATION : -OBSERVATION;
     this.#weights.set(address, clamp(known * (1 - SMOOTHING) + observed * SMOOTHING));
   }
 
@@ -50,18 +50,18 @@ export class KnownManagers {
    * All managers in the order in which to ask them: drawn in proportion to how well they did, with the
    * one just tried last.
    */
-  order(prng: Prng, justTried: string | undefined): readonly string[] {
-    const rest = this.addresses.filter((address) => address !== justTried);
+  order(prng: Prng, lastAddress: string | undefined): readonly string[] {
+    const rest = this.addresses.filter((address) => address !== lastAddress);
     const drawn: string[] = [];
     while (rest.length > 0) drawn.push(...rest.splice(this.#draw(prng, rest), 1));
-    const isKnown = justTried !== undefined && this.#weights.has(justTried);
-    return isKnown ? [...drawn, justTried] : drawn;
+    const isKnown = lastAddress !== undefined && this.#weights.has(lastAddress);
+    return isKnown ? [...drawn, lastAddress] : drawn;
   }
 
   #draw(prng: Prng, candidates: readonly string[]): number {
     const weightOf = (address: string): number => this.#weights.get(address) ?? 0;
-    const least = Math.min(...candidates.map(weightOf));
-    const shares = candidates.map((address) => weightOf(address) - least + BIAS);
+    const minWeight = Math.min(...candidates.map(weightOf));
+    const shares = candidates.map((address) => weightOf(address) - minWeight + BIAS);
     let drawn = prng.unit() * shares.reduce((sum, share) => sum + share, 0);
     for (const [index, share] of shares.entries()) {
       drawn -= share;

@@ -51,40 +51,44 @@ export async function findLeader(
   const addresses = justTried === OWN_MANAGER ? [...known, ...own] : [...own, ...known];
   const { controller, release } = childController(signal);
   let found: Target | undefined;
-  const ask = async (address: string, answered: Wake): Promise<void> => {
-    const target = await askRepeatedly(deps, { address, lostAtMs, answered }, controller.signal);
+  const probe = async (address: string, attemptFailed: Wake): Promise<void> => {
+    const target = await probeUntilLeader(
+      deps,
+      { address, lostAtMs, attemptFailed },
+      controller.signal,
+    );
     if (target === undefined) return;
     if (found === undefined) found = target;
     else target.channel.close();
     controller.abort();
   };
   try {
-    const asking: Promise<void>[] = [];
+    const probes: Promise<void>[] = [];
     for (const address of addresses) {
       if (controller.signal.aborted) break;
-      const answered = new Wake();
-      const cancel = clock.after(STAGGER_MS, () => answered.set());
-      asking.push(ask(address, answered));
-      await answered.wait(controller.signal);
+      const attemptFailed = new Wake();
+      const cancel = clock.after(STAGGER_MS, () => attemptFailed.set());
+      probes.push(probe(address, attemptFailed));
+      await attemptFailed.wait(controller.signal);
       cancel();
     }
-    await Promise.all(asking);
+    await Promise.all(probes);
     return found;
   } finally {
     release();
   }
 }
 
-interface Question {
+interface ManagerProbe {
   readonly address: string;
   readonly lostAtMs: number;
   /** Set after every attempt that failed. */
-  readonly answered: Wake;
+  readonly attemptFailed: Wake;
 }
 
-async function askRepeatedly(
+async function probeUntilLeader(
   deps: LeaderSearchDeps,
-  { address, lostAtMs, answered }: Question,
+  { address, lostAtMs, attemptFailed }: ManagerProbe,
   signal: AbortSignal,
 ): Promise<Target | undefined> {
   const { dialer, ownManager, managers, clock, prng, log, onNoSession } = deps;
@@ -95,7 +99,7 @@ async function askRepeatedly(
     try {
       channel ??= address === OWN_MANAGER ? ownManager?.() : dialer.certified(address);
       if (channel) {
-        await askForLeader(channel, clock, timeoutMs, signal);
+        await probeLeader(channel, clock, timeoutMs, signal);
         return { channel, address };
       }
     } catch (error) {
@@ -112,7 +116,7 @@ async function askRepeatedly(
       lastReason = reason;
       onNoSession?.(error);
     }
-    answered.set();
+    attemptFailed.set();
     await clock.sleep(prng.unit() * retryDelayLimitMs(clock.monotonicMs() - lostAtMs), signal);
   }
   channel?.close();
@@ -125,7 +129,7 @@ function hasNoLeader(error: unknown): boolean {
 }
 
 /** Codes of calls that did not get through to a leader. */
-const UNREACHED: ReadonlySet<ErrorCode> = new Set([
+const UNREACHABLE_CODES: ReadonlySet<ErrorCode> = new Set([
   "unavailable",
   "deadlineExceeded",
   "cancelled",
@@ -136,7 +140,7 @@ const UNREACHED: ReadonlySet<ErrorCode> = new Set([
  * Resolves if a leader answers. It has no session with an empty id, so it refuses the heartbeat, which
  * then changes nothing.
  */
-async function askForLeader(
+async function probeLeader(
   channel: Channel,
   clock: Clock,
   timeoutMs: number,
@@ -148,10 +152,10 @@ async function askForLeader(
       clock,
       timeoutMs,
       signal,
-      (inTime) => channel.unary(DispatcherService.Heartbeat, heartbeat, { signal: inTime }),
+      (deadline) => channel.unary(DispatcherService.Heartbeat, heartbeat, { signal: deadline }),
       STALL_TOLERANT,
     );
   } catch (error) {
-    if (UNREACHED.has(errorCodeOf(error))) throw error;
+    if (UNREACHABLE_CODES.has(errorCodeOf(error))) throw error;
   }
 }

@@ -33,7 +33,7 @@ export interface LoggedTasks {
   onAssigned(listener: (task: Task) => void): () => void;
 }
 
-export interface LogAnswersDeps {
+export interface LogPublisherDeps {
   readonly engine: Engine;
   readonly clock: Clock;
   readonly log: Log;
@@ -41,7 +41,7 @@ export interface LogAnswersDeps {
 }
 
 /** Containers whose logs are read at once for a reader who does not follow. */
-const READ_AT_ONCE = 8;
+const MAX_CONCURRENT_READS = 8;
 const RETRY_MS = 1_000;
 /** A reader who does not follow is not kept waiting for an engine that is gone. */
 const MAX_RETRIES = 5;
@@ -50,10 +50,10 @@ const MAX_RETRIES = 5;
  * Answers what a manager asks for logs: one stream of messages for each thing asked, until it is
  * taken back or everything was sent. Source of the protocol: swarmkit agent/worker.go.
  */
-export class LogAnswers {
-  readonly #deps: LogAnswersDeps;
+export class LogPublisher {
+  readonly #deps: LogPublisherDeps;
 
-  constructor(deps: LogAnswersDeps) {
+  constructor(deps: LogPublisherDeps) {
     this.#deps = deps;
   }
 
@@ -61,28 +61,28 @@ export class LogAnswers {
   async run(channel: Channel, signal: AbortSignal): Promise<void> {
     const { log } = this.#deps;
     const { controller, release } = childController(signal);
-    const answers = new Map<string, AbortController>();
-    const lives = new Set<Promise<void>>();
-    const begin = (asked: SubscriptionMessage): void => {
-      const { controller: own, release: forget } = childController(controller.signal);
-      answers.set(asked.id, own);
-      const life: Promise<void> = this.#answer(asked, channel, own.signal)
+    const subscriptions = new Map<string, AbortController>();
+    const publications = new Set<Promise<void>>();
+    const begin = (subscription: SubscriptionMessage): void => {
+      const { controller: child, release: releaseChild } = childController(controller.signal);
+      subscriptions.set(subscription.id, child);
+      const publication: Promise<void> = this.#publish(subscription, channel, child.signal)
         .catch((error: unknown) => {
-          if (!own.signal.aborted) log.info("logs not sent", { reason: messageOf(error) });
+          if (!child.signal.aborted) log.info("logs not sent", { reason: messageOf(error) });
         })
         .finally(() => {
-          forget();
-          if (answers.get(asked.id) === own) answers.delete(asked.id);
-          lives.delete(life);
+          releaseChild();
+          if (subscriptions.get(subscription.id) === child) subscriptions.delete(subscription.id);
+          publications.delete(publication);
         });
-      lives.add(life);
+      publications.add(publication);
     };
     try {
       const request = makeListenSubscriptionsRequest();
       const options = { signal };
       const stream = channel.serverStream(LogBrokerService.ListenSubscriptions, request, options);
       for await (const message of stream) {
-        answers.get(message.id)?.abort();
+        subscriptions.get(message.id)?.abort();
         if (!message.close) begin(message);
       }
     } catch (error) {
@@ -91,14 +91,18 @@ export class LogAnswers {
     } finally {
       controller.abort();
       release();
-      await Promise.all(lives);
+      await Promise.all(publications);
     }
   }
 
-  async #answer(asked: SubscriptionMessage, channel: Channel, signal: AbortSignal): Promise<void> {
+  async #publish(
+    subscription: SubscriptionMessage,
+    channel: Channel,
+    signal: AbortSignal,
+  ): Promise<void> {
     const queue = new BoundedQueue(LOG_QUEUE_LIMITS);
     const stream = channel.clientStream(LogBrokerService.PublishLogs, { signal });
-    const subscriptionId = asked.id;
+    const subscriptionId = subscription.id;
     const send = async (inner: AbortSignal): Promise<void> => {
       try {
         for (;;) {
@@ -114,7 +118,7 @@ export class LogAnswers {
       }
     };
     const collect = async (inner: AbortSignal): Promise<void> => {
-      await this.#collect(asked, queue, inner);
+      await this.#collect(subscription, queue, inner);
       queue.end();
     };
     await runConcurrently(signal, [send, collect]);
@@ -122,22 +126,22 @@ export class LogAnswers {
 
   /** Puts all that is asked for into the queue; where the reader follows, until the signal aborts. */
   async #collect(
-    asked: SubscriptionMessage,
+    subscription: SubscriptionMessage,
     queue: BoundedQueue<LogMessage>,
     signal: AbortSignal,
   ): Promise<void> {
     const { tasks } = this.#deps;
-    const options = asked.options ?? makeLogSubscriptionOptions();
+    const options = subscription.options ?? makeLogSubscriptionOptions();
     if (!options.follow) {
-      const semaphore = new Semaphore(READ_AT_ONCE);
-      const selected = tasks.tasks.filter((task) => isSelected(task, asked));
+      const semaphore = new Semaphore(MAX_CONCURRENT_READS);
+      const selected = tasks.tasks.filter((task) => isSelected(task, subscription));
       const read = (task: Task): Promise<void> => this.#read(task, options, queue, signal);
       await Promise.all(selected.map((task) => semaphore.run(signal, () => read(task))));
       return;
     }
     const reads = new Map<string, Promise<void>>();
     const include = (task: Task): void => {
-      if (reads.has(task.id) || !isSelected(task, asked) || signal.aborted) return;
+      if (reads.has(task.id) || !isSelected(task, subscription) || signal.aborted) return;
       reads.set(task.id, this.#read(task, options, queue, signal));
     };
     const stop = tasks.onAssigned(include);
@@ -150,13 +154,13 @@ export class LogAnswers {
   /** One task's part. What cannot be had is told in its place; only the reader's end ends it early. */
   async #read(
     task: Task,
-    wanted: LogSubscriptionOptions,
+    initialOptions: LogSubscriptionOptions,
     queue: BoundedQueue<LogMessage>,
     signal: AbortSignal,
   ): Promise<void> {
     const { engine, clock } = this.#deps;
     const position = new LogPosition();
-    let options = wanted;
+    let options = initialOptions;
     for (let retries = 0; ; retries++) {
       try {
         for await (const line of engine.logs(task, options, signal)) {
@@ -167,8 +171,8 @@ export class LogAnswers {
         return;
       } catch (error) {
         if (signal.aborted) return;
-        const isWorthIt = isTemporary(error) && (wanted.follow || retries < MAX_RETRIES);
-        if (!isWorthIt) {
+        const shouldRetry = isTemporary(error) && (initialOptions.follow || retries < MAX_RETRIES);
+        if (!shouldRetry) {
           queue.push([this.#notice(task, messageOf(error))]);
           return;
         }
@@ -177,7 +181,7 @@ export class LogAnswers {
       // From where it was interrupted.
       position.resume();
       const since = position.since([task.id]);
-      if (since !== undefined) options = { ...wanted, since, tail: 0 };
+      if (since !== undefined) options = { ...initialOptions, since, tail: 0 };
     }
   }
 

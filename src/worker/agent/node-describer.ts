@@ -23,7 +23,7 @@ const RETRY_MS = 1_000;
 export class NodeDescriber {
   readonly #deps: NodeDescriberDeps;
   #last: NodeDescription | undefined;
-  #silentFromMs: number | undefined;
+  #unreachableSinceMs: number | undefined;
 
   constructor(deps: NodeDescriberDeps) {
     this.#deps = deps;
@@ -34,17 +34,17 @@ export class NodeDescriber {
     const { clock, log, describe, describeWithoutEngine, described } = this.#deps;
     try {
       this.#last = await describe(signal);
-      if (this.#silentFromMs !== undefined) log.info("the engine answers again");
-      this.#silentFromMs = undefined;
+      if (this.#unreachableSinceMs !== undefined) log.info("the engine answers again");
+      this.#unreachableSinceMs = undefined;
       return this.#last;
     } catch (error) {
       if (signal.aborted || !describeWithoutEngine) throw error;
-      if (this.#silentFromMs === undefined) {
+      if (this.#unreachableSinceMs === undefined) {
         log.warn("the engine does not answer: tasks wait for it", { reason: messageOf(error) });
       }
-      this.#silentFromMs ??= clock.monotonicMs();
+      this.#unreachableSinceMs ??= clock.monotonicMs();
       clock.after(RETRY_MS, () => described.set());
-      const isRestarting = clock.monotonicMs() - this.#silentFromMs < ENGINE_RESTART_MS;
+      const isRestarting = clock.monotonicMs() - this.#unreachableSinceMs < ENGINE_RESTART_MS;
       return isRestarting ? this.#last : describeWithoutEngine();
     }
   }

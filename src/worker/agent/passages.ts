@@ -41,15 +41,15 @@ export interface PassagesDeps {
 
 const RETRY_MS = 500;
 /** A manager that knows nothing of passages may be replaced by one that does. */
-const UNKNOWN_RETRY_MS = 30_000;
+const UNIMPLEMENTED_RETRY_MS = 30_000;
 /** So often a passage that is silent is tried. */
-const BEAT_MS = 10_000;
+const KEEPALIVE_MS = 10_000;
 /** No manager opens as many at once. */
 const MAX_PASSAGES = 256;
 const TOO_MANY = "The node has too many requests for containers under way";
 
 /** Takes up the passages that the session's manager asks for; none outlives the session. */
-export class PassageAnswers {
+export class PassageAcceptor {
   readonly #deps: PassagesDeps;
 
   constructor(deps: PassagesDeps) {
@@ -65,7 +65,7 @@ export class PassageAnswers {
         await this.#listen(channel, signal);
       } catch (error) {
         if (signal.aborted) return;
-        if (errorCodeOf(error) === "unimplemented") retryInMs = UNKNOWN_RETRY_MS;
+        if (errorCodeOf(error) === "unimplemented") retryInMs = UNIMPLEMENTED_RETRY_MS;
         else log.info("managers cannot reach containers here", { reason: messageOf(error) });
       }
       await clock.sleep(retryInMs, signal);
@@ -75,31 +75,31 @@ export class PassageAnswers {
   async #listen(channel: Channel, signal: AbortSignal): Promise<void> {
     const { log } = this.#deps;
     const { controller, release } = childController(signal);
-    const lives = new Set<Promise<void>>();
+    const handlers = new Set<Promise<void>>();
     try {
       const request = makeListenPassagesRequest();
       for await (const call of channel.serverStream(PassagesService.Listen, request, { signal })) {
-        const refusal = lives.size >= MAX_PASSAGES ? TOO_MANY : this.#refusalOf(call);
+        const refusal = handlers.size >= MAX_PASSAGES ? TOO_MANY : this.#refusalOf(call);
         const answer =
           refusal === undefined
-            ? this.#takeUp(call, channel, controller.signal)
+            ? this.#accept(call, channel, controller.signal)
             : this.#refuse(call, refusal, channel, controller.signal);
-        const life: Promise<void> = answer
+        const handler: Promise<void> = answer
           .catch((error: unknown) => {
             if (controller.signal.aborted) return;
             log.debug("a request for a container broke off", { reason: messageOf(error) });
           })
-          .finally(() => lives.delete(life));
-        lives.add(life);
+          .finally(() => handlers.delete(handler));
+        handlers.add(handler);
       }
     } finally {
       controller.abort(new OperationalError("cancelled", "The session with the manager ended"));
       release();
-      await Promise.all(lives);
+      await Promise.all(handlers);
     }
   }
 
-  async #takeUp(call: PassageCall, channel: Channel, parent: AbortSignal): Promise<void> {
+  async #accept(call: PassageCall, channel: Channel, parent: AbortSignal): Promise<void> {
     const { passageId } = call;
     const { controller, release } = childController(parent);
     const { signal } = controller;
@@ -109,13 +109,13 @@ export class PassageAnswers {
       const request = makeReceivePassageRequest({ passageId });
       const messages = channel.serverStream(PassagesService.Receive, request, { signal });
       let isFinished = false;
-      const beat = async (): Promise<void> => {
+      const ping = async (): Promise<void> => {
         if (!isFinished) await answers.send(makePassageBytes());
       };
-      void this.#giveUpUnless(beat, controller);
+      void this.#keepAlive(ping, controller);
       const passage: IncomingPassage = {
         call,
-        received: dataOf(begun(messages)),
+        received: dataOf(startEagerly(messages)),
         send: (data) => answers.send(makePassageBytes({ data })),
         finish: () => {
           isFinished = true;
@@ -133,12 +133,12 @@ export class PassageAnswers {
    * Ends a passage whose other side is gone: an engine that neither says nor takes anything, as of a
    * command that sleeps, would go on waiting for it.
    */
-  async #giveUpUnless(beat: () => Promise<void>, controller: AbortController): Promise<void> {
+  async #keepAlive(ping: () => Promise<void>, controller: AbortController): Promise<void> {
     const { signal } = controller;
     try {
       while (!signal.aborted) {
-        await this.#deps.clock.sleep(BEAT_MS, signal);
-        if (!signal.aborted) await beat();
+        await this.#deps.clock.sleep(KEEPALIVE_MS, signal);
+        if (!signal.aborted) await ping();
       }
     } catch (error) {
       controller.abort(error);
@@ -155,29 +155,31 @@ export class PassageAnswers {
       ...{ peer: managerId, taskId, reason: refusal },
     });
     const request = makeReceivePassageRequest({ passageId, refusal });
-    const nothing = channel.serverStream(PassagesService.Receive, request, { signal });
-    for await (const _ of nothing); // It ends by an error.
+    const stream = channel.serverStream(PassagesService.Receive, request, { signal });
+    for await (const _ of stream); // It ends by an error.
   }
 
   /** A manager's word is not enough: this node knows itself which containers are its tasks'. */
   #refusalOf({ taskId, containerId }: PassageCall): string | undefined {
     const task = this.#deps.tasks.tasks.find(({ id }) => id === taskId);
-    const own = task?.spec?.attachment === undefined ? task?.status?.container?.containerId : "";
-    if (own !== undefined && own !== "" && own === containerId) return undefined;
+    const ownContainerId =
+      task?.spec?.attachment === undefined ? task?.status?.container?.containerId : "";
+    if (ownContainerId !== undefined && ownContainerId !== "" && ownContainerId === containerId)
+      return undefined;
     return `Container ${containerId} is no task's of this node`;
   }
 }
 
 /** The call is made now: by it the manager knows that the passage was taken up. */
-function begun<T>(messages: AsyncIterable<T>): AsyncIterable<T> {
-  const all = messages[Symbol.asyncIterator]();
-  const first = all.next();
+function startEagerly<T>(messages: AsyncIterable<T>): AsyncIterable<T> {
+  const iterator = messages[Symbol.asyncIterator]();
+  const first = iterator.next();
   first.catch(() => undefined); // Told to whoever reads it.
   return (async function* (): AsyncGenerator<T> {
-    const begin = await first;
-    if (begin.done === true) return;
-    yield begin.value;
-    yield* { [Symbol.asyncIterator]: () => all };
+    const head = await first;
+    if (head.done === true) return;
+    yield head.value;
+    yield* { [Symbol.asyncIterator]: () => iterator };
   })();
 }
 

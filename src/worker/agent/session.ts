@@ -69,22 +69,27 @@ export class DescriptionChanged extends Error {
  * Holds one session: beats, takes assignments, reports. Ends by throwing why: any part that fails
  * ends the whole. Source: swarmkit agent/session.go.
  */
-export async function holdSession(call: SessionCall, signal: AbortSignal): Promise<void> {
+export async function runSession(call: SessionCall, signal: AbortSignal): Promise<void> {
   const { channel, clock, sessionId, description, openTimeoutMs } = call;
   const { controller, release } = childController(signal);
-  const late = timeoutError(openTimeoutMs);
-  const cancel = startTimeout(clock, openTimeoutMs, () => controller.abort(late), STALL_TOLERANT);
+  const timeout = timeoutError(openTimeoutMs);
+  const cancel = startTimeout(
+    clock,
+    openTimeoutMs,
+    () => controller.abort(timeout),
+    STALL_TOLERANT,
+  );
   try {
     const request = makeSessionRequest({ description, sessionId });
     const options = { signal: controller.signal };
     const stream = channel.serverStream(DispatcherService.Session, request, options);
     const messages = stream[Symbol.asyncIterator]();
-    const opened = await readMessage(messages);
+    const firstMessage = await readMessage(messages);
     cancel();
-    call.onMessage(opened);
-    await holdOpened(call, opened.sessionId, messages, controller);
+    call.onMessage(firstMessage);
+    await runOpenSession(call, firstMessage.sessionId, messages, controller);
   } catch (error) {
-    throw controller.signal.reason === late ? late : error;
+    throw controller.signal.reason === timeout ? timeout : error;
   } finally {
     cancel();
     controller.abort();
@@ -92,14 +97,14 @@ export async function holdSession(call: SessionCall, signal: AbortSignal): Promi
   }
 }
 
-async function holdOpened(
+async function runOpenSession(
   call: SessionCall,
   sessionId: string,
   messages: AsyncIterator<SessionMessage>,
   controller: AbortController,
 ): Promise<void> {
   /** Whatever ends ends the session, whose own stream hangs on its controller. */
-  const part =
+  const endingSession =
     (work: (signal: AbortSignal) => Promise<void>) =>
     async (inner: AbortSignal): Promise<void> => {
       try {
@@ -109,33 +114,33 @@ async function holdOpened(
       }
     };
   await runConcurrently(controller.signal, [
-    part(async () => {
+    endingSession(async () => {
       for (;;) call.onMessage(await readMessage(messages));
     }),
-    part((inner) => beat(call, sessionId, inner)),
-    part((inner) => takeAssignments(call, sessionId, inner)),
-    part(async (inner) => {
+    endingSession((inner) => sendHeartbeats(call, sessionId, inner)),
+    endingSession((inner) => receiveAssignments(call, sessionId, inner)),
+    endingSession(async (inner) => {
       await call.answerLogs(inner);
-      if (!inner.aborted) throw ended("stream of log subscriptions");
+      if (!inner.aborted) throw streamEndedError("stream of log subscriptions");
     }),
     (inner) => call.followNetworks(sessionId, inner),
     (inner) => call.answerPassages(inner),
-    part((inner) => watchDescription(call, inner)),
-    part((inner) => call.report(sessionId, inner)),
+    endingSession((inner) => watchDescription(call, inner)),
+    endingSession((inner) => call.report(sessionId, inner)),
   ]);
 }
 
 async function readMessage(messages: AsyncIterator<SessionMessage>): Promise<SessionMessage> {
   const next = await messages.next();
   if (next.done !== true) return next.value;
-  throw ended("session");
+  throw streamEndedError("session");
 }
 
-function ended(what: string): OperationalError {
-  return new OperationalError("unavailable", `The manager ended the ${what}`);
+function streamEndedError(streamName: string): OperationalError {
+  return new OperationalError("unavailable", `The manager ended the ${streamName}`);
 }
 
-async function beat(
+async function sendHeartbeats(
   { channel, clock, options, openTimeoutMs }: SessionCall,
   sessionId: string,
   signal: AbortSignal,
@@ -146,26 +151,29 @@ async function beat(
       clock,
       timeoutMs,
       signal,
-      (inTime) =>
+      (deadline) =>
         channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest({ sessionId }), {
-          signal: inTime,
+          signal: deadline,
         }),
       STALL_TOLERANT,
     );
     const periodMs = durationMs(period, options.openTimeoutMs);
     const { beatTimeoutPeriods, rpcTimeoutMs } = options;
-    timeoutMs = Math.min(Math.max(periodMs * beatTimeoutPeriods, MIN_BEAT_MS), rpcTimeoutMs);
+    timeoutMs = Math.min(
+      Math.max(periodMs * beatTimeoutPeriods, MIN_HEARTBEAT_TIMEOUT_MS),
+      rpcTimeoutMs,
+    );
     await clock.sleep(periodMs, signal);
   }
 }
 
 /** However often agents beat, a manager gets this long to answer. */
-const MIN_BEAT_MS = 1_000;
+const MIN_HEARTBEAT_TIMEOUT_MS = 1_000;
 /** A manager whose increments never fit is not asked in a tight loop. */
 const RESYNC_MS = 200;
 
 /** A message that does not follow the one before it says that one was lost: ask for all anew. */
-async function takeAssignments(
+async function receiveAssignments(
   { channel, clock, log, onAssignments }: SessionCall,
   sessionId: string,
   signal: AbortSignal,
@@ -174,15 +182,15 @@ async function takeAssignments(
     const request = makeAssignmentsRequest({ sessionId });
     const stream = channel.serverStream(DispatcherService.Assignments, request, { signal });
     let applied: string | undefined;
-    let fits = true;
+    let isInSequence = true;
     for await (const message of stream) {
       const complete = message.type === AssignmentsMessage_Type.COMPLETE;
-      fits = complete || message.appliesTo === applied;
-      if (!fits) break;
+      isInSequence = complete || message.appliesTo === applied;
+      if (!isInSequence) break;
       applied = message.resultsIn;
       onAssignments(message);
     }
-    if (fits) throw ended("assignments");
+    if (isInSequence) throw streamEndedError("assignments");
     log.warn("assignments do not follow each other: asking for all of them", { sessionId });
     await clock.sleep(RESYNC_MS, signal);
   }

@@ -59,15 +59,15 @@ const STREAMS: ReadonlyMap<number, LogStream> = new Map([
 async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
   let rest: Uint8Array = new Uint8Array();
   for await (const chunk of bytes) {
-    rest = rest.length === 0 ? chunk : joined(rest, chunk);
+    rest = rest.length === 0 ? chunk : concatBytes(rest, chunk);
     while (rest.length >= HEADER_BYTES) {
       const length = new DataView(rest.buffer, rest.byteOffset).getUint32(4);
-      if (length > MAX_FRAME_BYTES) throw notUnderstood(`a log line of ${length} bytes`);
+      if (length > MAX_FRAME_BYTES) throw protocolError(`a log line of ${length} bytes`);
       if (rest.length < HEADER_BYTES + length) break;
       const payload = rest.slice(HEADER_BYTES, HEADER_BYTES + length);
       const stream = STREAMS.get(rest[0] ?? 0);
       // The third kind tells that the engine itself failed meanwhile.
-      if (stream === undefined) throw notUnderstood(textOf(payload).trim());
+      if (stream === undefined) throw protocolError(textOf(payload).trim());
       yield { stream, payload };
       rest = rest.subarray(HEADER_BYTES + length);
     }
@@ -79,12 +79,12 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame>
   const stream = LogStream.LOG_STREAM_STDOUT;
   let rest: Uint8Array = new Uint8Array();
   for await (const chunk of bytes) {
-    rest = rest.length === 0 ? chunk : joined(rest, chunk);
+    rest = rest.length === 0 ? chunk : concatBytes(rest, chunk);
     for (let end = rest.indexOf(NEWLINE); end >= 0; end = rest.indexOf(NEWLINE)) {
       yield { stream, payload: rest.slice(0, end + 1) };
       rest = rest.subarray(end + 1);
     }
-    if (rest.length > MAX_FRAME_BYTES) throw notUnderstood("a log line without end");
+    if (rest.length > MAX_FRAME_BYTES) throw protocolError("a log line without end");
   }
   if (rest.length > 0) yield { stream, payload: rest };
 }
@@ -116,11 +116,11 @@ function attrsOf(text: string): LogAttr[] {
   if (text === "") return [];
   return text.split(",").map((pair) => {
     const [key = "", value = ""] = pair.split("=", 2);
-    return makeLogAttr({ key: decoded(key), value: decoded(value) });
+    return makeLogAttr({ key: urlDecode(key), value: urlDecode(value) });
   });
 }
 
-function decoded(text: string): string {
+function urlDecode(text: string): string {
   try {
     return decodeURIComponent(text.replaceAll("+", " "));
   } catch {
@@ -128,7 +128,7 @@ function decoded(text: string): string {
   }
 }
 
-function joined(one: Uint8Array, other: Uint8Array): Uint8Array {
+function concatBytes(one: Uint8Array, other: Uint8Array): Uint8Array {
   const both = new Uint8Array(one.length + other.length);
   both.set(one);
   both.set(other, one.length);
@@ -139,6 +139,6 @@ function textOf(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes);
 }
 
-function notUnderstood(what: string): OperationalError {
-  return new OperationalError("internal", `The Docker Engine sent ${what}`);
+function protocolError(description: string): OperationalError {
+  return new OperationalError("internal", `The Docker Engine sent ${description}`);
 }

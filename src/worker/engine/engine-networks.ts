@@ -24,15 +24,15 @@ export interface AttachedContainer {
 }
 
 /** A container that somebody else runs, and that asks to be on networks of the cluster. */
-export interface AskingContainer {
+export interface StandaloneContainer {
   readonly id: string;
   readonly name: string;
   readonly networks: readonly RequestedNetwork[];
 }
 
 /** Where those are found that ask. */
-export interface AskingContainers {
-  asking(signal: AbortSignal): Promise<readonly AskingContainer[]>;
+export interface StandaloneContainers {
+  asking(signal: AbortSignal): Promise<readonly StandaloneContainer[]>;
   /** Calls `onChange` whenever one begins to run, until `signal` aborts or the engine ends it. */
   followAsking(onChange: () => void, signal: AbortSignal): Promise<void>;
 }
@@ -41,7 +41,7 @@ export interface AskingContainers {
  * The part of an engine that joins containers to networks. Every method may be repeated. Errors are
  * `OperationalError`s in the engine's own words.
  */
-export interface EngineNetworks extends AskingContainers {
+export interface EngineNetworks extends StandaloneContainers {
   /** Those of this node, as they are in the engine. */
   list(signal: AbortSignal): Promise<readonly EngineNetwork[]>;
   create(network: EngineNetwork, signal: AbortSignal): Promise<void>;

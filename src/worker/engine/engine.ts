@@ -51,7 +51,7 @@ export interface Engine {
   /** What there is of a task; undefined before `prepare` and after `remove`. */
   inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined>;
   /** All tasks of ours in this engine: what a restarted daemon has to adopt or to remove. */
-  list(signal: AbortSignal): Promise<readonly HeldTask[]>;
+  list(signal: AbortSignal): Promise<readonly EngineTask[]>;
   /**
    * What a task has printed, in the part that `options` ask for. Without `follow` it ends with what
    * there is; with it, when the task has ended, and it waits for one that was not started yet.
@@ -85,7 +85,7 @@ export interface RunStatus {
   readonly ports?: PortStatus | undefined;
 }
 
-export interface HeldTask {
+export interface EngineTask {
   readonly taskId: string;
   readonly running: boolean;
 }

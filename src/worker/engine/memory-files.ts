@@ -45,24 +45,24 @@ export class MemoryFiles {
 
   /** Puts a task's files there, unless they are. `owner` alone may look into the directory. */
   async provide(taskId: string, files: readonly MemoryFile[], owner = 0): Promise<void> {
-    const place = join(this.#directory, taskId);
-    if (await isThere(place)) return;
-    const draft = `${place}.new`;
+    const taskDirectory = join(this.#directory, taskId);
+    if (await exists(taskDirectory)) return;
+    const temporary = `${taskDirectory}.new`;
     try {
       await this.#prepare();
-      await rm(draft, { recursive: true, force: true });
-      await mkdir(draft, { mode: 0o700 });
+      await rm(temporary, { recursive: true, force: true });
+      await mkdir(temporary, { mode: 0o700 });
       for (const { path, uid, gid, mode, data } of files) {
-        const target = join(draft, path);
+        const target = join(temporary, path);
         await mkdir(dirname(target), { recursive: true, mode: 0o755 });
         await writeFile(target, data, { mode: 0o400 });
         await chown(target, uid, gid);
         await chmod(target, mode);
       }
-      if (owner !== 0) await chown(draft, owner, 0);
-      await rename(draft, place);
+      if (owner !== 0) await chown(temporary, owner, 0);
+      await rename(temporary, taskDirectory);
     } catch (error) {
-      await rm(draft, { recursive: true, force: true }).catch(() => undefined);
+      await rm(temporary, { recursive: true, force: true }).catch(() => undefined);
       if (error instanceof OperationalError) throw error;
       const text = `Cannot hand out secrets and configs in "${this.#directory}": ${messageOf(error)}`;
       throw new OperationalError(failureCode(error), text, { cause: error });
@@ -84,9 +84,9 @@ export class MemoryFiles {
   async #prepare(): Promise<void> {
     await mkdir(dirname(this.#directory), { recursive: true, mode: 0o711 });
     await mkdir(this.#directory, { mode: 0o711 }).catch(() => undefined); // Looked at below.
-    const found = await lstat(this.#directory);
-    const { uid: own } = userInfo();
-    if (!found.isDirectory() || found.uid !== own || (found.mode & 0o022) !== 0) {
+    const stats = await lstat(this.#directory);
+    const { uid: ownUid } = userInfo();
+    if (!stats.isDirectory() || stats.uid !== ownUid || (stats.mode & 0o022) !== 0) {
       throw new OperationalError(
         "failedPrecondition",
         `Cannot hand out secrets and configs: "${this.#directory}" is not this daemon's own directory; remove it`,
@@ -102,7 +102,7 @@ export class MemoryFiles {
   }
 }
 
-async function isThere(path: string): Promise<boolean> {
+async function exists(path: string): Promise<boolean> {
   return lstat(path).then(
     () => true,
     () => false,

@@ -54,9 +54,9 @@ export class ProcessFiles {
       if (user !== undefined) await chown(part, user.uid, user.gid);
     }
     // The plan is last, and whole: where there is a plan, the task is prepared.
-    const draft = join(this.directory, "plan.tmp");
-    await writeFile(draft, JSON.stringify({ ...plan, uid: user?.uid }));
-    await rename(draft, join(this.directory, "plan.json"));
+    const temporary = join(this.directory, "plan.tmp");
+    await writeFile(temporary, JSON.stringify({ ...plan, uid: user?.uid }));
+    await rename(temporary, join(this.directory, "plan.json"));
   }
 
   /** Undefined for a task that is not prepared. */

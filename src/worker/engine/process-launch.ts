@@ -30,7 +30,7 @@ echo $? > exit.tmp && mv exit.tmp exit
 kill -9 0`;
 
 /** Where programs are looked for when neither the task nor the daemon says otherwise. */
-const USUAL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export interface Launch {
   readonly argv: readonly string[];
@@ -46,7 +46,7 @@ export async function planLaunch(
 ): Promise<Launch> {
   return {
     argv: [...spec.command, ...spec.args],
-    environment: { PATH: USUAL_PATH, ...inherited, ...variablesOf(spec.env) },
+    environment: { PATH: DEFAULT_PATH, ...inherited, ...variablesOf(spec.env) },
     // Relative to the status directory: its user may not be able to come here from the root.
     workingDirectory: spec.dir === "" ? "../work" : resolve("/", spec.dir),
     user: spec.user === "" ? undefined : await lookUpUser(spec.user),
@@ -70,7 +70,7 @@ export async function launch(plan: Launch, files: ProcessFiles): Promise<void> {
       stdio: ["ignore", ...outputs.map(({ fd }) => fd)],
       ...user,
     });
-    if (child.pid !== undefined) takePriority(child.pid);
+    if (child.pid !== undefined) resetPriority(child.pid);
     child.unref();
   } catch (error) {
     throw cannotStart(argv[0], messageOf(error), error);
@@ -80,7 +80,7 @@ export async function launch(plan: Launch, files: ProcessFiles): Promise<void> {
 }
 
 /** The daemon may have more than tasks are to have. */
-function takePriority(pid: number): void {
+function resetPriority(pid: number): void {
   if (getPriority() >= 0) return;
   try {
     setPriority(pid, 0);
@@ -92,10 +92,10 @@ function takePriority(pid: number): void {
 /** The number of a signal by any of its names: "SIGTERM", "TERM", "15". */
 export function signalOf(name: string): NodeJS.Signals {
   if (name === "") return "SIGTERM";
-  const wanted = name.toUpperCase().replace(/^(?!SIG)(?=[A-Z])/, "SIG");
+  const fullName = name.toUpperCase().replace(/^(?!SIG)(?=[A-Z])/, "SIG");
   for (const [signal, number] of Object.entries(osConstants.signals)) {
     // The table's keys are the type's members.
-    if (signal === wanted || String(number) === name) return signal as NodeJS.Signals;
+    if (signal === fullName || String(number) === name) return signal as NodeJS.Signals;
   }
   throw new OperationalError(
     "invalidArgument",
@@ -129,8 +129,12 @@ async function findProgram(
   throw cannotStart(program, "no such program, or it is not executable");
 }
 
-function cannotStart(program: string | undefined, why: string, cause?: unknown): OperationalError {
-  const text = `Cannot start "${program ?? ""}": ${why}`;
+function cannotStart(
+  program: string | undefined,
+  reason: string,
+  cause?: unknown,
+): OperationalError {
+  const text = `Cannot start "${program ?? ""}": ${reason}`;
   return new OperationalError(failureCode(cause), text, { cause });
 }
 
@@ -159,7 +163,9 @@ async function lookUpUser(text: string): Promise<{ uid: number; gid: number }> {
 }
 
 /** The fields of the line of a user or group, by name or number. */
-function entryOf(table: string, wanted: string): readonly string[] | undefined {
+function entryOf(table: string, nameOrId: string): readonly string[] | undefined {
   const rows = table.split("\n").map((line) => line.split(":"));
-  return rows.find(([name]) => name === wanted) ?? rows.find(([, , number]) => number === wanted);
+  return (
+    rows.find(([name]) => name === nameOrId) ?? rows.find(([, , number]) => number === nameOrId)
+  );
 }

@@ -11,7 +11,7 @@ import { unlessExhausted } from "./exhaustion.ts";
 /** A file that grew to this is put aside, and the one put aside before it is gone. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
 /** How often a follower looks for more. */
-const LOOK_MS = 200;
+const POLL_MS = 200;
 const NEWLINE = 0x0a;
 const MS_PER_S = 1000;
 const NANOS_PER_MS = 1_000_000;
@@ -22,7 +22,7 @@ const STREAMS = [
 ] as const;
 
 /** What is known of one file beyond its bytes. Offsets count from the first byte ever printed. */
-interface Ledger {
+interface LogIndex {
   /** The offset at which the current file begins, and the one put aside. */
   base: number;
   asideBase: number;
@@ -41,7 +41,7 @@ interface Ledger {
 export class ProcessLogs {
   readonly #directory: string;
   readonly #clock: Clock;
-  #turn: Promise<unknown> = Promise.resolve();
+  #lastScan: Promise<unknown> = Promise.resolve();
 
   constructor(directory: string, clock: Clock) {
     this.#directory = directory;
@@ -49,18 +49,18 @@ export class ProcessLogs {
   }
 
   /** Notes what is new, and keeps the files from growing without end. */
-  note(): Promise<void> {
-    const noted = this.#turn.then(async () => {
-      for (const [, name] of STREAMS) await this.#noteOne(name);
+  scan(): Promise<void> {
+    const scan = this.#lastScan.then(async () => {
+      for (const [, name] of STREAMS) await this.#scanFile(name);
     });
-    this.#turn = noted.catch(() => undefined);
-    return noted;
+    this.#lastScan = scan.catch(() => undefined);
+    return scan;
   }
 
   /** Notes now and then until `signal` aborts. */
   async record(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await this.note().catch(() => undefined); // The task is being removed.
+      await this.scan().catch(() => undefined); // The task is being removed.
       await this.#clock.sleep(MS_PER_S, signal);
     }
   }
@@ -68,16 +68,18 @@ export class ProcessLogs {
   /** The lines that are asked for; with `follow`, those to come until `isOver`. */
   async *read(
     options: LogSubscriptionOptions,
-    isOver: () => Promise<boolean>,
+    hasEnded: () => Promise<boolean>,
     signal: AbortSignal,
   ): AsyncGenerator<LogLine> {
     const { streams, since, follow } = options;
-    const wanted = STREAMS.filter(([stream]) => streams.length === 0 || streams.includes(stream));
-    const offsets = new Map(wanted.map(([stream]) => [stream, 0]));
-    const readOn = async (toTheEnd: boolean): Promise<LogLine[]> => {
-      await this.note();
+    const selectedStreams = STREAMS.filter(
+      ([stream]) => streams.length === 0 || streams.includes(stream),
+    );
+    const offsets = new Map(selectedStreams.map(([stream]) => [stream, 0]));
+    const readMore = async (toTheEnd: boolean): Promise<LogLine[]> => {
+      await this.scan();
       const found: LogLine[] = [];
-      for (const [stream, name] of wanted) {
+      for (const [stream, name] of selectedStreams) {
         const { lines, next } = await this.#linesOf(
           name,
           stream,
@@ -93,34 +95,34 @@ export class ProcessLogs {
         : found.filter(({ timestamp }) => compareTimes(timestamp, since) >= 0);
     };
     const count = options.tail === 0 ? Infinity : linesOfTail(options.tail);
-    let over = !follow || (await isOver());
-    const first = await readOn(over);
+    let isEnded = !follow || (await hasEnded());
+    const first = await readMore(isEnded);
     yield* count === Infinity ? first : first.slice(Math.max(0, first.length - count));
-    while (!over && !signal.aborted) {
-      await this.#clock.sleep(LOOK_MS, signal);
-      over = await isOver();
-      yield* await readOn(over);
+    while (!isEnded && !signal.aborted) {
+      await this.#clock.sleep(POLL_MS, signal);
+      isEnded = await hasEnded();
+      yield* await readMore(isEnded);
     }
     signal.throwIfAborted();
   }
 
-  async #noteOne(name: string): Promise<void> {
+  async #scanFile(name: string): Promise<void> {
     const path = join(this.#directory, `${name}.log`);
     const size = await sizeOf(path);
     if (size === 0) return;
-    const ledger = await this.#ledger(name);
+    const index = await this.#readIndex(name);
     const now = this.#clock.wallMs();
-    if (markUp(ledger, ledger.base + size, now)) await this.#keep(name, ledger);
+    if (addMark(index, index.base + size, now)) await this.#writeIndex(name, index);
     if (size < MAX_FILE_BYTES) return;
     await copyFile(path, `${path}.1`);
     const late = await bytesFrom(path, size);
     await truncate(path, 0);
     if (late.length > 0) await writeFile(`${path}.1`, late, { flag: "a" });
-    markUp(ledger, ledger.base + size + late.length, now);
-    ledger.asideBase = ledger.base;
-    ledger.base = ledger.seen;
-    dropOldMarks(ledger);
-    await this.#keep(name, ledger);
+    addMark(index, index.base + size + late.length, now);
+    index.asideBase = index.base;
+    index.base = index.seen;
+    dropOldMarks(index);
+    await this.#writeIndex(name, index);
   }
 
   async #linesOf(
@@ -130,11 +132,11 @@ export class ProcessLogs {
     toTheEnd: boolean,
   ): Promise<{ readonly lines: LogLine[]; readonly next: number }> {
     const path = join(this.#directory, `${name}.log`);
-    const { base, asideBase, seen, marks } = await this.#ledger(name);
-    const aside = offset < base ? await bytesOf(`${path}.1`) : undefined;
+    const { base, asideBase, seen, marks } = await this.#readIndex(name);
+    const rotated = offset < base ? await bytesOf(`${path}.1`) : undefined;
     const current = await bytesOf(path);
-    const bytes = aside === undefined ? current : Buffer.concat([aside, current]);
-    const start = aside === undefined || aside.length === 0 ? base : asideBase;
+    const bytes = rotated === undefined ? current : Buffer.concat([rotated, current]);
+    const start = rotated === undefined || rotated.length === 0 ? base : asideBase;
     const lines: LogLine[] = [];
     let next = Math.max(offset, start);
     while (next < seen) {
@@ -148,39 +150,39 @@ export class ProcessLogs {
     return { lines, next };
   }
 
-  async #ledger(name: string): Promise<Ledger> {
+  async #readIndex(name: string): Promise<LogIndex> {
     const path = join(this.#directory, `${name}.times`);
     const text = await readFile(path, "utf8").catch(unlessExhausted(""));
     if (text === "") return { base: 0, asideBase: 0, seen: 0, marks: [] };
-    return JSON.parse(text) as Ledger; // We wrote it ourselves.
+    return JSON.parse(text) as LogIndex; // We wrote it ourselves.
   }
 
-  async #keep(name: string, ledger: Ledger): Promise<void> {
+  async #writeIndex(name: string, index: LogIndex): Promise<void> {
     const path = join(this.#directory, `${name}.times`);
-    await writeFile(`${path}.tmp`, JSON.stringify(ledger));
+    await writeFile(`${path}.tmp`, JSON.stringify(index));
     await rename(`${path}.tmp`, path);
   }
 }
 
 /** Notes that everything up to `end` is there now; false when that was known. */
-function markUp(ledger: Ledger, end: number, nowMs: number): boolean {
-  if (end <= ledger.seen) return false;
-  const [from, atMs] = ledger.marks.at(-1) ?? [0, 0];
+function addMark(index: LogIndex, end: number, nowMs: number): boolean {
+  if (end <= index.seen) return false;
+  const [from, atMs] = index.marks.at(-1) ?? [0, 0];
   // Bytes of one mark are a nanosecond apart: the next mark comes after all of them.
-  const earliestMs = atMs + Math.ceil((ledger.seen - from) / NANOS_PER_MS);
-  ledger.marks.push([ledger.seen, Math.max(nowMs, earliestMs)]);
-  ledger.seen = end;
+  const earliestMs = atMs + Math.ceil((index.seen - from) / NANOS_PER_MS);
+  index.marks.push([index.seen, Math.max(nowMs, earliestMs)]);
+  index.seen = end;
   return true;
 }
 
 /** Those for bytes that are gone, but for the one that the oldest byte kept belongs to. */
-function dropOldMarks(ledger: Ledger): void {
-  const { marks, asideBase } = ledger;
+function dropOldMarks(index: LogIndex): void {
+  const { marks, asideBase } = index;
   const first = marks.findLastIndex(([from]) => from <= asideBase);
   if (first > 0) marks.splice(0, first);
 }
 
-function timeAt(marks: Ledger["marks"], offset: number): Timestamp {
+function timeAt(marks: LogIndex["marks"], offset: number): Timestamp {
   const [from, atMs] = marks.findLast(([start]) => start <= offset) ?? [offset, 0];
   const seconds = Math.floor(atMs / MS_PER_S);
   const nanos = (atMs - seconds * MS_PER_S) * NANOS_PER_MS + (offset - from);

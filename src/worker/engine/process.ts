@@ -28,7 +28,7 @@ import {
   exitOf,
   type Engine,
   type Exit,
-  type HeldTask,
+  type EngineTask,
   type LogLine,
   type RunStatus,
 } from "./engine.ts";
@@ -49,16 +49,16 @@ export interface ProcessOptions {
 }
 
 /** As long as Docker gives a container. */
-const USUAL_GRACE_MS = 10_000;
-const USUAL_PLAN: StopPlan = { signal: "SIGTERM", graceMs: USUAL_GRACE_MS };
+const DEFAULT_GRACE_MS = 10_000;
+const DEFAULT_PLAN: StopPlan = { signal: "SIGTERM", graceMs: DEFAULT_GRACE_MS };
 /** What tells a program where its files are. */
 const FILE_VARIABLES: Readonly<Record<TaskFile["kind"], string>> = {
   secret: "SKEIN_SECRETS",
   config: "SKEIN_CONFIGS",
 };
-const START_WITHIN_MS = 30_000;
+const START_TIMEOUT_MS = 30_000;
 /** A killed process writes nothing down: it is looked for this often. */
-const LOOK_AGAIN_MS = 1000;
+const RESYNC_INTERVAL_MS = 1000;
 const NANOS_PER_CPU = 1_000_000_000;
 
 /**
@@ -121,7 +121,7 @@ export class ProcessEngine implements Engine {
     if ((await files.plan()) !== undefined) return;
     const { user } = await planLaunch(spec, this.#environment);
     const signal = signalOf(spec.stopSignal);
-    const graceMs = durationMs(spec.stopGracePeriod, USUAL_GRACE_MS);
+    const graceMs = durationMs(spec.stopGracePeriod, DEFAULT_GRACE_MS);
     try {
       await files.prepare({ signal, graceMs }, user);
     } catch (error) {
@@ -133,21 +133,21 @@ export class ProcessEngine implements Engine {
   async start(task: Task, signal: AbortSignal): Promise<void> {
     const files = this.#filesOf(task.id);
     const { phase } = await files.state();
-    if (phase === "absent") throw notHere(task.id);
+    if (phase === "absent") throw notPreparedError(task.id);
     if (phase === "prepared") {
       const spec = containerSpecOf(task);
-      const inherited = { ...this.#environment, ...this.#placesOf(task.id, spec) };
+      const inherited = { ...this.#environment, ...this.#fileVariables(task.id, spec) };
       await launch(await planLaunch(spec, inherited), files);
     }
-    await this.#begun(files, signal);
+    await this.#waitForStart(files, signal);
   }
 
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {
     const files = this.#filesOf(task.id);
-    const state = await this.#recording(task.id, signal, () =>
-      this.#observe(files, isOver, signal),
+    const state = await this.#withLogRecording(task.id, signal, () =>
+      this.#observe(files, hasEnded, signal),
     );
-    if (state.phase !== "ended") throw notHere(task.id);
+    if (state.phase !== "ended") throw notPreparedError(task.id);
     killRest(state);
     return exitOf(state.exitCode, undefined);
   }
@@ -176,7 +176,7 @@ export class ProcessEngine implements Engine {
     };
   }
 
-  async list(): Promise<readonly HeldTask[]> {
+  async list(): Promise<readonly EngineTask[]> {
     const taskIds = await readdir(this.#directory).catch(unlessExhausted<string[]>([]));
     return Promise.all(
       taskIds.sort().map(async (taskId) => {
@@ -192,9 +192,10 @@ export class ProcessEngine implements Engine {
     signal: AbortSignal,
   ): AsyncGenerator<LogLine> {
     const files = this.#filesOf(task.id);
-    const hasBegun = ({ phase }: ProcessState): boolean => phase === "running" || phase === "ended";
-    if (options.follow) await this.#observe(files, hasBegun, signal);
-    const isEnded = async (): Promise<boolean> => isOver(await files.state());
+    const hasStarted = ({ phase }: ProcessState): boolean =>
+      phase === "running" || phase === "ended";
+    if (options.follow) await this.#observe(files, hasStarted, signal);
+    const isEnded = async (): Promise<boolean> => hasEnded(await files.state());
     yield* this.#logsOf(task.id).read(options, isEnded, signal);
   }
 
@@ -204,46 +205,48 @@ export class ProcessEngine implements Engine {
 
   async #stop(files: ProcessFiles, signal: AbortSignal): Promise<void> {
     const before = await files.state();
-    const state = before.phase === "starting" ? await this.#begun(files, signal) : before;
-    if (state.phase === "running") await this.#end(files, state.group, signal);
+    const state = before.phase === "starting" ? await this.#waitForStart(files, signal) : before;
+    if (state.phase === "running") await this.#terminate(files, state.group, signal);
     if (state.phase === "ended") killRest(state);
   }
 
   /** By the signal it was given for that, and by force when its time is over. */
-  async #end(files: ProcessFiles, group: number, signal: AbortSignal): Promise<void> {
-    const { signal: stopSignal, graceMs } = (await files.plan()) ?? USUAL_PLAN;
+  async #terminate(files: ProcessFiles, group: number, signal: AbortSignal): Promise<void> {
+    const { signal: stopSignal, graceMs } = (await files.plan()) ?? DEFAULT_PLAN;
     signalGroup(group, stopSignal);
-    const over = (inTime: AbortSignal): Promise<unknown> => this.#observe(files, isOver, inTime);
+    const waitForExit = (deadline: AbortSignal): Promise<unknown> =>
+      this.#observe(files, hasEnded, deadline);
     try {
-      await withDeadline(this.#clock, graceMs, signal, over);
+      await withDeadline(this.#clock, graceMs, signal, waitForExit);
     } catch (error) {
       if (errorCodeOf(error) !== "deadlineExceeded" || signal.aborted) throw error;
       signalGroup(group, "SIGKILL");
-      await over(signal);
+      await waitForExit(signal);
     }
   }
 
   /** Between being launched and saying so lie a few file operations of the wrapper. */
-  #begun(files: ProcessFiles, signal: AbortSignal): Promise<ProcessState> {
-    const hasBegun = (state: ProcessState): boolean => state.phase === "running" || isOver(state);
-    return withDeadline(this.#clock, START_WITHIN_MS, signal, (inTime) =>
-      this.#observe(files, hasBegun, inTime),
+  #waitForStart(files: ProcessFiles, signal: AbortSignal): Promise<ProcessState> {
+    const hasStarted = (state: ProcessState): boolean =>
+      state.phase === "running" || hasEnded(state);
+    return withDeadline(this.#clock, START_TIMEOUT_MS, signal, (deadline) =>
+      this.#observe(files, hasStarted, deadline),
     );
   }
 
   /** Looks whenever the wrapper has written something, and now and then because it may be dead. */
   async #observe(
     files: ProcessFiles,
-    enough: (state: ProcessState) => boolean,
+    isSatisfied: (state: ProcessState) => boolean,
     signal: AbortSignal,
   ): Promise<ProcessState> {
     const wake = new Wake();
-    const watcher = watchQuietly(files.status, () => wake.set());
+    const watcher = tryWatch(files.status, () => wake.set());
     try {
       for (;;) {
         const state = await files.state();
-        if (enough(state)) return state;
-        const cancel = this.#clock.after(LOOK_AGAIN_MS, () => wake.set());
+        if (isSatisfied(state)) return state;
+        const cancel = this.#clock.after(RESYNC_INTERVAL_MS, () => wake.set());
         await wake.wait(signal);
         cancel();
         signal.throwIfAborted();
@@ -254,7 +257,7 @@ export class ProcessEngine implements Engine {
   }
 
   /** Tells a program where its secrets and configs are: nothing can be mounted for it. */
-  #placesOf(taskId: string, spec: ContainerSpec): Readonly<Record<string, string>> {
+  #fileVariables(taskId: string, spec: ContainerSpec): Readonly<Record<string, string>> {
     const kinds = new Set(fileMounts(spec).map(({ kind }) => kind));
     return Object.fromEntries(
       [...kinds].map((kind) => [FILE_VARIABLES[kind], this.#files.pathOf(taskId, `${kind}s`)]),
@@ -262,15 +265,19 @@ export class ProcessEngine implements Engine {
   }
 
   /** Notes what the task prints while `work` waits for it. */
-  async #recording<T>(taskId: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+  async #withLogRecording<T>(
+    taskId: string,
+    signal: AbortSignal,
+    work: () => Promise<T>,
+  ): Promise<T> {
     const { controller, release } = childController(signal);
-    const recorded = this.#logsOf(taskId).record(controller.signal);
+    const recording = this.#logsOf(taskId).record(controller.signal);
     try {
       return await work();
     } finally {
       controller.abort();
       release();
-      await recorded;
+      await recording;
     }
   }
 
@@ -287,16 +294,16 @@ export class ProcessEngine implements Engine {
   }
 }
 
-function isOver({ phase }: ProcessState): boolean {
+function hasEnded({ phase }: ProcessState): boolean {
   return phase === "ended" || phase === "absent";
 }
 
 /** Refuses what a task would miss; what only confines or decorates a container is left out. */
 function refuseUnsupported(task: Task, spec: ContainerSpec): void {
-  const refuse = (why: string): never => {
+  const refuse = (reason: string): never => {
     throw new OperationalError(
       "unimplemented",
-      `Cannot run task "${task.id}" as a process: ${why}`,
+      `Cannot run task "${task.id}" as a process: ${reason}`,
     );
   };
   if (spec.command.length + spec.args.length === 0) {
@@ -320,7 +327,7 @@ function pathOfFile({ kind, name }: TaskFile): string {
   return join(`${kind}s`, name);
 }
 
-function notHere(taskId: string): OperationalError {
+function notPreparedError(taskId: string): OperationalError {
   return new OperationalError("notFound", `No such process: task "${taskId}" was never prepared`);
 }
 
@@ -338,10 +345,10 @@ function signalGroup(group: number, signal: NodeJS.Signals): void {
 }
 
 /** Tells of changes in a directory; undefined where that cannot be had: then looking again must do. */
-function watchQuietly(directory: string, changed: () => void): FSWatcher | undefined {
+function tryWatch(directory: string, onChange: () => void): FSWatcher | undefined {
   try {
-    const watcher = watch(directory, { persistent: false }, changed);
-    watcher.on("error", changed);
+    const watcher = watch(directory, { persistent: false }, onChange);
+    watcher.on("error", onChange);
     return watcher;
   } catch {
     return undefined; // No such directory, or no watches left on this machine.

@@ -10,13 +10,13 @@ import type { OverlayPlan } from "../overlay/overlay-plan.ts";
 import { bridgeFaults, bridgeSpec } from "./sync/bridge-spec.ts";
 import type { Kernel } from "./kernel/kernel.ts";
 import type { Probe } from "./network-probe.ts";
-import type { RulesKeeper } from "./sync/rules-sync.ts";
+import type { RulesSync } from "./sync/rules-sync.ts";
 import type { SubnetGuard } from "./sync/subnet-guard.ts";
 
 export interface CheckDeps {
   readonly kernel: Kernel;
   readonly plan: OverlayPlan;
-  readonly rules: RulesKeeper;
+  readonly rules: RulesSync;
   readonly probe: Probe | undefined;
   /** Why the network is not up; undefined where it is. */
   readonly failure: (networkId: string) => string | undefined;
@@ -91,11 +91,11 @@ async function pathFindings(
   signal: AbortSignal,
 ): Promise<readonly NetworkFinding[]> {
   const [address] = gateways.map(bareAddress);
-  if (encryption !== undefined && !isWireGuardKey(publicKey)) return [keyless(nodeId)];
+  if (encryption !== undefined && !isWireGuardKey(publicKey)) return [missingKeyFinding(nodeId)];
   if (probe === undefined || address === undefined) return [];
   const ok = await probe(address, SMALL_BYTES, signal);
-  const silence = `${address} does not answer: is UDP port ${underlayPort} open?`;
-  const detail = ok ? `${address} answers` : silence;
+  const noReply = `${address} does not answer: is UDP port ${underlayPort} open?`;
+  const detail = ok ? `${address} answers` : noReply;
   const path = makeNetworkFinding({ kind: "path", subject: nodeId, ok, detail });
   if (!ok) return [path];
   const full = await probe(address, mtu, signal);
@@ -104,7 +104,7 @@ async function pathFindings(
 }
 
 /** Docker Engines encrypt too, in a way of their own. */
-function keyless(nodeId: string): NetworkFinding {
+function missingKeyFinding(nodeId: string): NetworkFinding {
   const detail = "it has no key for WireGuard: nothing of this network goes there or comes from it";
   return makeNetworkFinding({ kind: "path", subject: nodeId, detail });
 }
@@ -112,16 +112,16 @@ function keyless(nodeId: string): NetworkFinding {
 function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly NetworkFinding[] {
   if (ingress) return []; // Nothing has a name there.
   return plan.servicesOn(id).flatMap(({ name, serviceId, virtualAddresses }) => {
-    const told = plan.names.find([id], name)?.addresses ?? [];
-    const means = makeNetworkFinding({
-      ...{ kind: "name", subject: name, ok: told.length > 0 },
-      detail: told.length > 0 ? told.join(", ") : "means nothing",
+    const addresses = plan.names.find([id], name)?.addresses ?? [];
+    const resolution = makeNetworkFinding({
+      ...{ kind: "name", subject: name, ok: addresses.length > 0 },
+      detail: addresses.length > 0 ? addresses.join(", ") : "means nothing",
     });
-    if (virtualAddresses.length === 0) return [means];
+    if (virtualAddresses.length === 0) return [resolution];
     const balancer = plan.balancers([id]).find((each) => each.serviceId === serviceId);
     const count = balancer?.backends.length ?? 0;
     return [
-      means,
+      resolution,
       makeNetworkFinding({
         ...{ kind: "virtual address", subject: name, ok: count > 0 },
         detail: count > 0 ? `leads to ${count} tasks` : "leads to nobody: no task serves",

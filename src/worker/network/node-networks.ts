@@ -4,30 +4,30 @@ import type { NetworkFinding, OverlayChange } from "../../model/generated/types.
 import type { Log } from "../../system/log.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
-import type { AskingContainers, AttachedContainer } from "../engine/engine-networks.ts";
+import type { StandaloneContainers, AttachedContainer } from "../engine/engine-networks.ts";
 import { isIpv6 } from "../overlay/addresses.ts";
 import { proxiedPorts } from "../overlay/balancers.ts";
 import { TUNNEL_PREFIX, type NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayNames } from "../overlay/dns/overlay-names.ts";
 import { OverlayPlan, type PlanChange } from "../overlay/overlay-plan.ts";
 import { wireGuardDevice } from "../overlay/wireguard-plan.ts";
-import { FlowKeeper } from "./sync/conntrack-cleaner.ts";
+import { ConntrackCleaner } from "./sync/conntrack-cleaner.ts";
 import { ContainerFinder } from "./sync/container-finder.ts";
-import { MeshKeeper } from "./sync/mesh-sync.ts";
-import { NamesUnderWay } from "./dns/pending-names.ts";
+import { MeshSync } from "./sync/mesh-sync.ts";
+import { PendingNames } from "./dns/pending-names.ts";
 import { checkNetwork } from "./network-check.ts";
-import { dropNetwork, keepNetwork, type KeeperDeps, type Seen } from "./sync/network-sync.ts";
-import type { Asker } from "./dns/name-server.ts";
+import { dropNetwork, syncNetwork, type SyncDeps, type HostState } from "./sync/network-sync.ts";
+import type { DnsClient } from "./dns/name-server.ts";
 import type { NodeNetworksDeps } from "./node-networks-deps.ts";
 import { PendingChanges } from "./sync/pending-changes.ts";
 import { Repairs } from "./sync/repairs.ts";
-import { RulesKeeper } from "./sync/rules-sync.ts";
+import { RulesSync } from "./sync/rules-sync.ts";
 import { SubnetGuard } from "./sync/subnet-guard.ts";
 import { Condition } from "../../system/async/condition.ts";
-import { WireGuardKeeper, type Encryption } from "./sync/wireguard-sync.ts";
+import { WireGuardSync, type Encryption } from "./sync/wireguard-sync.ts";
 
 /** What is in force. */
-export interface Applied {
+export interface AppliedState {
   /** Of which stream of messages; see `begin`. */
   readonly stream: number;
   readonly version: number;
@@ -36,12 +36,12 @@ export interface Applied {
 }
 
 /** Everything is looked at this often, whether something is said to have happened or not. */
-const CHECK_MS = 15_000;
+const RESYNC_INTERVAL_MS = 15_000;
 const RETRY_MS = 1_000;
 /** Messages that wait for the kernel before their sender does. */
-const MAX_WAITING = 256;
+const MAX_QUEUED = 256;
 /** How long an asker's own rules, or a name that is being put in force, may keep an answer back. */
-const HOLD_MS = 1_500;
+const MAX_WAIT_MS = 1_500;
 
 /**
  * The networks of this node: makes kernel and engine be what the managers said, keeps them so, and
@@ -50,48 +50,48 @@ const HOLD_MS = 1_500;
 export class NodeNetworks {
   readonly #deps: NodeNetworksDeps;
   readonly #log: Log;
-  readonly #keeper: KeeperDeps;
+  readonly #syncDeps: SyncDeps;
   readonly #plan: OverlayPlan;
   readonly #repairs: Repairs;
-  readonly #rules: RulesKeeper;
-  readonly #mesh: MeshKeeper;
-  readonly #flows: FlowKeeper;
-  readonly #wireGuard: WireGuardKeeper;
+  readonly #rules: RulesSync;
+  readonly #mesh: MeshSync;
+  readonly #conntrack: ConntrackCleaner;
+  readonly #wireGuard: WireGuardSync;
   readonly #guard: SubnetGuard;
   readonly #wake = new Wake();
   readonly #condition = new Condition();
   #queue: { readonly change: OverlayChange; readonly stream: number }[] = [];
   #stream = 0;
-  #inForceOf = 0;
+  #plannedStream = 0;
   /** What was heard and is not done: a pass that fails leaves it to the next. */
   #pending = new PendingChanges();
   readonly #finder: ContainerFinder;
   readonly #up = new Map<string, NetworkPlan>();
   readonly #failed = new Map<string, string>();
-  #heard = false;
-  #unheard = false;
-  #checkAtMs = 0;
+  #hasPlan = false;
+  #isUnsupported = false;
+  #resyncAtMs = 0;
   #managers: () => readonly string[] = () => [];
   /** Published ports that no proxy serves, and why. */
-  #unproxied: readonly string[] = [];
-  readonly #namesUnderWay = new NamesUnderWay();
+  #proxyFailures: readonly string[] = [];
+  readonly #pendingNames = new PendingNames();
   /** Absent until a manager's word is in force. */
-  #applied: Applied | undefined;
+  #applied: AppliedState | undefined;
 
   constructor(deps: NodeNetworksDeps) {
     this.#deps = deps;
     this.#log = deps.log.child("networks");
     this.#repairs = new Repairs(this.#log);
     const { kernel, engine, nodeId } = deps;
-    this.#keeper = { kernel, engine, repairs: this.#repairs, alias: `skein ${nodeId}` };
+    this.#syncDeps = { kernel, engine, repairs: this.#repairs, alias: `skein ${nodeId}` };
     const { entropy } = deps;
-    this.#wireGuard = new WireGuardKeeper({ ...this.#keeper, entropy, log: this.#log, nodeId });
+    this.#wireGuard = new WireGuardSync({ ...this.#syncDeps, entropy, log: this.#log, nodeId });
     this.#plan = new OverlayPlan(nodeId);
-    this.#rules = new RulesKeeper(kernel, this.#repairs);
-    this.#flows = new FlowKeeper(kernel, this.#log);
+    this.#rules = new RulesSync(kernel, this.#repairs);
+    this.#conntrack = new ConntrackCleaner(kernel, this.#log);
     const managers = (): readonly string[] => this.#managers();
     this.#guard = new SubnetGuard({ kernel, engine, log: this.#log, managers });
-    this.#mesh = new MeshKeeper(kernel, this.#repairs, this.#log, nodeId);
+    this.#mesh = new MeshSync(kernel, this.#repairs, this.#log, nodeId);
     const { clock } = deps;
     const onFound = (): void => this.#wake.set();
     this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound });
@@ -102,7 +102,7 @@ export class NodeNetworks {
   }
 
   /** Containers of nobody's service that ask to be on networks. */
-  get containers(): AskingContainers {
+  get containers(): StandaloneContainers {
     return this.#deps.engine;
   }
 
@@ -125,7 +125,7 @@ export class NodeNetworks {
     return this.#repairs.counts;
   }
 
-  get applied(): Applied | undefined {
+  get applied(): AppliedState | undefined {
     return this.#applied;
   }
 
@@ -136,28 +136,28 @@ export class NodeNetworks {
 
   /** Takes a manager's message; waits while too many are not in force. */
   async accept(change: OverlayChange, signal: AbortSignal): Promise<void> {
-    while (this.#queue.length >= MAX_WAITING && !signal.aborted) await this.#condition.wait(signal);
+    while (this.#queue.length >= MAX_QUEUED && !signal.aborted) await this.#condition.wait(signal);
     signal.throwIfAborted();
     // What comes before everything is of no use.
     if (change.complete) this.#queue = [];
     this.#queue.push({ change, stream: this.#stream });
-    this.#unheard = false;
-    this.#namesUnderWay.heard(change, this.#plan.names);
+    this.#isUnsupported = false;
+    this.#pendingNames.onReceived(change, this.#plan.names);
     this.#wake.set();
   }
 
   /** Waits until something else is in force than `told`; gives that. */
-  async news(told: Applied | undefined, signal: AbortSignal): Promise<Applied> {
+  async news(lastReported: AppliedState | undefined, signal: AbortSignal): Promise<AppliedState> {
     for (;;) {
       signal.throwIfAborted();
-      if (this.#applied !== undefined && this.#applied !== told) return this.#applied;
+      if (this.#applied !== undefined && this.#applied !== lastReported) return this.#applied;
       await this.#condition.wait(signal);
     }
   }
 
   /** The manager of the moment says nothing of networks, as Docker's own do not. */
   unheard(): void {
-    this.#unheard = true;
+    this.#isUnsupported = true;
     this.#condition.changed();
   }
 
@@ -166,7 +166,7 @@ export class NodeNetworks {
    * cut this node off.
    */
   async ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
-    while (!this.#unheard && !networkIds.every((id) => this.#up.has(id)) && !signal.aborted) {
+    while (!this.#isUnsupported && !networkIds.every((id) => this.#up.has(id)) && !signal.aborted) {
       this.#guard.refuseBlocked(networkIds);
       await this.#condition.wait(signal);
     }
@@ -175,27 +175,34 @@ export class NodeNetworks {
 
   /** A container has begun to run: waits until it can use its networks, for a while. */
   async started(containerId: string, signal: AbortSignal): Promise<void> {
-    this.#finder.look(containerId);
-    await this.#hold(() => this.#rules.isInForce(containerId), signal);
+    this.#finder.refresh(containerId);
+    await this.#waitBriefly(() => this.#rules.isApplied(containerId), signal);
   }
 
   /** Whoever asks from an address on a network, once the rules of that container are in force. */
-  async asker(networkId: string, address: string, signal: AbortSignal): Promise<Asker> {
+  async identifyClient(
+    networkId: string,
+    address: string,
+    signal: AbortSignal,
+  ): Promise<DnsClient> {
     const find = (): AttachedContainer | undefined => this.#rules.containerAt(networkId, address);
-    if (find() === undefined) this.#finder.lookForAll();
-    await this.#hold(() => find() !== undefined, signal);
+    if (find() === undefined) this.#finder.refreshAll();
+    await this.#waitBriefly(() => find() !== undefined, signal);
     const container = find();
     return {
       networkIds:
-        container?.places.map((place) => place.networkId) ??
+        container?.places.map((endpoint) => endpoint.networkId) ??
         this.names.networksOf(networkId, address),
       nameservers: container?.nameservers ?? [],
     };
   }
 
   /** Waits, for a while, until a name may be said to have these addresses, or, without any, to be unknown. */
-  async mayTell(addresses: readonly string[] | undefined, signal: AbortSignal): Promise<void> {
-    await this.#hold(() => this.#namesUnderWay.mayTell(addresses), signal);
+  async waitUntilAnswerable(
+    addresses: readonly string[] | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
+    await this.#waitBriefly(() => this.#pendingNames.canAnswer(addresses), signal);
   }
 
   /**
@@ -206,27 +213,27 @@ export class NodeNetworks {
     this.#managers = managers;
     await runConcurrently(signal, [
       (inner) => this.#finder.run(inner),
-      (inner) => this.#passAfterPass(inner),
-      (inner) => this.#flows.run(inner),
+      (inner) => this.#syncLoop(inner),
+      (inner) => this.#conntrack.run(inner),
     ]);
   }
 
   /** Takes away everything that this node has made: it has left its cluster. */
   async clear(signal: AbortSignal): Promise<void> {
-    for (const { networkId, bridge } of await this.#keeper.engine.list(signal)) {
+    for (const { networkId, bridge } of await this.#syncDeps.engine.list(signal)) {
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
-      await dropNetwork(this.#keeper, networkId, tunnel, bridge, signal);
+      await dropNetwork(this.#syncDeps, networkId, tunnel, bridge, signal);
     }
-    const nothing = new OverlayPlan(this.#deps.nodeId);
-    await this.#keeper.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
-    await this.#keepWireGuard(nothing, signal);
+    const emptyPlan = new OverlayPlan(this.#deps.nodeId);
+    await this.#syncDeps.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
+    await this.#syncWireGuard(emptyPlan, signal);
     this.#mesh.invalidate();
-    await this.#mesh.apply(nothing, [], signal);
+    await this.#mesh.apply(emptyPlan, [], signal);
   }
 
-  async #hold(done: () => boolean, signal: AbortSignal): Promise<void> {
+  async #waitBriefly(done: () => boolean, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    const untilMs = clock.monotonicMs() + HOLD_MS;
+    const untilMs = clock.monotonicMs() + MAX_WAIT_MS;
     while (!done() && !signal.aborted) {
       const leftMs = untilMs - clock.monotonicMs();
       if (leftMs <= 0) return;
@@ -234,56 +241,56 @@ export class NodeNetworks {
     }
   }
 
-  async #passAfterPass(signal: AbortSignal): Promise<void> {
+  async #syncLoop(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     while (!signal.aborted) {
-      let again = RETRY_MS;
+      let delayMs = RETRY_MS;
       try {
         const complete = await this.#pass(signal);
-        if (complete) again = this.#untilCheckMs();
+        if (complete) delayMs = this.#untilResyncMs();
       } catch (error) {
         if (signal.aborted) return;
-        this.#checkAtMs = 0;
+        this.#resyncAtMs = 0;
         this.#log.warn("networks are not as they should be", {
-          retryInMs: again,
+          retryInMs: delayMs,
           reason: messageOf(error),
         });
       }
       this.#condition.changed();
-      const cancel = clock.after(again, () => this.#wake.set());
+      const cancel = clock.after(delayMs, () => this.#wake.set());
       await this.#wake.wait(signal);
       cancel();
     }
   }
 
   /** Passes that look at less come between two checks, and keep the second from nobody. */
-  #untilCheckMs(): number {
-    if (!this.#heard) return CHECK_MS;
-    return Math.max(1, this.#checkAtMs - this.#deps.clock.monotonicMs());
+  #untilResyncMs(): number {
+    if (!this.#hasPlan) return RESYNC_INTERVAL_MS;
+    return Math.max(1, this.#resyncAtMs - this.#deps.clock.monotonicMs());
   }
 
   /** Whether everything is as it should be. What was heard comes first, and looking around last. */
   async #pass(signal: AbortSignal): Promise<boolean> {
-    this.#takeQueue();
+    this.#drainQueue();
     const pending = this.#pending;
-    this.#finder.take(this.#rules);
-    if (!this.#heard) {
+    this.#finder.drainInto(this.#rules);
+    if (!this.#hasPlan) {
       await this.#undoCutOff(signal);
       return true; // What was left is in use until a manager says otherwise.
     }
-    await this.#keepNetworks(pending, false, signal);
+    await this.#syncNetworks(pending, false, signal);
     await this.#applyMesh(pending.mesh, signal);
     await this.#rules.apply(this.#plan, pending.balancers, signal);
     this.#pending = new PendingChanges();
     await this.#deps.onMeshPorts?.(this.#portsWithoutIpv6());
     const unserved = await this.#deps.onNetworks([...this.#up.values()]);
-    this.#namesUnderWay.allInForce();
+    this.#pendingNames.allApplied();
     // Rules that an earlier life of this daemon has left may lead to tasks that are to stop.
-    if (this.#finder.foundAll) this.#conclude(unserved);
+    if (this.#finder.foundAll) this.#recordApplied(unserved);
     this.#condition.changed();
     // Rules lead nobody to tasks that are gone any more: what is under way follows.
-    this.#flows.follow(pending, (networkId) => this.#rules.on(networkId));
-    await this.#lookAround(signal);
+    this.#conntrack.schedule(pending, (networkId) => this.#rules.containersOn(networkId));
+    await this.#resync(signal);
     // Conflicts end when addresses change, which the next check finds.
     return Object.keys(this.#applied?.failed ?? {}).every((id) => this.#guard.isBlocked(id));
   }
@@ -294,24 +301,24 @@ export class NodeNetworks {
     const plan = this.#guard.meshOf(this.#plan);
     const ports = plan.meshNetwork ? proxiedPorts(plan.meshServices()) : [];
     const failures = (await proxied?.open(ports)) ?? [];
-    for (const reason of failures.filter((each) => !this.#unproxied.includes(each)))
+    for (const reason of failures.filter((each) => !this.#proxyFailures.includes(each)))
       this.#log.warn("a published port leads nowhere", { reason });
-    this.#unproxied = failures;
+    this.#proxyFailures = failures;
     await this.#mesh.apply(plan, plan.meshNetwork ? changes : [], signal);
     proxied?.closeOthers(ports);
   }
 
   /** Piece by piece, and not while something was heard: dead tasks are not to wait for it. */
-  async #lookAround(signal: AbortSignal): Promise<void> {
+  async #resync(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const isIdle = (): boolean => this.#queue.length === 0;
-    if (isIdle()) await this.#mesh.remember(signal);
-    await this.#rules.remember(isIdle, signal);
-    if (clock.monotonicMs() < this.#checkAtMs || !isIdle()) return;
-    await this.#keepNetworks(new PendingChanges(), true, signal);
+    if (isIdle()) await this.#mesh.recordFingerprint(signal);
+    await this.#rules.recordFingerprints(isIdle, signal);
+    if (clock.monotonicMs() < this.#resyncAtMs || !isIdle()) return;
+    await this.#syncNetworks(new PendingChanges(), true, signal);
     if (isIdle()) await this.#mesh.check(this.#guard.meshOf(this.#plan), signal);
     if (!(await this.#rules.check(this.#plan, isIdle, signal))) return;
-    this.#checkAtMs = clock.monotonicMs() + CHECK_MS;
+    this.#resyncAtMs = clock.monotonicMs() + RESYNC_INTERVAL_MS;
   }
 
   /** Tasks with IPv6 addresses of their own are led to by rules. */
@@ -319,78 +326,84 @@ export class NodeNetworks {
     const plan = this.#guard.meshOf(this.#plan);
     const network = plan.meshNetwork;
     if (network === undefined || network.gateways.some(isIpv6)) return [];
-    const led = plan.meshServices().filter(({ proxyProtocol }) => proxyProtocol === 0);
-    const ports = led.flatMap((service) => service.ports);
+    const unproxied = plan.meshServices().filter(({ proxyProtocol }) => proxyProtocol === 0);
+    const ports = unproxied.flatMap((service) => service.ports);
     return ports.filter(({ protocol }) => protocol === "tcp").map(({ published }) => published);
   }
 
-  #takeQueue(): void {
+  #drainQueue(): void {
     const pending = this.#pending;
     for (const { change, stream } of this.#queue.splice(0)) {
-      this.#inForceOf = stream;
-      this.#heard = true;
+      this.#plannedStream = stream;
+      this.#hasPlan = true;
       const planned = this.#plan.apply(change);
-      this.#namesUnderWay.planned(planned);
+      this.#pendingNames.onPlanned(planned);
       pending.add(planned);
     }
-    this.#namesUnderWay.allPlanned();
+    this.#pendingNames.allPlanned();
     this.#condition.changed();
   }
 
   /** Those that changed, or all of them now and then; of the others, the entries that changed. */
-  async #keepNetworks(
+  async #syncNetworks(
     pending: PendingChanges,
-    checking: boolean,
+    isResync: boolean,
     signal: AbortSignal,
   ): Promise<void> {
     const isDue = ({ id }: NetworkPlan): boolean =>
-      checking || pending.networks.has(id) || this.#up.has(id) === this.#guard.isBlocked(id);
+      isResync || pending.networks.has(id) || this.#up.has(id) === this.#guard.isBlocked(id);
     let due = [...this.#plan.networks.values()].filter(isDue);
     const gone = [...this.#up.keys()].filter((id) => !this.#plan.networks.has(id));
     for (const id of gone) this.#up.delete(id);
-    const isMoved = due.length > 0 || gone.length > 0 || pending.wireGuard;
+    const hasChanges = due.length > 0 || gone.length > 0 || pending.wireGuard;
     const isFailed = [...this.#failed.keys()].some((id) => !this.#guard.isBlocked(id));
-    if (checking || isMoved || isFailed) {
-      const { seen, isCut } = await this.#keepWireGuard(this.#plan, signal);
+    if (isResync || hasChanges || isFailed) {
+      const { seen: host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
       // What else depends on the conflicts, such as the mesh, follows in the next pass.
-      if (await this.#guard.check(this.#plan, seen, signal)) this.#wake.set();
-      await this.#dropStrays(seen, signal);
+      if (await this.#guard.check(this.#plan, host, signal)) this.#wake.set();
+      await this.#dropStrays(host, signal);
       due = [...this.#plan.networks.values()].filter(
-        (each) => (isCut && each.encryption !== undefined) || isDue(each),
+        (each) => (isRecreated && each.encryption !== undefined) || isDue(each),
       );
-      for (const plan of due) await this.#keep(plan, seen, pending.networks.has(plan.id), signal);
+      for (const plan of due)
+        await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
     }
     const renewed = new Set(due.map(({ id }) => id));
     const rest = [...this.#up.values()].filter(({ id }) => !renewed.has(id));
     const change = pending.entries(new Set(rest.map(({ tunnel }) => tunnel)));
     if (change.put.length === 0 && change.removed.length === 0) return;
     try {
-      await this.#keeper.kernel.changeEntries(change, signal);
+      await this.#syncDeps.kernel.changeEntries(change, signal);
     } catch {
       signal.throwIfAborted();
       // A tunnel is not as it was left: look at all of them.
-      const seen = await this.#look(signal);
-      for (const plan of rest) await this.#keep(plan, seen, false, signal);
+      const host = await this.#readHost(signal);
+      for (const plan of rest) await this.#syncNetwork(plan, host, false, signal);
     }
   }
 
   /** What there is then, and whether the tunnels of encrypted networks have to be made anew. */
-  async #keepWireGuard(
+  async #syncWireGuard(
     plan: OverlayPlan,
     signal: AbortSignal,
-  ): Promise<{ seen: Seen; isCut: boolean }> {
-    const seen = await this.#look(signal);
-    const isCut = await this.#wireGuard.keep(plan.wireGuard(), seen, signal);
-    const after = isCut ? await this.#look(signal) : seen;
-    return { seen: { ...after, unencrypted: this.#wireGuard.failure }, isCut };
+  ): Promise<{ seen: HostState; isRecreated: boolean }> {
+    const host = await this.#readHost(signal);
+    const isRecreated = await this.#wireGuard.sync(plan.wireGuard(), host, signal);
+    const after = isRecreated ? await this.#readHost(signal) : host;
+    return { seen: { ...after, unencrypted: this.#wireGuard.failure }, isRecreated };
   }
 
-  async #keep(plan: NetworkPlan, seen: Seen, changed: boolean, signal: AbortSignal): Promise<void> {
-    const wanted = this.#plan.entries().filter(({ device }) => device === plan.tunnel);
+  async #syncNetwork(
+    plan: NetworkPlan,
+    host: HostState,
+    changed: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const desired = this.#plan.entries().filter(({ device }) => device === plan.tunnel);
     const wasUp = this.#up.has(plan.id) && !changed;
     try {
       this.#guard.refuseBlocked([plan.id]);
-      await keepNetwork(this.#keeper, plan, wanted, seen, wasUp, signal);
+      await syncNetwork(this.#syncDeps, plan, desired, host, wasUp, signal);
       if (!this.#up.has(plan.id)) this.#log.info("network is up", { network: plan.name });
       this.#up.set(plan.id, plan);
       this.#failed.delete(plan.id);
@@ -408,13 +421,13 @@ export class NodeNetworks {
   /** A bridge may be what keeps this node from its managers. */
   async #undoCutOff(signal: AbortSignal): Promise<void> {
     try {
-      await this.#guard.check(this.#plan, await this.#look(signal), signal);
+      await this.#guard.check(this.#plan, await this.#readHost(signal), signal);
     } catch {
       signal.throwIfAborted(); // The engine may come up later than this daemon.
     }
   }
 
-  async #look(signal: AbortSignal): Promise<Seen> {
+  async #readHost(signal: AbortSignal): Promise<HostState> {
     const { kernel, engine, nodeAddress } = this.#deps;
     const local = nodeAddress();
     return {
@@ -427,21 +440,21 @@ export class NodeNetworks {
   }
 
   /** What this node has made for networks that it is not on any more. */
-  async #dropStrays({ held, links }: Seen, signal: AbortSignal): Promise<void> {
+  async #dropStrays({ held, links }: HostState, signal: AbortSignal): Promise<void> {
     const { networks } = this.#plan;
     for (const id of [...this.#failed.keys()]) if (!networks.has(id)) this.#failed.delete(id);
-    const wanted = new Set(
+    const desired = new Set(
       [...networks.values()].flatMap(({ tunnel, encryption }) => [tunnel, encryption?.device]),
     );
     for (const { name, alias } of links) {
-      if (alias !== this.#keeper.alias || wanted.has(name)) continue;
-      await this.#keeper.kernel.removeLink(name, signal);
+      if (alias !== this.#syncDeps.alias || desired.has(name)) continue;
+      await this.#syncDeps.kernel.removeLink(name, signal);
     }
     for (const { networkId, bridge } of held) {
       if (networks.has(networkId)) continue;
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
       try {
-        await dropNetwork(this.#keeper, networkId, tunnel, bridge, signal);
+        await dropNetwork(this.#syncDeps, networkId, tunnel, bridge, signal);
       } catch (error) {
         signal.throwIfAborted();
         // Containers that are on it are about to go.
@@ -453,15 +466,15 @@ export class NodeNetworks {
     }
   }
 
-  #conclude(unserved: ReadonlyMap<string, string>): void {
+  #recordApplied(unserved: ReadonlyMap<string, string>): void {
     const { networks, version } = this.#plan;
     const failed = new Map(
       [...unserved, ...this.#failed, ...this.#rules.failures()].filter(([id]) => networks.has(id)),
     );
     const mesh = this.#plan.meshNetwork;
-    const meshFailure = this.#mesh.failure ?? this.#unproxied[0];
+    const meshFailure = this.#mesh.failure ?? this.#proxyFailures[0];
     if (mesh && meshFailure !== undefined) failed.set(mesh.id, meshFailure);
-    const applied = { stream: this.#inForceOf, version, failed: Object.fromEntries(failed) };
+    const applied = { stream: this.#plannedStream, version, failed: Object.fromEntries(failed) };
     if (!deepEqual(applied, this.#applied)) this.#applied = applied;
   }
 }

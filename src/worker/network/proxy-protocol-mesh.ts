@@ -5,7 +5,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import type { ProxiedPort } from "../overlay/balancers.ts";
 import { proxyHeader } from "../overlay/proxy-header.ts";
-import { BackendChoice } from "./backend-picker.ts";
+import { BackendPicker } from "./backend-picker.ts";
 import { relay } from "./relay.ts";
 
 /** Connections to one port at once, by one family. */
@@ -14,9 +14,9 @@ const CONNECT_MS = 3_000;
 /** Tasks that are tried for one connection. */
 const MAX_TRIES = 3;
 
-interface Served {
+interface PortListener {
   port: ProxiedPort;
-  readonly choice: BackendChoice;
+  readonly picker: BackendPicker;
   readonly servers: Server[];
 }
 
@@ -28,7 +28,7 @@ interface Served {
 export class ProxyProtocolMesh {
   readonly #log: Log;
   readonly #clock: Clock;
-  readonly #served = new Map<number, Served>();
+  readonly #listeners = new Map<number, PortListener>();
   readonly #sockets = new Set<Socket>();
 
   constructor({ clock, log }: { readonly clock: Clock; readonly log: Log }) {
@@ -43,9 +43,9 @@ export class ProxyProtocolMesh {
   async open(ports: readonly ProxiedPort[]): Promise<readonly string[]> {
     const failures: string[] = [];
     for (const port of ports) {
-      const served = this.#served.get(port.published);
-      if (served) {
-        served.port = port;
+      const listener = this.#listeners.get(port.published);
+      if (listener) {
+        listener.port = port;
         continue;
       }
       try {
@@ -60,9 +60,9 @@ export class ProxyProtocolMesh {
   /** Takes connections to no other ports than these any more. Open ones go on. */
   closeOthers(ports: readonly ProxiedPort[]): void {
     const wanted = new Set(ports.map(({ published }) => published));
-    for (const [published, { servers }] of this.#served) {
+    for (const [published, { servers }] of this.#listeners) {
       if (wanted.has(published)) continue;
-      this.#served.delete(published);
+      this.#listeners.delete(published);
       for (const server of servers) server.close();
     }
   }
@@ -73,13 +73,13 @@ export class ProxyProtocolMesh {
   }
 
   async #listen(port: ProxiedPort): Promise<void> {
-    const served: Served = { port, choice: new BackendChoice(this.#clock), servers: [] };
+    const listener: PortListener = { port, picker: new BackendPicker(this.#clock), servers: [] };
     const { published } = port;
-    served.servers.push(await this.#server(served, { host: "0.0.0.0", port: published }));
-    this.#served.set(published, served);
+    listener.servers.push(await this.#server(listener, { host: "0.0.0.0", port: published }));
+    this.#listeners.set(published, listener);
     try {
-      const six = { host: "::", port: published, ipv6Only: true };
-      served.servers.push(await this.#server(served, six));
+      const ipv6 = { host: "::", port: published, ipv6Only: true };
+      listener.servers.push(await this.#server(listener, ipv6));
     } catch (error) {
       this.#log.debug("IPv6 does not lead to a published port", {
         count: published,
@@ -89,59 +89,59 @@ export class ProxyProtocolMesh {
   }
 
   async #server(
-    served: Served,
-    place: { readonly host: string; readonly port: number; readonly ipv6Only?: boolean },
+    listener: PortListener,
+    address: { readonly host: string; readonly port: number; readonly ipv6Only?: boolean },
   ): Promise<Server> {
     const server = createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: true });
     server.maxConnections = MAX_CONNECTIONS;
     server.on("connection", (caller) => {
-      this.#take(caller, served).catch((error: unknown) => {
+      this.#accept(caller, listener).catch((error: unknown) => {
         this.#log.warn("PROXY protocol", { error });
         caller.destroy();
       });
     });
-    server.listen(place);
+    server.listen(address);
     await once(server, "listening");
     server.on("error", (error) => this.#log.warn("PROXY protocol", { reason: error.message }));
     return server;
   }
 
-  async #take(caller: Socket, served: Served): Promise<void> {
+  async #accept(caller: Socket, listener: PortListener): Promise<void> {
     this.#sockets.add(caller);
     caller.once("close", () => this.#sockets.delete(caller));
     caller.once("error", () => caller.destroy());
     const { remoteAddress, remotePort, localAddress, localPort } = caller;
-    const task = remoteAddress && (await this.#reach(remoteAddress, served));
+    const task = remoteAddress && (await this.#connectToBackend(remoteAddress, listener));
     if (!task || caller.destroyed || !remotePort || !localAddress || !localPort) {
       if (task) task.destroy();
       caller.resetAndDestroy();
       return;
     }
-    const client = { address: bare(remoteAddress), port: remotePort };
-    const server = { address: bare(localAddress), port: localPort };
-    task.write(proxyHeader({ version: served.port.version, client, server }));
+    const client = { address: withoutZone(remoteAddress), port: remotePort };
+    const server = { address: withoutZone(localAddress), port: localPort };
+    task.write(proxyHeader({ version: listener.port.version, client, server }));
     relay(caller, task, this.#sockets);
   }
 
   /** A connection to one of the tasks; undefined where none takes it. */
-  async #reach(client: string, served: Served): Promise<Socket | undefined> {
+  async #connectToBackend(client: string, listener: PortListener): Promise<Socket | undefined> {
     const tried = new Set<string>();
     while (tried.size < MAX_TRIES) {
-      const { backends, affinitySeconds, target } = served.port;
-      const left = backends.filter((each) => !tried.has(each));
-      const backend = served.choice.of(client, left, affinitySeconds);
+      const { backends, affinitySeconds, target } = listener.port;
+      const candidates = backends.filter((each) => !tried.has(each));
+      const backend = listener.picker.pick(client, candidates, affinitySeconds);
       if (backend === undefined) return undefined;
       tried.add(backend);
-      const socket = await connected(backend, target, this.#clock, this.#sockets);
+      const socket = await tryConnect(backend, target, this.#clock, this.#sockets);
       if (socket) return socket;
-      served.choice.forget(client);
+      listener.picker.forget(client);
     }
     return undefined;
   }
 }
 
 /** Undefined where nobody takes the connection in time. */
-function connected(
+function tryConnect(
   host: string,
   port: number,
   clock: Clock,
@@ -166,6 +166,6 @@ function connected(
 }
 
 /** Link-local addresses come with their interface's name. */
-function bare(address: string): string {
+function withoutZone(address: string): string {
   return address.split("%", 1)[0] ?? address;
 }

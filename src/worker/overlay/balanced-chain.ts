@@ -65,17 +65,19 @@ function rulesScript(
   before: BalancedChain | undefined,
   after: BalancedChain | undefined,
 ): readonly string[] {
-  const oldOnes = stickyNames(before);
-  const newOnes = stickyNames(after);
+  const oldNames = stickyNames(before);
+  const newNames = stickyNames(after);
   // Where the time or the target changes, what clients kept to is forgotten.
-  const keep =
+  const isSameAffinity =
     before?.affinitySeconds === after?.affinitySeconds &&
     before?.target?.port === after?.target?.port;
-  const kept = (backend: string): boolean =>
-    keep && oldOnes.get(backend) !== undefined && oldOnes.get(backend) === newOnes.get(backend);
+  const isRetained = (backend: string): boolean =>
+    isSameAffinity &&
+    oldNames.get(backend) !== undefined &&
+    oldNames.get(backend) === newNames.get(backend);
   const lines = before ? [`flush chain ${table} ${before.name}`] : [];
-  for (const [backend, name] of oldOnes) {
-    if (kept(backend)) continue;
+  for (const [backend, name] of oldNames) {
+    if (isRetained(backend)) continue;
     lines.push(
       `flush chain ${table} ${name}`,
       `delete chain ${table} ${name}`,
@@ -83,13 +85,13 @@ function rulesScript(
     );
   }
   if (after === undefined) return before ? [...lines, `delete chain ${table} ${before.name}`] : [];
-  for (const [backend, name] of newOnes) {
-    if (!kept(backend)) lines.push(...stickyScript(table, name, backend, after));
+  for (const [backend, name] of newNames) {
+    if (!isRetained(backend)) lines.push(...stickyScript(table, name, backend, after));
   }
   if (before === undefined) lines.push(`add chain ${table} ${after.name}`);
   return [
     ...lines,
-    ...choosingRules(after).map((rule) => `add rule ${table} ${after.name} ${rule}`),
+    ...selectionRules(after).map((rule) => `add rule ${table} ${after.name} ${rule}`),
   ];
 }
 
@@ -112,43 +114,47 @@ function stickyScript(
     `add set ${table} ${name} { type ${type}; flags dynamic, timeout; timeout ${affinitySeconds}s; }`,
     `add chain ${table} ${name}`,
     `add rule ${table} ${name} update @${name} { ${source} }`,
-    `add rule ${table} ${name} ${translation(isIpv6(backend), backend, target)}`,
+    `add rule ${table} ${name} ${dnatRule(isIpv6(backend), backend, target)}`,
   ];
 }
 
-function choosingRules(chain: BalancedChain): readonly string[] {
+function selectionRules(chain: BalancedChain): readonly string[] {
   const sticky = stickyNames(chain);
-  const families = [false, true].map((six) =>
-    chain.backends.filter((each) => isIpv6(each) === six),
+  const families = [false, true].map((ipv6) =>
+    chain.backends.filter((each) => isIpv6(each) === ipv6),
   );
-  const keepers = [...sticky].map(
+  const affinityRules = [...sticky].map(
     ([backend, name]) => `${isIpv6(backend) ? "ip6" : "ip"} saddr @${name} goto ${name}`,
   );
   const choices = families.flatMap((backends, at) => {
     if (backends.length === 0) return [];
-    const six = at === 1;
+    const ipv6 = at === 1;
     if (sticky.size === 0)
       return [
-        translation(
-          six,
-          oneOf(backends, (each) => each),
+        dnatRule(
+          ipv6,
+          roundRobin(backends, (each) => each),
           chain.target,
         ),
       ];
-    const chosen = oneOf(backends, (each) => `goto ${sticky.get(each) ?? ""}`, "vmap");
-    return [`meta nfproto ${six ? "ipv6" : "ipv4"} ${chosen}`];
+    const chosen = roundRobin(backends, (each) => `goto ${sticky.get(each) ?? ""}`, "vmap");
+    return [`meta nfproto ${ipv6 ? "ipv6" : "ipv4"} ${chosen}`];
   });
-  return [...keepers, ...choices];
+  return [...affinityRules, ...choices];
 }
 
-function oneOf(backends: readonly string[], value: (each: string) => string, map = "map"): string {
+function roundRobin(
+  backends: readonly string[],
+  value: (each: string) => string,
+  map = "map",
+): string {
   const elements = backends.map((each, at) => `${at} : ${value(each)}`).join(", ");
   return `numgen inc mod ${backends.length} ${map} { ${elements} }`;
 }
 
-function translation(six: boolean, to: string, target: BalancedChain["target"]): string {
-  const family = six ? "ip6" : "ip";
+function dnatRule(ipv6: boolean, to: string, target: BalancedChain["target"]): string {
+  const family = ipv6 ? "ip6" : "ip";
   if (target === undefined) return `dnat ${family} to ${to}`;
-  const place = six && !to.startsWith("numgen") ? `[${to}]` : to;
-  return `meta l4proto ${target.protocol} dnat ${family} to ${place} : ${target.port}`;
+  const host = ipv6 && !to.startsWith("numgen") ? `[${to}]` : to;
+  return `meta l4proto ${target.protocol} dnat ${family} to ${host} : ${target.port}`;
 }

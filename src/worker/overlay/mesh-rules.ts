@@ -13,7 +13,7 @@ const PROTOCOLS = ["tcp", "udp", "sctp"];
  * the other, by the caller's address and port: of those that are over, some were begun anew meanwhile by
  * callers who come back from the same ports, and lead to another task. Those would be lost in their middle.
  */
-const MEMORY_S = 3;
+const CONNTRACK_TIMEOUT_S = 3;
 
 /** The table on the host; several nodes may share one, each with a table of its own. */
 export function meshTable(nodeId: string): string {
@@ -28,9 +28,9 @@ export function meshTable(nodeId: string): string {
  * 127.0.0.1 leads there too: so packets from the network that claim to come from or go to it, which
  * the kernel would otherwise let pass, are dropped.
  */
-function base(table: string, network: NetworkPlan, brief: boolean): readonly string[] {
-  const own = (six: boolean): string =>
-    network.subnets.filter((each) => isIpv6(each) === six).join(", ");
+function baseRules(table: string, network: NetworkPlan, brief: boolean): readonly string[] {
+  const subnetList = (ipv6: boolean): string =>
+    network.subnets.filter((each) => isIpv6(each) === ipv6).join(", ");
   const ofSet = (set: string): string[] =>
     PROTOCOLS.map((each) => `meta l4proto ${each} ct original proto-dst @${set}_${each}`);
   return [
@@ -42,7 +42,7 @@ function base(table: string, network: NetworkPlan, brief: boolean): readonly str
     `add chain ${table} guard { type filter hook prerouting priority -300; }`,
     `add rule ${table} guard iifname "${network.bridge}" ip daddr 127.0.0.0/8 drop`,
     `add rule ${table} guard iifname "${network.bridge}" ip saddr 127.0.0.0/8 drop`,
-    ...(brief ? memories(table, own(true) !== "") : []),
+    ...(brief ? timeoutRules(table, subnetList(true) !== "") : []),
     ...["prerouting", "output"].flatMap((hook) => [
       `add chain ${table} ${hook} { type nat hook ${hook} priority -105; }`,
       ...(brief
@@ -52,10 +52,12 @@ function base(table: string, network: NetworkPlan, brief: boolean): readonly str
     ]),
     `add chain ${table} source`,
     `add rule ${table} source ip saddr 127.0.0.0/8 masquerade`,
-    ...(own(false) === ""
+    ...(subnetList(false) === ""
       ? []
-      : [`add rule ${table} source ip saddr { ${own(false)} } masquerade`]),
-    ...(own(true) === "" ? [] : [`add rule ${table} source ip6 saddr { ${own(true)} } masquerade`]),
+      : [`add rule ${table} source ip saddr { ${subnetList(false)} } masquerade`]),
+    ...(subnetList(true) === ""
+      ? []
+      : [`add rule ${table} source ip6 saddr { ${subnetList(true)} } masquerade`]),
     ...ofSet("kept").map((match) => `add rule ${table} source ${match} return`),
     `add rule ${table} source masquerade`,
     `add chain ${table} postrouting { type nat hook postrouting priority 95; }`,
@@ -67,11 +69,13 @@ function base(table: string, network: NetworkPlan, brief: boolean): readonly str
 }
 
 /** How soon connections are forgotten; a kernel without CONFIG_NF_CONNTRACK_TIMEOUT refuses it. */
-function memories(table: string, six: boolean): readonly string[] {
-  const policy = ["syn_sent", "close", "time_wait"].map((state) => `${state} : ${MEMORY_S}`);
+function timeoutRules(table: string, ipv6: boolean): readonly string[] {
+  const policy = ["syn_sent", "close", "time_wait"].map(
+    (state) => `${state} : ${CONNTRACK_TIMEOUT_S}`,
+  );
   return [
     `add chain ${table} brief`,
-    ...["ip", ...(six ? ["ip6"] : [])].flatMap((family) => [
+    ...["ip", ...(ipv6 ? ["ip6"] : [])].flatMap((family) => [
       `add ct timeout ${table} brief_${family} { protocol tcp; l3proto ${family}; policy = { ${policy.join(", ")} }; }`,
       `add rule ${table} brief meta nfproto ${family === "ip" ? "ipv4" : "ipv6"} ct timeout set "brief_${family}"`,
     ]),
@@ -88,10 +92,10 @@ export function meshScript(
   services: readonly MeshService[],
   { brief }: { readonly brief: boolean } = { brief: true },
 ): readonly string[] {
-  const away = [`add table ${table}`, `delete table ${table}`];
-  if (network === undefined) return away;
+  const dropTable = [`add table ${table}`, `delete table ${table}`];
+  if (network === undefined) return dropTable;
   const chains = meshServicesScript(table, [], services);
-  return [...away, `add table ${table}`, ...base(table, network, brief), ...chains];
+  return [...dropTable, `add table ${table}`, ...baseRules(table, network, brief), ...chains];
 }
 
 /** What services' changes are in the table. */

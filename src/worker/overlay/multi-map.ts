@@ -1,5 +1,5 @@
 /** Keys under names: who is on a network, who belongs to a service. Empty groups are not kept. */
-export class Grouped {
+export class MultiMap {
   readonly #groups = new Map<string, Set<string>>();
 
   add(name: string, key: string): void {

@@ -6,12 +6,12 @@ import type {
   OverlayService,
 } from "../../model/generated/types.ts";
 import { balancerOf, meshServiceOf, type Balancer, type MeshService } from "./balancers.ts";
-import { Grouped } from "./multi-map.ts";
+import { MultiMap } from "./multi-map.ts";
 import { planNetwork, type NetworkPlan } from "./network-plan.ts";
 import { OverlayNames } from "./dns/overlay-names.ts";
 import { OverlayTables, serviceKey, type Difference, type Differences } from "./overlay-tables.ts";
 import {
-  WantedEntries,
+  DesiredEntries,
   endpointEntries,
   peerEntries,
   type EntryChange,
@@ -39,11 +39,11 @@ export class OverlayPlan {
   readonly #nodeId: string;
   readonly #tables = new OverlayTables();
   readonly #networks = new Map<string, NetworkPlan>();
-  readonly #entries = new WantedEntries();
+  readonly #entries = new DesiredEntries();
   readonly #balancers = new Map<string, Balancer>();
   readonly #mesh = new Map<string, MeshService>();
-  readonly #ofNetwork = new Grouped();
-  readonly #ofService = new Grouped();
+  readonly #byNetwork = new MultiMap();
+  readonly #byService = new MultiMap();
 
   constructor(nodeId: string) {
     this.#nodeId = nodeId;
@@ -98,8 +98,8 @@ export class OverlayPlan {
   }
 
   balancers(networkIds: readonly string[]): readonly Balancer[] {
-    const wanted = new Set(networkIds);
-    return [...this.#balancers.values()].filter(({ networkId }) => wanted.has(networkId));
+    const selection = new Set(networkIds);
+    return [...this.#balancers.values()].filter(({ networkId }) => selection.has(networkId));
   }
 
   meshServices(): readonly MeshService[] {
@@ -110,15 +110,15 @@ export class OverlayPlan {
     const differences = this.#tables.apply(change);
     this.#index(differences);
     const networks = differences.networks.map((each) => this.#replan(each));
-    const renewed = new Set(networks.map(({ key }) => key));
-    this.#claimEntries(differences, renewed);
-    const services = this.#touchedServices(differences, renewed);
+    const changedNetworks = new Set(networks.map(({ key }) => key));
+    this.#claimEntries(differences, changedNetworks);
+    const services = this.#touchedServices(differences, changedNetworks);
     this.names.apply(this.#tables, differences);
     return {
       networks,
       entries: this.#entries.takeChange(),
-      balancers: services.flatMap((key) => this.#rebalance(key)),
-      mesh: services.flatMap((key) => this.#remesh(key)),
+      balancers: services.flatMap((key) => this.#updateBalancer(key)),
+      mesh: services.flatMap((key) => this.#updateMeshService(key)),
       wireGuard: this.#changesWireGuard(networks, differences),
     };
   }
@@ -133,9 +133,9 @@ export class OverlayPlan {
     );
   }
 
-  #membersOf(networkId: string, wanted: string): readonly string[] {
-    const members = [...this.#ofNetwork.get(networkId)].map((member) => member.split(" "));
-    return members.flatMap(([kind, key = ""]) => (kind === wanted ? [key] : [])).toSorted();
+  #membersOf(networkId: string, selection: string): readonly string[] {
+    const members = [...this.#byNetwork.get(networkId)].map((member) => member.split(" "));
+    return members.flatMap(([kind, key = ""]) => (kind === selection ? [key] : [])).toSorted();
   }
 
   #index({ peers, endpoints, services }: Differences): void {
@@ -144,8 +144,8 @@ export class OverlayPlan {
       this.#group(`service ${each.key}`, each, ({ networkId }) => networkId);
     for (const each of endpoints) {
       this.#group(`endpoint ${each.key}`, each, ({ networkId }) => networkId);
-      if (each.before) this.#ofService.delete(serviceKey(each.before), each.key);
-      if (each.after) this.#ofService.add(serviceKey(each.after), each.key);
+      if (each.before) this.#byService.delete(serviceKey(each.before), each.key);
+      if (each.after) this.#byService.add(serviceKey(each.after), each.key);
     }
   }
 
@@ -154,8 +154,8 @@ export class OverlayPlan {
     { before, after }: Difference<T>,
     networkOf: (item: T) => string,
   ): void {
-    if (before) this.#ofNetwork.delete(networkOf(before), member);
-    if (after) this.#ofNetwork.add(networkOf(after), member);
+    if (before) this.#byNetwork.delete(networkOf(before), member);
+    if (after) this.#byNetwork.add(networkOf(after), member);
   }
 
   #replan({ key, after }: Differences["networks"][number]): Difference<NetworkPlan> {
@@ -167,8 +167,8 @@ export class OverlayPlan {
   }
 
   /** A network that changed, came or went takes everybody on it along. */
-  #claimEntries({ peers, endpoints }: Differences, renewed: ReadonlySet<string>): void {
-    const members = new Set([...renewed].flatMap((id) => [...this.#ofNetwork.get(id)]));
+  #claimEntries({ peers, endpoints }: Differences, changedNetworks: ReadonlySet<string>): void {
+    const members = new Set([...changedNetworks].flatMap((id) => [...this.#byNetwork.get(id)]));
     for (const { key } of peers) members.add(`peer ${key}`);
     for (const { key } of endpoints) members.add(`endpoint ${key}`);
     for (const member of members) this.#entries.replace(member, this.#entriesOf(member));
@@ -185,15 +185,15 @@ export class OverlayPlan {
 
   #touchedServices(
     { endpoints, services }: Differences,
-    renewed: ReadonlySet<string>,
+    changedNetworks: ReadonlySet<string>,
   ): readonly string[] {
     const keys = new Set(services.map(({ key }) => key));
     for (const { before, after } of endpoints) {
       if (before) keys.add(serviceKey(before));
       if (after) keys.add(serviceKey(after));
     }
-    for (const id of renewed) {
-      for (const member of this.#ofNetwork.get(id)) {
+    for (const id of changedNetworks) {
+      for (const member of this.#byNetwork.get(id)) {
         const [kind, key = ""] = member.split(" ");
         if (kind === "service") keys.add(key);
       }
@@ -201,28 +201,28 @@ export class OverlayPlan {
     return [...keys].toSorted();
   }
 
-  #rebalance(key: string): readonly Difference<Balancer>[] {
+  #updateBalancer(key: string): readonly Difference<Balancer>[] {
     const service = this.#tables.services.get(key);
     const network = service && this.#networks.get(service.networkId);
     const after = network && balancerOf(network, service, this.#endpointsOf(key));
-    return replaced(this.#balancers, key, after);
+    return replaceEntry(this.#balancers, key, after);
   }
 
-  #remesh(key: string): readonly Difference<MeshService>[] {
+  #updateMeshService(key: string): readonly Difference<MeshService>[] {
     const service = this.#tables.services.get(key);
-    const carries = service && this.#networks.get(service.networkId)?.ingress === true;
-    const after = carries
+    const isIngress = service && this.#networks.get(service.networkId)?.ingress === true;
+    const after = isIngress
       ? meshServiceOf(service, this.#endpointsOf(key), this.#nodeId)
       : undefined;
-    return replaced(this.#mesh, key, after);
+    return replaceEntry(this.#mesh, key, after);
   }
 
   #endpointsOf(key: string): readonly OverlayEndpoint[] {
-    return [...this.#ofService.get(key)].flatMap((each) => this.#tables.endpoints.get(each) ?? []);
+    return [...this.#byService.get(key)].flatMap((each) => this.#tables.endpoints.get(each) ?? []);
   }
 }
 
-function replaced<T>(map: Map<string, T>, key: string, after: T | undefined): Difference<T>[] {
+function replaceEntry<T>(map: Map<string, T>, key: string, after: T | undefined): Difference<T>[] {
   const before = map.get(key);
   if (before === undefined && after === undefined) return [];
   if (before !== undefined && after !== undefined && deepEqual(before, after)) return [];

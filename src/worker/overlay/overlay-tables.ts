@@ -75,16 +75,16 @@ function update<T>(
   removed: readonly string[],
   complete: boolean,
 ): Difference<T>[] {
-  const wanted = new Map(put.map((item) => [keyOf(item), item]));
-  const gone = complete ? [...table.keys()] : removed;
+  const updates = new Map(put.map((item) => [keyOf(item), item]));
+  const removedKeys = complete ? [...table.keys()] : removed;
   const differences: Difference<T>[] = [];
-  for (const key of gone) {
+  for (const key of removedKeys) {
     const before = table.get(key);
-    if (before === undefined || wanted.has(key)) continue;
+    if (before === undefined || updates.has(key)) continue;
     table.delete(key);
     differences.push({ key, before, after: undefined });
   }
-  for (const [key, after] of wanted) {
+  for (const [key, after] of updates) {
     const before = table.get(key);
     if (before !== undefined && deepEqual(before, after)) continue;
     table.set(key, after);

@@ -6,12 +6,12 @@ import { isIpv6 } from "./addresses.ts";
 
 export interface ProxyHeader {
   readonly version: 1 | 2;
-  readonly client: Place;
+  readonly client: SocketAddress;
   /** Where the client has connected to. */
-  readonly server: Place;
+  readonly server: SocketAddress;
 }
 
-export interface Place {
+export interface SocketAddress {
   readonly address: string;
   readonly port: number;
 }
@@ -28,28 +28,28 @@ export function proxyHeader({ version, client, server }: ProxyHeader): Uint8Arra
   return version === 1 ? textHeader(client, server) : binaryHeader(client, server);
 }
 
-function textHeader(client: Place, server: Place): Uint8Array {
+function textHeader(client: SocketAddress, server: SocketAddress): Uint8Array {
   const family = isIpv6(client.address) ? "TCP6" : "TCP4";
   const ports = `${client.port} ${server.port}`;
   const text = `PROXY ${family} ${client.address} ${server.address} ${ports}\r\n`;
   return Uint8Array.from(text, (letter) => letter.charCodeAt(0));
 }
 
-function binaryHeader(client: Place, server: Place): Uint8Array {
-  const six = isIpv6(client.address);
-  const addresses = [client, server].flatMap(({ address }) => bytesOf(address, six));
+function binaryHeader(client: SocketAddress, server: SocketAddress): Uint8Array {
+  const ipv6 = isIpv6(client.address);
+  const addresses = [client, server].flatMap(({ address }) => bytesOf(address, ipv6));
   const ports = [client, server].flatMap(({ port }) => [port >> 8, port & 0xff]);
   const body = [...addresses, ...ports];
   return Uint8Array.from([
     ...SIGNATURE,
     VERSION_2 | COMMAND_PROXY,
-    six ? TCP_OVER_IPV6 : TCP_OVER_IPV4,
+    ipv6 ? TCP_OVER_IPV6 : TCP_OVER_IPV4,
     ...[0, body.length],
     ...body,
   ]);
 }
 
-function bytesOf(address: string, six: boolean): readonly number[] {
+function bytesOf(address: string, ipv6: boolean): readonly number[] {
   const bytes = parseIpAddress(address) ?? [];
-  return six ? bytes : bytes.slice(IPV4_OFFSET);
+  return ipv6 ? bytes : bytes.slice(IPV4_OFFSET);
 }

@@ -20,7 +20,7 @@ export interface HostRoute {
 }
 
 /** What bridges on a node may collide with. Text that is no address or subnet is ignored. */
-export interface NodeSurroundings {
+export interface HostNetworking {
   readonly vital: readonly VitalAddress[];
   readonly managers: readonly string[];
   readonly nodes: readonly string[];
@@ -46,7 +46,7 @@ export class SubnetComparison {
   readonly #nodes: readonly ParsedAddress[];
   readonly #routes: readonly { readonly value: IpSubnet; readonly text: string }[];
 
-  constructor({ vital, managers, nodes, routes }: NodeSurroundings) {
+  constructor({ vital, managers, nodes, routes }: HostNetworking) {
     this.#vital = vital.flatMap(parseAddress);
     this.#managers = managers.flatMap((address) => parseAddress({ address, role: "a manager" }));
     this.#nodes = nodes.flatMap((address) => parseAddress({ address, role: "another node" }));

@@ -22,8 +22,8 @@ export type TunnelEntry =
     };
 
 export function entryKey(entry: TunnelEntry): string {
-  const which = entry.kind === "forwarding" ? entry.mac : entry.address;
-  return `${entry.device} ${which}`;
+  const id = entry.kind === "forwarding" ? entry.mac : entry.address;
+  return `${entry.device} ${id}`;
 }
 
 /** The entries by which an endpoint of another node, or that node itself, is reached. */
@@ -78,7 +78,7 @@ export interface EntryChange {
  * has ended and the next that was given its address. The later one by key counts, whatever the order
  * in which they were heard of.
  */
-export class WantedEntries {
+export class DesiredEntries {
   readonly #byOwner = new Map<string, readonly TunnelEntry[]>();
   readonly #claims = new Map<string, Map<string, TunnelEntry>>();
   readonly #touched = new Map<string, TunnelEntry | undefined>();

@@ -81,13 +81,13 @@ export function wireGuardPeers(peers: readonly OverlayPeer[]): readonly WireGuar
  * it, and through WireGuard nothing but tunnels.
  */
 export function wireGuardScript(table: string, plan: WireGuardPlan | undefined): readonly string[] {
-  const away = [`add table ${table}`, `delete table ${table}`];
-  if (plan === undefined) return away;
+  const dropTable = [`add table ${table}`, `delete table ${table}`];
+  if (plan === undefined) return dropTable;
   const { device, tunnelPort } = plan;
   const chain = (name: string): string =>
     `add chain ${table} ${name} { type filter hook ${name} priority -300; }`;
   return [
-    ...away,
+    ...dropTable,
     `add table ${table}`,
     chain("input"),
     `add rule ${table} input iifname "${device}" udp dport ${tunnelPort} accept`,

@@ -29,8 +29,8 @@ export function expandTask(
   if (spec === undefined || container === undefined) return ok(task);
   if (!mayHaveTemplates(container)) return ok(task);
   try {
-    const filled = expandContainer(container, templateContext(task, node), budget);
-    return ok({ ...task, spec: { ...spec, container: filled } });
+    const result = expandContainer(container, templateContext(task, node), budget);
+    return ok({ ...task, spec: { ...spec, container: result } });
   } catch (error) {
     if (error instanceof ExpansionError) return err(error.message);
     throw error;
@@ -64,7 +64,7 @@ export function templateContext(
   };
 }
 
-type Expand = (what: string, text: string) => string;
+type Expand = (field: string, text: string) => string;
 
 function expandContainer(
   spec: ContainerSpec,
@@ -72,13 +72,13 @@ function expandContainer(
   budget: TemplateBudget,
 ): ContainerSpec {
   const options = { strict: true, functions: TASK_FUNCTIONS, budget };
-  const expand: Expand = (what, text) => {
+  const expand: Expand = (field, text) => {
     if (!text.includes("{{")) return text;
-    const pieces = parseTemplate(text, budget);
-    const filled = pieces.ok ? executeTemplate(pieces.value, context, options) : pieces;
-    if (filled.ok) return filled.value;
+    const template = parseTemplate(text, budget);
+    const result = template.ok ? executeTemplate(template.value, context, options) : template;
+    if (result.ok) return result.value;
     // Without the text, which may hold a password: this is logged, and shown by `service ps`.
-    throw new ExpansionError(`Cannot expand ${what}: ${filled.error}`);
+    throw new ExpansionError(`Cannot expand ${field}: ${result.error}`);
   };
   return {
     ...spec,
@@ -97,9 +97,9 @@ function expandVariable(entry: string, expand: Expand): string {
 }
 
 function expandMount(mount: Mount, expand: Expand): Mount {
-  const texts = (what: string, given: Texts): Texts =>
+  const texts = (field: string, values: Texts): Texts =>
     Object.fromEntries(
-      Object.entries(given).map(([key, value]) => [key, expand(`${what} ${key}`, value)]),
+      Object.entries(values).map(([key, value]) => [key, expand(`${field} ${key}`, value)]),
     );
   const volume = mount.volumeOptions;
   const driver = volume?.driverConfig;

@@ -18,7 +18,7 @@ export interface AssignmentPlan {
 }
 
 /** Ids of what this node holds now. */
-export interface Holdings {
+export interface CurrentAssignments {
   readonly tasks: Iterable<string>;
   readonly secrets: Iterable<string>;
   readonly configs: Iterable<string>;
@@ -29,7 +29,10 @@ export interface Holdings {
  * everything else goes; an incremental one names what is added, changed and removed.
  * Source: swarmkit agent/worker.go.
  */
-export function planAssignments(message: AssignmentsMessage, held: Holdings): AssignmentPlan {
+export function planAssignments(
+  message: AssignmentsMessage,
+  current: CurrentAssignments,
+): AssignmentPlan {
   const tasks = sortChanges(message, ({ task }) => task);
   const secrets = sortChanges(message, ({ secret }) => secret);
   const configs = sortChanges(message, ({ config }) => config);
@@ -38,9 +41,9 @@ export function planAssignments(message: AssignmentsMessage, held: Holdings): As
     tasks: [...tasks.updated.values()],
     secrets: [...secrets.updated.values()],
     configs: [...configs.updated.values()],
-    removedTasks: removals(tasks, complete, held.tasks),
-    removedSecrets: removals(secrets, complete, held.secrets),
-    removedConfigs: removals(configs, complete, held.configs),
+    removedTasks: removals(tasks, complete, current.tasks),
+    removedSecrets: removals(secrets, complete, current.secrets),
+    removedConfigs: removals(configs, complete, current.configs),
   };
 }
 
@@ -49,11 +52,11 @@ interface SortedChanges<T> {
   readonly removed: ReadonlySet<string>;
 }
 
-type Assigned = NonNullable<AssignmentsMessage["changes"][number]["assignment"]>;
+type Assignment = NonNullable<AssignmentsMessage["changes"][number]["assignment"]>;
 
 function sortChanges<T extends { readonly id: string }>(
   message: AssignmentsMessage,
-  pick: (assignment: Assigned) => T | undefined,
+  pick: (assignment: Assignment) => T | undefined,
 ): SortedChanges<T> {
   const updated = new Map<string, T>();
   const removed = new Set<string>();
@@ -74,8 +77,8 @@ function sortChanges<T extends { readonly id: string }>(
 function removals<T>(
   { updated, removed }: SortedChanges<T>,
   complete: boolean,
-  held: Iterable<string>,
+  current: Iterable<string>,
 ): readonly string[] {
-  const missing = complete ? [...held].filter((id) => !updated.has(id)) : [];
+  const missing = complete ? [...current].filter((id) => !updated.has(id)) : [];
   return [...new Set([...removed, ...missing])].toSorted();
 }

@@ -13,9 +13,9 @@ const LATEST = 0.8;
  * so that nodes that joined together do not renew together. `chance` is in [0, 1). Nothing is left
  * to wait for once that moment has passed.
  */
-export function renewalInMs(validity: Validity, nowMs: number, chance: number): number {
-  const lifeMs = validity.notAfterMs - validity.notBeforeMs;
-  const atMs = validity.notBeforeMs + lifeMs * (EARLIEST + (LATEST - EARLIEST) * chance);
+export function renewalInMs(validity: Validity, nowMs: number, random: number): number {
+  const lifetimeMs = validity.notAfterMs - validity.notBeforeMs;
+  const atMs = validity.notBeforeMs + lifetimeMs * (EARLIEST + (LATEST - EARLIEST) * random);
   return Math.max(0, Math.ceil(atMs - nowMs));
 }
 

@@ -43,11 +43,14 @@ export function statusAfter(
   wallMs: number,
 ): TaskStatus {
   const before = task.status ?? makeTaskStatus();
-  const after = { ...advanced(before, step, outcome), ...observed(before, step, outcome) };
+  const after = {
+    ...applyOutcome(before, step, outcome),
+    ...containerFields(before, step, outcome),
+  };
   return deepEqual(before, after) ? before : { ...after, timestamp: timestampOf(wallMs) };
 }
 
-function advanced(before: TaskStatus, step: Step, outcome: StepOutcome): TaskStatus {
+function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): TaskStatus {
   switch (outcome.kind) {
     case "done": {
       const state = stateAfter(before.state, step);
@@ -57,8 +60,8 @@ function advanced(before: TaskStatus, step: Step, outcome: StepOutcome): TaskSta
     case "postponed":
       return { ...before, err: outcome.error };
     case "failed": {
-      const begun = before.state >= TaskState.STARTING;
-      const state = begun ? TaskState.FAILED : TaskState.REJECTED;
+      const hasStarted = before.state >= TaskState.STARTING;
+      const state = hasStarted ? TaskState.FAILED : TaskState.REJECTED;
       return { ...before, state, err: outcome.error };
     }
     default:
@@ -86,15 +89,15 @@ function stateAfter(state: TaskState, step: Step): TaskState {
 }
 
 /** A container belongs to the status from `starting` on: before that there may be none. */
-function observed(
+function containerFields(
   before: TaskStatus,
   step: Step,
   outcome: StepOutcome,
 ): Pick<TaskStatus, "container" | "portStatus"> {
-  const begun =
+  const hasStarted =
     before.state >= TaskState.STARTING || stateAfter(before.state, step) > TaskState.READY;
   return {
-    container: (begun ? outcome.container : undefined) ?? before.container,
-    portStatus: (begun ? outcome.ports : undefined) ?? before.portStatus,
+    container: (hasStarted ? outcome.container : undefined) ?? before.container,
+    portStatus: (hasStarted ? outcome.ports : undefined) ?? before.portStatus,
   };
 }

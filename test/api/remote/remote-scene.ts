@@ -19,7 +19,7 @@ import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import type { Log, LogFields } from "../../../src/system/log.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { realEntropy } from "../../../src/system/real/entropy.ts";
-import { PassageAnswers } from "../../../src/worker/agent/passages.ts";
+import { PassageAcceptor } from "../../../src/worker/agent/passages.ts";
 import { ApiScene } from "../support/api-scene.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 
@@ -99,7 +99,7 @@ export class RemoteScene implements AsyncDisposable {
     const task = await putTask(api);
     const engine = new LocalEngine(far.socket, realClock);
     const server = new ContainerServer({ engine: engine, log: workerLog });
-    const answers = new PassageAnswers({
+    const answers = new PassageAcceptor({
       server,
       clock: realClock,
       log: workerLog,

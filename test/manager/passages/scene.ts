@@ -23,7 +23,7 @@ import { SKEIN_LABEL } from "../../../src/model/labels/engine-kind.ts";
 import { forwardToLeader } from "../../../src/rpc/forward.ts";
 import type { Channel, Identity } from "../../../src/system/rpc.ts";
 import {
-  PassageAnswers,
+  PassageAcceptor,
   type IncomingPassage,
   type PassageServer,
 } from "../../../src/worker/agent/passages.ts";
@@ -126,7 +126,7 @@ export class PassageScene {
   ): AbortController {
     const controller = new AbortController();
     const { clock, log } = this.sim.process(`agent-${nodeId}`);
-    const answers = new PassageAnswers({ server, clock, log, tasks: { tasks } });
+    const answers = new PassageAcceptor({ server, clock, log, tasks: { tasks } });
     void answers.run(this.dial(nodeId, NodeRole.WORKER, address), controller.signal);
     return controller;
   }

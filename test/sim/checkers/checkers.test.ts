@@ -20,7 +20,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import type { TaskFile } from "../../../src/model/task/task-file.ts";
 import { MemoryStore } from "../../support/memory-store.ts";
-import { HeldObjects } from "../../../src/worker/agent/tasks/dependency-store.ts";
+import { DependencyStore } from "../../../src/worker/agent/tasks/dependency-store.ts";
 import { DataChecker } from "./data.ts";
 import { HistoryChecker } from "./history.ts";
 import { JobChecker } from "./jobs.ts";
@@ -261,7 +261,7 @@ test("checkers: detect a secret on the wrong node or with the wrong content", (t
   const data = new DataChecker();
   const store = withSecret(data);
   store.write((tx) => tx.create("task", task("t", { nodeId: "n", spec: specWithSecret })));
-  const dependencies = new HeldObjects();
+  const dependencies = new DependencyStore();
   dependencies.putSecret(secret("sesame"));
   const files = (text: string): ReadonlyMap<string, readonly TaskFile[]> => {
     const mount = { kind: "secret", objectId: "pass", objectName: "pass", name: "pass" } as const;

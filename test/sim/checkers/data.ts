@@ -3,7 +3,7 @@ import { deepEqual } from "../../../src/base/object/deep-equal.ts";
 import type { Commit, ReadTx } from "../../../src/manager/store/store.ts";
 import type { Task, TaskSpec } from "../../../src/model/generated/types.ts";
 import type { TaskFile } from "../../../src/model/task/task-file.ts";
-import type { HeldObjects } from "../../../src/worker/agent/tasks/dependency-store.ts";
+import type { DependencyStore } from "../../../src/worker/agent/tasks/dependency-store.ts";
 
 /** Lists a task's dependencies as `secret/ID` and `config/ID`. */
 export function needsOf(spec: TaskSpec | undefined): readonly string[] {
@@ -15,7 +15,7 @@ export function needsOf(spec: TaskSpec | undefined): readonly string[] {
 }
 
 /** Lists a node's stored dependencies in the format of `needsOf`. */
-export function heldBy(store: HeldObjects): readonly string[] {
+export function heldBy(store: DependencyStore): readonly string[] {
   return [
     ...[...store.secretIds].map((id) => `secret/${id}`),
     ...[...store.configIds].map((id) => `config/${id}`),
@@ -64,7 +64,7 @@ export class DataChecker {
   check(
     nodeIds: readonly string[],
     files: ReadonlyMap<string, readonly TaskFile[]>,
-    store: HeldObjects | undefined,
+    store: DependencyStore | undefined,
   ): void {
     for (const dependency of store === undefined ? [] : heldBy(store)) {
       const isNeeded = nodeIds.some(

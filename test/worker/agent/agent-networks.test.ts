@@ -11,8 +11,8 @@ import {
 import type { Channel } from "../../../src/system/rpc.ts";
 import {
   followOverlays,
-  type CarriedNetworks,
-  type InForce,
+  type AgentNetworks,
+  type AppliedVersion,
 } from "../../../src/worker/agent/agent-networks.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
@@ -42,9 +42,9 @@ function managerSaying(changes: readonly OverlayChange[] | OperationalError): {
 }
 
 /** Networks where everything is in force at once. */
-class QuickNetworks implements CarriedNetworks {
+class QuickNetworks implements AgentNetworks {
   readonly containers = { asking: async () => [], followAsking: async () => undefined };
-  inForce: InForce | undefined;
+  inForce: AppliedVersion | undefined;
   isUnheard = false;
   #stream = 0;
   #wake: () => void = () => undefined;
@@ -62,7 +62,7 @@ class QuickNetworks implements CarriedNetworks {
     this.#wake();
   }
 
-  async news(told: InForce | undefined, signal: AbortSignal): Promise<InForce> {
+  async news(told: AppliedVersion | undefined, signal: AbortSignal): Promise<AppliedVersion> {
     while (this.inForce === undefined || this.inForce === told) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;

@@ -7,7 +7,7 @@ import {
   makeTaskSpec,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { LogAnswers } from "../../../src/worker/agent/log-publisher.ts";
+import { LogPublisher } from "../../../src/worker/agent/log-publisher.ts";
 import { LogScene } from "../../manager/logbroker/scene.ts";
 import { SimEngineHost } from "../../sim/engine.ts";
 
@@ -32,7 +32,7 @@ class Worker {
   connect(): void {
     this.#life = new AbortController();
     const process = this.#scene.sim.process(this.#nodeId);
-    const answers = new LogAnswers({
+    const answers = new LogPublisher({
       engine: this.host.connect(process),
       clock: process.clock,
       log: process.log,

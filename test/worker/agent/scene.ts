@@ -1,7 +1,7 @@
 import { runAgent } from "../../../src/worker/agent/agent.ts";
 import { OperationalError } from "../../../src/base/errors.ts";
 import type { AgentDeps, AgentOptions } from "../../../src/worker/agent/agent-deps.ts";
-import { HeldObjects } from "../../../src/worker/agent/tasks/dependency-store.ts";
+import { DependencyStore } from "../../../src/worker/agent/tasks/dependency-store.ts";
 import type { Scene } from "../../manager/dispatcher/scene.ts";
 import { identity } from "../../manager/dispatcher/scene.ts";
 import { SimDisk } from "../../sim/disk.ts";
@@ -15,7 +15,7 @@ export class WorkerHost {
   readonly disk: SimDisk;
   readonly #scene: Scene;
   process: SimProcess;
-  held = new HeldObjects();
+  held = new DependencyStore();
   #controller = new AbortController();
   #life: Promise<void> = Promise.resolve();
   /** Sessions the agent opened or took up again. */
@@ -40,7 +40,7 @@ export class WorkerHost {
     const { process } = this;
     const { clock, entropy, log } = process;
     this.#controller = new AbortController();
-    this.held = new HeldObjects();
+    this.held = new DependencyStore();
     const engine = this.engine.connect(process);
     const storage = await this.#scene.sim.finish(Promise.resolve(this.disk.open(process)));
     let lastSession = "";

@@ -15,8 +15,8 @@ import type { Route } from "../../../src/system/rpc.ts";
 import { Wake } from "../../../src/system/async/wake.ts";
 import { DispatcherService, LogBrokerService } from "../../../src/wire/generated/services.ts";
 import { AGENT_DEFAULTS } from "../../../src/worker/agent/agent-deps.ts";
-import { LogAnswers } from "../../../src/worker/agent/log-publisher.ts";
-import { DescriptionChanged, holdSession } from "../../../src/worker/agent/session.ts";
+import { LogPublisher } from "../../../src/worker/agent/log-publisher.ts";
+import { DescriptionChanged, runSession } from "../../../src/worker/agent/session.ts";
 import { identity } from "../../manager/dispatcher/scene.ts";
 import { SimEngineHost } from "../../sim/engine.ts";
 import { SimNetwork } from "../../sim/network.ts";
@@ -78,9 +78,9 @@ class Manager {
     const description = makeNodeDescription();
     const engine = new SimEngineHost(this.sim, "n1").connect(this.worker);
     const tasks = { tasks: [], onAssigned: () => () => undefined };
-    const answers = new LogAnswers({ engine, clock, log, tasks });
+    const answers = new LogPublisher({ engine, clock, log, tasks });
     const channel = this.network.dialer(this.worker, () => identity("n1")).certified("m1:2377");
-    return holdSession(
+    return runSession(
       {
         channel,
         clock,

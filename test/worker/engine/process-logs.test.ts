@@ -33,7 +33,7 @@ test("process logs: lines bear the moment when they were noted, and keep it", as
     const clock = { ...FROZEN_CLOCK, wallMs: () => nowMs };
     const logs = new ProcessLogs(directory, clock);
     await appendFile(join(directory, "stdout.log"), "a\n");
-    await logs.note();
+    await logs.scan();
     nowMs = 5_000_000;
     await appendFile(join(directory, "stdout.log"), "b\n");
     await appendFile(join(directory, "stderr.log"), "e\n");
@@ -58,7 +58,7 @@ test("process logs: files that grow too large are put aside, and the newest line
     const path = join(directory, "stdout.log");
     for (let round = 0; round < 14; round++) {
       await appendFile(path, `${round} ${line}\n`.repeat(1024));
-      await logs.note();
+      await logs.scan();
       t.true((await stat(path)).size <= 6 * 1024 * 1024);
     }
     const texts = await textsOf(logs);

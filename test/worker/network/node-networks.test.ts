@@ -158,7 +158,7 @@ test("node networks: a name that is on its way is waited for; others are told wh
   const life = new AbortController();
   const told: string[] = [];
   const ask = (name: string, addresses?: readonly string[]): Promise<unknown> =>
-    machine.networks.mayTell(addresses, life.signal).then(() => told.push(name));
+    machine.networks.waitUntilAnswerable(addresses, life.signal).then(() => told.push(name));
 
   await machine.say({ endpoints: [endpoint(1, 2)] });
   await machine.sim.advance(0); // A pass is under way, and what comes now is of the next one.

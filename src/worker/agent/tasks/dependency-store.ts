@@ -4,7 +4,7 @@ import type { Config, Secret, Task } from "../../../model/generated/types.ts";
  * The secrets and configs this node was given, in memory only: nothing of a secret is ever on
  * disk. What the engine reads them from.
  */
-export class HeldObjects {
+export class DependencyStore {
   readonly #secrets = new Map<string, Secret>();
   readonly #configs = new Map<string, Config>();
 

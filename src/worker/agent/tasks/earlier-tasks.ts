@@ -9,20 +9,20 @@ const SETTLE_MS = 10_000;
 export class EarlierTasks {
   readonly #clock: Clock;
   readonly #onSettled: () => void;
-  #isExpected: boolean;
+  #awaitsAssignments: boolean;
   #ids: ReadonlySet<string> = new Set();
 
   /** `onSettled`: absent where the engine was not changed. It is called once a restart need not reject them again. */
   constructor(clock: Clock, onSettled: (() => void) | undefined) {
     this.#clock = clock;
     this.#onSettled = onSettled ?? (() => undefined);
-    this.#isExpected = onSettled !== undefined;
+    this.#awaitsAssignments = onSettled !== undefined;
   }
 
   /** Takes the first complete list of assignments, which managers made for the old engine. */
-  received(taskIds: Iterable<string>): void {
-    if (!this.#isExpected) return;
-    this.#isExpected = false;
+  onAssignments(taskIds: Iterable<string>): void {
+    if (!this.#awaitsAssignments) return;
+    this.#awaitsAssignments = false;
     this.#ids = new Set(taskIds);
     this.#clock.after(SETTLE_MS, this.#onSettled);
   }
@@ -30,7 +30,7 @@ export class EarlierTasks {
   /** Throws if the task was assigned for the old engine. */
   check({ id }: Task): void {
     // Until the list arrives, all tasks are from the journal.
-    if (!this.#isExpected && !this.#ids.has(id)) return;
+    if (!this.#awaitsAssignments && !this.#ids.has(id)) return;
     throw new OperationalError(
       "failedPrecondition",
       "this node has changed its engine since the task was assigned",

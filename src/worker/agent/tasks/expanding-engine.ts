@@ -8,10 +8,10 @@ import type {
 } from "../../../model/generated/types.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
 import { isTemporary } from "../../engine/engine.ts";
-import type { Engine, Exit, HeldTask, LogLine, RunStatus } from "../../engine/engine.ts";
+import type { Engine, Exit, EngineTask, LogLine, RunStatus } from "../../engine/engine.ts";
 import { expandTask } from "../../task/expand-task.ts";
-import { networkIdsOf, type CarriedNetworks } from "../agent-networks.ts";
-import { taskFiles, type GivenObjects } from "./task-files.ts";
+import { networkIdsOf, type AgentNetworks } from "../agent-networks.ts";
+import { taskFiles, type DependencyReader } from "./task-files.ts";
 
 /**
  * An engine whose tasks may have templates in them, which only their node can fill in, and secrets
@@ -21,20 +21,20 @@ import { taskFiles, type GivenObjects } from "./task-files.ts";
 export class ExpandingEngine implements Engine {
   readonly #engine: Engine;
   readonly #describe: (signal: AbortSignal) => Promise<NodeDescription>;
-  readonly #held: GivenObjects;
-  readonly #networks: Pick<CarriedNetworks, "ready"> | undefined;
+  readonly #dependencies: DependencyReader;
+  readonly #networks: Pick<AgentNetworks, "ready"> | undefined;
   #node: NodeDescription | undefined;
 
   /** `describe` gives the node as its managers know it, which the engine alone may not know. */
   constructor(
     engine: Engine,
     describe: (signal: AbortSignal) => Promise<NodeDescription>,
-    held: GivenObjects,
-    networks?: Pick<CarriedNetworks, "ready">,
+    dependencies: DependencyReader,
+    networks?: Pick<AgentNetworks, "ready">,
   ) {
     this.#engine = engine;
     this.#describe = describe;
-    this.#held = held;
+    this.#dependencies = dependencies;
     this.#networks = networks;
   }
 
@@ -69,7 +69,7 @@ export class ExpandingEngine implements Engine {
     return this.#engine.inspect(task, signal);
   }
 
-  list(signal: AbortSignal): Promise<readonly HeldTask[]> {
+  list(signal: AbortSignal): Promise<readonly EngineTask[]> {
     return this.#engine.list(signal);
   }
 
@@ -104,8 +104,8 @@ export class ExpandingEngine implements Engine {
       this.#node ??= await this.#describe(signal);
       // One for all templates of the task: nothing else runs while they are expanded.
       const budget = new TemplateBudget();
-      const expanded = accept(expandTask(task, this.#node, budget));
-      const files = accept(taskFiles(expanded, this.#node, this.#held, budget));
+      const expanded = valueOrThrow(expandTask(task, this.#node, budget));
+      const files = valueOrThrow(taskFiles(expanded, this.#node, this.#dependencies, budget));
       if (files.length > 0) await this.#engine.provide(expanded, files, signal);
       await step(expanded);
     } catch (error) {
@@ -115,7 +115,7 @@ export class ExpandingEngine implements Engine {
   }
 }
 
-function accept<T>(result: Result<T, string>): T {
+function valueOrThrow<T>(result: Result<T, string>): T {
   if (result.ok) return result.value;
   throw new OperationalError("invalidArgument", result.error);
 }

@@ -28,7 +28,7 @@ export class Reporter {
   readonly #deps: ReporterDeps;
   readonly #wake = new Wake();
   readonly #statuses = new Map<string, TaskStatus>();
-  readonly #untold = new Set<string>();
+  readonly #unsent = new Set<string>();
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps;
@@ -39,32 +39,32 @@ export class Reporter {
     const known = this.#statuses.get(taskId);
     if (known !== undefined && known.state > status.state) return;
     this.#statuses.set(taskId, withShortTexts(status));
-    this.#untold.add(taskId);
+    this.#unsent.add(taskId);
     this.#wake.set();
   }
 
   /** Nobody asks for the task any more. */
   forget(taskId: string): void {
     this.#statuses.delete(taskId);
-    this.#untold.delete(taskId);
+    this.#unsent.delete(taskId);
   }
 
   /** Reports to one session until `signal` aborts. Throws when the session cannot be used. */
   async run(channel: Channel, sessionId: string, signal: AbortSignal): Promise<void> {
-    for (const taskId of this.#statuses.keys()) this.#untold.add(taskId);
+    for (const taskId of this.#statuses.keys()) this.#unsent.add(taskId);
     this.#wake.set();
     for (;;) {
       await this.#wake.wait(signal);
       await this.#deps.clock.sleep(COALESCE_MS, signal);
-      while (this.#untold.size > 0 && !signal.aborted) {
-        const taskIds = [...this.#untold].slice(0, MAX_PER_CALL);
-        await this.#tell(channel, sessionId, taskIds, signal);
+      while (this.#unsent.size > 0 && !signal.aborted) {
+        const taskIds = [...this.#unsent].slice(0, MAX_PER_CALL);
+        await this.#send(channel, sessionId, taskIds, signal);
       }
       if (signal.aborted) return;
     }
   }
 
-  async #tell(
+  async #send(
     channel: Channel,
     sessionId: string,
     taskIds: readonly string[],
@@ -72,21 +72,21 @@ export class Reporter {
   ): Promise<void> {
     const { clock, log } = this.#deps;
     const updates = taskIds.map((taskId) => ({ taskId, status: this.#statuses.get(taskId) }));
-    for (const taskId of taskIds) this.#untold.delete(taskId);
+    for (const taskId of taskIds) this.#unsent.delete(taskId);
     try {
-      await withDeadline(clock, this.#deps.rpcTimeoutMs, signal, (inTime) =>
+      await withDeadline(clock, this.#deps.rpcTimeoutMs, signal, (deadline) =>
         channel.unary(
           DispatcherService.UpdateTaskStatus,
           makeUpdateTaskStatusRequest({ sessionId, updates }),
-          { signal: inTime },
+          { signal: deadline },
         ),
       );
     } catch (error) {
       if (errorCodeOf(error) === "permissionDenied") {
-        await this.#tellOneByOne(channel, sessionId, taskIds, signal, error);
+        await this.#sendIndividually(channel, sessionId, taskIds, signal, error);
         return;
       }
-      for (const taskId of taskIds) this.#tellLater(taskId);
+      for (const taskId of taskIds) this.#requeue(taskId);
       if (errorCodeOf(error) !== "resourceExhausted") throw error;
       log.warn("the manager is too busy for reports", { retryInMs: BUSY_RETRY_MS });
       await clock.sleep(BUSY_RETRY_MS, signal);
@@ -94,7 +94,7 @@ export class Reporter {
   }
 
   /** One task among them is not this node's any more: it alone is given up. */
-  async #tellOneByOne(
+  async #sendIndividually(
     channel: Channel,
     sessionId: string,
     taskIds: readonly string[],
@@ -108,14 +108,14 @@ export class Reporter {
     }
     for (const [index, taskId] of taskIds.entries()) {
       if (signal.aborted) {
-        for (const rest of taskIds.slice(index)) this.#tellLater(rest);
+        for (const rest of taskIds.slice(index)) this.#requeue(rest);
         throw new OperationalError("cancelled", "The session ended");
       }
-      await this.#tell(channel, sessionId, [taskId], signal);
+      await this.#send(channel, sessionId, [taskId], signal);
     }
   }
 
-  #tellLater(taskId: string): void {
-    if (this.#statuses.has(taskId)) this.#untold.add(taskId);
+  #requeue(taskId: string): void {
+    if (this.#statuses.has(taskId)) this.#unsent.add(taskId);
   }
 }

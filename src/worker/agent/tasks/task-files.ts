@@ -16,7 +16,7 @@ import { fileMounts, type FileMount, type TaskFile } from "../../../model/task/t
 import { templateContext } from "../../task/expand-task.ts";
 
 /** The secrets and configs that this node was given. */
-export interface GivenObjects {
+export interface DependencyReader {
   secret(id: string): Secret | undefined;
   config(id: string): Config | undefined;
 }
@@ -29,26 +29,26 @@ export interface GivenObjects {
 export function taskFiles(
   task: Task,
   node: NodeDescription,
-  given: GivenObjects,
+  dependencies: DependencyReader,
   budget = new TemplateBudget(),
 ): Result<readonly TaskFile[], string> {
   const container = task.spec?.container;
   if (container === undefined) return ok([]);
   const files: TaskFile[] = [];
-  for (const place of fileMounts(container)) {
-    const data = contentOf(place, { task, node, given, container, budget });
+  for (const mount of fileMounts(container)) {
+    const data = contentOf(mount, { task, node, dependencies, container, budget });
     if (!data.ok) return data;
-    const refusal = refusalOf(place);
+    const refusal = refusalOf(mount);
     if (refusal !== undefined) return err(refusal);
-    files.push({ ...place, data: data.value });
+    files.push({ ...mount, data: data.value });
   }
   return ok(files);
 }
 
-interface Scene {
+interface FileContext {
   readonly task: Task;
   readonly node: NodeDescription;
-  readonly given: GivenObjects;
+  readonly dependencies: DependencyReader;
   readonly container: ContainerSpec;
   readonly budget: TemplateBudget;
 }
@@ -61,55 +61,62 @@ function refusalOf({ kind, objectName, name, uid, gid }: FileMount): string | un
   return undefined;
 }
 
-function contentOf(place: FileMount, scene: Scene): Result<Uint8Array, string> {
-  const { kind, objectId, objectName } = place;
-  const object = kind === "secret" ? scene.given.secret(objectId) : scene.given.config(objectId);
+function contentOf(mount: FileMount, fileContext: FileContext): Result<Uint8Array, string> {
+  const { kind, objectId, objectName } = mount;
+  const object =
+    kind === "secret"
+      ? fileContext.dependencies.secret(objectId)
+      : fileContext.dependencies.config(objectId);
   if (object === undefined) {
     return err(`${kind} "${objectName}" (${objectId}) is not on this node: was it removed?`);
   }
   const data = object.spec?.data ?? new Uint8Array();
   const templating = object.spec?.templating;
   if (templating === undefined) return ok(data);
-  return expandContent(place, data, templating, scene);
+  return expandContent(mount, data, templating, fileContext);
 }
 
 function expandContent(
   { kind, objectName }: FileMount,
   data: Uint8Array,
   { name: driver }: Driver,
-  scene: Scene,
+  fileContext: FileContext,
 ): Result<Uint8Array, string> {
-  const what = `Cannot expand ${kind} "${objectName}"`;
+  const prefix = `Cannot expand ${kind} "${objectName}"`;
   if (driver !== "golang") {
-    return err(`${what}: unrecognized template type "${driver}": only "golang" is known`);
+    return err(`${prefix}: unrecognized template type "${driver}": only "golang" is known`);
   }
-  const pieces = parseTemplate(new TextDecoder().decode(data), scene.budget);
-  const context = templateContext(scene.task, scene.node);
-  const functions = { ...TASK_FUNCTIONS, ...payloadFunctions(scene) };
-  const filled = pieces.ok
-    ? executeTemplate(pieces.value, context, { strict: true, functions, budget: scene.budget })
-    : pieces;
-  if (filled.ok) return ok(new TextEncoder().encode(filled.value));
+  const template = parseTemplate(new TextDecoder().decode(data), fileContext.budget);
+  const context = templateContext(fileContext.task, fileContext.node);
+  const functions = { ...TASK_FUNCTIONS, ...payloadFunctions(fileContext) };
+  const result = template.ok
+    ? executeTemplate(template.value, context, {
+        strict: true,
+        functions,
+        budget: fileContext.budget,
+      })
+    : template;
+  if (result.ok) return ok(new TextEncoder().encode(result.value));
   // The words of a mistake quote the template, which is a secret's content.
-  const why =
-    kind === "secret" ? "its template has a mistake that is not shown here" : filled.error;
-  return err(`${what}: ${why}`);
+  const reason =
+    kind === "secret" ? "its template has a mistake that is not shown here" : result.error;
+  return err(`${prefix}: ${reason}`);
 }
 
 /** Files are found by the name they have in the container. Source: swarmkit template/context.go. */
-function payloadFunctions({ given, container }: Scene): TemplateFunctions {
+function payloadFunctions({ dependencies, container }: FileContext): TemplateFunctions {
   const content = (object: Secret | Config | undefined): string =>
     new TextDecoder().decode(object?.spec?.data ?? new Uint8Array());
   return {
     secret: (target) => {
       const found = container.secrets.find(({ file }) => file?.name === target);
       if (found === undefined) return err(`secret target ${textOf(target)} not found`);
-      return ok(content(given.secret(found.secretId)));
+      return ok(content(dependencies.secret(found.secretId)));
     },
     config: (target) => {
       const found = container.configs.find(({ file }) => file?.name === target);
       if (found === undefined) return err(`config target ${textOf(target)} not found`);
-      return ok(content(given.config(found.configId)));
+      return ok(content(dependencies.config(found.configId)));
     },
     env: (variable) => {
       const prefix = `${textOf(variable)}=`;

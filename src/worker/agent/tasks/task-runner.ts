@@ -42,11 +42,12 @@ export class TaskRunner {
   /** As the manager wants it, with the status it has here. */
   #task: Task | undefined;
   /** The manager holds the task for over although it is not, here: it is stopped, and then so. */
-  #verdict: TaskStatus | undefined;
+  #managerFinalStatus: TaskStatus | undefined;
   #dropped = false;
   /** The engine runs something of a task that is over. */
-  #leftover = false;
-  #working: { readonly work: Work | "remove"; readonly controller: AbortController } | undefined;
+  #hasLeftoverContainer = false;
+  #currentWork:
+    { readonly work: Work | "remove"; readonly controller: AbortController } | undefined;
   #failures = 0;
 
   constructor(deps: TaskRunnerDeps, taskId: string) {
@@ -66,34 +67,35 @@ export class TaskRunner {
 
   /** Takes the manager's word for what the task is and shall be. Its status here stays its own. */
   assign(task: Task): void {
-    const own = this.#dropped ? undefined : this.#task;
+    const local = this.#dropped ? undefined : this.#task;
     this.#dropped = false;
-    const told = task.status;
-    const status = own?.status ?? told;
-    const desiredState = Math.max(own?.desiredState ?? 0, task.desiredState) as TaskState; // One of the two.
+    const managerStatus = task.status;
+    const status = local?.status ?? managerStatus;
+    const desiredState = Math.max(local?.desiredState ?? 0, task.desiredState) as TaskState; // One of the two.
     this.#task = { ...task, desiredState, status };
-    if (told !== undefined && isOver(told) && !isOver(status)) this.#verdict = told;
+    if (managerStatus !== undefined && hasEnded(managerStatus) && !hasEnded(status))
+      this.#managerFinalStatus = managerStatus;
     this.#deps.keep(this.#task);
     // Where the manager has not heard how far it got, or lost it, it is told again.
-    if (told?.state !== status?.state) this.#deps.report(this.#task);
-    this.#reconsider();
+    if (managerStatus?.state !== status?.state) this.#deps.report(this.#task);
+    this.#replan();
   }
 
   /** The task is no longer this node's: everything of it goes. */
   drop(): void {
     this.#dropped = true;
-    this.#reconsider();
+    this.#replan();
   }
 
   /** Something the task may have waited for is here. */
-  nudge(): void {
+  wake(): void {
     this.#wake.set();
   }
 
   /** The engine was found running it. If it is over it must not. */
   foundRunning(): void {
-    if (!isOver(this.#task?.status)) return;
-    this.#leftover = true;
+    if (!hasEnded(this.#task?.status)) return;
+    this.#hasLeftoverContainer = true;
     this.#wake.set();
   }
 
@@ -101,36 +103,37 @@ export class TaskRunner {
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       if (this.#dropped || this.#task === undefined) {
-        const gone = await this.#remove(signal);
-        if (gone && this.#dropped) return;
+        const isRemoved = await this.#remove(signal);
+        if (isRemoved && this.#dropped) return;
         continue;
       }
       await this.#advance(this.#task, signal);
     }
   }
 
-  #reconsider(): void {
+  #replan(): void {
     this.#failures = 0;
-    const { work, controller } = this.#working ?? {};
-    const wanted = this.#dropped || this.#task === undefined ? "remove" : this.#step(this.#task).do;
-    if (work !== wanted) controller?.abort();
+    const { work, controller } = this.#currentWork ?? {};
+    const nextWork =
+      this.#dropped || this.#task === undefined ? "remove" : this.#step(this.#task).do;
+    if (work !== nextWork) controller?.abort();
     this.#wake.set();
   }
 
   #step(task: Task): Step {
-    if (this.#verdict === undefined) return nextStep(task);
-    return isOver(task.status) ? { do: "nothing" } : { do: "shutDown" };
+    if (this.#managerFinalStatus === undefined) return nextStep(task);
+    return hasEnded(task.status) ? { do: "nothing" } : { do: "shutDown" };
   }
 
   async #advance(task: Task, signal: AbortSignal): Promise<void> {
     const step = this.#step(task);
     switch (step.do) {
       case "nothing":
-        if (this.#leftover) await this.#stopLeftover(task, signal);
+        if (this.#hasLeftoverContainer) await this.#stopLeftover(task, signal);
         else await this.#wake.wait(signal);
         return;
       case "enter":
-        this.#conclude(step, { kind: "done" });
+        this.#recordOutcome(step, { kind: "done" });
         return;
       case "prepare":
       case "start":
@@ -150,26 +153,26 @@ export class TaskRunner {
   async #perform(step: Step, work: Work, task: Task, signal: AbortSignal): Promise<void> {
     const outcome = await this.#attempt(work, task, signal);
     if (outcome === undefined) return; // Cut short: look again at what is wanted.
-    this.#conclude(step, outcome);
-    if (outcome.kind === "postponed") await this.#pause(outcome.error, signal);
+    this.#recordOutcome(step, outcome);
+    if (outcome.kind === "postponed") await this.#backOff(outcome.error, signal);
     else this.#failures = 0;
   }
 
   async #attempt(work: Work, task: Task, signal: AbortSignal): Promise<StepOutcome | undefined> {
     const { controller, release } = childController(signal);
-    this.#working = { work, controller };
+    this.#currentWork = { work, controller };
     try {
       const exit = await this.#call(work, task, controller.signal);
-      const seen = work === "prepare" ? {} : await this.#observe(task, controller.signal);
-      if (exit?.error === undefined) return { kind: "done", ...seen };
-      return { kind: "failed", error: exit.error, ...seen };
+      const observation = work === "prepare" ? {} : await this.#observe(task, controller.signal);
+      if (exit?.error === undefined) return { kind: "done", ...observation };
+      return { kind: "failed", error: exit.error, ...observation };
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       if (controller.signal.aborted) return undefined;
       const kind = isTemporary(error) ? "postponed" : "failed";
       return { kind, error: messageOf(error), ...(await this.#observe(task, signal)) };
     } finally {
-      this.#working = undefined;
+      this.#currentWork = undefined;
       release();
     }
   }
@@ -195,19 +198,20 @@ export class TaskRunner {
   /** What the engine shows of the container; nothing when it cannot be asked. */
   async #observe(task: Task, signal: AbortSignal): Promise<Observation> {
     try {
-      const seen = await this.#deps.engine.inspect(task, signal);
-      return { container: seen?.container, ports: seen?.ports };
+      const observation = await this.#deps.engine.inspect(task, signal);
+      return { container: observation?.container, ports: observation?.ports };
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       return {}; // The report is worth more than what it would add.
     }
   }
 
-  #conclude(step: Step, outcome: StepOutcome): void {
+  #recordOutcome(step: Step, outcome: StepOutcome): void {
     const task = this.#task;
     if (task === undefined) return;
     const after = statusAfter(task, step, outcome, this.#deps.clock.wallMs());
-    const status = this.#verdict !== undefined && isOver(after) ? this.#verdict : after;
+    const status =
+      this.#managerFinalStatus !== undefined && hasEnded(after) ? this.#managerFinalStatus : after;
     if (status === task.status) return;
     this.#task = { ...task, status };
     const state = taskStateName(status.state);
@@ -219,30 +223,30 @@ export class TaskRunner {
 
   async #stopLeftover(task: Task, signal: AbortSignal): Promise<void> {
     const outcome = await this.#attempt("shutDown", task, signal);
-    if (outcome?.kind === "postponed") await this.#pause(outcome.error, signal);
-    else if (outcome !== undefined) this.#leftover = false;
+    if (outcome?.kind === "postponed") await this.#backOff(outcome.error, signal);
+    else if (outcome !== undefined) this.#hasLeftoverContainer = false;
   }
 
   /** True when nothing is left. */
   async #remove(signal: AbortSignal): Promise<boolean> {
     const { engine, permits } = this.#deps;
     const { controller, release } = childController(signal);
-    this.#working = { work: "remove", controller };
+    this.#currentWork = { work: "remove", controller };
     try {
       await permits.run(controller.signal, () => engine.remove(this.taskId, controller.signal));
       return true;
     } catch (error) {
       if (error instanceof InvariantError) throw error;
-      if (!controller.signal.aborted) await this.#pause(messageOf(error), signal);
+      if (!controller.signal.aborted) await this.#backOff(messageOf(error), signal);
       return false;
     } finally {
-      this.#working = undefined;
+      this.#currentWork = undefined;
       release();
     }
   }
 
   /** Waits before another try, longer each time; a new wish ends it. */
-  async #pause(reason: string, signal: AbortSignal): Promise<void> {
+  async #backOff(reason: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const retryInMs = stepRetryMs(++this.#failures);
     this.#log.warn("the engine did not do its part yet", { reason, retryInMs });
@@ -252,6 +256,6 @@ export class TaskRunner {
   }
 }
 
-function isOver(status: TaskStatus | undefined): boolean {
+function hasEnded(status: TaskStatus | undefined): boolean {
   return status !== undefined && isTerminal(status.state);
 }

@@ -11,7 +11,7 @@ import { isTemporary } from "../../engine/engine.ts";
 import type { Engine } from "../../engine/engine.ts";
 import { planAssignments } from "../../task/plan-assignments.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
-import type { HeldObjects } from "./dependency-store.ts";
+import type { DependencyStore } from "./dependency-store.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
@@ -24,7 +24,7 @@ export interface TaskSetDeps {
   readonly log: Log;
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
-  readonly held: HeldObjects;
+  readonly held: DependencyStore;
   readonly earlier: EarlierTasks;
 }
 
@@ -41,7 +41,7 @@ export class TaskSet {
   readonly #unstarted: TaskRunner[] = [];
   readonly #wake = new Wake();
   /** A manager said what this node holds since this process began. */
-  #complete = false;
+  #hasFullAssignments = false;
   readonly #sweepWake = new Wake();
   readonly #listeners = new Set<(task: Task) => void>();
 
@@ -54,7 +54,8 @@ export class TaskSet {
       log,
       permits: new Semaphore(PERMITS.count, { clock, holdMs: PERMITS.holdMs }),
       checkStart: (task) => deps.earlier.check(task),
-      isProvided: (task) => (this.#complete || held.has(task)) && !awaitsCredentials(task),
+      isProvided: (task) =>
+        (this.#hasFullAssignments || held.has(task)) && !awaitsCredentials(task),
       keep: (task) => deps.journal.put(task),
       report: ({ id, status }) => status && deps.reporter.report(id, status),
     };
@@ -99,12 +100,12 @@ export class TaskSet {
     for (const id of plan.removedConfigs) held.removeConfig(id);
     const complete = message.type === AssignmentsMessage_Type.COMPLETE;
     if (complete) {
-      this.#complete = true;
-      this.#deps.earlier.received(this.#runners.keys());
+      this.#hasFullAssignments = true;
+      this.#deps.earlier.onAssignments(this.#runners.keys());
       this.#sweepWake.set();
     }
     if (complete || plan.secrets.length > 0 || plan.configs.length > 0) {
-      for (const runner of this.#runners.values()) runner.nudge();
+      for (const runner of this.#runners.values()) runner.wake();
     }
   }
 
@@ -118,27 +119,27 @@ export class TaskSet {
 
   async #runAll(signal: AbortSignal): Promise<void> {
     const { controller, release } = childController(signal);
-    const lives = new Set<Promise<void>>();
+    const runs = new Set<Promise<void>>();
     const failures: unknown[] = [];
     const begin = (runner: TaskRunner): void => {
-      const life: Promise<void> = this.#live(runner, controller.signal)
+      const run: Promise<void> = this.#runUntilRemoved(runner, controller.signal)
         .catch((error: unknown) => {
           failures.push(error);
           controller.abort(error);
         })
-        .finally(() => lives.delete(life));
-      lives.add(life);
+        .finally(() => runs.delete(run));
+      runs.add(run);
     };
     while (!controller.signal.aborted) {
       for (const runner of this.#unstarted.splice(0)) begin(runner);
       await this.#wake.wait(controller.signal);
     }
-    await Promise.all(lives);
+    await Promise.all(runs);
     release();
     if (failures.length > 0) throw failures[0];
   }
 
-  async #live(runner: TaskRunner, signal: AbortSignal): Promise<void> {
+  async #runUntilRemoved(runner: TaskRunner, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await runner.run(signal);
       // It may have been assigned again the moment it was gone.

@@ -34,12 +34,12 @@ export class AttachedContainers {
    * if the container has ended: `wait` then completes the task.
    */
   async join(id: string, task: Task, signal: AbortSignal): Promise<void> {
-    const container = await this.#running(id, signal);
+    const container = await this.#inspectRunning(id, signal);
     if (container === undefined) return;
     try {
       const joined = await this.#networks.joinedBy(task, signal);
       await this.#networks.join(id, joined, signal);
-      await this.#tellNameservers(container, ownNameservers(joined));
+      await this.#writeResolvConf(container, ownNameservers(joined));
     } catch (error) {
       // The container may have ended since it was inspected.
       if (await this.isRunning(id, signal)) throw error;
@@ -48,7 +48,7 @@ export class AttachedContainers {
 
   /** False if the container has ended or was removed; throws if it was never started. */
   async isRunning(id: string, signal: AbortSignal): Promise<boolean> {
-    return (await this.#running(id, signal)) !== undefined;
+    return (await this.#inspectRunning(id, signal)) !== undefined;
   }
 
   /**
@@ -58,12 +58,12 @@ export class AttachedContainers {
   async wait(id: string, signal: AbortSignal): Promise<Exit> {
     for (;;) {
       try {
-        const wanted = {
+        const request = {
           method: "POST",
           path: `/containers/${id}/wait`,
           extraMs: WAIT_MS,
         } as const;
-        await this.#http.call(wanted, signal);
+        await this.#http.call(request, signal);
         return COMPLETED;
       } catch (error) {
         signal.throwIfAborted();
@@ -89,7 +89,7 @@ export class AttachedContainers {
   }
 
   /** The container; undefined if it has ended or was removed. */
-  async #running(id: string, signal: AbortSignal): Promise<JsonView | undefined> {
+  async #inspectRunning(id: string, signal: AbortSignal): Promise<JsonView | undefined> {
     const container = await this.#inspect(id, signal);
     if (container?.at("State", "Running").isTrue()) return container;
     if (container?.at("State", "Status").text() !== "created") return undefined;
@@ -110,7 +110,7 @@ export class AttachedContainers {
    * The engine asks for names itself, of whom the container was started with: it knows nothing of the
    * cluster's. The file is the container's /etc/resolv.conf; the engine leaves alone what others wrote.
    */
-  async #tellNameservers(container: JsonView, nameservers: readonly string[]): Promise<void> {
+  async #writeResolvConf(container: JsonView, nameservers: readonly string[]): Promise<void> {
     const path = container.at("ResolvConfPath").text();
     if (path === "" || nameservers.length === 0) return;
     const lines = nameservers.map((address) => `nameserver ${address}`);

@@ -16,7 +16,7 @@ import { taskName } from "../../../model/task/task-name.ts";
 import { durationMs } from "../../../model/time.ts";
 import { mountOf } from "./container-mounts.ts";
 import { securityOptions } from "./container-privileges.ts";
-import { defined, filled, given } from "./omit-empty.ts";
+import { omitUndefined, omitEmpty, omitZero } from "./omit-empty.ts";
 import {
   nameserversLabel,
   networkingConfig,
@@ -51,17 +51,17 @@ export function containerConfig(
 ): Readonly<Record<string, unknown>> {
   const spec = containerSpecOf(task);
   refuseUnsupported(task, spec, joined);
-  return defined({
+  return omitUndefined({
     Image: spec.image,
-    Entrypoint: filled(spec.command),
-    Cmd: filled(spec.args),
-    Env: filled([...spec.env, ...resourceEnv(task.assignedGenericResources)]),
-    Hostname: given(spec.hostname),
-    User: given(spec.user),
-    WorkingDir: given(spec.dir),
-    Tty: given(spec.tty),
-    OpenStdin: given(spec.openStdin),
-    StopSignal: given(spec.stopSignal),
+    Entrypoint: omitEmpty(spec.command),
+    Cmd: omitEmpty(spec.args),
+    Env: omitEmpty([...spec.env, ...resourceEnv(task.assignedGenericResources)]),
+    Hostname: omitZero(spec.hostname),
+    User: omitZero(spec.user),
+    WorkingDir: omitZero(spec.dir),
+    Tty: omitZero(spec.tty),
+    OpenStdin: omitZero(spec.openStdin),
+    StopSignal: omitZero(spec.stopSignal),
     StopTimeout: graceSeconds(spec),
     Labels: {
       ...labelsOf(task, spec, owner),
@@ -90,8 +90,8 @@ function refuseUnsupported(
   spec: ContainerSpec,
   joined: readonly JoinedNetwork[],
 ): void {
-  const refuse = (what: string): never => {
-    throw new OperationalError("unimplemented", `Cannot run task "${task.id}": ${what}`);
+  const refuse = (reason: string): never => {
+    throw new OperationalError("unimplemented", `Cannot run task "${task.id}": ${reason}`);
   };
   if (spec.isolation !== ContainerSpec_Isolation.ISOLATION_DEFAULT) {
     refuse("isolation other than the default is for Windows; this node runs Linux containers");
@@ -137,31 +137,33 @@ function hostConfig(
   joined: readonly JoinedNetwork[],
 ): Readonly<Record<string, unknown>> {
   const limits = task.spec?.resources?.limits;
-  const memory = given(limits?.memoryBytes);
+  const memory = omitZero(limits?.memoryBytes);
   const swap = task.spec?.resources?.swapBytes;
-  return defined({
-    NanoCpus: given(limits?.nanoCpus),
+  return omitUndefined({
+    NanoCpus: omitZero(limits?.nanoCpus),
     Memory: memory,
     // Docker's figure is memory and swap together; -1 is as much as there is.
     MemorySwap: swap === undefined || swap < 0 ? swap : sum(swap, memory ?? 0),
     MemorySwappiness: task.spec?.resources?.memorySwappiness,
-    PidsLimit: given(spec.pidsLimit),
-    Ulimits: filled(
+    PidsLimit: omitZero(spec.pidsLimit),
+    Ulimits: omitEmpty(
       spec.ulimits.map(({ name, soft, hard }) => ({ Name: name, Soft: soft, Hard: hard })),
     ),
-    OomScoreAdj: given(spec.oomScoreAdj),
-    GroupAdd: filled(spec.groups),
-    CapAdd: filled(spec.capabilityAdd),
-    CapDrop: filled(spec.capabilityDrop),
-    SecurityOpt: filled(securityOptions(spec.privileges)),
-    Sysctls: given(spec.sysctls),
-    ReadonlyRootfs: given(spec.readOnly),
+    OomScoreAdj: omitZero(spec.oomScoreAdj),
+    GroupAdd: omitEmpty(spec.groups),
+    CapAdd: omitEmpty(spec.capabilityAdd),
+    CapDrop: omitEmpty(spec.capabilityDrop),
+    SecurityOpt: omitEmpty(securityOptions(spec.privileges)),
+    Sysctls: omitZero(spec.sysctls),
+    ReadonlyRootfs: omitZero(spec.readOnly),
     Init: spec.init,
-    Mounts: filled([...spec.mounts.map((mount) => mountOf(mount)), ...files.map(fileMountOf)]),
-    ExtraHosts: filled(spec.hosts.flatMap(extraHost)),
-    Dns: filled(joined.length > 0 ? ownNameservers(joined) : (spec.dnsConfig?.nameservers ?? [])),
-    DnsSearch: filled(spec.dnsConfig?.search ?? []),
-    DnsOptions: filled(spec.dnsConfig?.options ?? []),
+    Mounts: omitEmpty([...spec.mounts.map((mount) => mountOf(mount)), ...files.map(fileMountOf)]),
+    ExtraHosts: omitEmpty(spec.hosts.flatMap(extraHost)),
+    Dns: omitEmpty(
+      joined.length > 0 ? ownNameservers(joined) : (spec.dnsConfig?.nameservers ?? []),
+    ),
+    DnsSearch: omitEmpty(spec.dnsConfig?.search ?? []),
+    DnsOptions: omitEmpty(spec.dnsConfig?.options ?? []),
     LogConfig: logConfig(task),
     PortBindings: portBindings(hostPorts(task)),
     NetworkMode: joined[0]?.engineId ?? networkMode(task),
@@ -189,13 +191,13 @@ function resourceEnv(resources: readonly GenericResource[]): string[] {
 function healthcheckOf(health: HealthConfig): Readonly<Record<string, unknown>> {
   const nanos = (duration: HealthConfig["interval"]): number | undefined =>
     duration && Math.round(durationMs(duration, 0) * NANOS_PER_MS);
-  return defined({
-    Test: filled(health.test),
+  return omitUndefined({
+    Test: omitEmpty(health.test),
     Interval: nanos(health.interval),
     Timeout: nanos(health.timeout),
     StartPeriod: nanos(health.startPeriod),
     StartInterval: nanos(health.startInterval),
-    Retries: given(health.retries),
+    Retries: omitZero(health.retries),
   });
 }
 
@@ -218,12 +220,12 @@ function networkMode(task: Task): string | undefined {
 
 function hostPorts(task: Task): readonly PortConfig[] {
   const ports = task.endpoint?.ports ?? [];
-  const wanted = ports.length > 0 ? ports : (task.endpoint?.spec?.ports ?? []);
-  return wanted.filter(({ publishMode }) => publishMode === PortConfig_PublishMode.HOST);
+  const candidates = ports.length > 0 ? ports : (task.endpoint?.spec?.ports ?? []);
+  return candidates.filter(({ publishMode }) => publishMode === PortConfig_PublishMode.HOST);
 }
 
 function exposedPorts(ports: readonly PortConfig[]): Record<string, object> | undefined {
-  return given(Object.fromEntries(ports.map((port) => [portKey(port), {}])));
+  return omitZero(Object.fromEntries(ports.map((port) => [portKey(port), {}])));
 }
 
 function portBindings(ports: readonly PortConfig[]): Record<string, object> | undefined {
@@ -233,7 +235,7 @@ function portBindings(ports: readonly PortConfig[]): Record<string, object> | un
     const binding = port.publishedPort === 0 ? {} : { HostPort: String(port.publishedPort) };
     bindings[portKey(port)] = [...(bindings[portKey(port)] ?? []), binding];
   }
-  return given(bindings);
+  return omitZero(bindings);
 }
 
 const PROTOCOL_NAMES: Readonly<Record<PortConfig_Protocol, string>> = {

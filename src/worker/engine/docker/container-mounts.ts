@@ -11,7 +11,7 @@ import type {
   Mount_VolumeOptions,
 } from "../../../model/generated/types.ts";
 import { tmpfsOptionsOf } from "../../../model/tmpfs-options.ts";
-import { defined, filled, given } from "./omit-empty.ts";
+import { omitUndefined, omitEmpty, omitZero } from "./omit-empty.ts";
 
 const TYPE_NAMES: Readonly<Record<Mount_Type, string>> = {
   [Mount_Type.BIND]: "bind",
@@ -51,12 +51,12 @@ export function mountOf(mount: Mount): Readonly<Record<string, unknown>> {
       `Cannot mount named pipe "${mount.source}" at "${mount.target}": they are for Windows; this node runs Linux containers`,
     );
   }
-  return defined({
+  return omitUndefined({
     Type: TYPE_NAMES[mount.type],
-    Source: given(mount.source),
+    Source: omitZero(mount.source),
     Target: mount.target,
-    ReadOnly: given(mount.readonly),
-    Consistency: given(CONSISTENCY_NAMES[mount.consistency]),
+    ReadOnly: omitZero(mount.readonly),
+    Consistency: omitZero(CONSISTENCY_NAMES[mount.consistency]),
     BindOptions: mount.bindOptions && bindOptions(mount.bindOptions),
     VolumeOptions: mount.volumeOptions && volumeOptions(mount.volumeOptions),
     TmpfsOptions: mount.tmpfsOptions && tmpfsOptions(mount.tmpfsOptions),
@@ -64,29 +64,29 @@ export function mountOf(mount: Mount): Readonly<Record<string, unknown>> {
 }
 
 function bindOptions(options: Mount_BindOptions): Readonly<Record<string, unknown>> {
-  return defined({
+  return omitUndefined({
     Propagation: PROPAGATION_NAMES[options.propagation],
-    NonRecursive: given(options.nonrecursive),
-    CreateMountpoint: given(options.createmountpoint),
-    ReadOnlyNonRecursive: given(options.readonlynonrecursive),
-    ReadOnlyForceRecursive: given(options.readonlyforcerecursive),
+    NonRecursive: omitZero(options.nonrecursive),
+    CreateMountpoint: omitZero(options.createmountpoint),
+    ReadOnlyNonRecursive: omitZero(options.readonlynonrecursive),
+    ReadOnlyForceRecursive: omitZero(options.readonlyforcerecursive),
   });
 }
 
 function volumeOptions(options: Mount_VolumeOptions): Readonly<Record<string, unknown>> {
   const driver = options.driverConfig;
-  return defined({
-    NoCopy: given(options.nocopy),
-    Labels: given(options.labels),
+  return omitUndefined({
+    NoCopy: omitZero(options.nocopy),
+    Labels: omitZero(options.labels),
     DriverConfig: driver && { Name: driver.name, Options: driver.options },
-    Subpath: given(options.subpath),
+    Subpath: omitZero(options.subpath),
   });
 }
 
 function tmpfsOptions(options: Mount_TmpfsOptions): Readonly<Record<string, unknown>> {
-  return defined({
-    SizeBytes: given(options.sizeBytes),
-    Mode: given(options.mode),
-    Options: filled(tmpfsOptionsOf(options.options)),
+  return omitUndefined({
+    SizeBytes: omitZero(options.sizeBytes),
+    Mode: omitZero(options.mode),
+    Options: omitEmpty(tmpfsOptionsOf(options.options)),
   });
 }

@@ -10,11 +10,11 @@ import { pathOf, type DockerHttp } from "./docker-http.ts";
 export const TASK_ID_LABEL = "com.docker.swarm.task.id";
 
 /** Not those of every single health check: a container may have one a second. */
-const TELLING_EVENTS = ["start", "die", "destroy", "health_status"];
+const WATCHED_EVENTS = ["start", "die", "destroy", "health_status"];
 const RETRY_FIRST_MS = 100;
 const RETRY_MAX_MS = 2000;
 /** Everybody looks again this often, whatever the events say. */
-const LOOK_AGAIN_MS = 30_000;
+const RESYNC_INTERVAL_MS = 30_000;
 
 interface EventsDeps {
   readonly http: DockerHttp;
@@ -37,7 +37,7 @@ export class DockerEvents {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #onLost: () => void;
-  readonly #waiting = new Map<string, Set<Wake>>();
+  readonly #watchers = new Map<string, Set<Wake>>();
 
   constructor({ http, owner, clock, log, onLost }: EventsDeps) {
     this.#http = http;
@@ -50,14 +50,14 @@ export class DockerEvents {
   /** Is woken when something happened to the task's container; call `release` when done with it. */
   watch(taskId: string): { readonly wake: Wake; readonly release: () => void } {
     const wake = new Wake();
-    const wakes = this.#waiting.get(taskId) ?? new Set();
+    const wakes = this.#watchers.get(taskId) ?? new Set();
     wakes.add(wake);
-    this.#waiting.set(taskId, wakes);
+    this.#watchers.set(taskId, wakes);
     return {
       wake,
       release: () => {
         wakes.delete(wake);
-        if (wakes.size === 0 && this.#waiting.get(taskId) === wakes) this.#waiting.delete(taskId);
+        if (wakes.size === 0 && this.#watchers.get(taskId) === wakes) this.#watchers.delete(taskId);
       },
     };
   }
@@ -67,7 +67,7 @@ export class DockerEvents {
     let retryInMs = RETRY_FIRST_MS;
     const warning = new RepeatedWarning(this.#log, "engine events lost");
     while (!signal.aborted) {
-      const stopLooking = this.#lookAgainNowAndThen();
+      const stopResync = this.#startResync();
       try {
         await this.#follow(() => {
           retryInMs = RETRY_FIRST_MS;
@@ -76,7 +76,7 @@ export class DockerEvents {
       } catch (error) {
         if (!signal.aborted) warning.failed(messageOf(error), { retryInMs });
       } finally {
-        stopLooking();
+        stopResync();
       }
       if (!signal.aborted) this.#onLost();
       this.#http.forgetVersion();
@@ -85,25 +85,25 @@ export class DockerEvents {
     }
   }
 
-  async #follow(connected: () => void, signal: AbortSignal): Promise<void> {
+  async #follow(onConnected: () => void, signal: AbortSignal): Promise<void> {
     const filters = JSON.stringify({
       type: ["container"],
-      event: TELLING_EVENTS,
+      event: WATCHED_EVENTS,
       label: [TASK_ID_LABEL, `${OWNER_LABEL}=${this.#owner}`],
     });
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);
-    connected();
+    onConnected();
     this.#wakeAll();
     for await (const event of events) {
       const taskId = event.at("Actor", "Attributes", TASK_ID_LABEL).text();
-      for (const wake of this.#waiting.get(taskId) ?? []) wake.set();
+      for (const wake of this.#watchers.get(taskId) ?? []) wake.set();
     }
   }
 
-  #lookAgainNowAndThen(): () => void {
+  #startResync(): () => void {
     let cancel = (): void => undefined;
     const arm = (): void => {
-      cancel = this.#clock.after(LOOK_AGAIN_MS, () => {
+      cancel = this.#clock.after(RESYNC_INTERVAL_MS, () => {
         this.#wakeAll();
         arm();
       });
@@ -113,6 +113,6 @@ export class DockerEvents {
   }
 
   #wakeAll(): void {
-    for (const wakes of this.#waiting.values()) for (const wake of wakes) wake.set();
+    for (const wakes of this.#watchers.values()) for (const wake of wakes) wake.set();
   }
 }

@@ -13,7 +13,7 @@ const OLDEST_API = "1.41";
 const NEWEST_API = "1.47";
 
 /** An answer that takes longer means that the engine stands still. Creating on a busy machine takes seconds. */
-const ANSWER_WITHIN_MS = 120_000;
+const RESPONSE_TIMEOUT_MS = 120_000;
 /** Quick calls at once: more only queue inside the engine. */
 const MAX_QUICK_CALLS = 32;
 /**
@@ -21,7 +21,7 @@ const MAX_QUICK_CALLS = 32;
  * measured from 2 to 40 at once on 2 processors, and the first are done the later.
  */
 const MAX_CHANGES = Math.max(4, availableParallelism());
-const PING_WITHIN_MS = 10_000;
+const PING_TIMEOUT_MS = 10_000;
 const MAX_LINE_CHARS = 4 * 1024 * 1024;
 
 export interface DockerRequest {
@@ -38,25 +38,25 @@ export interface DockerRequest {
 export class DockerHttp {
   readonly #socketPath: string;
   readonly #clock: Clock;
-  readonly #quick = new Agent({ keepAlive: true, maxSockets: MAX_QUICK_CALLS });
+  readonly #quickAgent = new Agent({ keepAlive: true, maxSockets: MAX_QUICK_CALLS });
   /** For answers that wait for something: they must not keep the quick ones waiting. */
-  readonly #slow = new Agent({ keepAlive: false });
-  readonly #life = new AbortController();
+  readonly #slowAgent = new Agent({ keepAlive: false });
+  readonly #lifetime = new AbortController();
   readonly #changes = new Semaphore(MAX_CHANGES);
   #prefix: Promise<string> | undefined;
 
   constructor({ socketPath, clock }: { socketPath: string; clock: Clock }) {
     this.#socketPath = socketPath;
     this.#clock = clock;
-    setMaxListeners(0, this.#life.signal); // As many as there are calls: that is no leak.
+    setMaxListeners(0, this.#lifetime.signal); // As many as there are calls: that is no leak.
   }
 
   /** One request and its whole answer. Throws an `OperationalError` with the engine's own words. */
-  async call(wanted: DockerRequest, signal: AbortSignal): Promise<JsonView> {
-    const withinMs = ANSWER_WITHIN_MS + (wanted.extraMs ?? 0);
-    const agent = wanted.extraMs === undefined ? this.#quick : this.#slow;
-    const text = await this.#within(withinMs, signal, async (inTime) =>
-      readAll(await this.#send(wanted, agent, inTime)),
+  async call(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
+    const timeoutMs = RESPONSE_TIMEOUT_MS + (dockerRequest.extraMs ?? 0);
+    const agent = dockerRequest.extraMs === undefined ? this.#quickAgent : this.#slowAgent;
+    const text = await this.#withTimeout(timeoutMs, signal, async (deadline) =>
+      readAll(await this.#send(dockerRequest, agent, deadline)),
     );
     return JsonView.parse(text);
   }
@@ -65,8 +65,10 @@ export class DockerHttp {
    * As `call`, for what changes something: once sent it is completed, so that the engine does not
    * go on with it behind the back of a caller that has given up. Throws what `signal` says at last.
    */
-  async change(wanted: DockerRequest, signal: AbortSignal): Promise<JsonView> {
-    const answer = await this.#changes.run(signal, () => this.call(wanted, this.#life.signal));
+  async change(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
+    const answer = await this.#changes.run(signal, () =>
+      this.call(dockerRequest, this.#lifetime.signal),
+    );
     signal.throwIfAborted();
     return answer;
   }
@@ -75,15 +77,21 @@ export class DockerHttp {
    * A request whose answer is a sequence of JSON values, one a line, possibly without end. Resolves
    * when the engine has begun to answer.
    */
-  async stream(wanted: DockerRequest, signal: AbortSignal): Promise<AsyncIterable<JsonView>> {
-    const response = await this.#send(wanted, this.#slow, signal);
+  async stream(
+    dockerRequest: DockerRequest,
+    signal: AbortSignal,
+  ): Promise<AsyncIterable<JsonView>> {
+    const response = await this.#send(dockerRequest, this.#slowAgent, signal);
     return readLines(response, signal);
   }
 
   /** A request whose answer is bytes, possibly without end. A slow reader holds the engine back. */
-  async bytes(wanted: DockerRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
-    const response = await this.#within(ANSWER_WITHIN_MS, signal, (inTime) =>
-      this.#send(wanted, this.#slow, inTime),
+  async bytes(
+    dockerRequest: DockerRequest,
+    signal: AbortSignal,
+  ): Promise<AsyncIterable<Uint8Array>> {
+    const response = await this.#withTimeout(RESPONSE_TIMEOUT_MS, signal, (deadline) =>
+      this.#send(dockerRequest, this.#slowAgent, deadline),
     );
     return readChunks(response, signal);
   }
@@ -94,27 +102,31 @@ export class DockerHttp {
   }
 
   close(): void {
-    this.#life.abort(new OperationalError("cancelled", "The engine's connection is closed"));
-    this.#quick.destroy();
-    this.#slow.destroy();
+    this.#lifetime.abort(new OperationalError("cancelled", "The engine's connection is closed"));
+    this.#quickAgent.destroy();
+    this.#slowAgent.destroy();
   }
 
-  async #send(wanted: DockerRequest, agent: Agent, signal: AbortSignal): Promise<IncomingMessage> {
+  async #send(
+    dockerRequest: DockerRequest,
+    agent: Agent,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
     const prefix = await this.#versionPrefix();
     const response = await this.#exchange(
-      { ...wanted, path: `${prefix}${wanted.path}` },
+      { ...dockerRequest, path: `${prefix}${dockerRequest.path}` },
       agent,
       signal,
     );
     const status = response.statusCode ?? 500;
     if (status < 400) return response;
     const text = await readAll(response);
-    const words =
+    const message =
       JsonView.parse(text).at("message").text() || text.trim() || `HTTP status ${status}`;
-    throw new OperationalError(codeOf(status, words), words);
+    throw new OperationalError(codeOf(status, message), message);
   }
 
-  async #within<T>(
+  async #withTimeout<T>(
     ms: number,
     signal: AbortSignal,
     work: (signal: AbortSignal) => Promise<T>,
@@ -130,43 +142,49 @@ export class DockerHttp {
 
   /** `/v1.45`: the newest version that both sides speak. One question for all who want to know. */
   async #versionPrefix(): Promise<string> {
-    const asked = (this.#prefix ??= this.#within(PING_WITHIN_MS, this.#life.signal, (inTime) =>
-      this.#negotiate(inTime),
+    const negotiation = (this.#prefix ??= this.#withTimeout(
+      PING_TIMEOUT_MS,
+      this.#lifetime.signal,
+      (deadline) => this.#negotiate(deadline),
     ));
     try {
-      return await asked;
+      return await negotiation;
     } catch (error) {
-      if (this.#prefix === asked) this.#prefix = undefined; // The next call asks again.
+      if (this.#prefix === negotiation) this.#prefix = undefined; // The next call asks again.
       throw error;
     }
   }
 
   async #negotiate(signal: AbortSignal): Promise<string> {
-    const response = await this.#exchange({ path: "/_ping" }, this.#quick, signal);
+    const response = await this.#exchange({ path: "/_ping" }, this.#quickAgent, signal);
     await readAll(response);
-    const offered = response.headers["api-version"];
-    if (response.statusCode !== 200 || typeof offered !== "string") {
-      throw notUnderstood(`its ping was answered with HTTP status ${response.statusCode ?? 0}`);
+    const engineVersion = response.headers["api-version"];
+    if (response.statusCode !== 200 || typeof engineVersion !== "string") {
+      throw protocolError(`its ping was answered with HTTP status ${response.statusCode ?? 0}`);
     }
-    if (isOlderVersion(offered, OLDEST_API)) {
+    if (isOlderVersion(engineVersion, OLDEST_API)) {
       const remedy = "install Docker Engine 20.10 or newer";
       throw new OperationalError(
         "failedPrecondition",
-        `The Docker Engine at "${this.#socketPath}" speaks API ${offered}, and ${OLDEST_API} is needed: ${remedy}`,
+        `The Docker Engine at "${this.#socketPath}" speaks API ${engineVersion}, and ${OLDEST_API} is needed: ${remedy}`,
       );
     }
-    return `/v${isOlderVersion(offered, NEWEST_API) ? offered : NEWEST_API}`;
+    return `/v${isOlderVersion(engineVersion, NEWEST_API) ? engineVersion : NEWEST_API}`;
   }
 
-  #exchange(wanted: DockerRequest, agent: Agent, signal: AbortSignal): Promise<IncomingMessage> {
-    const { method = "GET", path, body, headers = {} } = wanted;
+  #exchange(
+    dockerRequest: DockerRequest,
+    agent: Agent,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
+    const { method = "GET", path, body, headers = {} } = dockerRequest;
     const payload = body === undefined ? undefined : stringifyJson(body);
     return new Promise((resolve, reject) => {
       if (signal.aborted) {
-        reject(reasonOf(signal));
+        reject(abortError(signal));
         return;
       }
-      const sent = request({
+      const outgoing = request({
         socketPath: this.#socketPath,
         agent,
         method,
@@ -179,12 +197,12 @@ export class DockerHttp {
           "content-length": Buffer.byteLength(payload ?? ""),
         },
       });
-      sent.once("response", resolve);
-      sent.on("error", (error) => {
-        if (signal.aborted) reject(reasonOf(signal));
+      outgoing.once("response", resolve);
+      outgoing.on("error", (error) => {
+        if (signal.aborted) reject(abortError(signal));
         else reject(asOperational(error, this.#socketPath));
       });
-      sent.end(payload);
+      outgoing.end(payload);
     });
   }
 }
@@ -194,10 +212,10 @@ export function pathOf(
   path: string,
   query: Readonly<Record<string, string | undefined>> = {},
 ): string {
-  const given = Object.entries(query).filter(
+  const parameters = Object.entries(query).filter(
     (entry): entry is [string, string] => entry[1] !== undefined,
   );
-  return given.length === 0 ? path : `${path}?${new URLSearchParams(given).toString()}`;
+  return parameters.length === 0 ? path : `${path}?${new URLSearchParams(parameters).toString()}`;
 }
 
 async function* readLines(
@@ -211,12 +229,12 @@ async function* readLines(
       rest += String(chunk);
       const lines = rest.split("\n");
       rest = lines.pop() ?? "";
-      if (rest.length > MAX_LINE_CHARS) throw notUnderstood("it sends a line without end");
+      if (rest.length > MAX_LINE_CHARS) throw protocolError("it sends a line without end");
       for (const line of lines) if (line.trim() !== "") yield JsonView.parse(line);
     }
     if (rest.trim() !== "") yield JsonView.parse(rest);
   } catch (error) {
-    throw signal.aborted ? reasonOf(signal) : asOperational(error);
+    throw signal.aborted ? abortError(signal) : asOperational(error);
   } finally {
     response.destroy();
   }
@@ -234,7 +252,7 @@ async function* readChunks(
     for await (const chunk of response) yield chunk as Buffer;
     signal.throwIfAborted();
   } catch (error) {
-    throw signal.aborted ? reasonOf(signal) : asOperational(error);
+    throw signal.aborted ? abortError(signal) : asOperational(error);
   } finally {
     signal.removeEventListener("abort", end);
     response.destroy();
@@ -253,10 +271,10 @@ async function readAll(response: IncomingMessage): Promise<string> {
 }
 
 /** The engine or its containerd going down shows as an ordinary 500: what it says tells them apart. */
-const GOING_DOWN =
+const SHUTTING_DOWN =
   /daemon is shutting down|context canceled|transport is closing|connection error: desc|ttrpc: closed|containerd.*(unavailable|refused)/i;
 
-function codeOf(status: number, words: string): ErrorCode {
+function codeOf(status: number, message: string): ErrorCode {
   switch (status) {
     case 400:
       return "invalidArgument";
@@ -272,26 +290,26 @@ function codeOf(status: number, words: string): ErrorCode {
     case 504:
       return "unavailable";
     default:
-      return GOING_DOWN.test(words) ? "unavailable" : "internal";
+      return SHUTTING_DOWN.test(message) ? "unavailable" : "internal";
   }
 }
 
 function asOperational(error: unknown, socketPath?: string): OperationalError {
   if (error instanceof OperationalError) return error;
-  const place = socketPath === undefined ? "" : ` at "${socketPath}"`;
+  const location = socketPath === undefined ? "" : ` at "${socketPath}"`;
   return new OperationalError(
     "unavailable",
-    `Cannot reach the Docker Engine${place}: ${messageOf(error)}`,
+    `Cannot reach the Docker Engine${location}: ${messageOf(error)}`,
     { cause: error },
   );
 }
 
-function notUnderstood(why: string): OperationalError {
-  return new OperationalError("unavailable", `Cannot understand the Docker Engine: ${why}`);
+function protocolError(reason: string): OperationalError {
+  return new OperationalError("unavailable", `Cannot understand the Docker Engine: ${reason}`);
 }
 
 /** The reason of an abort, as something that can be thrown. */
-function reasonOf(signal: AbortSignal): Error {
+function abortError(signal: AbortSignal): Error {
   const reason: unknown = signal.reason;
   return reason instanceof Error ? reason : new OperationalError("cancelled", String(reason));
 }

@@ -7,7 +7,7 @@ import {
 import { OWNER_LABEL } from "./container-config.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {
-  AskingContainer,
+  StandaloneContainer,
   AttachedContainer,
   EngineNetwork,
   EngineNetworks,
@@ -26,7 +26,7 @@ export const NETWORK_LABEL = "io.skein.network";
 const BRIDGE_NAME = "com.docker.network.bridge.name";
 const BRIDGE_MTU = "com.docker.network.driver.mtu";
 /** How long the engine may take to say of each container where it is. */
-const MAX_AT_ONCE = 8;
+const MAX_CONCURRENT_INSPECTS = 8;
 
 /** Overlays as bridge networks of a Docker Engine, each with this node's own address as its gateway. */
 export class DockerNetworks implements EngineNetworks {
@@ -39,7 +39,7 @@ export class DockerNetworks implements EngineNetworks {
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineNetwork[]> {
-    return (await this.#held(signal)).map((json) => ({
+    return (await this.#listOwn(signal)).map((json) => ({
       networkId: json.at("Labels", NETWORK_LABEL).text(),
       name: json.at("Name").text(),
       bridge: json.at("Options", BRIDGE_NAME).text(),
@@ -55,9 +55,9 @@ export class DockerNetworks implements EngineNetworks {
 
   /** The engine's own ids by those of the cluster. */
   async ids(signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
-    const held = await this.#held(signal);
+    const ownNetworks = await this.#listOwn(signal);
     return new Map(
-      held.map((json) => [json.at("Labels", NETWORK_LABEL).text(), json.at("Id").text()]),
+      ownNetworks.map((json) => [json.at("Labels", NETWORK_LABEL).text(), json.at("Id").text()]),
     );
   }
 
@@ -99,12 +99,17 @@ export class DockerNetworks implements EngineNetworks {
     const ids = await this.ids(signal);
     if (ids.size === 0) return [];
     const filters = JSON.stringify({ network: [...ids.values()], status: ["running", "paused"] });
-    const listed = await this.#http.call({ path: pathOf("/containers/json", { filters }) }, signal);
-    const waiting = listed.items().map((each) => each.at("Id").text());
+    const response = await this.#http.call(
+      { path: pathOf("/containers/json", { filters }) },
+      signal,
+    );
+    const pendingIds = response.items().map((each) => each.at("Id").text());
     const found: AttachedContainer[] = [];
-    while (waiting.length > 0) {
-      const some = waiting.splice(0, MAX_AT_ONCE).map((id) => this.#inspect(id, ids, signal));
-      found.push(...(await Promise.all(some)).flatMap((each) => each ?? []));
+    while (pendingIds.length > 0) {
+      const batch = pendingIds
+        .splice(0, MAX_CONCURRENT_INSPECTS)
+        .map((id) => this.#inspect(id, ids, signal));
+      found.push(...(await Promise.all(batch)).flatMap((each) => each ?? []));
     }
     return found;
   }
@@ -125,10 +130,13 @@ export class DockerNetworks implements EngineNetworks {
     }
   }
 
-  async asking(signal: AbortSignal): Promise<readonly AskingContainer[]> {
+  async asking(signal: AbortSignal): Promise<readonly StandaloneContainer[]> {
     const filters = JSON.stringify({ label: [NETWORK_REQUEST_LABEL], status: ["running"] });
-    const listed = await this.#http.call({ path: pathOf("/containers/json", { filters }) }, signal);
-    return listed.items().map((each) => ({
+    const response = await this.#http.call(
+      { path: pathOf("/containers/json", { filters }) },
+      signal,
+    );
+    return response.items().map((each) => ({
       id: each.at("Id").text(),
       name: each.at("Names").items()[0]?.text().replace(/^\//, "") ?? "",
       networks: parseRequestedNetworks(each.at("Labels", NETWORK_REQUEST_LABEL).text()),
@@ -148,10 +156,12 @@ export class DockerNetworks implements EngineNetworks {
   async joinedBy(task: Task, signal: AbortSignal): Promise<readonly JoinedNetwork[]> {
     const overlays = overlaysOf(task);
     if (overlays.length === 0) return [];
-    const held = await this.#held(signal);
+    const ownNetworks = await this.#listOwn(signal);
     return overlays.flatMap(({ network, addresses }) => {
       const networkId = network?.id ?? "";
-      const json = held.find((each) => each.at("Labels", NETWORK_LABEL).text() === networkId);
+      const json = ownNetworks.find(
+        (each) => each.at("Labels", NETWORK_LABEL).text() === networkId,
+      );
       const gateways = json ? gatewaysOf(json) : [];
       return json ? [{ networkId, engineId: json.at("Id").text(), gateways, addresses }] : [];
     });
@@ -165,16 +175,18 @@ export class DockerNetworks implements EngineNetworks {
   ): Promise<void> {
     const json = await this.#http.call({ path: `/containers/${containerId}/json` }, signal);
     const networks = json.at("NetworkSettings", "Networks").entries();
-    const on = new Set(networks.flatMap(([name, each]) => [name, each.at("NetworkID").text()]));
+    const connectedIds = new Set(
+      networks.flatMap(([name, each]) => [name, each.at("NetworkID").text()]),
+    );
     for (const each of joined) {
-      if (on.has(each.engineId)) continue;
+      if (connectedIds.has(each.engineId)) continue;
       const body = { Container: containerId, EndpointConfig: endpointConfig(each) };
       const path = `/networks/${each.engineId}/connect`;
       await this.#http.change({ method: "POST", path, body }, signal);
     }
   }
 
-  async #held(signal: AbortSignal): Promise<readonly JsonView[]> {
+  async #listOwn(signal: AbortSignal): Promise<readonly JsonView[]> {
     const label = [`${OWNER_LABEL}=${this.#owner}`, NETWORK_LABEL];
     const path = pathOf("/networks", { filters: JSON.stringify({ label }) });
     return (await this.#http.call({ path }, signal)).items();
@@ -214,13 +226,13 @@ function attachedOf(
       .map(([, each]) => [each.at("NetworkID").text(), each]),
   );
   const places = [...ids].flatMap(([networkId, engineId]) => {
-    const place = byEngineId.get(engineId);
-    if (!place) return [];
-    const addresses = [place.at("IPAddress").text(), place.at("GlobalIPv6Address").text()];
+    const endpoint = byEngineId.get(engineId);
+    if (!endpoint) return [];
+    const addresses = [endpoint.at("IPAddress").text(), endpoint.at("GlobalIPv6Address").text()];
     return [{ networkId, addresses: addresses.filter((each) => each !== "") }];
   });
   if (pid === 0 || places.length === 0) return undefined;
-  const named = json.at("Config", "Labels", NAMESERVERS_LABEL).text().split(",");
-  const nameservers = named.filter((each) => each !== "");
+  const labelValues = json.at("Config", "Labels", NAMESERVERS_LABEL).text().split(",");
+  const nameservers = labelValues.filter((each) => each !== "");
   return { containerId: json.at("Id").text(), pid, places, nameservers };
 }

@@ -21,7 +21,7 @@ import {
   isTemporary,
   type Engine,
   type Exit,
-  type HeldTask,
+  type EngineTask,
   type LogLine,
   type RunStatus,
 } from "../engine.ts";
@@ -48,7 +48,7 @@ export interface DockerOptions {
 /** A container that ignores its signal is answered for after its grace period and a kill. */
 const STOP_SLACK_MS = 30_000;
 /** So long after the end of a container that was killed it is asked again why. */
-const SECOND_LOOK_MS = 500;
+const OOM_RECHECK_MS = 500;
 /** A container's own stop timeout is not known here, and there is no answer before it. */
 const UNKNOWN_GRACE_MS = 600_000;
 
@@ -68,8 +68,8 @@ export class DockerEngine implements Engine {
   readonly networks: DockerNetworks;
   readonly #attached: AttachedContainers;
   readonly #clock: Clock;
-  readonly #life = new AbortController();
-  readonly #following: Promise<void>;
+  readonly #lifetime = new AbortController();
+  readonly #eventLoop: Promise<void>;
 
   constructor(options: DockerOptions) {
     const { socketPath, owner, memoryDirectory, clock, log } = options;
@@ -86,7 +86,7 @@ export class DockerEngine implements Engine {
     this.#attached = new AttachedContainers(this.#http, this.networks);
     this.#pulls = new ImagePulls(this.#http, clock);
     this.#files = new MemoryFiles(memoryDirectory);
-    this.#following = this.#events.run(this.#life.signal);
+    this.#eventLoop = this.#events.run(this.#lifetime.signal);
   }
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {
@@ -112,8 +112,8 @@ export class DockerEngine implements Engine {
   }
 
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
-    const attached = AttachedContainers.idOf(task);
-    if (attached !== undefined) return this.#attached.join(attached, task, signal);
+    const attachedId = AttachedContainers.idOf(task);
+    if (attachedId !== undefined) return this.#attached.join(attachedId, task, signal);
     const files = fileMounts(containerSpecOf(task)).map(({ target }, index) => ({
       source: this.#files.pathOf(task.id, String(index)),
       target,
@@ -126,15 +126,15 @@ export class DockerEngine implements Engine {
   }
 
   async start(task: Task, signal: AbortSignal): Promise<void> {
-    const attached = AttachedContainers.idOf(task);
-    if (attached !== undefined) {
-      if (await this.#attached.isRunning(attached, signal)) {
-        await this.#onStarted?.(attached, signal);
+    const attachedId = AttachedContainers.idOf(task);
+    if (attachedId !== undefined) {
+      if (await this.#attached.isRunning(attachedId, signal)) {
+        await this.#onStarted?.(attachedId, signal);
       }
       return;
     }
     const container = await this.#get(task, signal);
-    if (container.phase === "created") await this.#begin(container, signal);
+    if (container.phase === "created") await this.#startContainer(container, signal);
     const now = await this.#observe(task, ({ health }) => health !== "starting", signal);
     if (now.phase === "running" || now.health === "none") return; // `wait` tells an early end.
     const { error } = exitOf(now.exitCode, now.cause);
@@ -142,12 +142,12 @@ export class DockerEngine implements Engine {
   }
 
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {
-    const attached = AttachedContainers.idOf(task);
-    if (attached !== undefined) return this.#attached.wait(attached, signal);
+    const attachedId = AttachedContainers.idOf(task);
+    if (attachedId !== undefined) return this.#attached.wait(attachedId, signal);
     const ended = await this.#observe(task, () => false, signal);
     if (ended.phase === "ended") {
       const { exitCode, cause } = mayBeOutOfMemory(task, ended)
-        ? await this.#lookAgain(task, ended, signal)
+        ? await this.#recheckExit(task, ended, signal)
         : ended;
       return exitOf(exitCode, cause);
     }
@@ -155,8 +155,8 @@ export class DockerEngine implements Engine {
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
-    const attached = AttachedContainers.idOf(task);
-    if (attached !== undefined) return this.#attached.leave(attached, task, signal);
+    const attachedId = AttachedContainers.idOf(task);
+    if (attachedId !== undefined) return this.#attached.leave(attachedId, task, signal);
     const container = await this.#find(task, signal);
     // One that never ran may be about to: a daemon that died may have asked for its start.
     if (container !== undefined && container.phase !== "ended") {
@@ -168,9 +168,9 @@ export class DockerEngine implements Engine {
     const { wake, release } = this.#events.watch(taskId);
     try {
       for (;;) {
-        const held = await this.#held([`${TASK_ID_LABEL}=${taskId}`], signal);
+        const containers = await this.#listOwn([`${TASK_ID_LABEL}=${taskId}`], signal);
         let allGone = true;
-        for (const { id, running } of held) {
+        for (const { id, running } of containers) {
           if (running) await this.#stop(id, undefined, signal);
           allGone = (await this.#discard(id, signal)) && allGone;
         }
@@ -190,9 +190,9 @@ export class DockerEngine implements Engine {
     return (await this.#find(task, signal))?.status;
   }
 
-  async list(signal: AbortSignal): Promise<readonly HeldTask[]> {
-    const held = await this.#held([], signal);
-    return held.map(({ taskId, running }) => ({ taskId, running }));
+  async list(signal: AbortSignal): Promise<readonly EngineTask[]> {
+    const containers = await this.#listOwn([], signal);
+    return containers.map(({ taskId, running }) => ({ taskId, running }));
   }
 
   async *logs(
@@ -215,9 +215,9 @@ export class DockerEngine implements Engine {
   }
 
   async close(): Promise<void> {
-    this.#life.abort(new OperationalError("cancelled", "The engine is closed"));
+    this.#lifetime.abort(new OperationalError("cancelled", "The engine is closed"));
     this.#http.close();
-    await this.#following;
+    await this.#eventLoop;
   }
 
   /** The container's id once it was started. */
@@ -238,19 +238,19 @@ export class DockerEngine implements Engine {
   /** Looks at a container whenever something may have happened, until `enough` says so or it does not run. */
   async #observe(
     task: Task,
-    enough: (container: ContainerView) => boolean,
+    isSatisfied: (container: ContainerView) => boolean,
     signal: AbortSignal,
   ): Promise<ContainerView> {
     const { wake, release } = this.#events.watch(task.id);
     try {
       for (;;) {
-        const container = await this.#look(task, signal);
+        const container = await this.#tryGet(task, signal);
         if (container?.health === "unhealthy" && container.phase === "running") {
           await this.shutDown(task, signal);
           continue;
         }
         const isDone =
-          container !== undefined && (container.phase !== "running" || enough(container));
+          container !== undefined && (container.phase !== "running" || isSatisfied(container));
         if (isDone) return container;
         await wake.wait(signal);
         signal.throwIfAborted();
@@ -261,15 +261,19 @@ export class DockerEngine implements Engine {
   }
 
   /** The engine learns of memory that ran out by an event of its own, often after the end. */
-  async #lookAgain(task: Task, ended: ContainerView, signal: AbortSignal): Promise<ContainerView> {
-    await this.#clock.sleep(SECOND_LOOK_MS, signal);
+  async #recheckExit(
+    task: Task,
+    ended: ContainerView,
+    signal: AbortSignal,
+  ): Promise<ContainerView> {
+    await this.#clock.sleep(OOM_RECHECK_MS, signal);
     signal.throwIfAborted();
     // What is known is enough where the container or the engine has gone meanwhile.
     return (await this.#find(task, signal).catch(() => undefined)) ?? ended;
   }
 
   /** The container, or undefined while the engine cannot be reached: its return wakes whoever waits. */
-  async #look(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
+  async #tryGet(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
     try {
       return await this.#get(task, signal);
     } catch (error) {
@@ -296,10 +300,10 @@ export class DockerEngine implements Engine {
   }
 
   /** Our containers that carry all these labels as well. */
-  async #held(
+  async #listOwn(
     labels: readonly string[],
     signal: AbortSignal,
-  ): Promise<(HeldTask & { id: string })[]> {
+  ): Promise<(EngineTask & { id: string })[]> {
     const filters = JSON.stringify({ label: [`${OWNER_LABEL}=${this.#owner}`, ...labels] });
     const path = pathOf("/containers/json", { all: "true", filters });
     const containers = await this.#http.call({ path }, signal);
@@ -315,7 +319,7 @@ export class DockerEngine implements Engine {
     config: Readonly<Record<string, unknown>>,
     signal: AbortSignal,
   ): Promise<{ readonly id: string }> {
-    const whyNoImage = await this.#provideImage(task, signal);
+    const pullFailure = await this.#ensureImage(task, signal);
     const path = pathOf("/containers/create", { name: taskName(task) });
     try {
       const answer = await this.#http.change({ method: "POST", path, body: config }, signal);
@@ -325,8 +329,8 @@ export class DockerEngine implements Engine {
       const isTaken = errorCodeOf(error) === "alreadyExists";
       const existing = isTaken ? await this.#find(task, signal) : undefined;
       if (existing !== undefined) return existing;
-      if (whyNoImage !== undefined && errorCodeOf(error) === "notFound") {
-        const text = `${messageOf(error)} (it could not be pulled: ${whyNoImage})`;
+      if (pullFailure !== undefined && errorCodeOf(error) === "notFound") {
+        const text = `${messageOf(error)} (it could not be pulled: ${pullFailure})`;
         throw new OperationalError("notFound", text, { cause: error });
       }
       throw error;
@@ -337,7 +341,7 @@ export class DockerEngine implements Engine {
    * Pulls the task's image, as its tag may have moved. Returns why there may be none; undefined where there is one.
    * Source of the behaviour: moby daemon/cluster/executor/container/adapter.go.
    */
-  async #provideImage(task: Task, signal: AbortSignal): Promise<string | undefined> {
+  async #ensureImage(task: Task, signal: AbortSignal): Promise<string | undefined> {
     const { image, pullOptions } = containerSpecOf(task);
     const isLocal = await this.#hasImage(image, signal);
     if (isLocal && isImmutable(image)) return undefined;
@@ -365,7 +369,7 @@ export class DockerEngine implements Engine {
     }
   }
 
-  async #begin({ id }: ContainerView, signal: AbortSignal): Promise<void> {
+  async #startContainer({ id }: ContainerView, signal: AbortSignal): Promise<void> {
     try {
       await this.#http.change({ method: "POST", path: `/containers/${id}/start` }, signal);
       await this.#onStarted?.(id, signal);
@@ -380,14 +384,14 @@ export class DockerEngine implements Engine {
   async #stop(id: string, seconds: number | undefined, signal: AbortSignal): Promise<void> {
     const path = pathOf(`/containers/${id}/stop`, { t: seconds?.toString() });
     const extraMs = seconds === undefined ? UNKNOWN_GRACE_MS : seconds * 1000 + STOP_SLACK_MS;
-    await unlessGone(this.#http.call({ method: "POST", path, extraMs }, signal));
+    await ignoreNotFound(this.#http.call({ method: "POST", path, extraMs }, signal));
   }
 
   /** Whether the container is gone; false when somebody else is just removing it. */
   async #discard(id: string, signal: AbortSignal): Promise<boolean> {
     const path = pathOf(`/containers/${id}`, { v: "true", force: "true" });
     try {
-      await unlessGone(this.#http.change({ method: "DELETE", path }, signal));
+      await ignoreNotFound(this.#http.change({ method: "DELETE", path }, signal));
       return true;
     } catch (error) {
       if (errorCodeOf(error) === "alreadyExists") return false;
@@ -403,7 +407,7 @@ function mayBeOutOfMemory({ spec }: Task, { exitCode, cause }: ContainerView): b
 }
 
 /** What happens to a container that is not there has happened. */
-async function unlessGone(change: Promise<unknown>): Promise<void> {
+async function ignoreNotFound(change: Promise<unknown>): Promise<void> {
   try {
     await change;
   } catch (error) {

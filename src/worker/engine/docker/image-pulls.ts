@@ -10,7 +10,7 @@ const RETRIES_MS = [250, 500, 1000];
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000, 16_000, 32_000];
 const RATE_LIMITED = /too ?many ?requests|\b429\b/i;
 /** What engines say of a registry that may answer better the next time. */
-const PASSING =
+const TRANSIENT_FAILURE =
   /connection re(fused|set)|i\/o timeout|TLS handshake timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|50[0234] |service unavailable|bad gateway/i;
 
 /**
@@ -20,7 +20,7 @@ const PASSING =
 export class ImagePulls {
   readonly #http: DockerHttp;
   readonly #clock: Clock;
-  readonly #underWay = new Map<string, Pull>();
+  readonly #inFlight = new Map<string, Pull>();
 
   constructor(http: DockerHttp, clock: Clock) {
     this.#http = http;
@@ -36,12 +36,12 @@ export class ImagePulls {
   ): Promise<void> {
     // Two tasks with different credentials are two pulls: one of them may be refused.
     const key = `${image} ${registryAuth} ${attempts}`;
-    let pull = this.#underWay.get(key);
+    let pull = this.#inFlight.get(key);
     if (pull === undefined) {
       pull = this.#begin(image, registryAuth, attempts);
-      this.#underWay.set(key, pull);
+      this.#inFlight.set(key, pull);
       const forget = (): void => {
-        if (this.#underWay.get(key) === pull) this.#underWay.delete(key);
+        if (this.#inFlight.get(key) === pull) this.#inFlight.delete(key);
       };
       pull.done.then(forget, forget);
     }
@@ -51,7 +51,7 @@ export class ImagePulls {
     } finally {
       pull.waiting--;
       if (pull.waiting === 0) {
-        this.#underWay.delete(key);
+        this.#inFlight.delete(key);
         pull.controller.abort(
           new OperationalError("cancelled", `Nobody waits for "${image}" any more`),
         );
@@ -64,21 +64,21 @@ export class ImagePulls {
     const { signal } = controller;
     const done =
       attempts === "once"
-        ? this.#once(image, registryAuth, signal)
-        : this.#run(image, registryAuth, signal);
+        ? this.#pullOnce(image, registryAuth, signal)
+        : this.#pullWithRetries(image, registryAuth, signal);
     return { controller, waiting: 0, done };
   }
 
   /** Retries while the registry is overloaded or limits its clients, with growing pauses. */
-  async #run(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
+  async #pullWithRetries(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
     const backoff = (error: unknown, failureCount: number): number | undefined =>
       retriesAfter(messageOf(error))[failureCount - 1];
     await retry({ clock: this.#clock, signal, backoff }, () =>
-      this.#once(image, registryAuth, signal),
+      this.#pullOnce(image, registryAuth, signal),
     );
   }
 
-  async #once(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
+  async #pullOnce(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
     const path = pathOf("/images/create", referenceQuery(image));
     const headers = registryAuth === "" ? {} : { "x-registry-auth": padded(registryAuth) };
     const progress = await this.#http.stream({ method: "POST", path, headers }, signal);
@@ -93,7 +93,7 @@ export class ImagePulls {
 
 function retriesAfter(reason: string): readonly number[] {
   if (RATE_LIMITED.test(reason)) return RATE_LIMIT_RETRIES_MS;
-  return PASSING.test(reason) ? RETRIES_MS : [];
+  return TRANSIENT_FAILURE.test(reason) ? RETRIES_MS : [];
 }
 
 /** Whether a registry that fails is asked again. */

@@ -1,6 +1,6 @@
 import type { NetworkAttachment, Task } from "../../../model/generated/types.ts";
 import { bareAddress, hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
-import { defined } from "./omit-empty.ts";
+import { omitUndefined } from "./omit-empty.ts";
 
 /** Which nameservers a task's spec names: containers ask this node, which asks those. */
 export const NAMESERVERS_LABEL = "io.skein.nameservers";
@@ -53,8 +53,8 @@ export function endpointConfig({
   addresses,
 }: Pick<JoinedNetwork, "addresses">): Readonly<Record<string, unknown>> {
   const bare = addresses.map(bareAddress);
-  return defined({
-    IPAMConfig: defined({
+  return omitUndefined({
+    IPAMConfig: omitUndefined({
       IPv4Address: bare.find((address) => !isIpv6(address)),
       IPv6Address: bare.find(isIpv6),
     }),

@@ -4,7 +4,7 @@
  */
 
 /** The value, or undefined when it is the zero of its type. */
-export function given<T extends string | number | bigint | boolean | object>(
+export function omitZero<T extends string | number | bigint | boolean | object>(
   value: T | undefined,
 ): T | undefined {
   if (value === undefined || value === "" || value === 0 || value === false) return undefined;
@@ -12,12 +12,12 @@ export function given<T extends string | number | bigint | boolean | object>(
 }
 
 /** The list, or undefined when it is empty. */
-export function filled<T>(items: readonly T[]): readonly T[] | undefined {
+export function omitEmpty<T>(items: readonly T[]): readonly T[] | undefined {
   return items.length === 0 ? undefined : items;
 }
 
 /** The fields that are not undefined. */
-export function defined(
+export function omitUndefined(
   fields: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));

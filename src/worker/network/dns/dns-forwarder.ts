@@ -16,14 +16,14 @@ export interface ForwarderDeps {
 }
 
 const DNS_PORT = 53;
-const ASK_MS = 2_500;
-const READ_AGAIN_MS = 5_000;
+const QUERY_TIMEOUT_MS = 2_500;
+const RESOLV_CONF_TTL_MS = 5_000;
 const MAX_TCP_BYTES = 65_535;
 
 /** Asks other nameservers, in their order, what this node does not know. */
 export class DnsForwarder {
   readonly #deps: ForwarderDeps;
-  #own: readonly string[] = [];
+  #cachedNameservers: readonly string[] = [];
   #readAtMs = -Infinity;
 
   constructor(deps: ForwarderDeps) {
@@ -37,61 +37,61 @@ export class DnsForwarder {
     transport: "udp" | "tcp",
     signal: AbortSignal,
   ): Promise<Uint8Array> {
-    const servers = nameservers.length > 0 ? nameservers : await this.#machinesOwn();
-    return this.#askInTurn(query, servers, transport, signal);
+    const servers = nameservers.length > 0 ? nameservers : await this.#hostNameservers();
+    return this.#queryInOrder(query, servers, transport, signal);
   }
 
-  async #askInTurn(
+  async #queryInOrder(
     query: Uint8Array,
     servers: readonly string[],
     transport: "udp" | "tcp",
     signal: AbortSignal,
   ): Promise<Uint8Array> {
     const { port = DNS_PORT } = this.#deps;
-    let last: unknown = new OperationalError("unavailable", "No nameserver is known");
+    let lastError: unknown = new OperationalError("unavailable", "No nameserver is known");
     for (const server of servers) {
       signal.throwIfAborted();
       try {
-        return await withDeadline(this.#deps.clock, ASK_MS, signal, (inTime) =>
+        return await withDeadline(this.#deps.clock, QUERY_TIMEOUT_MS, signal, (deadline) =>
           transport === "tcp"
-            ? askByTcp(query, server, port, inTime)
-            : this.#askByUdp(query, server, port, inTime),
+            ? queryOverTcp(query, server, port, deadline)
+            : this.#queryOverUdp(query, server, port, deadline),
         );
       } catch (error) {
         signal.throwIfAborted();
-        last = error;
+        lastError = error;
       }
     }
-    throw last;
+    throw lastError;
   }
 
   /** Under another id, so that nobody who sees the one can answer the other. */
-  async #askByUdp(
+  async #queryOverUdp(
     query: Uint8Array,
     server: string,
     port: number,
     signal: AbortSignal,
   ): Promise<Uint8Array> {
     const [high = 0, low = 0] = this.#deps.entropy.bytes(2);
-    const sent = Uint8Array.from(query);
-    sent.set([high, low]);
+    const request = Uint8Array.from(query);
+    request.set([high, low]);
     const isAnswer = (message: Uint8Array): boolean =>
       message.length >= 12 && message[0] === high && message[1] === low;
-    const answer = Uint8Array.from(await exchangeByUdp(server, sent, isAnswer, signal, port));
+    const answer = Uint8Array.from(await exchangeByUdp(server, request, isAnswer, signal, port));
     answer.set(query.subarray(0, 2));
     return answer;
   }
 
-  async #machinesOwn(): Promise<readonly string[]> {
+  async #hostNameservers(): Promise<readonly string[]> {
     const { clock, resolvConf } = this.#deps;
-    if (clock.monotonicMs() - this.#readAtMs < READ_AGAIN_MS) return this.#own;
-    this.#own = await readNameservers(resolvConf);
+    if (clock.monotonicMs() - this.#readAtMs < RESOLV_CONF_TTL_MS) return this.#cachedNameservers;
+    this.#cachedNameservers = await readNameservers(resolvConf);
     this.#readAtMs = clock.monotonicMs();
-    return this.#own;
+    return this.#cachedNameservers;
   }
 }
 
-function askByTcp(
+function queryOverTcp(
   query: Uint8Array,
   server: string,
   port: number,
@@ -99,16 +99,16 @@ function askByTcp(
 ): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: server, port, signal });
-    let held = Buffer.alloc(0);
+    let buffer = Buffer.alloc(0);
     socket.once("error", reject);
     socket.once("close", () =>
       reject(new OperationalError("unavailable", "The nameserver said nothing")),
     );
     socket.on("data", (chunk) => {
-      held = Buffer.concat([held, chunk]);
-      const length = held.length < 2 ? MAX_TCP_BYTES : held.readUInt16BE(0);
-      if (held.length < length + 2) return;
-      resolve(Uint8Array.from(held.subarray(2, length + 2)));
+      buffer = Buffer.concat([buffer, chunk]);
+      const length = buffer.length < 2 ? MAX_TCP_BYTES : buffer.readUInt16BE(0);
+      if (buffer.length < length + 2) return;
+      resolve(Uint8Array.from(buffer.subarray(2, length + 2)));
       socket.destroy();
     });
     socket.write(Buffer.concat([Buffer.from([query.length >> 8, query.length & 0xff]), query]));

@@ -6,7 +6,7 @@
  */
 export class FairSlots {
   #free: number;
-  readonly #held = new Map<string, number>();
+  readonly #countByClient = new Map<string, number>();
 
   constructor(slots: number) {
     this.#free = slots;
@@ -14,18 +14,18 @@ export class FairSlots {
 
   /** Takes a slot for `client`, which must be released; false if the client has its share already. */
   take(client: string): boolean {
-    const held = this.#held.get(client) ?? 0;
-    if (held >= this.#free) return false;
-    this.#held.set(client, held + 1);
+    const count = this.#countByClient.get(client) ?? 0;
+    if (count >= this.#free) return false;
+    this.#countByClient.set(client, count + 1);
     this.#free--;
     return true;
   }
 
   release(client: string): void {
-    const held = this.#held.get(client) ?? 0;
-    if (held === 0) return;
-    if (held === 1) this.#held.delete(client);
-    else this.#held.set(client, held - 1);
+    const count = this.#countByClient.get(client) ?? 0;
+    if (count === 0) return;
+    if (count === 1) this.#countByClient.delete(client);
+    else this.#countByClient.set(client, count - 1);
     this.#free++;
   }
 }

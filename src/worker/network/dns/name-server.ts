@@ -21,7 +21,7 @@ import type { DnsForwarder } from "./dns-forwarder.ts";
 import { FairSlots } from "./fair-slots.ts";
 
 /** Who asks, as far as it matters to the answer. */
-export interface Asker {
+export interface DnsClient {
   readonly networkIds: readonly string[];
   /** Whom to ask further; empty: whom this machine asks. */
   readonly nameservers: readonly string[];
@@ -30,7 +30,7 @@ export interface Asker {
 export interface NameServerDeps {
   readonly names: () => OverlayNames;
   /** Who has an address on a network; waits until that one may be answered. */
-  readonly asker: (networkId: string, address: string, signal: AbortSignal) => Promise<Asker>;
+  readonly asker: (networkId: string, address: string, signal: AbortSignal) => Promise<DnsClient>;
   /** Waits until a name may be said to have these addresses, or, without any, to be unknown. */
   readonly mayTell: (
     addresses: readonly string[] | undefined,
@@ -52,7 +52,7 @@ const MAX_OPEN = 4_096;
 /** Queries that wait for other nameservers, each with a socket. Further ones fail. */
 const MAX_FORWARDED = 1_024;
 
-interface Listening {
+interface Listener {
   readonly networkId: string;
   readonly udp: UdpSocket;
   readonly tcp: Server;
@@ -62,11 +62,11 @@ interface Listening {
 export class NameServer {
   readonly #deps: NameServerDeps;
   readonly #log: Log;
-  readonly #listening = new Map<string, Listening>();
-  readonly #life = new AbortController();
-  readonly #open = new FairSlots(MAX_OPEN);
-  readonly #forwarded = new FairSlots(MAX_FORWARDED);
-  #turn = 0;
+  readonly #listeners = new Map<string, Listener>();
+  readonly #lifetime = new AbortController();
+  readonly #querySlots = new FairSlots(MAX_OPEN);
+  readonly #forwardSlots = new FairSlots(MAX_FORWARDED);
+  #rotation = 0;
 
   constructor(deps: NameServerDeps) {
     this.#deps = deps;
@@ -75,20 +75,20 @@ export class NameServer {
 
   /** Answers on exactly these networks from now on; gives those where it cannot, and why. */
   async serve(networks: readonly NetworkPlan[]): Promise<ReadonlyMap<string, string>> {
-    const wanted = new Map(
+    const networkByAddress = new Map(
       networks.flatMap(({ id, gateways }) => gateways.map((each) => [each, id])),
     );
-    for (const [address, each] of this.#listening) {
-      if (wanted.get(address) === each.networkId) continue;
-      this.#listening.delete(address);
+    for (const [address, each] of this.#listeners) {
+      if (networkByAddress.get(address) === each.networkId) continue;
+      this.#listeners.delete(address);
       each.udp.close();
       each.tcp.close();
     }
     const failed = new Map<string, string>();
-    for (const [address, networkId] of wanted) {
-      if (this.#listening.has(address)) continue;
+    for (const [address, networkId] of networkByAddress) {
+      if (this.#listeners.has(address)) continue;
       try {
-        this.#listening.set(address, await this.#listen(networkId, address));
+        this.#listeners.set(address, await this.#listen(networkId, address));
       } catch (error) {
         // An address of IPv6 is of use only a moment after it was given.
         failed.set(networkId, `names cannot be served: ${messageOf(error)}`);
@@ -98,11 +98,11 @@ export class NameServer {
   }
 
   async close(): Promise<void> {
-    this.#life.abort();
+    this.#lifetime.abort();
     await this.serve([]);
   }
 
-  async #listen(networkId: string, address: string): Promise<Listening> {
+  async #listen(networkId: string, address: string): Promise<Listener> {
     const port = this.#deps.port ?? DNS_PORT;
     const udp = createSocket(isIpv6(address) ? "udp6" : "udp4");
     udp.bind({ address, port });
@@ -112,9 +112,9 @@ export class NameServer {
       udp.close();
       throw error;
     }
-    const complain = (error: Error): void =>
+    const logError = (error: Error): void =>
       this.#log.warn("names", { address, reason: error.message });
-    udp.on("error", complain);
+    udp.on("error", logError);
     const connections = new FairSlots(MAX_TCP);
     const tcp = createServer((socket) => {
       const { remoteAddress: client = "" } = socket;
@@ -132,21 +132,21 @@ export class NameServer {
       udp.close();
       throw error;
     }
-    tcp.on("error", complain);
+    tcp.on("error", logError);
     udp.on("message", (message, from) => {
       const client = clientKey(networkId, from.address);
       // Nothing can be sent to port 0, and send() throws.
-      if (from.port === 0 || !this.#open.take(client)) return; // Resolvers retry.
+      if (from.port === 0 || !this.#querySlots.take(client)) return; // Resolvers retry.
       this.#answer(networkId, message, from.address, "udp")
         .then((answer) => {
           // The network may have been removed since.
-          if (answer && this.#listening.get(address)?.udp === udp)
+          if (answer && this.#listeners.get(address)?.udp === udp)
             udp.send(answer, from.port, from.address);
         })
         .catch((error: unknown) =>
           this.#log.warn("cannot answer a DNS query", { client: from.address, error }),
         )
-        .finally(() => this.#open.release(client));
+        .finally(() => this.#querySlots.release(client));
     });
     return { networkId, udp, tcp };
   }
@@ -154,23 +154,23 @@ export class NameServer {
   #serveTcp(networkId: string, socket: Socket): void {
     socket.on("error", () => undefined); // "close" follows.
     socket.setTimeout(TCP_IDLE_MS, () => void socket.destroy());
-    this.#answerInTurn(networkId, socket).then(
+    this.#answerSequentially(networkId, socket).then(
       () => socket.end(),
       () => socket.destroy(),
     );
   }
 
   /** One question after the other: whoever does not read the answers is not read any further either. */
-  async #answerInTurn(networkId: string, socket: Socket): Promise<void> {
-    const { signal } = this.#life;
-    let held = Buffer.alloc(0);
+  async #answerSequentially(networkId: string, socket: Socket): Promise<void> {
+    const { signal } = this.#lifetime;
+    let buffer = Buffer.alloc(0);
     for await (const chunk of socket) {
-      held = Buffer.concat([held, chunk as Buffer]); // A socket without an encoding gives buffers.
+      buffer = Buffer.concat([buffer, chunk as Buffer]); // A socket without an encoding gives buffers.
       for (;;) {
-        const length = held.length < 2 ? TCP_LIMIT : held.readUInt16BE(0);
-        if (held.length < length + 2) break;
-        const message = held.subarray(2, length + 2);
-        held = held.subarray(length + 2);
+        const length = buffer.length < 2 ? TCP_LIMIT : buffer.readUInt16BE(0);
+        if (buffer.length < length + 2) break;
+        const message = buffer.subarray(2, length + 2);
+        buffer = buffer.subarray(length + 2);
         const answer = await this.#answer(networkId, message, socket.remoteAddress ?? "", "tcp");
         if (answer === undefined) throw new OperationalError("invalidArgument", "No question");
         const framed = Buffer.concat([
@@ -194,11 +194,14 @@ export class NameServer {
     const limit = transport === "tcp" ? TCP_LIMIT : answerLimit(query);
     if (query.operation !== 0) return writeAnswer(query, ResponseCode.UNSUPPORTED, [], limit);
     try {
-      const asker = await this.#deps.asker(networkId, from, this.#life.signal);
-      await this.#deps.mayTell(addressesIn(this.#recordsFor(query, asker)), this.#life.signal);
-      const records = this.#recordsFor(query, asker);
+      const dnsClient = await this.#deps.asker(networkId, from, this.#lifetime.signal);
+      await this.#deps.mayTell(
+        addressesIn(this.#recordsFor(query, dnsClient)),
+        this.#lifetime.signal,
+      );
+      const records = this.#recordsFor(query, dnsClient);
       if (records) return writeAnswer(query, ResponseCode.OK, records, limit);
-      return await this.#forward(clientKey(networkId, from), message, asker, transport);
+      return await this.#forward(clientKey(networkId, from), message, dnsClient, transport);
     } catch (error) {
       this.#log.debug("no answer", { address: from, reason: messageOf(error) });
       return writeAnswer(query, ResponseCode.FAILED, [], limit);
@@ -209,24 +212,24 @@ export class NameServer {
   async #forward(
     client: string,
     message: Uint8Array,
-    { nameservers }: Asker,
+    { nameservers }: DnsClient,
     transport: "udp" | "tcp",
   ): Promise<Uint8Array> {
-    if (!this.#forwarded.take(client)) {
+    if (!this.#forwardSlots.take(client)) {
       const text = "This container waits for too many answers of other nameservers";
       throw new OperationalError("resourceExhausted", text);
     }
     try {
-      return await this.#deps.forwarder.ask(message, nameservers, transport, this.#life.signal);
+      return await this.#deps.forwarder.ask(message, nameservers, transport, this.#lifetime.signal);
     } finally {
-      this.#forwarded.release(client);
+      this.#forwardSlots.release(client);
     }
   }
 
-  #recordsFor(query: Query, { networkIds }: Asker): readonly DnsRecord[] | undefined {
+  #recordsFor(query: Query, { networkIds }: DnsClient): readonly DnsRecord[] | undefined {
     if (query.recordClass !== 1) return undefined;
-    this.#turn = (this.#turn + 1) % 0x10000;
-    return answerFrom(this.#deps.names(), networkIds, query, this.#turn);
+    this.#rotation = (this.#rotation + 1) % 0x10000;
+    return answerFrom(this.#deps.names(), networkIds, query, this.#rotation);
   }
 }
 

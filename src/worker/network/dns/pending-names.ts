@@ -8,12 +8,12 @@ import type { PlanChange } from "../../overlay/overlay-plan.ts";
  * and virtual addresses that containers' rules do not know. Everything else is answered at once,
  * however much is changing.
  */
-export class NamesUnderWay {
+export class PendingNames {
   readonly #names = new Set<string>();
   readonly #addresses = new Set<string>();
 
   /** A message has come that is not planned yet. */
-  heard({ services }: OverlayChange, names: OverlayNames): void {
+  onReceived({ services }: OverlayChange, names: OverlayNames): void {
     for (const { networkId, name } of services) {
       if (names.find([networkId], name) === undefined) this.#names.add(name);
     }
@@ -24,7 +24,7 @@ export class NamesUnderWay {
     this.#names.clear();
   }
 
-  planned({ balancers }: PlanChange): void {
+  onPlanned({ balancers }: PlanChange): void {
     for (const { before, after } of balancers) {
       const known = new Set(before?.addresses);
       for (const address of after?.addresses ?? []) {
@@ -34,12 +34,12 @@ export class NamesUnderWay {
   }
 
   /** All that was planned is in force. */
-  allInForce(): void {
+  allApplied(): void {
     this.#addresses.clear();
   }
 
   /** Whether a name may be said to have these addresses, or, without any, to be unknown. */
-  mayTell(addresses: readonly string[] | undefined): boolean {
+  canAnswer(addresses: readonly string[] | undefined): boolean {
     if (addresses === undefined) return this.#names.size === 0;
     return !addresses.some((address) => this.#addresses.has(bareAddress(address)));
   }

@@ -8,7 +8,7 @@ const DNS_PORT = 53;
 export function exchangeByUdp(
   server: string,
   message: Uint8Array,
-  answers: (message: Uint8Array) => boolean,
+  isAnswer: (message: Uint8Array) => boolean,
   signal: AbortSignal,
   port = DNS_PORT,
 ): Promise<Uint8Array> {
@@ -29,7 +29,7 @@ export function exchangeByUdp(
     signal.addEventListener("abort", abort, { once: true });
     socket.on("error", fail);
     socket.on("message", (answer) => {
-      if (!answers(answer)) return;
+      if (!isAnswer(answer)) return;
       end();
       resolve(answer);
     });

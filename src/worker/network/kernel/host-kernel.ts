@@ -8,7 +8,15 @@ import { BRIDGE_PREFIX } from "../../overlay/network-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import { parseRoutes } from "./host-routes.ts";
 import { HostWireGuard } from "./host-wireguard.ts";
-import type { BridgeSpec, Kernel, Link, Place, Route, TunnelWish, WireGuard } from "./kernel.ts";
+import type {
+  BridgeSpec,
+  Kernel,
+  Link,
+  NetworkNamespace,
+  Route,
+  TunnelSpec,
+  WireGuard,
+} from "./kernel.ts";
 import { readNameservers } from "../dns/nameservers.ts";
 import { outputOf, type Run } from "./programs.ts";
 
@@ -33,7 +41,7 @@ const PROBE = [
 ];
 
 /** Not every kernel can do that, and rules do without. */
-const PROBE_FORGETTING = [
+const PROBE_CT_TIMEOUT = [
   `add table ${PROBE_TABLE}`,
   `add ct timeout ${PROBE_TABLE} t { protocol tcp; l3proto ip; policy = { time_wait : 3 }; }`,
   `delete table ${PROBE_TABLE}`,
@@ -52,7 +60,7 @@ done`;
  * since is led anew when it asks once more, and the next one from the same port is not led there. Of the
  * container alone, and only known once rules have made the kernel follow connections there.
  */
-const IMPATIENT_NFT =
+const CONTAINER_NFT =
   "nft -f - || exit $?; " +
   "{ echo 3 > /proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent; } 2> /dev/null || true";
 
@@ -61,7 +69,7 @@ export class HostKernel implements Kernel {
   readonly wireGuard: WireGuard;
   readonly #run: Run;
   #hasConntrack: boolean | undefined;
-  #forgetsSoon = false;
+  #hasCtTimeout = false;
 
   constructor(run: Run) {
     this.#run = run;
@@ -91,7 +99,7 @@ export class HostKernel implements Kernel {
   async links(signal: AbortSignal): Promise<readonly Link[]> {
     const text = await this.#output(["ip", "-j", "-d", "address", "show"], signal);
     const settings = await this.#output(["sh", "-c", MESH_SETTINGS], signal);
-    const admitting = new Map(
+    const meshEnabled = new Map(
       settings.split("\n").map((line) => {
         const [bridge = "", ...values] = line.split(" ");
         return [bridge, values.join(" ") === "1 2"];
@@ -100,7 +108,7 @@ export class HostKernel implements Kernel {
     return JsonView.parse(text)
       .items()
       .map(linkOf)
-      .map((link) => ({ ...link, admitsMesh: admitting.get(link.name) }));
+      .map((link) => ({ ...link, admitsMesh: meshEnabled.get(link.name) }));
   }
 
   async routes(signal: AbortSignal): Promise<readonly Route[]> {
@@ -129,18 +137,18 @@ export class HostKernel implements Kernel {
       await this.#output(["ip", "-j", "route", "show", "default"], signal),
     );
     const device = routes.items()[0]?.at("dev").text();
-    const way = links.find((link) => link.at("ifname").text() === device);
-    return way?.at("mtu").number() ?? DEFAULT_MTU;
+    const defaultLink = links.find((link) => link.at("ifname").text() === device);
+    return defaultLink?.at("mtu").number() ?? DEFAULT_MTU;
   }
 
-  async putTunnel(wish: TunnelWish, signal: AbortSignal): Promise<void> {
-    const { name, vxlanId, port, bridge, mtu, local, over, alias } = wish;
+  async putTunnel(spec: TunnelSpec, signal: AbortSignal): Promise<void> {
+    const { name, vxlanId, port, bridge, mtu, local, over, alias } = spec;
     await this.removeLink(name, signal);
-    const ends = local === undefined ? [] : ["local", local];
-    const bound = over === undefined ? [] : ["dev", over];
+    const localArgs = local === undefined ? [] : ["local", local];
+    const deviceArgs = over === undefined ? [] : ["dev", over];
     const type = ["type", "vxlan", "id", String(vxlanId), "dstport", String(port)];
     await this.#output(
-      ["ip", "link", "add", name, ...type, "nolearning", "proxy", ...ends, ...bound],
+      ["ip", "link", "add", name, ...type, "nolearning", "proxy", ...localArgs, ...deviceArgs],
       signal,
     );
     await this.#output(["ip", "link", "set", name, "mtu", String(mtu), "alias", alias], signal);
@@ -204,55 +212,71 @@ export class HostKernel implements Kernel {
       ["bridge", "forwarding"],
       ["ip", "neighbour"],
     ] as const) {
-      const of = (entries: readonly TunnelEntry[]): TunnelEntry[] =>
+      const ofKind = (entries: readonly TunnelEntry[]): TunnelEntry[] =>
         entries.filter((each) => each.kind === kind);
-      const gone = of(removed).map((each) => deleting(each));
+      const stale = ofKind(removed).map((each) => deleteCommand(each));
       // Of what is to go, some may be gone: with -force the rest goes too, and the code says little.
-      if (gone.length > 0)
-        await this.#run([program, "-force", "-batch", "-"], `${gone.join("\n")}\n`, signal);
-      const fresh = of(put).map((each) => putting(each));
-      if (fresh.length === 0) continue;
-      await outputOf(this.#run, [program, "-batch", "-"], `${fresh.join("\n")}\n`, signal);
+      if (stale.length > 0)
+        await this.#run([program, "-force", "-batch", "-"], `${stale.join("\n")}\n`, signal);
+      const additions = ofKind(put).map((each) => replaceCommand(each));
+      if (additions.length === 0) continue;
+      await outputOf(this.#run, [program, "-batch", "-"], `${additions.join("\n")}\n`, signal);
     }
   }
 
   async forgetsSoon(signal: AbortSignal): Promise<boolean> {
     // A refusal may be a passing one, and is asked for again; that is once for each life of the table.
-    if (!this.#forgetsSoon) {
-      const script = `${PROBE_FORGETTING.join("\n")}\n`;
-      this.#forgetsSoon = (await this.#run(["nft", "-f", "-"], script, signal)).code === 0;
+    if (!this.#hasCtTimeout) {
+      const script = `${PROBE_CT_TIMEOUT.join("\n")}\n`;
+      this.#hasCtTimeout = (await this.#run(["nft", "-f", "-"], script, signal)).code === 0;
     }
-    return this.#forgetsSoon;
+    return this.#hasCtTimeout;
   }
 
-  async runRules(place: Place, lines: readonly string[], signal: AbortSignal): Promise<void> {
-    const nft = place === "host" ? ["nft", "-f", "-"] : ["sh", "-c", IMPATIENT_NFT];
-    const argv = [...(await enter(place)), ...nft];
+  async runRules(
+    namespace: NetworkNamespace,
+    lines: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const nft = namespace === "host" ? ["nft", "-f", "-"] : ["sh", "-c", CONTAINER_NFT];
+    const argv = [...(await nsenterPrefix(namespace)), ...nft];
     await outputOf(this.#run, argv, `${lines.join("\n")}\n`, signal);
   }
 
-  async fingerprint(place: Place, table: string, signal: AbortSignal): Promise<string | undefined> {
-    const argv = [...(await enter(place)), "nft", "-j", "-s", "list", "table", ...table.split(" ")];
+  async fingerprint(
+    namespace: NetworkNamespace,
+    table: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const argv = [
+      ...(await nsenterPrefix(namespace)),
+      "nft",
+      "-j",
+      "-s",
+      "list",
+      "table",
+      ...table.split(" "),
+    ];
     const { code, stdout } = await this.#run(argv, "", signal);
     if (code !== 0) return undefined;
     return createHash("sha256").update(canonicalRules(stdout)).digest("hex");
   }
 
   async forgetFlows(
-    place: Place,
+    namespace: NetworkNamespace,
     addresses: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    if (!(await this.#canForget(signal))) return;
-    const inside = await enter(place);
+    if (!(await this.#probeConntrack(signal))) return;
+    const prefix = await nsenterPrefix(namespace);
     const conntrack = (...args: string[]): ReturnType<Run> =>
-      this.#run([...inside, "conntrack", ...args, "-p", "udp"], "", signal);
+      this.#run([...prefix, "conntrack", ...args, "-p", "udp"], "", signal);
     for (const family of ["ipv4", "ipv6"]) {
-      const gone = addresses.filter((each) => isIpv6(each) === (family === "ipv6"));
-      if (gone.length === 0) continue;
+      const stale = addresses.filter((each) => isIpv6(each) === (family === "ipv6"));
+      if (stale.length === 0) continue;
       // Most places have none of them, and each deletion is a program of its own.
-      const answering = answerersIn((await conntrack("-L", "-f", family)).stdout);
-      for (const address of gone.filter((each) => answering.has(each)))
+      const replySources = parseReplySources((await conntrack("-L", "-f", family)).stdout);
+      for (const address of stale.filter((each) => replySources.has(each)))
         await conntrack("-D", "-f", family, "--reply-src", address);
     }
   }
@@ -274,10 +298,10 @@ export class HostKernel implements Kernel {
   }
 
   /** The program may be missing: everything else works without it. */
-  async #canForget(signal: AbortSignal): Promise<boolean> {
+  async #probeConntrack(signal: AbortSignal): Promise<boolean> {
     if (this.#hasConntrack === undefined) {
-      const asked = this.#run(["conntrack", "--version"], "", signal);
-      const code = await asked.then(
+      const probe = this.#run(["conntrack", "--version"], "", signal);
+      const code = await probe.then(
         (outcome) => outcome.code,
         () => 127,
       );
@@ -297,15 +321,15 @@ function meshMatch(bridge: string): readonly string[] {
 }
 
 /** A process id may have been given to somebody else: this machine's own namespace is never meant. */
-async function enter(place: Place): Promise<readonly string[]> {
-  if (place === "host") return [];
-  const path = `/proc/${place.pid}/ns/net`;
-  const [own, theirs] = await Promise.all([
+async function nsenterPrefix(namespace: NetworkNamespace): Promise<readonly string[]> {
+  if (namespace === "host") return [];
+  const path = `/proc/${namespace.pid}/ns/net`;
+  const [own, target] = await Promise.all([
     readlink("/proc/self/ns/net"),
     readlink(path).catch(() => undefined),
   ]);
-  if (theirs === undefined || theirs === own) {
-    throw new OperationalError("notFound", `Process ${place.pid} has no network of its own`);
+  if (target === undefined || target === own) {
+    throw new OperationalError("notFound", `Process ${namespace.pid} has no network of its own`);
   }
   return ["nsenter", `--net=${path}`];
 }
@@ -347,14 +371,14 @@ function linkOf(json: JsonView): Link {
   };
 }
 
-function putting(entry: TunnelEntry): string {
+function replaceCommand(entry: TunnelEntry): string {
   const { device, mac } = entry;
   return entry.kind === "forwarding"
     ? `fdb replace ${mac} dev ${device} dst ${entry.node} self permanent`
     : `neigh replace ${entry.address} lladdr ${mac} dev ${device} nud permanent`;
 }
 
-function deleting(entry: TunnelEntry): string {
+function deleteCommand(entry: TunnelEntry): string {
   const { device, mac } = entry;
   return entry.kind === "forwarding"
     ? `fdb del ${mac} dev ${device} dst ${entry.node} self`
@@ -362,7 +386,7 @@ function deleting(entry: TunnelEntry): string {
 }
 
 /** Who answers in flows, one a line: each says the way there first, and then the way back. */
-function answerersIn(flows: string): ReadonlySet<string> {
+function parseReplySources(flows: string): ReadonlySet<string> {
   const sources = flows.split("\n").map((line) => [...line.matchAll(/\bsrc=(\S+)/g)].at(1)?.[1]);
   return new Set(sources.filter((each) => each !== undefined));
 }

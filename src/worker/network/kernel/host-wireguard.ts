@@ -4,20 +4,20 @@ import { isWireGuardKey } from "../../../model/labels/wireguard-keys.ts";
 import { JsonView } from "../../engine/json-view.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
-import type { WireGuard, WireGuardState, WireGuardWish } from "./kernel.ts";
-import { outputOf, type Outcome, type Run } from "./programs.ts";
+import type { WireGuard, WireGuardState, WireGuardSpec } from "./kernel.ts";
+import { outputOf, type ProgramResult, type Run } from "./programs.ts";
 
 /** Another daemon may look at the same machine. */
 const PROBE_DEVICE = `skwp${pid}`;
 /** A program that does in user space what the kernel's module does. */
-const STAND_IN = "wireguard-go";
+const USERSPACE_PROGRAM = "wireguard-go";
 
 /** Another by that name may be about to end: it would take the new one's socket with it. */
-const AFTER_THE_LAST = `for i in 1 2 3 4 5 6 7 8 9 10; do
+const START_USERSPACE = `for i in 1 2 3 4 5 6 7 8 9 10; do
   [ -S "/var/run/wireguard/$0.sock" ] || break
   sleep 0.1
 done
-exec ${STAND_IN} "$0"`;
+exec ${USERSPACE_PROGRAM} "$0"`;
 
 /** The tool opens its configuration by name, which a socket has not: what Node.js gives it is one. */
 const CONFIGURE = 'cat | wg syncconf "$0" /dev/stdin';
@@ -83,17 +83,17 @@ export class HostWireGuard implements WireGuard {
     await this.#run(["ip", "link", "del", device], "", signal);
     const argv = ["ip", "link", "add", device, "type", "wireguard"];
     const added = await this.#run(argv, "", signal);
-    if (added.code !== 0) await this.#standIn(device, wordsOf(added), signal);
+    if (added.code !== 0) await this.#startUserspace(device, firstErrorLine(added), signal);
     await this.#ip(["link", "set", device, "alias", alias], signal);
   }
 
-  async configure(wish: WireGuardWish, signal: AbortSignal): Promise<void> {
-    const { device, address, mtu, alias } = wish;
+  async configure(spec: WireGuardSpec, signal: AbortSignal): Promise<void> {
+    const { device, address, mtu, alias } = spec;
     await this.#run(["sh", "-c", ENABLE_IPV6, device], "", signal);
     await this.#ip(["link", "set", device, "mtu", String(mtu), "alias", alias], signal);
     const { code, stderr } = await this.#run(
       ["sh", "-c", CONFIGURE, device],
-      configurationOf(wish),
+      configurationOf(spec),
       signal,
     );
     if (code !== 0) {
@@ -104,14 +104,14 @@ export class HostWireGuard implements WireGuard {
   }
 
   /** Where the kernel has none of its own. */
-  async #standIn(device: string, reason: string, signal: AbortSignal): Promise<void> {
-    const started = await this.#run(["sh", "-c", AFTER_THE_LAST, device], "", signal);
+  async #startUserspace(device: string, reason: string, signal: AbortSignal): Promise<void> {
+    const started = await this.#run(["sh", "-c", START_USERSPACE, device], "", signal);
     if (started.code === 0) return;
-    const remedy = `load the kernel module wireguard, or install ${STAND_IN}`;
-    const what = started.code === 127 ? "is not installed" : "does not run here";
+    const remedy = `load the kernel module wireguard, or install ${USERSPACE_PROGRAM}`;
+    const problem = started.code === 127 ? "is not installed" : "does not run here";
     throw new OperationalError(
       "unimplemented",
-      `the kernel has no WireGuard (${reason}), and ${STAND_IN} ${what}: ${remedy}`,
+      `the kernel has no WireGuard (${reason}), and ${USERSPACE_PROGRAM} ${problem}: ${remedy}`,
     );
   }
 
@@ -120,7 +120,7 @@ export class HostWireGuard implements WireGuard {
   }
 }
 
-function wordsOf({ stderr }: Outcome): string {
+function firstErrorLine({ stderr }: ProgramResult): string {
   return stderr.trim().split("\n", 1)[0] ?? "";
 }
 
@@ -129,7 +129,7 @@ export function configurationOf({
   privateKey,
   port,
   peers,
-}: Pick<WireGuardWish, "privateKey" | "port" | "peers">): string {
+}: Pick<WireGuardSpec, "privateKey" | "port" | "peers">): string {
   const own = ["[Interface]", `PrivateKey = ${privateKey}`, `ListenPort = ${port}`];
   return [...own, ...peers.flatMap((peer) => peerLines(peer, port)), ""].join("\n");
 }

@@ -2,7 +2,7 @@ import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 
 /** Where rules are: on this machine, or in the container whose first process has that id. */
-export type Place = "host" | { readonly pid: number };
+export type NetworkNamespace = "host" | { readonly pid: number };
 
 /** An interface of this machine, as far as networks depend on it. */
 export interface Link {
@@ -46,7 +46,7 @@ export interface BridgeSpec {
 }
 
 /** What a tunnel is to be like. */
-export interface TunnelWish {
+export interface TunnelSpec {
   readonly name: string;
   readonly vxlanId: number;
   /** UDP. */
@@ -59,7 +59,7 @@ export interface TunnelWish {
 }
 
 /** What an interface of WireGuard is to be like. */
-export interface WireGuardWish {
+export interface WireGuardSpec {
   readonly device: string;
   readonly privateKey: string;
   /** UDP. */
@@ -89,7 +89,7 @@ export interface WireGuard {
   /** Makes an interface that lets nothing through yet, in place of whatever has that name. */
   create(device: string, alias: string, signal: AbortSignal): Promise<void>;
   /** Makes an interface that is there be as wished. Peers that stay keep their sessions. */
-  configure(wish: WireGuardWish, signal: AbortSignal): Promise<void>;
+  configure(spec: WireGuardSpec, signal: AbortSignal): Promise<void>;
 }
 
 /**
@@ -109,7 +109,7 @@ export interface Kernel {
   /** The largest packet that the way from `address`, one of this machine's own, takes. */
   underlayMtu(address: string | undefined, signal: AbortSignal): Promise<number>;
   /** Makes a tunnel, in place of one of that name. */
-  putTunnel(wish: TunnelWish, signal: AbortSignal): Promise<void>;
+  putTunnel(spec: TunnelSpec, signal: AbortSignal): Promise<void>;
   removeLink(name: string, signal: AbortSignal): Promise<void>;
   /**
    * Sets the bridge up as specified. For the routing mesh packets may arrive on another bridge than the
@@ -126,14 +126,26 @@ export interface Kernel {
    * Runs a script of nft, all or nothing. In a container connections that nobody answers are forgotten soon
    * from then on, where the kernel can do that.
    */
-  runRules(place: Place, lines: readonly string[], signal: AbortSignal): Promise<void>;
+  runRules(
+    namespace: NetworkNamespace,
+    lines: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
   /** A text that differs where a table differs in what scripts put there; undefined without table. */
-  fingerprint(place: Place, table: string, signal: AbortSignal): Promise<string | undefined>;
+  fingerprint(
+    namespace: NetworkNamespace,
+    table: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined>;
   /**
    * Forgets where flows of UDP were led that go to these addresses: the next packet of each is led
    * anew. Where nothing can do that they stay where they are.
    */
-  forgetFlows(place: Place, addresses: readonly string[], signal: AbortSignal): Promise<void>;
+  forgetFlows(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
   /** Lets what the mesh has translated into a bridge pass the engine's own filter. */
   admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;

@@ -4,23 +4,27 @@ import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { startProgram } from "../../engine/start-program.ts";
 
-export interface Outcome {
+export interface ProgramResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Runs a program to its end, with `input` on its standard input. */
-export type Run = (argv: readonly string[], input: string, signal: AbortSignal) => Promise<Outcome>;
+export type Run = (
+  argv: readonly string[],
+  input: string,
+  signal: AbortSignal,
+) => Promise<ProgramResult>;
 
-const WITHIN_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 /** Where these programs are, whatever the daemon's own environment says. */
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** Programs of this machine. One that does not end in time is killed. */
 export function realPrograms(clock: Clock): Run {
   return (argv, input, signal) =>
-    withDeadline(clock, WITHIN_MS, signal, (inTime) => runProgram(argv, input, inTime));
+    withDeadline(clock, TIMEOUT_MS, signal, (deadline) => runProgram(argv, input, deadline));
 }
 
 /** The output of a program that must succeed. */
@@ -32,15 +36,15 @@ export async function outputOf(
 ): Promise<string> {
   const { code, stdout, stderr } = await run(argv, input, signal);
   if (code === 0) return stdout;
-  const words = (stderr.trim() || stdout.trim()).split("\n").slice(0, 3).join("; ");
-  throw new OperationalError("unavailable", `${argv.slice(0, 4).join(" ")}: ${words}`);
+  const message = (stderr.trim() || stdout.trim()).split("\n").slice(0, 3).join("; ");
+  throw new OperationalError("unavailable", `${argv.slice(0, 4).join(" ")}: ${message}`);
 }
 
 async function runProgram(
   [program = "", ...args]: readonly string[],
   input: string,
   signal: AbortSignal,
-): Promise<Outcome> {
+): Promise<ProgramResult> {
   try {
     const child = await startProgram(program, args, {
       env: { PATH, LC_ALL: "C" },

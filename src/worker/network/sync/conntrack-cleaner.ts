@@ -4,19 +4,22 @@ import { Wake } from "../../../system/async/wake.ts";
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
 import { backendsGone } from "../../overlay/balancers.ts";
 import type { PlanChange } from "../../overlay/overlay-plan.ts";
-import type { Kernel, Place } from "../kernel/kernel.ts";
+import type { Kernel, NetworkNamespace } from "../kernel/kernel.ts";
 
 /**
  * Flows of UDP that lead to tasks that are gone, which the kernel would let go on for as long as
  * packets come: it is made to forget them. Beside all else, one place after the other, as rules lead
  * nobody new there and nothing has to wait.
  */
-export class FlowKeeper {
+export class ConntrackCleaner {
   readonly #kernel: Kernel;
   readonly #log: Log;
   readonly #wake = new Wake();
   /** By place: what is still to be forgotten there. */
-  readonly #gone = new Map<string, { readonly place: Place; readonly addresses: Set<string> }>();
+  readonly #pending = new Map<
+    string,
+    { readonly namespace: NetworkNamespace; readonly addresses: Set<string> }
+  >();
 
   constructor(kernel: Kernel, log: Log) {
     this.#kernel = kernel;
@@ -24,18 +27,18 @@ export class FlowKeeper {
   }
 
   /** After the rules of these changes are in force, on the host and in the containers on each network. */
-  follow(
+  schedule(
     { mesh, balancers }: Pick<PlanChange, "mesh" | "balancers">,
     containersOn: (networkId: string) => readonly AttachedContainer[],
   ): void {
     for (const { before, after } of mesh) {
       const usesUdp = before?.ports.some(({ protocol }) => protocol === "udp") === true;
-      if (usesUdp) this.#forget("host", backendsGone(before, after));
+      if (usesUdp) this.#enqueue("host", backendsGone(before, after));
     }
     for (const { before, after } of balancers) {
-      const gone = backendsGone(before, after);
-      if (before === undefined || gone.length === 0) continue;
-      for (const { pid } of containersOn(before.networkId)) this.#forget({ pid }, gone);
+      const staleBackends = backendsGone(before, after);
+      if (before === undefined || staleBackends.length === 0) continue;
+      for (const { pid } of containersOn(before.networkId)) this.#enqueue({ pid }, staleBackends);
     }
   }
 
@@ -43,11 +46,11 @@ export class FlowKeeper {
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#wake.wait(signal);
-      for (const [key, { place, addresses }] of this.#gone) {
+      for (const [key, { namespace, addresses }] of this.#pending) {
         if (signal.aborted) return;
-        this.#gone.delete(key);
+        this.#pending.delete(key);
         try {
-          await this.#kernel.forgetFlows(place, [...addresses], signal);
+          await this.#kernel.forgetFlows(namespace, [...addresses], signal);
         } catch (error) {
           // A container that has ended has taken its flows along.
           if (!signal.aborted)
@@ -57,12 +60,12 @@ export class FlowKeeper {
     }
   }
 
-  #forget(place: Place, addresses: readonly string[]): void {
+  #enqueue(namespace: NetworkNamespace, addresses: readonly string[]): void {
     if (addresses.length === 0) return;
-    const key = place === "host" ? place : String(place.pid);
-    const known = this.#gone.get(key);
+    const key = namespace === "host" ? namespace : String(namespace.pid);
+    const known = this.#pending.get(key);
     if (known) for (const address of addresses) known.addresses.add(address);
-    else this.#gone.set(key, { place, addresses: new Set(addresses) });
+    else this.#pending.set(key, { namespace, addresses: new Set(addresses) });
     this.#wake.set();
   }
 }

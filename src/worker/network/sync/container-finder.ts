@@ -3,7 +3,7 @@ import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import type { AttachedContainer, EngineNetworks } from "../../engine/engine-networks.ts";
-import type { RulesKeeper } from "./rules-sync.ts";
+import type { RulesSync } from "./rules-sync.ts";
 import { Condition } from "../../../system/async/condition.ts";
 
 export interface FinderDeps {
@@ -14,12 +14,12 @@ export interface FinderDeps {
   readonly onFound: () => void;
 }
 
-type Found =
+type LookupResult =
   | { readonly all: readonly AttachedContainer[] }
   | { readonly id: string; readonly container: AttachedContainer | undefined };
 
 /** Containers that the engine is asked about at once. */
-const AT_ONCE = 8;
+const MAX_CONCURRENT_INSPECTS = 8;
 const RETRY_MS = 1_000;
 
 /**
@@ -30,13 +30,13 @@ const RETRY_MS = 1_000;
 export class ContainerFinder {
   readonly #deps: FinderDeps;
   readonly #condition = new Condition();
-  readonly #wanted = new Set<string>();
-  readonly #asking = new Set<string>();
+  readonly #queue = new Set<string>();
+  readonly #inFlight = new Set<string>();
   /** Of these an answer came while all were asked for: that answer may be the newer one. */
-  readonly #again = new Set<string>();
-  #wantsAll = true;
-  #askingForAll = false;
-  #found: Found[] = [];
+  readonly #toReinspect = new Set<string>();
+  #needsList = true;
+  #isListing = false;
+  #results: LookupResult[] = [];
   #foundAll = false;
 
   constructor(deps: FinderDeps) {
@@ -48,42 +48,45 @@ export class ContainerFinder {
     return this.#foundAll;
   }
 
-  lookForAll(): void {
-    this.#wantsAll = true;
+  refreshAll(): void {
+    this.#needsList = true;
     this.#condition.changed();
   }
 
-  look(containerId: string): void {
-    this.#wanted.add(containerId);
+  refresh(containerId: string): void {
+    this.#queue.add(containerId);
     this.#condition.changed();
   }
 
   /** Hands over what was found since. */
-  take(rules: RulesKeeper): void {
-    for (const found of this.#found.splice(0)) {
-      if ("all" in found) {
-        rules.replace(found.all);
+  drainInto(rules: RulesSync): void {
+    for (const result of this.#results.splice(0)) {
+      if ("all" in result) {
+        rules.replace(result.all);
         this.#foundAll = true;
-      } else rules.put(found.id, found.container);
+      } else rules.put(result.id, result.container);
     }
   }
 
   /** Asks until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const askers = Array.from({ length: AT_ONCE }, () => (inner: AbortSignal) => this.#ask(inner));
+    const workers = Array.from(
+      { length: MAX_CONCURRENT_INSPECTS },
+      () => (inner: AbortSignal) => this.#inspectLoop(inner),
+    );
     await runConcurrently(signal, [
-      (inner) => this.#askForAll(inner),
+      (inner) => this.#listLoop(inner),
       (inner) => this.#follow(inner),
-      ...askers,
+      ...workers,
     ]);
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
     const { engine, clock, log } = this.#deps;
     while (!signal.aborted) {
-      this.lookForAll();
+      this.refreshAll();
       try {
-        await engine.follow((containerId) => this.look(containerId), signal);
+        await engine.follow((containerId) => this.refresh(containerId), signal);
       } catch (error) {
         if (signal.aborted) return;
         log.debug("the engine does not say who joins networks", { reason: messageOf(error) });
@@ -92,52 +95,52 @@ export class ContainerFinder {
     }
   }
 
-  async #askForAll(signal: AbortSignal): Promise<void> {
+  async #listLoop(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      if (!this.#wantsAll) {
+      if (!this.#needsList) {
         await this.#condition.wait(signal);
         continue;
       }
-      this.#wantsAll = false;
-      this.#askingForAll = true;
+      this.#needsList = false;
+      this.#isListing = true;
       try {
         this.#report({ all: await this.#deps.engine.containers(signal) });
       } catch (error) {
         if (signal.aborted) return;
         await this.#afterFailure(error, signal);
-        this.#wantsAll = true;
+        this.#needsList = true;
       }
-      this.#askingForAll = false;
-      for (const id of this.#again) this.look(id);
-      this.#again.clear();
+      this.#isListing = false;
+      for (const id of this.#toReinspect) this.refresh(id);
+      this.#toReinspect.clear();
     }
   }
 
-  async #ask(signal: AbortSignal): Promise<void> {
+  async #inspectLoop(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const id = [...this.#wanted].find((each) => !this.#asking.has(each));
+      const id = [...this.#queue].find((each) => !this.#inFlight.has(each));
       if (id === undefined) {
         await this.#condition.wait(signal);
         continue;
       }
-      this.#wanted.delete(id);
-      this.#asking.add(id);
+      this.#queue.delete(id);
+      this.#inFlight.add(id);
       try {
         this.#report({ id, container: await this.#deps.engine.container(id, signal) });
-        if (this.#askingForAll) this.#again.add(id);
+        if (this.#isListing) this.#toReinspect.add(id);
       } catch (error) {
         if (signal.aborted) return;
         await this.#afterFailure(error, signal);
-        this.#wanted.add(id);
+        this.#queue.add(id);
       }
-      this.#asking.delete(id);
+      this.#inFlight.delete(id);
       // Somebody may have left it to whoever asks about it already.
       this.#condition.changed();
     }
   }
 
-  #report(found: Found): void {
-    this.#found.push(found);
+  #report(result: LookupResult): void {
+    this.#results.push(result);
     this.#deps.onFound();
   }
 

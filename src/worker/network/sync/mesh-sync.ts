@@ -11,17 +11,17 @@ import type { Repairs } from "./repairs.ts";
 export type MeshPlan = Pick<OverlayPlan, "meshNetwork" | "meshServices">;
 
 /** The routing mesh's rules on this machine. */
-export class MeshKeeper {
+export class MeshSync {
   readonly #kernel: Kernel;
   readonly #repairs: Repairs;
   readonly #log: Log;
   readonly #table: string;
-  #inForce = false;
+  #isApplied = false;
   /** With which network the rules were made that may be in force. */
   #network: NetworkPlan | undefined;
   #fingerprint: string | undefined;
   #failure: string | undefined;
-  #saidSo = false;
+  #hasWarned = false;
 
   constructor(kernel: Kernel, repairs: Repairs, log: Log, nodeId: string) {
     this.#kernel = kernel;
@@ -37,18 +37,18 @@ export class MeshKeeper {
 
   /** What is there is not what was planned. */
   invalidate(): void {
-    this.#inForce = false;
+    this.#isApplied = false;
   }
 
   async apply(plan: MeshPlan, changes: PlanChange["mesh"], signal: AbortSignal): Promise<void> {
-    if (plan.meshNetwork !== this.#network) this.#inForce = false;
-    if (this.#inForce && changes.length === 0) return;
+    if (plan.meshNetwork !== this.#network) this.#isApplied = false;
+    if (this.#isApplied && changes.length === 0) return;
     this.#fingerprint = undefined;
     try {
-      const wasInForce = this.#inForce;
-      this.#inForce = false;
-      if (!wasInForce || !(await this.#change(changes, signal))) await this.#renew(plan, signal);
-      this.#inForce = true;
+      const wasApplied = this.#isApplied;
+      this.#isApplied = false;
+      if (!wasApplied || !(await this.#change(changes, signal))) await this.#rebuild(plan, signal);
+      this.#isApplied = true;
       this.#failure = undefined;
     } catch (error) {
       signal.throwIfAborted();
@@ -59,18 +59,18 @@ export class MeshKeeper {
   /** Looks at what was left, and mends what somebody else has changed. */
   async check(plan: MeshPlan, signal: AbortSignal): Promise<void> {
     const network = plan.meshNetwork;
-    if (!this.#inForce || network === undefined) return;
+    if (!this.#isApplied || network === undefined) return;
     await this.#kernel.admitMesh(network.bridge, signal);
-    const now = await this.#look(signal);
+    const now = await this.#readFingerprint(signal);
     if (now === this.#fingerprint && now !== undefined) return;
     if (this.#fingerprint !== undefined) this.#repairs.add("mesh");
-    this.#inForce = false;
+    this.#isApplied = false;
     await this.apply(plan, [], signal);
-    await this.remember(signal);
+    await this.recordFingerprint(signal);
   }
 
-  async remember(signal: AbortSignal): Promise<void> {
-    if (this.#inForce) this.#fingerprint ??= await this.#look(signal);
+  async recordFingerprint(signal: AbortSignal): Promise<void> {
+    if (this.#isApplied) this.#fingerprint ??= await this.#readFingerprint(signal);
   }
 
   /** False where it has to be made anew. */
@@ -88,12 +88,12 @@ export class MeshKeeper {
     }
   }
 
-  async #renew(plan: MeshPlan, signal: AbortSignal): Promise<void> {
+  async #rebuild(plan: MeshPlan, signal: AbortSignal): Promise<void> {
     const network = plan.meshNetwork;
     this.#network = network;
     const brief = await this.#kernel.forgetsSoon(signal);
-    if (!brief && !this.#saidSo) {
-      this.#saidSo = true;
+    if (!brief && !this.#hasWarned) {
+      this.#hasWarned = true;
       this.#log.warn(
         "this kernel remembers for minutes where connections to published ports were led",
       );
@@ -103,7 +103,7 @@ export class MeshKeeper {
     if (network) await this.#kernel.admitMesh(network.bridge, signal);
   }
 
-  #look(signal: AbortSignal): Promise<string | undefined> {
+  #readFingerprint(signal: AbortSignal): Promise<string | undefined> {
     return this.#kernel.fingerprint("host", this.#table, signal);
   }
 }

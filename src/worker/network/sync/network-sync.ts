@@ -5,11 +5,11 @@ import { bareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import { entryKey, type EntryChange, type TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import { bridgeFaults, bridgeSpec } from "./bridge-spec.ts";
-import type { Kernel, Link, TunnelWish } from "../kernel/kernel.ts";
+import type { Kernel, Link, TunnelSpec } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
 import { wireGuardMtu } from "./wireguard-sync.ts";
 
-export interface KeeperDeps {
+export interface SyncDeps {
   readonly kernel: Kernel;
   readonly engine: EngineNetworks;
   readonly repairs: Repairs;
@@ -18,7 +18,7 @@ export interface KeeperDeps {
 }
 
 /** What there is on this machine, as of the beginning of a pass. */
-export interface Seen {
+export interface HostState {
   readonly links: readonly Link[];
   readonly held: readonly EngineNetwork[];
   readonly underlayMtu: number;
@@ -30,46 +30,46 @@ export interface Seen {
 
 /** What a tunnel puts around each packet. Source: RFC 7348, section 4. */
 const OVERHEAD_BYTES = { ipv4: 50, ipv6: 70 };
-const LEAST_MTU = 576;
+const MIN_MTU = 576;
 
 /**
  * Makes one network be as planned: the engine's bridge, the tunnel in it, and the tunnel's entries.
  * Whatever is so already is left alone; `wasUp` counts the rest as mended.
  */
-export async function keepNetwork(
-  deps: KeeperDeps,
+export async function syncNetwork(
+  deps: SyncDeps,
   plan: NetworkPlan,
-  wanted: readonly TunnelEntry[],
-  seen: Seen,
+  desiredEntries: readonly TunnelEntry[],
+  host: HostState,
   wasUp: boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  refuseUnencrypted(plan, seen);
+  refuseUnencrypted(plan, host);
   const { kernel, repairs } = deps;
   const { name: network } = plan;
-  const mtu = plan.mtu > 0 ? plan.mtu : mtuWithin(plan, seen);
-  const created = await keepBridge(deps, plan, mtu, seen, signal);
+  const mtu = plan.mtu > 0 ? plan.mtu : overlayMtu(plan, host);
+  const created = await syncBridge(deps, plan, mtu, host, signal);
   if (wasUp) repairs.add("networks", created ? 1 : 0, { network });
   const spec = bridgeSpec(plan, mtu);
-  const bridge = seen.links.find(({ name }) => name === plan.bridge);
+  const bridge = host.links.find(({ name }) => name === plan.bridge);
   const faults = created ? [] : bridgeFaults(spec, bridge);
   if (created || faults.length > 0) {
     await kernel.configureBridge(spec, signal);
     if (wasUp && !created) repairs.add("bridges", 1, { network, reason: faults.join(", ") });
   }
-  const wish = tunnelWish(deps, plan, mtu, seen);
+  const desired = tunnelSpec(deps, plan, mtu, host);
   const isNew =
     created ||
-    !isTunnel(
-      wish,
-      seen.links.find(({ name }) => name === plan.tunnel),
+    !matchesTunnel(
+      desired,
+      host.links.find(({ name }) => name === plan.tunnel),
     );
   if (isNew) {
-    await kernel.putTunnel(wish, signal);
+    await kernel.putTunnel(desired, signal);
     if (wasUp && !created) repairs.add("tunnels", 1, { network });
   }
   const actual = isNew ? [] : await kernel.entries(plan.tunnel, signal);
-  const change = entryDifference(actual, wanted);
+  const change = entryDifference(actual, desiredEntries);
   const count = change.put.length + change.removed.length;
   if (count > 0) await kernel.changeEntries(change, signal);
   if (wasUp && !isNew) repairs.add("entries", count, { network });
@@ -77,7 +77,7 @@ export async function keepNetwork(
 
 /** Takes a network away. Refused by the engine while a container is on it. */
 export async function dropNetwork(
-  { kernel, engine }: KeeperDeps,
+  { kernel, engine }: SyncDeps,
   networkId: string,
   tunnel: string,
   bridge: string,
@@ -91,14 +91,14 @@ export async function dropNetwork(
 /** What makes entries that are there into those that are wanted. */
 export function entryDifference(
   actual: readonly TunnelEntry[],
-  wanted: readonly TunnelEntry[],
+  desiredEntries: readonly TunnelEntry[],
 ): EntryChange {
-  const there = new Set(actual.map(identity));
-  const slots = new Set(wanted.map(slotOf));
+  const existing = new Set(actual.map(identity));
+  const slots = new Set(desiredEntries.map(slotOf));
   return {
     // Replacing changes what an entry says: only what nobody wants in its place is removed.
     removed: actual.filter((entry) => !slots.has(slotOf(entry))),
-    put: wanted.filter((entry) => !there.has(identity(entry))),
+    put: desiredEntries.filter((entry) => !existing.has(identity(entry))),
   };
 }
 
@@ -111,7 +111,7 @@ function identity(entry: TunnelEntry): string {
   return `${slotOf(entry)} ${value}`;
 }
 
-function refuseUnencrypted({ encryption, name }: NetworkPlan, { unencrypted }: Seen): void {
+function refuseUnencrypted({ encryption, name }: NetworkPlan, { unencrypted }: HostState): void {
   if (encryption === undefined || unencrypted === undefined) return;
   throw new OperationalError(
     "unimplemented",
@@ -119,13 +119,13 @@ function refuseUnencrypted({ encryption, name }: NetworkPlan, { unencrypted }: S
   );
 }
 
-function mtuWithin({ encryption }: NetworkPlan, seen: Seen): number {
-  const { underlayMtu, local } = seen;
+function overlayMtu({ encryption }: NetworkPlan, host: HostState): number {
+  const { underlayMtu, local } = host;
   const mtu =
     encryption === undefined
       ? underlayMtu - overheadBytes(local)
-      : wireGuardMtu(seen) - overheadBytes(encryption.inside);
-  return Math.max(LEAST_MTU, mtu);
+      : wireGuardMtu(host) - overheadBytes(encryption.inside);
+  return Math.max(MIN_MTU, mtu);
 }
 
 function overheadBytes(local: string | undefined): number {
@@ -133,51 +133,56 @@ function overheadBytes(local: string | undefined): number {
 }
 
 /** Whether the engine's bridge had to be made. */
-async function keepBridge(
-  { engine }: KeeperDeps,
+async function syncBridge(
+  { engine }: SyncDeps,
   plan: NetworkPlan,
   mtu: number,
-  { held, links }: Seen,
+  { held, links }: HostState,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { id: networkId, name, bridge, subnets, gateways, internal } = plan;
-  const wish: EngineNetwork = { networkId, name, bridge, subnets, gateways, internal, mtu };
-  const there = held.find((each) => each.networkId === networkId);
+  const desired: EngineNetwork = { networkId, name, bridge, subnets, gateways, internal, mtu };
+  const existing = held.find((each) => each.networkId === networkId);
   const hasBridge = links.some((link) => link.name === bridge && link.kind === "bridge");
-  if (there !== undefined && hasBridge && sameNetwork(there, wish)) return false;
-  if (there !== undefined) await engine.remove(networkId, signal);
-  await engine.create(wish, signal);
+  if (existing !== undefined && hasBridge && sameNetwork(existing, desired)) return false;
+  if (existing !== undefined) await engine.remove(networkId, signal);
+  await engine.create(desired, signal);
   return true;
 }
 
 function sameNetwork(left: EngineNetwork, right: EngineNetwork): boolean {
-  const plain = (network: EngineNetwork): unknown => ({
+  const normalize = (network: EngineNetwork): unknown => ({
     ...network,
     subnets: network.subnets.toSorted(),
     gateways: network.gateways.map(bareAddress).toSorted(),
   });
-  return deepEqual(plain(left), plain(right));
+  return deepEqual(normalize(left), normalize(right));
 }
 
-function tunnelWish({ alias }: KeeperDeps, plan: NetworkPlan, mtu: number, seen: Seen): TunnelWish {
+function tunnelSpec(
+  { alias }: SyncDeps,
+  plan: NetworkPlan,
+  mtu: number,
+  host: HostState,
+): TunnelSpec {
   const { tunnel: name, vxlanId, tunnelPort: port, bridge, encryption } = plan;
-  const local = encryption === undefined ? seen.local : encryption.inside;
+  const local = encryption === undefined ? host.local : encryption.inside;
   return { name, vxlanId, port, bridge, mtu, local, over: encryption?.device, alias };
 }
 
-function isTunnel(wish: TunnelWish, link: Link | undefined): boolean {
+function matchesTunnel(desired: TunnelSpec, link: Link | undefined): boolean {
   if (link?.kind !== "vxlan" || !link.up) return false;
   const { vxlanId, port, master, mtu, local, over, alias } = link;
   return deepEqual(
     { vxlanId, port, master, mtu, local: local ?? "", over, alias },
     {
-      vxlanId: wish.vxlanId,
-      port: wish.port,
-      master: wish.bridge,
-      mtu: wish.mtu,
-      local: wish.local ?? "",
-      over: wish.over,
-      alias: wish.alias,
+      vxlanId: desired.vxlanId,
+      port: desired.port,
+      master: desired.bridge,
+      mtu: desired.mtu,
+      local: desired.local ?? "",
+      over: desired.over,
+      alias: desired.alias,
     },
   );
 }

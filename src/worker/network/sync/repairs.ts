@@ -1,22 +1,22 @@
 import type { Log, LogFields } from "../../../system/log.ts";
 
 /** What kinds of things are mended, as people read them. */
-export type Mended =
+export type RepairKind =
   "networks" | "encryption" | "bridges" | "tunnels" | "entries" | "mesh" | "containers" | "strays";
 
 /** Counts and logs what another program has changed or removed, and this node has repaired. */
 export class Repairs {
   readonly #log: Log;
-  readonly #counts = new Map<Mended, number>();
+  readonly #counts = new Map<RepairKind, number>();
 
   constructor(log: Log) {
     this.#log = log;
   }
 
-  add(what: Mended, count = 1, fields: Pick<LogFields, "network" | "reason"> = {}): void {
+  add(kind: RepairKind, count = 1, fields: Pick<LogFields, "network" | "reason"> = {}): void {
     if (count === 0) return;
-    this.#counts.set(what, (this.#counts.get(what) ?? 0) + count);
-    this.#log.warn(`repaired ${what} that another program had changed`, { ...fields, count });
+    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + count);
+    this.#log.warn(`repaired ${kind} that another program had changed`, { ...fields, count });
   }
 
   get counts(): Readonly<Record<string, number>> {

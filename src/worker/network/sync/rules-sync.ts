@@ -11,26 +11,26 @@ import type { OverlayPlan, PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
 
-interface Ruled {
+interface ContainerRules {
   readonly container: AttachedContainer;
   /** What its rules say is what was planned last. */
-  inForce: boolean;
+  isApplied: boolean;
   /** Of the table as it was left; absent after a change until it is looked at. */
   fingerprint?: string | undefined;
   failure?: string | undefined;
   /** In which round of looking at all it was looked at last. */
-  lookedAt?: number | undefined;
+  checkedRound?: number | undefined;
 }
 
 /** Containers whose rules are changed at once. */
-const AT_ONCE = 4;
+const MAX_CONCURRENT_UPDATES = 4;
 
 /** The rules inside this node's containers. */
-export class RulesKeeper {
+export class RulesSync {
   readonly #kernel: Kernel;
   readonly #repairs: Repairs;
-  readonly #ruled = new Map<string, Ruled>();
-  readonly #byAddress = new Map<string, Ruled>();
+  readonly #byContainer = new Map<string, ContainerRules>();
+  readonly #byAddress = new Map<string, ContainerRules>();
   #round = 0;
 
   constructor(kernel: Kernel, repairs: Repairs) {
@@ -39,38 +39,38 @@ export class RulesKeeper {
   }
 
   get size(): number {
-    return this.#ruled.size;
+    return this.#byContainer.size;
   }
 
   /** A container is as given now; undefined: it is gone. */
   put(containerId: string, container: AttachedContainer | undefined): void {
-    const known = this.#ruled.get(containerId);
+    const known = this.#byContainer.get(containerId);
     if (known && container && sameContainer(known.container, container)) return;
-    if (known) this.#forget(known);
-    if (container) this.#remember({ container, inForce: false });
+    if (known) this.#remove(known);
+    if (container) this.#add({ container, isApplied: false });
   }
 
   /** These are all there are. */
   replace(containers: readonly AttachedContainer[]): void {
     const ids = new Set(containers.map(({ containerId }) => containerId));
-    for (const id of [...this.#ruled.keys()]) if (!ids.has(id)) this.put(id, undefined);
+    for (const id of [...this.#byContainer.keys()]) if (!ids.has(id)) this.put(id, undefined);
     for (const container of containers) this.put(container.containerId, container);
   }
 
   /** Whoever has an address, once its rules are in force. */
   containerAt(networkId: string, address: string): AttachedContainer | undefined {
-    const ruled = this.#byAddress.get(`${networkId} ${address}`);
-    return ruled?.inForce === true ? ruled.container : undefined;
+    const rules = this.#byAddress.get(`${networkId} ${address}`);
+    return rules?.isApplied === true ? rules.container : undefined;
   }
 
-  isInForce(containerId: string): boolean {
-    return this.#ruled.get(containerId)?.inForce === true;
+  isApplied(containerId: string): boolean {
+    return this.#byContainer.get(containerId)?.isApplied === true;
   }
 
   /** Networks some container's rules of which could not be put in force, and why. */
   failures(): ReadonlyMap<string, string> {
     const failed = new Map<string, string>();
-    for (const { container, failure } of this.#ruled.values()) {
+    for (const { container, failure } of this.#byContainer.values()) {
       if (failure === undefined) continue;
       for (const networkId of networksOf(container)) failed.set(networkId, failure);
     }
@@ -83,16 +83,18 @@ export class RulesKeeper {
     changes: PlanChange["balancers"],
     signal: AbortSignal,
   ): Promise<void> {
-    const due = [...this.#ruled.values()].flatMap((ruled) => {
-      const mine = new Set(networksOf(ruled.container));
-      const ofIt = changes.filter(({ before, after }) =>
-        mine.has((before ?? after)?.networkId ?? ""),
+    const due = [...this.#byContainer.values()].flatMap((rules) => {
+      const attached = new Set(networksOf(rules.container));
+      const relevantChanges = changes.filter(({ before, after }) =>
+        attached.has((before ?? after)?.networkId ?? ""),
       );
-      return ruled.inForce && ofIt.length === 0 ? [] : [{ ruled, changes: ofIt }];
+      return rules.isApplied && relevantChanges.length === 0
+        ? []
+        : [{ ruled: rules, changes: relevantChanges }];
     });
     while (due.length > 0) {
-      const some = due.splice(0, AT_ONCE);
-      await Promise.all(some.map((each) => this.#update(each.ruled, plan, each.changes, signal)));
+      const batch = due.splice(0, MAX_CONCURRENT_UPDATES);
+      await Promise.all(batch.map((each) => this.#update(each.ruled, plan, each.changes, signal)));
     }
   }
 
@@ -100,52 +102,58 @@ export class RulesKeeper {
    * Looks at what was left, and mends what somebody else has changed, as long as `goesOn`; whether
    * all were looked at. The next call takes up where this one has left.
    */
-  async check(plan: OverlayPlan, goesOn: () => boolean, signal: AbortSignal): Promise<boolean> {
-    for (const ruled of [...this.#ruled.values()]) {
-      if (!ruled.inForce || ruled.lookedAt === this.#round) continue;
-      if (!goesOn()) return false;
-      ruled.lookedAt = this.#round;
-      const now = await this.#fingerprint(ruled, signal);
-      if (now === ruled.fingerprint && now !== undefined) continue;
-      if (ruled.fingerprint !== undefined) this.#repairs.add("containers");
-      ruled.inForce = false;
-      await this.#update(ruled, plan, [], signal);
-      ruled.fingerprint = await this.#fingerprint(ruled, signal);
+  async check(
+    plan: OverlayPlan,
+    shouldContinue: () => boolean,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    for (const rules of [...this.#byContainer.values()]) {
+      if (!rules.isApplied || rules.checkedRound === this.#round) continue;
+      if (!shouldContinue()) return false;
+      rules.checkedRound = this.#round;
+      const now = await this.#fingerprint(rules, signal);
+      if (now === rules.fingerprint && now !== undefined) continue;
+      if (rules.fingerprint !== undefined) this.#repairs.add("containers");
+      rules.isApplied = false;
+      await this.#update(rules, plan, [], signal);
+      rules.fingerprint = await this.#fingerprint(rules, signal);
     }
     this.#round++;
     return true;
   }
 
   /** Remembers how tables were left that were changed since, as long as `goesOn`. */
-  async remember(goesOn: () => boolean, signal: AbortSignal): Promise<void> {
-    for (const ruled of [...this.#ruled.values()]) {
-      if (!goesOn()) return;
-      if (ruled.inForce) ruled.fingerprint ??= await this.#fingerprint(ruled, signal);
+  async recordFingerprints(shouldContinue: () => boolean, signal: AbortSignal): Promise<void> {
+    for (const rules of [...this.#byContainer.values()]) {
+      if (!shouldContinue()) return;
+      if (rules.isApplied) rules.fingerprint ??= await this.#fingerprint(rules, signal);
     }
   }
 
   /** The containers on a network, whose rules are or shall be in force. */
-  on(networkId: string): readonly AttachedContainer[] {
-    return [...this.#ruled.values()]
+  containersOn(networkId: string): readonly AttachedContainer[] {
+    return [...this.#byContainer.values()]
       .map(({ container }) => container)
       .filter((container) => networksOf(container).includes(networkId));
   }
 
   /** Whether the rules of each container on the network are in force and as they were left. */
   async findings(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]> {
-    const mine = [...this.#ruled.values()].filter(({ container }) =>
+    const attached = [...this.#byContainer.values()].filter(({ container }) =>
       networksOf(container).includes(networkId),
     );
     const findings: NetworkFinding[] = [];
-    for (const ruled of mine) {
-      const { container, inForce, failure, fingerprint } = ruled;
-      const now = inForce ? await this.#fingerprint(ruled, signal) : undefined;
+    for (const rules of attached) {
+      const { container, isApplied, failure, fingerprint } = rules;
+      const now = isApplied ? await this.#fingerprint(rules, signal) : undefined;
       const ok = now !== undefined && (fingerprint === undefined || fingerprint === now);
-      const wrong = inForce ? "its rules were changed by somebody else" : "its rules are not there";
+      const problem = isApplied
+        ? "its rules were changed by somebody else"
+        : "its rules are not there";
       findings.push(
         makeNetworkFinding({
           ...{ kind: "task", subject: container.containerId.slice(0, 12), ok },
-          detail: ok ? "its rules are in force" : (failure ?? wrong),
+          detail: ok ? "its rules are in force" : (failure ?? problem),
         }),
       );
     }
@@ -153,36 +161,39 @@ export class RulesKeeper {
   }
 
   async #update(
-    ruled: Ruled,
+    rules: ContainerRules,
     plan: OverlayPlan,
     changes: PlanChange["balancers"],
     signal: AbortSignal,
   ): Promise<void> {
-    const place = { pid: ruled.container.pid };
-    const wasInForce = ruled.inForce;
-    ruled.fingerprint = undefined;
+    const namespace = { pid: rules.container.pid };
+    const wasApplied = rules.isApplied;
+    rules.fingerprint = undefined;
     try {
-      if (wasInForce) {
+      if (wasApplied) {
         const before = present(changes.map((each) => each.before));
         const after = present(changes.map((each) => each.after));
-        await this.#kernel.runRules(place, balancersScript(before, after), signal);
+        await this.#kernel.runRules(namespace, balancersScript(before, after), signal);
       } else {
-        const balancers = plan.balancers(networksOf(ruled.container));
-        await this.#kernel.runRules(place, containerScript(balancers), signal);
+        const balancers = plan.balancers(networksOf(rules.container));
+        await this.#kernel.runRules(namespace, containerScript(balancers), signal);
       }
-      ruled.inForce = true;
-      ruled.failure = undefined;
+      rules.isApplied = true;
+      rules.failure = undefined;
     } catch (error) {
       signal.throwIfAborted();
-      ruled.inForce = false;
+      rules.isApplied = false;
       // What was there may have been changed by hand: once more, from nothing.
-      if (wasInForce) return this.#update(ruled, plan, [], signal);
-      if (errorCodeOf(error) === "notFound") this.#forget(ruled);
-      else ruled.failure = messageOf(error);
+      if (wasApplied) return this.#update(rules, plan, [], signal);
+      if (errorCodeOf(error) === "notFound") this.#remove(rules);
+      else rules.failure = messageOf(error);
     }
   }
 
-  async #fingerprint({ container }: Ruled, signal: AbortSignal): Promise<string | undefined> {
+  async #fingerprint(
+    { container }: ContainerRules,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     try {
       return await this.#kernel.fingerprint({ pid: container.pid }, CONTAINER_TABLE, signal);
     } catch {
@@ -191,15 +202,15 @@ export class RulesKeeper {
     }
   }
 
-  #remember(ruled: Ruled): void {
-    this.#ruled.set(ruled.container.containerId, ruled);
-    for (const key of addressKeys(ruled.container)) this.#byAddress.set(key, ruled);
+  #add(rules: ContainerRules): void {
+    this.#byContainer.set(rules.container.containerId, rules);
+    for (const key of addressKeys(rules.container)) this.#byAddress.set(key, rules);
   }
 
-  #forget(ruled: Ruled): void {
-    this.#ruled.delete(ruled.container.containerId);
-    for (const key of addressKeys(ruled.container)) {
-      if (this.#byAddress.get(key) === ruled) this.#byAddress.delete(key);
+  #remove(rules: ContainerRules): void {
+    this.#byContainer.delete(rules.container.containerId);
+    for (const key of addressKeys(rules.container)) {
+      if (this.#byAddress.get(key) === rules) this.#byAddress.delete(key);
     }
   }
 }

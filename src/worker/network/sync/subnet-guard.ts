@@ -9,7 +9,7 @@ import { SubnetComparison, type VitalAddress } from "../../overlay/subnet-confli
 import { WIREGUARD_PREFIX } from "../../overlay/wireguard-plan.ts";
 import type { Kernel, Link, Route } from "../kernel/kernel.ts";
 import type { MeshPlan } from "./mesh-sync.ts";
-import type { Seen } from "./network-sync.ts";
+import type { HostState } from "./network-sync.ts";
 
 export interface SubnetGuardDeps {
   readonly kernel: Kernel;
@@ -63,19 +63,19 @@ export class SubnetGuard {
    * Compares all networks with the node as it is now, and undoes bridges that cut it off. Returns whether other
    * networks than before are blocked.
    */
-  async check(plan: OverlayPlan, seen: Seen, signal: AbortSignal): Promise<boolean> {
-    if (plan.networks.size === 0 && seen.held.length === 0) return false;
+  async check(plan: OverlayPlan, host: HostState, signal: AbortSignal): Promise<boolean> {
+    if (plan.networks.size === 0 && host.held.length === 0) return false;
     const before = this.#blocked;
-    const comparison = await this.#compareWith(plan, seen, signal);
-    this.#comparePlan(plan, seen, comparison);
-    for (const network of seen.held) {
+    const comparison = await this.#compareWith(plan, host, signal);
+    this.#comparePlan(plan, host, comparison);
+    for (const network of host.held) {
       const conflict = comparison.conflictOf(network.subnets);
-      if (conflict?.cutsOff) await this.#undo(network, seen, conflict.reason, signal);
+      if (conflict?.cutsOff) await this.#removeBridge(network, host, conflict.reason, signal);
     }
     return !deepEqual([...before.keys()], [...this.#blocked.keys()]);
   }
 
-  #comparePlan({ networks }: OverlayPlan, { held }: Seen, comparison: SubnetComparison): void {
+  #comparePlan({ networks }: OverlayPlan, { held }: HostState, comparison: SubnetComparison): void {
     const existing = new Set(held.map(({ networkId }) => networkId));
     const blocked = new Map<string, string>();
     const overlaps = new Map<string, string>();
@@ -96,9 +96,9 @@ export class SubnetGuard {
   }
 
   /** Addresses go first: that needs no engine, and works while containers are on the network. */
-  async #undo(
+  async #removeBridge(
     { networkId, name, bridge, gateways }: EngineNetwork,
-    { links }: Seen,
+    { links }: HostState,
     reason: string,
     signal: AbortSignal,
   ): Promise<void> {
@@ -120,15 +120,15 @@ export class SubnetGuard {
 
   async #compareWith(
     plan: OverlayPlan,
-    seen: Seen,
+    host: HostState,
     signal: AbortSignal,
   ): Promise<SubnetComparison> {
     const { kernel } = this.#deps;
     const routes = (await kernel.routes(signal)).filter(({ device }) => !isOverlay(device));
     return new SubnetComparison({
       vital: [
-        ...seen.links.flatMap(ownAddresses),
-        ...withRole("this node's address", seen.local === undefined ? [] : [seen.local]),
+        ...host.links.flatMap(ownAddresses),
+        ...withRole("this node's address", host.local === undefined ? [] : [host.local]),
         ...routes.flatMap(gatewayOf),
         ...withRole("a nameserver of this node", await kernel.nameservers(signal)),
       ],

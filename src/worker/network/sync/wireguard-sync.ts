@@ -10,7 +10,7 @@ import {
   wireGuardTable,
   type WireGuardPlan,
 } from "../../overlay/wireguard-plan.ts";
-import type { Kernel, Link, WireGuardState, WireGuardWish } from "../kernel/kernel.ts";
+import type { Kernel, Link, WireGuardState, WireGuardSpec } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
 import { newPrivateKey, publicKeyOf } from "../kernel/wireguard-key.ts";
 
@@ -39,8 +39,8 @@ export type Encryption = { readonly publicKey: string } | { readonly lack: strin
 
 /** The largest packet that WireGuard takes for the way from this address. */
 export function wireGuardMtu({ underlayMtu, local }: Omit<Underlay, "links">): number {
-  const six = local !== undefined && isIpv6(local);
-  return underlayMtu - (six ? OVERHEAD_BYTES.ipv6 : OVERHEAD_BYTES.ipv4);
+  const ipv6 = local !== undefined && isIpv6(local);
+  return underlayMtu - (ipv6 ? OVERHEAD_BYTES.ipv6 : OVERHEAD_BYTES.ipv4);
 }
 
 /**
@@ -49,16 +49,16 @@ export function wireGuardMtu({ underlayMtu, local }: Omit<Underlay, "links">): n
  * interface and nowhere else: a daemon that starts again finds it there, and a machine that does gets
  * a new one, of which managers tell the others.
  */
-export class WireGuardKeeper {
+export class WireGuardSync {
   readonly #deps: WireGuardDeps;
   readonly #device: string;
   readonly #table: string;
   #probe: Promise<string | undefined> | undefined;
   #key: string | undefined;
   /** As it was configured last. */
-  #configured: WireGuardWish | undefined;
-  #ruled: WireGuardPlan | undefined;
-  #rulesInForce = false;
+  #lastSpec: WireGuardSpec | undefined;
+  #rulesPlan: WireGuardPlan | undefined;
+  #rulesApplied = false;
   #fingerprint: string | undefined;
   #failure: string | undefined;
 
@@ -74,75 +74,76 @@ export class WireGuardKeeper {
   }
 
   async encryption(signal: AbortSignal): Promise<Encryption> {
-    const lack = await this.#lack(signal);
-    if (lack !== undefined) return { lack };
+    const reason = await this.#unsupportedReason(signal);
+    if (reason !== undefined) return { lack: reason };
     return { publicKey: publicKeyOf(await this.#privateKey(signal)) };
   }
 
   /** Makes it be as planned; whether the interface is another one now, so that no tunnel is in it. */
-  async keep(
+  async sync(
     plan: WireGuardPlan | undefined,
     underlay: Underlay,
     signal: AbortSignal,
   ): Promise<boolean> {
     try {
-      await this.#keepRules(plan, signal);
-      const isNew = plan !== undefined && (await this.#keepDevice(plan, underlay, signal));
+      await this.#syncRules(plan, signal);
+      const isNew = plan !== undefined && (await this.#syncDevice(plan, underlay, signal));
       this.#failure = undefined;
       return isNew;
     } catch (error) {
       signal.throwIfAborted();
-      this.#configured = undefined;
+      this.#lastSpec = undefined;
       this.#failure = messageOf(error);
       return false;
     }
   }
 
-  async #keepDevice(
+  async #syncDevice(
     plan: WireGuardPlan,
     underlay: Underlay,
     signal: AbortSignal,
   ): Promise<boolean> {
     const { kernel, repairs, alias } = this.#deps;
-    const lack = await this.#lack(signal);
-    if (lack !== undefined) throw new OperationalError("unimplemented", lack);
+    const reason = await this.#unsupportedReason(signal);
+    if (reason !== undefined) throw new OperationalError("unimplemented", reason);
     const { device, inside, port, peers } = plan;
     const privateKey = await this.#privateKey(signal);
     const address = `${inside}/${INSIDE_PREFIX_LENGTH}`;
-    const wish = { device, privateKey, port, address, alias, peers, mtu: wireGuardMtu(underlay) };
-    const wasUp = this.#configured !== undefined;
-    const wasSo = deepEqual(this.#configured, wish);
+    const spec = { device, privateKey, port, address, alias, peers, mtu: wireGuardMtu(underlay) };
+    const wasUp = this.#lastSpec !== undefined;
+    const isSameSpec = deepEqual(this.#lastSpec, spec);
     const link = underlay.links.find(({ name }) => name === device);
     const state = link && (await kernel.wireGuard.look(device, signal));
     const isNew = link === undefined || state === undefined;
     if (isNew) await kernel.wireGuard.create(device, alias, signal);
-    else if (link.up && link.mtu === wish.mtu && wasSo && isAsWished(wish, state)) return false;
-    await kernel.wireGuard.configure(wish, signal);
-    this.#configured = wish;
-    if (wasUp && (isNew || wasSo)) repairs.add("encryption");
+    else if (link.up && link.mtu === spec.mtu && isSameSpec && matchesSpec(spec, state))
+      return false;
+    await kernel.wireGuard.configure(spec, signal);
+    this.#lastSpec = spec;
+    if (wasUp && (isNew || isSameSpec)) repairs.add("encryption");
     return isNew;
   }
 
-  async #keepRules(plan: WireGuardPlan | undefined, signal: AbortSignal): Promise<void> {
+  async #syncRules(plan: WireGuardPlan | undefined, signal: AbortSignal): Promise<void> {
     const { kernel, repairs } = this.#deps;
-    const wasInForce = this.#rulesInForce && sameRules(plan, this.#ruled);
+    const wasApplied = this.#rulesApplied && sameRules(plan, this.#rulesPlan);
     const now = await kernel.fingerprint("host", this.#table, signal);
     if (plan === undefined && now === undefined) {
-      this.#rulesInForce = false;
+      this.#rulesApplied = false;
       return;
     }
-    if (wasInForce && now === this.#fingerprint) return;
-    if (wasInForce) repairs.add("encryption");
-    this.#rulesInForce = false;
+    if (wasApplied && now === this.#fingerprint) return;
+    if (wasApplied) repairs.add("encryption");
+    this.#rulesApplied = false;
     await kernel.runRules("host", wireGuardScript(this.#table, plan), signal);
     this.#fingerprint = await kernel.fingerprint("host", this.#table, signal);
-    this.#ruled = plan;
-    this.#rulesInForce = true;
+    this.#rulesPlan = plan;
+    this.#rulesApplied = true;
   }
 
   /** Asked once: what a machine lacks it gets while the daemon does not run. */
-  async #lack(signal: AbortSignal): Promise<string | undefined> {
-    this.#probe ??= this.#look(signal);
+  async #unsupportedReason(signal: AbortSignal): Promise<string | undefined> {
+    this.#probe ??= this.#probeSupport(signal);
     try {
       return await this.#probe;
     } catch (error) {
@@ -151,7 +152,7 @@ export class WireGuardKeeper {
     }
   }
 
-  async #look(signal: AbortSignal): Promise<string | undefined> {
+  async #probeSupport(signal: AbortSignal): Promise<string | undefined> {
     const reason = await this.#deps.kernel.wireGuard.lack(signal);
     if (reason !== undefined) this.#deps.log.info("this node cannot encrypt networks", { reason });
     return reason;
@@ -159,9 +160,9 @@ export class WireGuardKeeper {
 
   async #privateKey(signal: AbortSignal): Promise<string> {
     if (this.#key === undefined) {
-      const left = await this.#deps.kernel.wireGuard.look(this.#device, signal);
-      const usable = left !== undefined && left.privateKey !== "(none)";
-      this.#key ??= usable ? left.privateKey : newPrivateKey(this.#deps.entropy);
+      const existing = await this.#deps.kernel.wireGuard.look(this.#device, signal);
+      const usable = existing !== undefined && existing.privateKey !== "(none)";
+      this.#key ??= usable ? existing.privateKey : newPrivateKey(this.#deps.entropy);
     }
     return this.#key;
   }
@@ -171,12 +172,12 @@ function sameRules(left: WireGuardPlan | undefined, right: WireGuardPlan | undef
   return left?.device === right?.device && left?.tunnelPort === right?.tunnelPort;
 }
 
-function isAsWished(wish: WireGuardWish, state: WireGuardState): boolean {
-  const peers = new Map(wish.peers.map(({ publicKey, inside }) => [publicKey, `${inside}/128`]));
+function matchesSpec(spec: WireGuardSpec, state: WireGuardState): boolean {
+  const peers = new Map(spec.peers.map(({ publicKey, inside }) => [publicKey, `${inside}/128`]));
   return (
-    state.privateKey === wish.privateKey &&
-    state.port === wish.port &&
-    state.addresses.includes(wish.address) &&
+    state.privateKey === spec.privateKey &&
+    state.port === spec.port &&
+    state.addresses.includes(spec.address) &&
     deepEqual([...state.peers].sort(), [...peers].sort())
   );
 }

@@ -1,7 +1,7 @@
 import { parseIpAddress } from "../../../model/ip-address.ts";
 import { bareAddress, formatIpAddress, isIpv6 } from "../addresses.ts";
 import { RecordType, type DnsRecord, type Query } from "./dns-message.ts";
-import type { NamedThing, OverlayNames } from "./overlay-names.ts";
+import type { NameResolution, OverlayNames } from "./overlay-names.ts";
 
 /**
  * What names of this node's networks answer to a question of somebody on them; undefined where
@@ -12,17 +12,17 @@ export function answerFrom(
   names: OverlayNames,
   networkIds: readonly string[],
   { name, type }: Pick<Query, "name" | "type">,
-  turn: number,
+  rotation: number,
 ): readonly DnsRecord[] | undefined {
   if (type === RecordType.PTR) return pointers(names, networkIds, name);
-  if (type === RecordType.SRV) return services(names, networkIds, name, turn);
-  const thing = names.find(networkIds, name);
-  if (thing === undefined) return undefined;
-  const wanted = thing.addresses.filter((address) => {
+  if (type === RecordType.SRV) return services(names, networkIds, name, rotation);
+  const resolution = names.find(networkIds, name);
+  if (resolution === undefined) return undefined;
+  const addresses = resolution.addresses.filter((address) => {
     if (type === RecordType.ANY) return true;
     return isIpv6(address) ? type === RecordType.AAAA : type === RecordType.A;
   });
-  return rotated(wanted, turn).map((address) => ({ type: "address", name, address }));
+  return rotated(addresses, rotation).map((address) => ({ type: "address", name, address }));
 }
 
 function pointers(
@@ -42,33 +42,33 @@ function services(
   names: OverlayNames,
   networkIds: readonly string[],
   name: string,
-  turn: number,
+  rotation: number,
 ): readonly DnsRecord[] | undefined {
   const [, port, rest] = /^_([^.]+)\._(?:tcp|udp|sctp)\.(.+)$/.exec(name) ?? [];
-  const thing = names.find(networkIds, rest ?? name);
-  if (thing === undefined) return undefined;
-  const ports = portsOf(thing, port);
-  return rotated(thing.targets, turn).flatMap((target) =>
+  const resolution = names.find(networkIds, rest ?? name);
+  if (resolution === undefined) return undefined;
+  const ports = portsOf(resolution, port);
+  return rotated(resolution.targets, rotation).flatMap((target) =>
     ports.map((each): DnsRecord => ({ type: "service", name, target: target.name, port: each })),
   );
 }
 
-function portsOf({ ports }: NamedThing, wanted: string | undefined): readonly number[] {
-  const number = /^\d{1,5}$/.test(wanted ?? "") ? Number(wanted) : 0;
+function portsOf({ ports }: NameResolution, portLabel: string | undefined): readonly number[] {
+  const number = /^\d{1,5}$/.test(portLabel ?? "") ? Number(portLabel) : 0;
   if (number > 0 && number < 65_536) return [number];
   return [...new Set(ports.map(({ target }) => target))];
 }
 
-function rotated<T>(items: readonly T[], turn: number): readonly T[] {
-  const at = items.length === 0 ? 0 : turn % items.length;
+function rotated<T>(items: readonly T[], rotation: number): readonly T[] {
+  const at = items.length === 0 ? 0 : rotation % items.length;
   return [...items.slice(at), ...items.slice(0, at)];
 }
 
 /** The address that a name below in-addr.arpa or ip6.arpa stands for. */
 function reversedAddress(name: string): string | undefined {
-  const four = name.endsWith(".in-addr.arpa") ? name.slice(0, -".in-addr.arpa".length) : undefined;
-  if (four !== undefined) {
-    const text = four.split(".").reverse().join(".");
+  const ipv4 = name.endsWith(".in-addr.arpa") ? name.slice(0, -".in-addr.arpa".length) : undefined;
+  if (ipv4 !== undefined) {
+    const text = ipv4.split(".").reverse().join(".");
     return parseIpAddress(text) && bareAddress(text);
   }
   if (!name.endsWith(".ip6.arpa")) return undefined;

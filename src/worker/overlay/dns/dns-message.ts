@@ -160,9 +160,9 @@ function skipName(bytes: Uint8Array, from: number): number | undefined {
   }
 }
 
-function recordBytes(record: DnsRecord, asked: string): readonly number[] | undefined {
+function recordBytes(record: DnsRecord, queryName: string): readonly number[] | undefined {
   // A pointer to the question's name.
-  const owner = record.name === asked ? [0xc0, HEADER_BYTES] : nameBytes(record.name);
+  const owner = record.name === queryName ? [0xc0, HEADER_BYTES] : nameBytes(record.name);
   const [type, data] = dataOf(record);
   if (owner === undefined || data === undefined) return undefined;
   return [
@@ -181,8 +181,8 @@ function dataOf(record: DnsRecord): readonly [number, readonly number[] | undefi
   switch (record.type) {
     case "address": {
       const bytes = parseIpAddress(record.address);
-      const six = record.address.includes(":");
-      return [six ? RecordType.AAAA : RecordType.A, six ? bytes : bytes?.slice(12)];
+      const ipv6 = record.address.includes(":");
+      return [ipv6 ? RecordType.AAAA : RecordType.A, ipv6 ? bytes : bytes?.slice(12)];
     }
     case "pointer":
       return [RecordType.PTR, nameBytes(record.target)];

@@ -1,6 +1,6 @@
 import type { OverlayEndpoint, OverlayService } from "../../../model/generated/types.ts";
 import { bareAddress } from "../addresses.ts";
-import { Grouped } from "../multi-map.ts";
+import { MultiMap } from "../multi-map.ts";
 import {
   serviceKey,
   type Difference,
@@ -9,7 +9,7 @@ import {
 } from "../overlay-tables.ts";
 
 /** What a name stands for on a network. */
-export interface NamedThing {
+export interface NameResolution {
   /** One of them is enough, or all of them, in any order. */
   readonly addresses: readonly string[];
   /** Of the service, if that is what was named, or whose tasks were. */
@@ -23,10 +23,10 @@ const TASKS = "tasks.";
 /** Names and addresses of each network but the ingress one's, kept up to date change by change. */
 export class OverlayNames {
   readonly #nodeId: string;
-  readonly #names = new Grouped();
-  readonly #addresses = new Grouped();
-  readonly #tasks = new Grouped();
-  readonly #members = new Grouped();
+  readonly #names = new MultiMap();
+  readonly #addresses = new MultiMap();
+  readonly #tasks = new MultiMap();
+  readonly #members = new MultiMap();
   readonly #networkNames = new Map<string, string>();
   #tables: OverlayTables | undefined;
 
@@ -42,14 +42,14 @@ export class OverlayNames {
       else this.#networkNames.delete(key);
     }
     for (const each of services) {
-      this.#move(this.#names, each, serviceNames, `s ${each.key}`);
-      this.#move(this.#addresses, each, serviceAddresses, `s ${each.key}`);
+      this.#reindex(this.#names, each, serviceNames, `s ${each.key}`);
+      this.#reindex(this.#addresses, each, serviceAddresses, `s ${each.key}`);
     }
     for (const each of endpoints) {
-      this.#move(this.#names, each, endpointNames, `e ${each.key}`);
-      this.#move(this.#addresses, each, endpointAddresses, `e ${each.key}`);
-      this.#move(this.#tasks, each, ({ taskId }) => [taskId], each.key);
-      this.#move(this.#members, each, (endpoint) => [serviceKey(endpoint)], each.key);
+      this.#reindex(this.#names, each, endpointNames, `e ${each.key}`);
+      this.#reindex(this.#addresses, each, endpointAddresses, `e ${each.key}`);
+      this.#reindex(this.#tasks, each, ({ taskId }) => [taskId], each.key);
+      this.#reindex(this.#members, each, (endpoint) => [serviceKey(endpoint)], each.key);
     }
   }
 
@@ -72,12 +72,12 @@ export class OverlayNames {
   }
 
   /** What a name means on one of the networks; undefined where it means nothing. */
-  find(networkIds: readonly string[], name: string): NamedThing | undefined {
-    const wanted = name.toLowerCase().replace(/\.$/, "");
+  find(networkIds: readonly string[], name: string): NameResolution | undefined {
+    const canonicalName = name.toLowerCase().replace(/\.$/, "");
     for (const networkId of networkIds) {
       const found =
-        this.#findOn(networkId, wanted) ??
-        this.#findOn(networkId, this.#withoutNetwork(networkId, wanted));
+        this.#findOn(networkId, canonicalName) ??
+        this.#findOn(networkId, this.#withoutNetwork(networkId, canonicalName));
       if (found) return found;
     }
     return undefined;
@@ -95,19 +95,19 @@ export class OverlayNames {
     });
   }
 
-  #move<T extends { readonly networkId: string }>(
-    groups: Grouped,
+  #reindex<T extends { readonly networkId: string }>(
+    groups: MultiMap,
     { before, after }: Difference<T>,
     namesOf: (item: T) => readonly string[],
     owner: string,
   ): void {
-    const placed = (item: T): readonly string[] =>
+    const scopedNames = (item: T): readonly string[] =>
       namesOf(item).map((name) => `${item.networkId} ${name}`);
-    if (before) for (const name of placed(before)) groups.delete(name, owner);
-    if (after) for (const name of placed(after)) groups.add(name, owner);
+    if (before) for (const name of scopedNames(before)) groups.delete(name, owner);
+    if (after) for (const name of scopedNames(after)) groups.add(name, owner);
   }
 
-  #findOn(networkId: string, name: string | undefined): NamedThing | undefined {
+  #findOn(networkId: string, name: string | undefined): NameResolution | undefined {
     if (name === undefined || !this.#networkNames.has(networkId)) return undefined;
     const owners = [...this.#names.get(`${networkId} ${name}`)].toSorted();
     const services = owners.flatMap((owner) => this.#serviceOf(owner) ?? []);
@@ -130,7 +130,7 @@ export class OverlayNames {
     return name.startsWith(TASKS) ? this.#tasksOf(networkId, name.slice(TASKS.length)) : undefined;
   }
 
-  #tasksOf(networkId: string, name: string): NamedThing | undefined {
+  #tasksOf(networkId: string, name: string): NameResolution | undefined {
     const owners = this.#names.get(`${networkId} ${name}`);
     const services = [...owners].flatMap((owner) => this.#serviceOf(owner) ?? []);
     const [service] = services;
@@ -139,7 +139,7 @@ export class OverlayNames {
     return { addresses: addressesOf(targets), ports: service.ports, targets };
   }
 
-  #serving(services: readonly OverlayService[]): NamedThing["targets"] {
+  #serving(services: readonly OverlayService[]): NameResolution["targets"] {
     return services.flatMap((service) => {
       const keys = this.#members.get(`${service.networkId} ${serviceKey(service)}`);
       return targetsOf([...keys].flatMap((key) => this.#tables?.endpoints.get(key) ?? []));
@@ -186,13 +186,13 @@ function endpointAddresses({ addresses }: OverlayEndpoint): readonly string[] {
   return addresses.map(bareAddress);
 }
 
-function targetsOf(endpoints: readonly OverlayEndpoint[]): NamedThing["targets"] {
+function targetsOf(endpoints: readonly OverlayEndpoint[]): NameResolution["targets"] {
   return endpoints
     .filter(({ serving }) => serving)
     .map(({ taskName, addresses }) => ({ name: taskName, addresses: addresses.map(bareAddress) }))
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
-function addressesOf(targets: NamedThing["targets"]): readonly string[] {
+function addressesOf(targets: NameResolution["targets"]): readonly string[] {
   return targets.flatMap(({ addresses }) => addresses);
 }

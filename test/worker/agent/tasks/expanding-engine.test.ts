@@ -10,7 +10,7 @@ import {
   makeTaskSpec,
   type Task,
 } from "../../../../src/model/generated/types.ts";
-import { HeldObjects } from "../../../../src/worker/agent/tasks/dependency-store.ts";
+import { DependencyStore } from "../../../../src/worker/agent/tasks/dependency-store.ts";
 import { ExpandingEngine } from "../../../../src/worker/agent/tasks/expanding-engine.ts";
 import { isTemporary } from "../../../../src/worker/engine/engine.ts";
 import { SimEngineHost } from "../../../sim/engine.ts";
@@ -23,7 +23,7 @@ function task(hostname: string): Task {
   return makeTask({ id: "t1", slot: 3, spec: makeTaskSpec({ container }) });
 }
 
-function scene(held = new HeldObjects()): {
+function scene(held = new DependencyStore()): {
   sim: Simulation;
   host: SimEngineHost;
   engine: ExpandingEngine;
@@ -64,8 +64,8 @@ function withSecret(command: string): Task {
   return makeTask({ id: "t1", spec: makeTaskSpec({ container }) });
 }
 
-function holding(text: string): HeldObjects {
-  const held = new HeldObjects();
+function holding(text: string): DependencyStore {
+  const held = new DependencyStore();
   const spec = makeSecretSpec({ data: new TextEncoder().encode(text) });
   held.putSecret(makeSecret({ id: "s1", spec }));
   return held;
