@@ -135,12 +135,10 @@ test.serial(
         tx.create(
           "task",
           makeTask({
-            ...{
-              id: "visitor",
-              nodeId: "n2",
-              spec: attachmentSpec,
-              desiredState: TaskState.RUNNING,
-            },
+            id: "visitor",
+            nodeId: "n2",
+            spec: attachmentSpec,
+            desiredState: TaskState.RUNNING,
             status: makeTaskStatus({ state: TaskState.NEW }),
           }),
         ),
