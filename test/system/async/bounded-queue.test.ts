@@ -1,6 +1,6 @@
 import test from "ava";
 import { BoundedQueue } from "../../../src/system/async/bounded-queue.ts";
-import { BYTE_STREAM_LIMITS } from "../../../src/system/async/queue-limits.ts";
+import { BYTE_STREAM_LIMITS, UNBUFFERED } from "../../../src/system/async/queue-limits.ts";
 
 const NEVER = new AbortController().signal;
 const chunk = (bytes: number): Uint8Array => new Uint8Array(bytes).fill(bytes % 251);
@@ -43,4 +43,25 @@ test("BoundedQueue: an abort rejects a blocked reader or writer", async (t) => {
   controller.abort(reason);
   await t.throwsAsync(reading, { is: reason });
   await t.throwsAsync(writing, { is: reason });
+});
+
+test("BoundedQueue: take returns batches, then undefined after the end", async (t) => {
+  const queue = new BoundedQueue<number>({ capacity: 3, batchSize: 2, sizeOf: () => 1 });
+  queue.push([1, 2, 3]);
+  const hasRoom = queue.hasRoom(NEVER);
+  t.deepEqual(await queue.take(NEVER), [1, 2]);
+  t.true(await hasRoom);
+  queue.end();
+  t.false(await queue.hasRoom(NEVER));
+  t.deepEqual(await queue.take(NEVER), [3]);
+  t.is(await queue.take(NEVER), undefined);
+});
+
+test("BoundedQueue: discard releases blocked writers and drops their items", async (t) => {
+  const queue = new BoundedQueue(UNBUFFERED);
+  const write = queue.write(1, NEVER);
+  queue.discard();
+  await write;
+  await queue.write(2, NEVER);
+  t.is(await queue.take(NEVER), undefined);
 });

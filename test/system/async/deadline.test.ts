@@ -1,6 +1,6 @@
 import test from "ava";
 import { errorCodeOf } from "../../../src/base/errors.ts";
-import { STALL_TOLERANT, withDeadline } from "../../../src/system/async/deadline.ts";
+import { STALL_TOLERANT, unlessAborted, withDeadline } from "../../../src/system/async/deadline.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
 const NEVER = new AbortController().signal;
@@ -66,4 +66,12 @@ test.serial("withDeadline: propagates the parent's abort reason", async (t) => {
   controller.abort(new Error("stopping"));
 
   await t.throwsAsync(sim.finish(work), { message: "stopping" });
+});
+
+test("unlessAborted: returns the result, or rejects as soon as the signal aborts", async (t) => {
+  const controller = new AbortController();
+  t.is(await unlessAborted(Promise.resolve(1), controller.signal), 1);
+  const pending = unlessAborted(new Promise(() => undefined), controller.signal);
+  controller.abort(new Error("aborted"));
+  await t.throwsAsync(pending, { message: "aborted" });
 });

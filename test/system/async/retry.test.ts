@@ -1,6 +1,7 @@
 import test from "ava";
 import { Prng } from "../../../src/base/prng.ts";
-import { SessionBackoff, stepRetryMs } from "../../../src/system/async/retry.ts";
+import { SessionBackoff, retry, stepRetryMs } from "../../../src/system/async/retry.ts";
+import { Simulation } from "../../sim/simulation.ts";
 
 test("SessionBackoff: retries quickly for about a second, then backs off", (t) => {
   for (let seed = 0; seed < 50; seed++) {
@@ -20,4 +21,36 @@ test("SessionBackoff: retries quickly for about a second, then backs off", (t) =
 
 test("stepRetryMs: doubles from 250 ms up to 30 s", (t) => {
   t.deepEqual([1, 2, 3, 8, 20].map(stepRetryMs), [250, 500, 1_000, 30_000, 30_000]);
+});
+
+test.serial(
+  "retry: repeats with backoff until success or until the backoff gives up",
+  async (t) => {
+    const sim = new Simulation(1);
+    const { clock } = sim.process("a");
+    const { signal } = new AbortController();
+    const backoff = (_: unknown, count: number): number | undefined => [10, 20][count - 1];
+    let failures = 2;
+    const attempt = async (): Promise<string> => {
+      if (failures-- > 0) throw new Error("failed");
+      return "ok";
+    };
+    t.is(await sim.finish(retry({ clock, signal, backoff }, attempt)), "ok");
+    t.is(sim.nowMs, 30);
+    failures = 3;
+    await t.throwsAsync(sim.finish(retry({ clock, signal, backoff }, attempt)), {
+      message: "failed",
+    });
+  },
+);
+
+test.serial("retry: an abort during the delay throws the abort reason", async (t) => {
+  const sim = new Simulation(1);
+  const { clock } = sim.process("a");
+  const controller = new AbortController();
+  clock.after(5, () => controller.abort(new Error("aborted")));
+  const result = retry({ clock, signal: controller.signal, backoff: () => 10 }, () =>
+    Promise.reject(new Error("failed")),
+  );
+  await t.throwsAsync(sim.finish(result), { message: "aborted" });
 });

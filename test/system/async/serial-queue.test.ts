@@ -34,3 +34,12 @@ test("SerialQueue: skips an operation whose signal has aborted", async (t) => {
     { message: /Gave up before its turn/ },
   );
 });
+
+test("SerialQueue: rejects calls beyond its limit until it drains", async (t) => {
+  const queue = new SerialQueue(1);
+  const results = [1, 2, 3].map((value) => queue.run(async () => value));
+  await t.throwsAsync(results[2]!, { code: "resourceExhausted" });
+  await queue.idle();
+  t.is(await results[1], 2);
+  t.is(await queue.run(async () => 4), 4);
+});
