@@ -34,7 +34,7 @@ export default {
     {
       name: "io-at-the-edge",
       comment:
-        "Only the layers in EDGE import Node.js; everyone else is handed a seam from src/system.",
+        "Only the layers in EDGE import Node.js; the others use a seam from src/system.",
       severity: "error",
       from: { path: "^src/", pathNot: EDGE.map(filesOf) },
       to: { dependencyTypes: ["core"] },
@@ -59,7 +59,7 @@ export default {
       name: "src-never-imports-test",
       severity: "error",
       from: { path: "^src/" },
-      to: { path: "^(test|tools|bench)/" },
+      to: { path: "^(test|tools|bench|compat)/" },
     },
   ],
   options: {

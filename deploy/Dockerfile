@@ -19,6 +19,7 @@ COPY --from=build /skein/package.json ./
 COPY --from=build /skein/node_modules node_modules
 COPY --from=build /skein/build/bin build/bin
 COPY --from=build /skein/build/src build/src
+COPY --from=build /skein/build/compat build/compat
 RUN ln -s /skein/build/bin/skeind.js /usr/local/bin/skeind \
  && ln -s /skein/build/bin/skein.js /usr/local/bin/skein \
  && chmod +x build/bin/*.js

@@ -1,0 +1,41 @@
+import { execFile } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { promisify } from "node:util";
+import test from "ava";
+
+/** Maps each export, method and getter to its type, or to its parameter count if it is a function. */
+type Exports = Readonly<Record<string, string | number>>;
+
+/** Recorded from the build of commit 1659a7a. */
+const RELEASED = JSON.parse(
+  readFileSync("test/fixtures/generated/released-exports.json", "utf8"),
+) as Readonly<Record<string, Exports>>;
+
+test("compat: every released module keeps its exports and methods", async (t) => {
+  for (const [module, exports] of Object.entries(RELEASED)) {
+    const namespace = (await import(`../../${module}.js`)) as object;
+    for (const [path, expected] of Object.entries(exports)) {
+      const keys = path.split(".");
+      const key = keys.pop()!;
+      const owner = keys.reduce((parent, name) => Reflect.get(parent, name) as object, namespace);
+      t.true(key in owner, `${module}:${path} is missing; see compat/README.md`);
+      if (expected === "getter") continue;
+
+      const value: unknown = Reflect.get(owner, key);
+      t.is(typeof value, typeof expected === "number" ? "function" : expected, `${module}:${path}`);
+      if (typeof value === "function" && /^src\/(raft|scheduler)\//.test(module)) {
+        t.true(value.length >= Number(expected), `${module}:${path} has lost a parameter`);
+      }
+    }
+  }
+});
+
+// An appended re-export can close an import cycle, which fails for some entry points only.
+test("compat: a module with appended re-exports loads as a program's first import", async (t) => {
+  const rows = readFileSync("compat/moved.tsv", "utf8").matchAll(/^([^:\t]+):\w+\t(?!\1:)/gm);
+  const modules = new Set([...rows].map((row) => row[1]!));
+  for (const module of modules) {
+    if (!existsSync(`${module}.ts`)) continue;
+    await t.notThrowsAsync(promisify(execFile)(process.execPath, [`build/${module}.js`]), module);
+  }
+});
