@@ -1,8 +1,6 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
 
-// docs/parity.md promises a test for every field and behaviour: the promise is kept here.
-
 const page = readFileSync("docs/parity.md", "utf8");
 const SPECS = [
   "ServiceSpec",
@@ -59,13 +57,13 @@ test("parity: no field of a service's spec is missing", (t) => {
   }
 });
 
-/** The names of a message's own fields, those of a oneof among them. */
+/** Returns the field names of a message, including oneofs but not nested types. */
 function fieldsOf(text: string, message: string): readonly string[] {
   const start = text.indexOf(`message ${message} {`);
   if (start < 0) return [];
   const fields: string[] = [];
   let depth = 0;
-  let nested = 0; // The depth of a message or enum within.
+  let nested = 0; // Depth of the enclosing nested message or enum.
   for (const line of text.slice(start).split("\n")) {
     const opensType = /^\s*(message|enum) \w+ \{/.test(line);
     if (opensType && depth > 0 && nested === 0) nested = depth + 1;

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { dirname } from "node:path";
 import test from "ava";
 import { MUTANTS } from "../tools/mutants/list.ts";
 
@@ -12,7 +13,7 @@ const { CODEC, PURE, SEAMS, SHELL } = (await import(table)) as Record<string, La
 
 const sources = execFileSync(
   "git",
-  ["ls-files", "-co", "--exclude-standard", "src", "bin", "test", "tools"],
+  ["ls-files", "-co", "--exclude-standard", "src", "bin", "test", "tools", "bench", "compat"],
   {
     encoding: "utf8",
   },
@@ -20,7 +21,7 @@ const sources = execFileSync(
   .split("\n")
   .filter((path) => path.endsWith(".ts") && !path.includes("/generated/"));
 
-test("tidy: the pure project of the compiler holds exactly the pure layers", (t) => {
+test("tidy: tsconfig.pure.json includes exactly the pure layers", (t) => {
   const config = readFileSync("tsconfig.pure.json", "utf8").replace(/^\s*\/\/.*$/gm, "");
   const { include } = JSON.parse(config) as { include: string[] };
 
@@ -32,7 +33,7 @@ test("tidy: the pure project of the compiler holds exactly the pure layers", (t)
   );
 });
 
-test("tidy: a layer only names layers that exist", (t) => {
+test("tidy: layers.mjs names only layers and folders that exist", (t) => {
   const layers: Layers = {
     ...PURE,
     ...SEAMS,
@@ -42,6 +43,7 @@ test("tidy: a layer only names layers that exist", (t) => {
   const names = new Set([...Object.keys(layers), "*"]);
 
   for (const [layer, allowed] of Object.entries(layers)) {
+    t.true(existsSync(`src/${layer}`), `src/${layer} does not exist`);
     t.deepEqual(
       allowed.filter((name) => !names.has(name)),
       [],
@@ -50,13 +52,13 @@ test("tidy: a layer only names layers that exist", (t) => {
   }
 });
 
-test("tidy: generated code is what proto/ says", (t) => {
+test("tidy: generated code is up to date with proto/", (t) => {
   t.notThrows(() => execFileSync("node", ["build/tools/protos.js", "--check"], { stdio: "pipe" }));
 });
 
-test("tidy: no file over 500 lines, and the median of src below 150", (t) => {
+test("tidy: no file exceeds 400 lines, and the median in src is below 130", (t) => {
   const lengths = sources.map(
-    (path) => [path, readFileSync(path, "utf8").split("\n").length] as const,
+    (path) => [path, readFileSync(path, "utf8").trimEnd().split("\n").length] as const,
   );
   const ofSource = lengths
     .filter(([path]) => path.startsWith("src/"))
@@ -64,14 +66,27 @@ test("tidy: no file over 500 lines, and the median of src below 150", (t) => {
     .sort((a, b) => a - b);
 
   t.deepEqual(
-    lengths.filter(([path, length]) => length > 500 && !path.startsWith("test/")),
+    lengths.filter(([, length]) => length > 400),
     [],
   );
-  t.true((ofSource[Math.floor(ofSource.length / 2)] ?? 0) < 150);
+  t.true((ofSource[Math.floor(ofSource.length / 2)] ?? 0) < 130);
 });
 
-test("tidy: no test is skipped or alone, no check silenced, no loose end", (t) => {
-  // Spelled so that this file does not find itself.
+test("tidy: folders in src have at most 15 entries and are at most three levels deep", (t) => {
+  const folders = [...new Set(sources.filter((path) => path.startsWith("src/")).map(dirname))];
+
+  t.deepEqual(
+    folders.filter((folder) => readdirSync(folder).length > 15),
+    [],
+  );
+  t.deepEqual(
+    folders.filter((folder) => folder.split("/").length > 4),
+    [],
+  );
+});
+
+test("tidy: there are no skipped or exclusive tests, suppressed checks or to-do markers", (t) => {
+  // Split so that this file does not match.
   const forbidden = [
     "FIX" + "ME",
     "TO" + "DO",
@@ -80,7 +95,7 @@ test("tidy: no test is skipped or alone, no check silenced, no loose end", (t) =
     "eslint-" + "disable",
     "@ts-" + "ignore",
   ];
-  // The one place that may skip, and says in the title what the machine lacks.
+  // Only the rig may skip tests. It adds the missing requirement to the title.
   const allowed = ["test/e2e/rig/guard.ts: " + "test.sk" + "ip"];
   const found = sources.flatMap((path) => {
     const text = readFileSync(path, "utf8");
@@ -90,9 +105,9 @@ test("tidy: no test is skipped or alone, no check silenced, no loose end", (t) =
   t.deepEqual(found, allowed);
 });
 
-test("tidy: every deliberate bug still finds the text it replaces", (t) => {
+test("tidy: the search text of every mutant occurs exactly once", (t) => {
   for (const { name, file, find } of MUTANTS) {
     const parts = readFileSync(`build/${file}`, "utf8").split(find);
-    t.is(parts.length - 1, 1, `${name}: how often its text is in ${file}`);
+    t.is(parts.length - 1, 1, `${name}: occurrences in ${file}`);
   }
 });

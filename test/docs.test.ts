@@ -1,0 +1,72 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
+import test from "ava";
+import { daemonCommand } from "../src/node/daemon-options.ts";
+
+const files = execFileSync("git", ["ls-files", "-co", "--exclude-standard"], { encoding: "utf8" })
+  .split("\n")
+  .filter((path) => existsSync(path));
+const pages = files.filter((path) => path.endsWith(".md"));
+
+function read(path: string): string {
+  return readFileSync(path, "utf8");
+}
+
+/** Returns the first group of each match outside code blocks. */
+function findInProse(page: string, pattern: RegExp): string[] {
+  const prose = read(page).replace(/^ *```[^]*?^ *```/gm, "");
+  return [...prose.matchAll(pattern)].map((match) => match[1]!);
+}
+
+function anchorsOf(page: string): string[] {
+  return findInProse(page, /^#+ (.+)$/gm).map((heading) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\w -]/g, "")
+      .replaceAll(" ", "-"),
+  );
+}
+
+test("docs: every link points to an existing file and heading", (t) => {
+  const broken = pages.flatMap((page) =>
+    findInProse(page, /\]\((?!https?:)([^)\s]+)\)/g).flatMap((link) => {
+      const [path, anchor] = link.split("#");
+      const target = path ? posix.join(posix.dirname(page), path) : page;
+      const exists = existsSync(target) && (!anchor || anchorsOf(target).includes(anchor));
+      return exists ? [] : [`${page}: ${link}`];
+    }),
+  );
+
+  t.deepEqual(broken, []);
+});
+
+test("docs: every source path that a page names exists", (t) => {
+  const sourcePath = /`((?:src|test|tools|bench|proto|deploy)\/[\w./-]*|\w[\w./-]*\.ts)`/g;
+  const missing = pages.flatMap((page) =>
+    findInProse(page, sourcePath)
+      .filter((path) => !existsSync(path) && !files.some((file) => file.endsWith(`/${path}`)))
+      .map((path) => `${page}: ${path}`),
+  );
+
+  t.deepEqual(missing, []);
+});
+
+test("docs: each mechanism of the tour is defined in the first file named for it", (t) => {
+  const tour = read("ARCHITECTURE.md")
+    .split(/^## /m)
+    .find((part) => part.startsWith("Tour"));
+  const rows = [...tour!.matchAll(/^\|[^|]+\| `(src\/[^`]+)` +\| `(\w+)`/gm)];
+
+  t.is(rows.length, 10);
+  for (const [, path, name] of rows) {
+    t.regex(read(path!), new RegExp(`(function|class|const) ${name!}\\b`), path);
+  }
+});
+
+test("docs: docs/skeind.md lists exactly the options of the daemon", (t) => {
+  const { options } = daemonCommand("0", () => Promise.resolve());
+  const firstCells = findInProse("docs/skeind.md", /^\| (`--[^|]+)/gm).join();
+
+  t.deepEqual(firstCells.match(/--[\w-]+/g)?.sort(), options.map(({ long }) => long).sort());
+});
