@@ -22,7 +22,11 @@ test("compat: every released module keeps its exports and methods", async (t) =>
       if (expected === "getter") continue;
 
       const value: unknown = Reflect.get(owner, key);
-      t.is(typeof value, typeof expected === "number" ? "function" : expected, `${module}:${path}`);
+      t.is<string, string>(
+        typeof value,
+        typeof expected === "number" ? "function" : expected,
+        `${module}:${path}`,
+      );
       if (typeof value === "function" && /^src\/(raft|scheduler)\//.test(module)) {
         t.true(value.length >= Number(expected), `${module}:${path} has lost a parameter`);
       }
