@@ -211,18 +211,33 @@ async function checkOverlay(t: ExecutionContext, cluster: OverlayCluster): Promi
   await w1.host.exec(["nft", "delete", "table", "inet", `skein_${w1.nodeId}`]);
   await w1.host.exec(["ip", "link", "del", `skw${w1.nodeId}`]);
   // Without this table, the encrypted network accepts unencrypted frames.
-  await w2.host.exec(["nft", "delete", "table", "inet", `skein_wg_${w2.nodeId}`]);
-  t.true(await acceptsPlaintext(w3, w2));
+  // A resync can restore the table before the frames arrive.
+  let deletions = 0;
+  await until("unencrypted frames are accepted", async () => {
+    const { code } = await w2.host.attempt([
+      "nft",
+      "delete",
+      "table",
+      "inet",
+      `skein_wg_${w2.nodeId}`,
+    ]);
+    if (code === 0) deletions++;
+    return acceptsPlaintext(w3, w2);
+  });
   await until(
     "the tunnel is recreated",
     async () => (await w1.host.attempt(["ip", "link", "show", "skv5001"])).code === 0,
     { withinMs: 25_000 },
   );
   await until("the mesh rules are repaired", () => w1.networks.repaired["mesh"] === 1);
-  await until("the encryption rules are repaired", () => w2.networks.repaired["encryption"] === 1, {
-    withinMs: 25_000,
-  });
-  t.is(w1.networks.repaired["encryption"], 1);
+  await until(
+    "the encryption rules are repaired",
+    () => w2.networks.repaired["encryption"] === deletions,
+    {
+      withinMs: 25_000,
+    },
+  );
+  await until("WireGuard is repaired", () => w1.networks.repaired["encryption"] === 1);
   t.false(await acceptsPlaintext(w3, w2));
   t.is(await inContainer(w1, webs[0]!, ...fetchCommand("http://10.99.5.12:8080/")), "two");
   t.is(await inContainer(w1, webs[0]!, ...fetchCommand("http://10.99.1.12:8080/")), "two");
@@ -237,9 +252,9 @@ async function checkOverlay(t: ExecutionContext, cluster: OverlayCluster): Promi
   // A service without tasks refuses connections immediately.
   for (const task of webs) cluster.withdraw(task);
   await cluster.broadcast();
-  const since = performance.now();
-  await t.throwsAsync(inContainer(w1, webs[0]!, ...fetchCommand("http://10.99.1.101:8080/")));
-  t.true(performance.now() - since < 3_000);
+  await t.throwsAsync(inContainer(w1, webs[0]!, ...fetchCommand("http://10.99.1.101:8080/")), {
+    message: /Connection refused/,
+  });
 
   // Cleanup leaves no links, rules or networks.
   for (const [index, task] of webs.entries()) await workers[index]!.engine.remove(task.id, NEVER);

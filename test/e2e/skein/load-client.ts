@@ -53,7 +53,9 @@ async function request(target: string): Promise<void> {
     const [host = "", port = ""] = target.split(":");
     const [address = host] = isIP(host) > 0 ? [host] : await resolver.resolve4(host);
     const connectMs = Date.now();
-    const [server = "", stopping = ""] = (await fetchOnce(address, Number(port))).split(" ");
+    const [server = "", stopping = ""] = (await fetchFromNextPort(address, Number(port))).split(
+      " ",
+    );
     lastReachedMs[server] = Math.max(lastReachedMs[server] ?? 0, atMs);
     if (stopping !== "" && connectMs > Number(stopping)) {
       throw new Error(`routed to a task ${connectMs - Number(stopping)} ms after its SIGTERM`);
@@ -65,12 +67,23 @@ async function request(target: string): Promise<void> {
   times.push(performance.now() - from);
 }
 
+async function fetchFromNextPort(host: string, port: number): Promise<string> {
+  const sequence = connectionCounts.get(host) ?? 0;
+  connectionCounts.set(host, sequence + 1);
+  try {
+    return await fetchOnce(host, port, FIRST_PORT + (sequence % PORTS));
+  } catch (error) {
+    // The port's previous connection is still open, so nothing was sent. If that connection hangs,
+    // its own timeout reports it.
+    if ((error as NodeJS.ErrnoException).code !== "EADDRNOTAVAIL") throw error;
+    return fetchOnce(host, port, 0);
+  }
+}
+
 /** Returns the response body, which starts with the server's name. */
-function fetchOnce(host: string, port: number): Promise<string> {
+function fetchOnce(host: string, port: number, localPort: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    const sequence = connectionCounts.get(host) ?? 0;
-    connectionCounts.set(host, sequence + 1);
-    const socket = connect({ host, port, localPort: FIRST_PORT + (sequence % PORTS) });
+    const socket = connect({ host, port, localPort });
     let text = "";
     let connected = "before it connected";
     socket.setTimeout(TIMEOUT_MS, () => {
