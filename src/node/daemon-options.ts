@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { EngineOption } from "./engine/engine-kind.ts";
 import { FAST_TIMING } from "../raft/options.ts";
+import type { EngineOption } from "./engine/engine-kind.ts";
 
 /** Settings of one daemon. Cluster-wide settings are in the cluster spec. */
 export interface DaemonOptions {
@@ -35,7 +35,9 @@ export interface DaemonOptions {
   };
 }
 
-const LOG_LEVELS = ["debug", "info", "warn", "error"];
+const LOG_LEVEL = new Option("--log-level <level>", "minimum log level")
+  .choices(["debug", "info", "warn", "error"])
+  .default("info");
 
 const ENGINE = new Option(
   "--engine <kind>",
@@ -76,9 +78,7 @@ export function daemonCommand(
       collect,
       [],
     )
-    .addOption(
-      new Option("--log-level <level>", "minimum log level").choices(LOG_LEVELS).default("info"),
-    )
+    .addOption(LOG_LEVEL)
     .option(
       "--raft-tick <ms>",
       "length of a raft tick, in milliseconds",

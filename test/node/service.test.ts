@@ -19,7 +19,7 @@ test("service: notifies systemd when the API is ready", async (t) => {
   const program = join(folder, "systemd-notify");
   writeFileSync(program, '#!/bin/sh\necho "$@" > "$NOTIFY_SOCKET"\n');
   chmodSync(program, 0o755);
-  const notifyPath = join(folder, "told");
+  const notifyPath = join(folder, "notification");
 
   start(t, join(folder, "state"), `export NOTIFY_SOCKET=${notifyPath}; PATH=${folder}:$PATH; `);
 

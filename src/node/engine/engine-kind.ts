@@ -11,7 +11,7 @@ export type EngineOption = "auto" | EngineKind;
 
 export interface NodeEngine {
   readonly kind: EngineKind;
-  /** The kind was changed: tasks that were assigned before must not start on this one. */
+  /** Set after an engine change: tasks assigned earlier must not start on the new engine. */
   readonly isChanged: boolean;
 }
 

@@ -29,7 +29,7 @@ export async function followAutolock(deps: AutolockDeps, signal: AbortSignal): P
     if (changes.some(({ kind }) => kind === "cluster")) wake.set();
   });
   /**
-   * The disk was locked, but log and journal are still encrypted with keys that were stored in clear. `DataKeys`
+   * The disk was locked, but log and journal are still encrypted with keys that were stored in plaintext. `DataKeys`
    * stores this too, for a process that ends before the rotation.
    */
   let mustRotate = false;

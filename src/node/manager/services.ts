@@ -56,19 +56,7 @@ export class ManagerServices {
     this.stalls = new StallMonitor(clock);
     this.outage = new LeaderOutage(clock);
     this.#overlays = createOverlays({ store, clock });
-    this.#dispatcher = createDispatcher({
-      stops: this.#overlays.stops,
-      store,
-      clock,
-      entropy,
-      nodeId,
-      log: log.child("dispatcher"),
-      managers: () => this.#peers(),
-      stallMs: () => this.stalls.lateMs(),
-      isLost: (id) => raft.status().members.some((peer) => peer.nodeId === id && !peer.reachable),
-      leaderlessMs: () => this.outage.lengthMs(),
-      tookOver: () => raft.tookOver,
-    });
+    this.#dispatcher = this.#createDispatcher();
     this.#authority = createCertificateAuthority({ ...deps, log: log.child("ca") });
     this.#logs = createLogBroker({ store, clock, entropy });
     this.#passages = createPassages({ store, clock, entropy });
@@ -128,6 +116,23 @@ export class ManagerServices {
         runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
       (signal) => runDeadManagers(this.#deps, signal),
     ];
+  }
+
+  #createDispatcher(): Dispatcher {
+    const { store, clock, entropy, log, raft, nodeId } = this.#deps;
+    return createDispatcher({
+      stops: this.#overlays.stops,
+      store,
+      clock,
+      entropy,
+      nodeId,
+      log: log.child("dispatcher"),
+      managers: () => this.#peers(),
+      stallMs: () => this.stalls.lateMs(),
+      isLost: (id) => raft.status().members.some((peer) => peer.nodeId === id && !peer.reachable),
+      leaderlessMs: () => this.outage.lengthMs(),
+      tookOver: () => raft.tookOver,
+    });
   }
 
   #membership(): Membership {

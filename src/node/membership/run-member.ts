@@ -1,12 +1,9 @@
 import { OperationalError } from "../../base/errors.ts";
-import {
-  makeNodeTLSInfo,
-  type NodeDescription,
-  type SessionMessage,
-} from "../../model/generated/types.ts";
+import { makeNodeTLSInfo, type NodeDescription } from "../../model/generated/types.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Context } from "../../system/context.ts";
 import type { Storage } from "../../system/storage/storage.ts";
+import type { AgentDeps } from "../../worker/agent/agent-deps.ts";
 import { runAgent } from "../../worker/agent/agent.ts";
 import { runManager } from "../manager/manager.ts";
 import type { MemberDeps } from "./member-deps.ts";
@@ -62,18 +59,18 @@ function runMemberAgent(
   signal: AbortSignal,
 ): Promise<void> {
   const { describeWithoutEngine: withoutEngine } = deps;
-  const agentDeps = {
+  const agentDeps: AgentDeps = {
     ...deps,
     dialer: member.agentDialer,
     managers: member.state.managers,
     ownManager: () => member.manager?.agentChannel() ?? member.dialNewerCluster(),
     storage,
     held: member.dependencies,
-    describe: (inner: AbortSignal) => describe(deps, member, inner),
+    describe: (inner) => describe(deps, member, inner),
     describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),
     described: member.descriptionChanged,
-    onSession: (message: SessionMessage) => member.onSessionMessage(message),
-    onNoSession: (error: unknown) => member.onSessionError(error),
+    onSession: (message) => member.onSessionMessage(message),
+    onNoSession: (error) => member.onSessionError(error),
   };
   return runAgent(agentDeps, signal);
 }

@@ -10,7 +10,7 @@ interface DataKey {
   readonly id: number;
   /** 32 bytes in base64. */
   readonly key: string;
-  /** Was written while the disk could be read without an unlock key. Not set on nodes that were never locked. */
+  /** Set if the key was once readable without the unlock key. Only used on nodes with a vault. */
   readonly exposed?: true;
 }
 
