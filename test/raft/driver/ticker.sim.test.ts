@@ -70,7 +70,7 @@ test.serial(
     t.is(ticks.length, 40);
     t.is(ticks.filter(({ election }) => election).length, 10);
     ticker.noteStall("event loop", 100_000);
-    t.is(ticker.factor, 8, "not without end");
+    t.is(ticker.factor, 8, "the factor is capped");
     await sim.advance(35_000);
     t.is(ticker.factor, 1);
   },
