@@ -16,7 +16,7 @@ export interface AuthorizationRule {
    * True if the node was demoted long enough ago to have replaced its manager certificate.
    * `issuedAtMs` is undefined for forwarded calls.
    */
-  readonly isDemoted: (nodeId: string, issuedAtMs: number | undefined) => boolean;
+  readonly isDemoted?: (nodeId: string, issuedAtMs: number | undefined) => boolean;
 }
 
 /** The other end of a connection. */
@@ -57,18 +57,18 @@ export function admit(
   // A manager also forwards the calls of its own agent.
   const isOwn = forwardedBy === undefined || forwardedBy === caller?.nodeId;
   if (isOwn) {
-    const identity = authorize(method, peer, rule, certificateProblem);
+    const identity = authorizePeer(method, peer, rule, certificateProblem);
     // Only a manager may override the remote address.
     return identity === peer.caller
       ? { ...origin, caller: identity }
       : { caller: identity, remoteAddress: peer.remoteAddress };
   }
   const forwarding = { path: method.path, authorized: [NodeRole.MANAGER] };
-  if (authorize(forwarding, peer, rule, certificateProblem)?.role !== NodeRole.MANAGER) {
+  if (authorizePeer(forwarding, peer, rule, certificateProblem)?.role !== NodeRole.MANAGER) {
     throw permissionDenied(method, `${DEMOTED}, and only a manager may forward a call`);
   }
   const original = { caller, remoteAddress, issuedAtMs: undefined };
-  return { ...origin, caller: authorize(method, original, rule, certificateProblem) };
+  return { ...origin, caller: authorizePeer(method, original, rule, certificateProblem) };
 }
 
 /** Reauthorizes an open call. Returns the error to end it with, if any. */
@@ -91,7 +91,7 @@ export function revocationError(
 
 const DEMOTED = "the node was demoted after its certificate was issued";
 
-function authorize(
+function authorizePeer(
   method: MethodInfo,
   { caller, issuedAtMs }: Peer,
   { organization, isRemoved, isDemoted }: AuthorizationRule,
@@ -104,7 +104,7 @@ function authorize(
     throw permissionDenied(method, "the certificate belongs to another cluster");
   }
   if (isRemoved(caller.nodeId)) throw permissionDenied(method, NODE_REMOVED, "nodeRemoved");
-  const wasDemoted = caller.role === NodeRole.MANAGER && isDemoted(caller.nodeId, issuedAtMs);
+  const wasDemoted = caller.role === NodeRole.MANAGER && isDemoted?.(caller.nodeId, issuedAtMs);
   const role = wasDemoted ? NodeRole.WORKER : caller.role;
   const getsRemovalNotice = wasDemoted && REMOVAL_NOTICES.has(method.path);
   if (!authorized.includes(role) && !getsRemovalNotice) {

@@ -58,6 +58,11 @@ export class KnownManagers {
     return isKnown ? [...drawn, lastAddress] : drawn;
   }
 
+  /** The first manager of `order`. */
+  pick(prng: Prng, lastAddress: string | undefined): string | undefined {
+    return this.order(prng, lastAddress)[0];
+  }
+
   #draw(prng: Prng, candidates: readonly string[]): number {
     const weightOf = (address: string): number => this.#weights.get(address) ?? 0;
     const minWeight = Math.min(...candidates.map(weightOf));
