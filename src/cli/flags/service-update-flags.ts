@@ -16,7 +16,7 @@ import {
   PLACEMENT,
   RESOURCES,
   STORAGE,
-} from "./service-flags.ts";
+} from "./service-create-flags.ts";
 
 export const UPDATE_FLAGS = {
   image: textFlag("image", "Image of the containers"),

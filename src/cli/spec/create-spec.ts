@@ -4,7 +4,7 @@ import type { ContainerSpec } from "../engine-api/container.ts";
 import type { ServiceSpec } from "../engine-api/service.ts";
 import type { Placement, TaskSpec } from "../engine-api/task.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
-import type { CREATE_FLAGS } from "../flags/service-flags.ts";
+import type { CREATE_FLAGS } from "../flags/service-create-flags.ts";
 import { newCapabilities } from "./capabilities.ts";
 import { changedUlimits } from "./changed-lists.ts";
 import { withDefaultTag } from "./image.ts";

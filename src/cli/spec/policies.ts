@@ -3,7 +3,7 @@ import type { Healthcheck } from "../engine-api/container.ts";
 import type { UpdateConfig } from "../engine-api/service.ts";
 import type { Limits, Reservations, RestartPolicy, TaskSpec } from "../engine-api/task.ts";
 import type { FlagValues } from "../flags/parse-flags.ts";
-import type { COMMON_SERVICE_FLAGS } from "../flags/service-flags.ts";
+import type { COMMON_SERVICE_FLAGS } from "../flags/service-create-flags.ts";
 
 export type CommonFlags = FlagValues<typeof COMMON_SERVICE_FLAGS>;
 

@@ -3,7 +3,7 @@ import type { Service } from "../../engine-api/service.ts";
 import { ExitError, forEachItem, gather, throwFailures } from "../../exit.ts";
 import { parseScale } from "../../notation/key-value.ts";
 import { parseCount } from "../../notation/numbers.ts";
-import { WAIT_FLAGS } from "../../flags/service-flags.ts";
+import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { servicePath, updateService } from "../../client/services.ts";
 import { scaledMode } from "../../spec/mode.ts";

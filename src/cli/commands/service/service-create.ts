@@ -1,7 +1,7 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { defineCommand, orRefuse } from "../../command.ts";
 import { InvalidTextError } from "../../decode-text.ts";
-import { CREATE_FLAGS } from "../../flags/service-flags.ts";
+import { CREATE_FLAGS } from "../../flags/service-create-flags.ts";
 import { pinImage } from "../../client/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { addReferences } from "../../spec/references.ts";

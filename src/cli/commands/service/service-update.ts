@@ -1,7 +1,7 @@
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
 import type { Service, ServiceSpec } from "../../engine-api/service.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
-import { WAIT_FLAGS } from "../../flags/service-flags.ts";
+import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { UPDATE_FLAGS } from "../../flags/service-update-flags.ts";
 import { pinImage } from "../../client/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";

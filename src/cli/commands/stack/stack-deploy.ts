@@ -1,6 +1,6 @@
 import { defineCommand } from "../../command.ts";
 import { choiceFlag, switchFlag } from "../../flags/flag.ts";
-import { WAIT_FLAGS } from "../../flags/service-flags.ts";
+import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { deployStack } from "../../stack/deploy-stack.ts";
 import { readStackFiles } from "../../stack/stack-files.ts";
 import { waitForStack } from "../../stack/wait-stack.ts";

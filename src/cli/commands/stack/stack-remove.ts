@@ -1,6 +1,6 @@
 import { defineCommand } from "../../command.ts";
 import { forEachItem } from "../../exit.ts";
-import { WAIT_FLAGS } from "../../flags/service-flags.ts";
+import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { removeStack } from "../../stack/remove-stack.ts";
 import { checkStackName } from "./stack-flags.ts";
 
