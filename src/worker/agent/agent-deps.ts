@@ -11,15 +11,14 @@ import type { AgentNetworks } from "./agent-networks.ts";
 import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 
-/** How the agent times things. */
 export interface AgentOptions {
-  /** A call that takes longer has failed. Source: swarmkit agent. */
+  /** Deadline of each call to a manager. Source: swarmkit agent. */
   readonly rpcTimeoutMs: number;
-  /** Opening a session may take this long, and longer after failures. */
+  /** Initial deadline for opening a session. It grows after each failure. */
   readonly openTimeoutMs: number;
-  /** A beat is lost after this many periods, but not before `rpcTimeoutMs` is over or a second. */
+  /** Heartbeat deadline, in heartbeat periods. Clamped between 1 s and `rpcTimeoutMs`. */
   readonly beatTimeoutPeriods: number;
-  /** What the node can run is looked at this often. Source: swarmkit agent. */
+  /** Polling interval for changes to the node description. Source: swarmkit agent. */
   readonly describeEveryMs: number;
 }
 
@@ -30,35 +29,44 @@ export const AGENT_DEFAULTS: AgentOptions = {
   describeEveryMs: 20_000,
 };
 
-/** What the agent needs of the node it is part of. */
 export interface AgentDeps {
   readonly dialer: Pick<Dialer, "certified">;
-  /** Managers to begin with, `host:port`; those that the cluster names later are kept on disk. */
+  /** Initial manager addresses (`host:port`). Addresses received later are stored on disk. */
   readonly managers: readonly string[];
-  /** Channel to this node's own manager, while it runs one; it is asked first. */
+  /** Returns a channel to this node's own manager, if it runs one. That manager is tried first. */
   readonly ownManager?: () => Channel | undefined;
   readonly engine: Engine;
   readonly storage: Storage;
-  /** Set if the engine's kind was changed; called once all tasks that were assigned before are rejected. */
+  /**
+   * Set if the engine type has changed. Called once all tasks assigned before the change are
+   * rejected.
+   */
   readonly onEarlierTasksRejected?: (() => void) | undefined;
-  /** Absent where this node carries no networks: tasks on some are refused. */
+  /**
+   * Absent if this node does not support overlay networks. Tasks that use one are then rejected.
+   */
   readonly networks?: AgentNetworks | undefined;
-  /** Absent where this host's containers are not to be reached through managers. */
+  /** Absent if remote access to this host's containers is disabled. */
   readonly passages?: PassageServer | undefined;
-  /** Where the engine finds secrets and configs. */
   readonly held: DependencyStore;
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
-  /** This node as its managers shall know it. */
+  /** Returns the node description to send to the managers. */
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
-  /** Description while the engine does not answer; absent where the engine is part of this process. */
+  /**
+   * Fallback description while the engine is unreachable. Absent if the engine runs in this
+   * process.
+   */
   readonly describeWithoutEngine?: (() => NodeDescription) | undefined;
-  /** Set when `describe` has something new to say, which is otherwise noticed later. */
+  /** Set this when the description changes, so that it is sent before the next poll. */
   readonly described?: Wake;
-  /** A manager's word on the session: managers, root, keys, and this node with its role. */
+  /**
+   * Called with each session message: managers, root certificate, keys, and this node with its
+   * role.
+   */
   readonly onSession: (message: SessionMessage) => void;
-  /** Why there is no session, each time that one fails or cannot be had. */
+  /** Called with the error whenever a session fails or cannot be opened. */
   readonly onNoSession?: (error: unknown) => void;
   readonly options?: Partial<AgentOptions>;
 }

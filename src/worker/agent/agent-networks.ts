@@ -19,21 +19,20 @@ import { OverlaysService } from "../../wire/generated/services.ts";
 import type { StandaloneContainers } from "../engine/engine-networks.ts";
 import { overlaysOf } from "../engine/docker/joined-networks.ts";
 
-/** What the agent needs of the networks of its node. */
+/** The agent's view of this node's overlay networks. */
 export interface AgentNetworks {
-  /** Messages of another stream follow; gives its number. */
+  /** Starts a new stream of changes and returns its number. */
   begin(): number;
   accept(change: OverlayChange, signal: AbortSignal): Promise<void>;
-  /** Waits until something else is in force than `told`. */
+  /** Resolves with the applied version once it differs from `lastReported`. */
   news(lastReported: AppliedVersion | undefined, signal: AbortSignal): Promise<AppliedVersion>;
-  /** This manager knows nothing of networks: nobody waits for what it will not say. */
+  /** Records that the manager has no Overlays service, so that `ready` stops waiting. */
   unheard(): void;
-  /** Containers of nobody's service that ask to be on networks. */
   readonly containers: StandaloneContainers;
   ready(networkIds: readonly string[], signal: AbortSignal): Promise<void>;
-  /** What this node finds when it looks at a network. */
+  /** Runs this node's diagnostics for a network. */
   check(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]>;
-  /** `managers` returns the addresses of all managers, which networks must not hide. */
+  /** `managers` returns all manager addresses, which no overlay subnet may shadow. */
   run(signal: AbortSignal, managers: () => readonly string[]): Promise<void>;
 }
 
@@ -54,12 +53,12 @@ export interface OverlayCall {
 
 const RETRY_MS = 500;
 const MAX_CHECKS = 16;
-/** A manager that knows nothing of networks may be replaced by one that does. */
+/** Keep retrying: the next leader may implement the Overlays service. */
 const UNIMPLEMENTED_RETRY_MS = 30_000;
 
 /**
- * Hears from the session's manager what this node's networks are like, and tells it what is in force,
- * until `signal` aborts. Tasks without networks run on whatever becomes of it.
+ * Receives network changes from the manager and acknowledges the applied ones, until `signal`
+ * aborts. Failures do not end the session, so tasks without networks are unaffected.
  */
 export async function followOverlays(call: OverlayCall, signal: AbortSignal): Promise<void> {
   const { clock, log } = call;
@@ -85,19 +84,19 @@ export async function followOverlays(call: OverlayCall, signal: AbortSignal): Pr
   }
 }
 
-/** The networks that a task waits for. */
+/** Returns the networks that must be up before the task starts. */
 export function networkIdsOf(task: Task): readonly string[] {
   return overlaysOf(task).flatMap(({ network }) => network?.id ?? []);
 }
 
-/** Checks that a manager has asked for, and that are not answered. */
+/** Network checks that the manager has requested and this node has not run yet. */
 class PendingChecks {
   readonly wake = new Wake();
   #waiting: OverlayCheck[] = [];
 
   put(checks: readonly OverlayCheck[]): void {
     if (checks.length === 0) return;
-    // Who asks so often that more wait has no use for the oldest any more.
+    // On overflow, drop the oldest checks.
     this.#waiting = [...this.#waiting, ...checks].slice(-MAX_CHECKS);
     this.wake.set();
   }
@@ -146,7 +145,7 @@ async function acknowledge(
   for (;;) {
     const current = await networks.news(lastReported, signal);
     lastReported = current;
-    // What an earlier manager said is nothing to this one.
+    // Versions from an earlier stream are meaningless to this manager.
     if (current.stream !== stream) continue;
     const { version, failed } = current;
     const request = makeOverlaysAppliedRequest({ sessionId, version, failed });

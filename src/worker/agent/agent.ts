@@ -27,9 +27,9 @@ import { TaskJournal } from "./tasks/task-journal.ts";
 import { TaskSet } from "./tasks/task-set.ts";
 
 /**
- * Runs this node's tasks, as its managers ask for, until `signal` aborts; containers run on then.
- * Without a manager, for however long, the tasks it knows of are kept as they were wanted last.
- * Throws when the disk fails. Source of the behaviour: swarmkit agent.
+ * Runs the tasks assigned to this node until `signal` aborts. Containers keep running afterwards.
+ * While no manager is reachable, tasks keep their last desired state. Throws if the disk fails.
+ * Source of the behaviour: swarmkit agent.
  */
 export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<void> {
   const { clock, storage, held } = deps;
@@ -60,8 +60,9 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
 }
 
 /**
- * Files of tasks that ended, or were forgotten, while no daemon ran. What runs keeps its files though
- * the journal is lost: its managers say soon whether it is this node's, and the rest is swept then.
+ * Removes the files of tasks that ended or were removed while the daemon was down. A running task
+ * keeps its files even if the journal was lost: the sweep after the first complete assignment list
+ * handles it.
  */
 async function removeLeftoverFiles(
   engine: Engine,
@@ -83,7 +84,7 @@ async function removeLeftoverFiles(
   }
 }
 
-/** What the engine runs, if it can be asked. */
+/** Returns undefined if the engine is unreachable. */
 async function runningTaskIds(
   engine: Engine,
   signal: AbortSignal,
@@ -108,13 +109,13 @@ interface AgentComponents {
 
 type SessionsDeps = AgentDeps & { readonly options: AgentOptions };
 
-/** A session that lasted this long was a good one: losing it is the first failure. */
+/** A session that lasts this long resets the reconnect backoff. */
 const STABLE_SESSION_MS = 1_000;
 const MAX_OPEN_MS = attemptTimeoutMs(Infinity);
 const DESCRIBE_RETRY_MS = 1_000;
 const WARN_FROM_MS = 500;
 
-/** Holds a session with one manager after another. */
+/** Keeps a session open, reconnecting after every failure. */
 class Sessions {
   readonly #deps: SessionsDeps;
   readonly #components: AgentComponents;
@@ -125,9 +126,9 @@ class Sessions {
   #sessionId = "";
   #lastAddress: string | undefined;
   #openTimeoutMs: number;
-  /** When the last session was opened, in monotonic time; absent when it was not. */
+  /** Monotonic time at which the latest session opened. Undefined if it failed to open. */
   #openedAtMs: number | undefined;
-  /** When the last good session was lost, or this agent started. */
+  /** Time at which the last stable session ended, or the agent started. */
   #lostAtMs: number;
 
   constructor(deps: SessionsDeps, components: AgentComponents) {
@@ -166,7 +167,7 @@ class Sessions {
     }
   }
 
-  /** One session, from opening it to its loss, which is thrown. */
+  /** Opens and runs one session. Throws when the session is lost. */
   async #runSession(description: NodeDescription | undefined, signal: AbortSignal): Promise<void> {
     const { clock, log, options } = this.#deps;
     const { managers, reporter, tasks, logs, passages } = this.#components;
@@ -228,13 +229,13 @@ class Sessions {
     this.#deps.onSession(message);
   }
 
-  /** Every session ends by a failure; how soon says whether to hurry. */
+  /** Updates the manager's weight, the open timeout and the backoff after a session fails. */
   #recordFailure(): void {
     const { clock, options } = this.#deps;
     if (this.#lastAddress !== undefined)
       this.#components.managers.observe(this.#lastAddress, "badly");
     if (this.#openedAtMs === undefined) {
-      // A busy machine gets more time with every attempt.
+      // The manager may be overloaded, so allow more time on each attempt.
       this.#openTimeoutMs = Math.min(this.#openTimeoutMs * 1.5, MAX_OPEN_MS);
     } else if (clock.monotonicMs() - this.#openedAtMs >= STABLE_SESSION_MS) {
       this.#openTimeoutMs = options.openTimeoutMs;
@@ -243,7 +244,7 @@ class Sessions {
     }
   }
 
-  /** The engine may come up after this daemon. */
+  /** Retries until it succeeds, because the engine may start after this daemon. */
   async #describe(signal: AbortSignal): Promise<NodeDescription | undefined> {
     const { clock, log } = this.#deps;
     if (signal.aborted) return undefined;

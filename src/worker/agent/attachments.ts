@@ -22,12 +22,12 @@ export interface AttachmentCall {
 }
 
 const RETRY_MS = 1_000;
-/** What was refused may be granted later: a network made, or made attachable. */
+/** A refused request may succeed later, once the network is created or made attachable. */
 const REFUSED_RETRY_MS = 10_000;
 
 /**
- * Asks the managers for networks for containers of this node's engine that belong to no service and
- * carry a label that names them. Each becomes a task of this node; asking twice gives the same one.
+ * Requests network attachments for standalone containers whose label names swarm networks. Each
+ * attachment becomes a task on this node. Requests are idempotent.
  */
 export async function requestAttachments(call: AttachmentCall, signal: AbortSignal): Promise<void> {
   const wake = new Wake();
@@ -95,7 +95,7 @@ async function runRequestLoop(
   }
 }
 
-/** Whether it was granted; a refusal is logged. */
+/** Returns false and logs a warning if the manager refuses. */
 async function requestAttachment(
   { channel, clock, log, rpcTimeoutMs }: AttachmentCall,
   { id, name }: StandaloneContainer,

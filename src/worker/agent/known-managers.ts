@@ -1,15 +1,15 @@
 import type { Prng } from "../../base/prng.ts";
 import type { WeightedPeer } from "../../model/generated/types.ts";
 
-/** What one call that worked, or failed, says for or against a manager. Source: swarmkit remotes. */
+/** Score of one call: positive for a success, negative for a failure. Source: swarmkit remotes. */
 const OBSERVATION = 10;
-/** How much the newest observation counts against all before it. */
+/** Weight of the newest observation in the moving average. */
 const SMOOTHING = 0.5;
 const MAX_WEIGHT = 256;
-/** So that the worst manager is asked now and then. */
+/** Leaves even the lowest-weighted manager a small chance of being picked. */
 const BIAS = 0.001;
 
-/** The managers an agent can turn to, and how well each of them did lately. */
+/** Manager addresses, weighted by the outcome of recent calls. */
 export class KnownManagers {
   readonly #weights = new Map<string, number>();
 
@@ -21,7 +21,7 @@ export class KnownManagers {
     return [...this.#weights.keys()].toSorted();
   }
 
-  /** Takes the cluster's own list; true when the addresses changed. An empty list says nothing. */
+  /** Replaces the list and returns true if the addresses changed. Ignores an empty list. */
   replace(managers: readonly WeightedPeer[]): boolean {
     const before = this.addresses;
     const newWeights = new Map<string, number>();
@@ -31,14 +31,13 @@ export class KnownManagers {
     if (newWeights.size === 0) return false;
     for (const address of before) if (!newWeights.has(address)) this.#weights.delete(address);
     for (const [address, weight] of newWeights) {
-      // What was learnt of a manager here counts more than what it is told to be.
+      // A locally observed weight takes precedence over the advertised weight.
       if (!this.#weights.has(address)) this.#weights.set(address, clamp(weight));
     }
     const now = this.addresses;
     return now.length !== before.length || now.some((address, at) => address !== before[at]);
   }
 
-  /** Notes how a call to a manager went. */
   observe(address: string, outcome: "well" | "badly"): void {
     const known = this.#weights.get(address);
     if (known === undefined) return;
@@ -46,10 +45,7 @@ export class KnownManagers {
     this.#weights.set(address, clamp(known * (1 - SMOOTHING) + observed * SMOOTHING));
   }
 
-  /**
-   * All managers in the order in which to ask them: drawn in proportion to how well they did, with the
-   * one just tried last.
-   */
+  /** Returns all managers in weighted random order, with `lastAddress` at the end. */
   order(prng: Prng, lastAddress: string | undefined): readonly string[] {
     const rest = this.addresses.filter((address) => address !== lastAddress);
     const drawn: string[] = [];

@@ -20,25 +20,25 @@ export interface LeaderSearchDeps {
   readonly onNoSession?: ((error: unknown) => void) | undefined;
 }
 
-/** An open channel to a manager through which the leader answers. */
+/** An open channel to a manager that can reach the leader. */
 export interface Target {
   readonly channel: Channel;
   readonly address: string;
 }
 
-/** Stands for this node's own manager, which is called in process. */
+/** Placeholder address of this node's own manager, which is called in process. */
 export const OWN_MANAGER = "own manager";
 
-/** Wait this long for a manager before the next one is asked as well. */
+/** Delay before the next manager is probed in parallel. */
 const STAGGER_MS = 250;
 
 /**
- * Finds a manager through which the leader can be reached. All managers are asked side by side, so
- * that dead ones cost no time, and each is asked again until one succeeds. A manager without a leader
- * is asked over the same connection, which costs it as little as a heartbeat.
+ * Finds a manager that can reach the leader. Probes all managers concurrently, so that dead ones
+ * add no delay, and retries until one succeeds. Retries to a leaderless manager reuse the
+ * connection, so each costs only a heartbeat.
  *
- * `lostAtMs` is when this node lost its session, and `justTried` is asked last. Returns undefined when
- * `signal` aborts.
+ * `lostAtMs` is the time at which this node lost its session. `justTried` is probed last. Returns
+ * undefined if `signal` aborts.
  */
 export async function findLeader(
   deps: LeaderSearchDeps,
@@ -82,7 +82,6 @@ export async function findLeader(
 interface ManagerProbe {
   readonly address: string;
   readonly lostAtMs: number;
-  /** Set after every attempt that failed. */
   readonly attemptFailed: Wake;
 }
 
@@ -106,8 +105,8 @@ async function probeUntilLeader(
       if (signal.aborted) break;
       const reason = messageOf(error);
       if (address === OWN_MANAGER || !hasNoLeader(error)) {
-        // This node's own manager may be replaced. A connection that hangs or is broken is too, because
-        // TCP retries more and more rarely.
+        // Use a new channel next time. The local manager may have restarted, and a stalled TCP
+        // connection recovers slowly because of retransmission backoff.
         channel?.close();
         channel = undefined;
         managers.observe(address, "badly");
@@ -137,8 +136,8 @@ const UNREACHABLE_CODES: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * Resolves if a leader answers. It has no session with an empty id, so it refuses the heartbeat, which
- * then changes nothing.
+ * Resolves if a leader responds. The probe is a heartbeat with an empty session id, which the
+ * leader rejects without side effects.
  */
 async function probeLeader(
   channel: Channel,

@@ -26,10 +26,10 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import { LOG_QUEUE_LIMITS } from "../../system/async/queue-limits.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
 
-/** The tasks whose logs this node may be asked for. */
+/** Tasks whose logs this node can publish. */
 export interface LoggedTasks {
   readonly tasks: readonly Task[];
-  /** Calls `listener` for every task that is assigned; gives the function that ends it. */
+  /** Calls `listener` for each assigned task. Returns a function that unsubscribes. */
   onAssigned(listener: (task: Task) => void): () => void;
 }
 
@@ -40,15 +40,15 @@ export interface LogPublisherDeps {
   readonly tasks: LoggedTasks;
 }
 
-/** Containers whose logs are read at once for a reader who does not follow. */
+/** Limits the engine load of a subscription without `follow`. */
 const MAX_CONCURRENT_READS = 8;
 const RETRY_MS = 1_000;
-/** A reader who does not follow is not kept waiting for an engine that is gone. */
+/** Without `follow`, give up on an unreachable engine after this many retries. */
 const MAX_RETRIES = 5;
 
 /**
- * Answers what a manager asks for logs: one stream of messages for each thing asked, until it is
- * taken back or everything was sent. Source of the protocol: swarmkit agent/worker.go.
+ * Publishes one log stream per subscription, until the manager closes it or all lines are sent.
+ * Source of the protocol: swarmkit agent/worker.go.
  */
 export class LogPublisher {
   readonly #deps: LogPublisherDeps;
@@ -87,7 +87,7 @@ export class LogPublisher {
       }
     } catch (error) {
       if (errorCodeOf(error) !== "unimplemented") throw error;
-      await untilAborted(signal); // A manager without logs: nobody will ask.
+      await untilAborted(signal); // This manager has no log broker.
     } finally {
       controller.abort();
       release();
@@ -114,7 +114,7 @@ export class LogPublisher {
         await stream.send(makePublishLogsMessage({ subscriptionId, close: true }));
         await stream.finish();
       } finally {
-        queue.end(); // Nobody takes any more.
+        queue.end(); // Unblocks the producers.
       }
     };
     const collect = async (inner: AbortSignal): Promise<void> => {
@@ -124,7 +124,7 @@ export class LogPublisher {
     await runConcurrently(signal, [send, collect]);
   }
 
-  /** Puts all that is asked for into the queue; where the reader follows, until the signal aborts. */
+  /** Queues the selected log lines. With `follow`, continues until `signal` aborts. */
   async #collect(
     subscription: SubscriptionMessage,
     queue: BoundedQueue<LogMessage>,
@@ -151,7 +151,10 @@ export class LogPublisher {
     await Promise.all(reads.values());
   }
 
-  /** One task's part. What cannot be had is told in its place; only the reader's end ends it early. */
+  /**
+   * Queues the log of one task. A read failure becomes a warning line and does not end the
+   * subscription.
+   */
   async #read(
     task: Task,
     initialOptions: LogSubscriptionOptions,
@@ -178,7 +181,7 @@ export class LogPublisher {
         }
       }
       await clock.sleep(RETRY_MS, signal);
-      // From where it was interrupted.
+      // Resume after the last line sent.
       position.resume();
       const since = position.since([task.id]);
       if (since !== undefined) options = { ...initialOptions, since, tail: 0 };

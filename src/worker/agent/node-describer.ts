@@ -7,9 +7,9 @@ import type { Wake } from "../../system/async/wake.ts";
 export interface NodeDescriberDeps {
   readonly clock: Clock;
   readonly log: Log;
-  /** Reads the node from its engine; rejects while the engine does not answer. */
+  /** Reads the description from the engine. Rejects while the engine is unreachable. */
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
-  /** Description of a node that can run nothing; absent where the engine is part of this process. */
+  /** Describes a node that cannot run tasks. Absent if the engine runs in this process. */
   readonly describeWithoutEngine?: (() => NodeDescription) | undefined;
   /** Woken when the node should be described again. */
   readonly described: Wake;
@@ -19,7 +19,7 @@ export interface NodeDescriberDeps {
 const ENGINE_RESTART_MS = 15_000;
 const RETRY_MS = 1_000;
 
-/** Describes a node to its managers, also while its engine does not answer. */
+/** Produces the node description, with a fallback while the engine is unreachable. */
 export class NodeDescriber {
   readonly #deps: NodeDescriberDeps;
   #last: NodeDescription | undefined;
@@ -29,7 +29,7 @@ export class NodeDescriber {
     this.#deps = deps;
   }
 
-  /** Undefined: the managers keep the description that they have. */
+  /** Returns undefined if the managers should keep their current description. */
   async describe(signal: AbortSignal): Promise<NodeDescription | undefined> {
     const { clock, log, describe, describeWithoutEngine, described } = this.#deps;
     try {

@@ -12,22 +12,22 @@ import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";
 
-/** A connection that a manager has asked for, from this node's end. */
+/** This node's end of a passage opened by a manager. */
 export interface IncomingPassage {
   readonly call: PassageCall;
-  /** What the other side sends, until it has no more. */
+  /** Bytes from the client. */
   readonly received: AsyncIterable<Uint8Array>;
-  /** Resolves when there is room for more. */
+  /** Sends bytes to the client, with backpressure. */
   readonly send: (part: Uint8Array) => Promise<void>;
-  /** Says that nothing more follows. */
+  /** Closes the sending side. */
   readonly finish: () => Promise<unknown>;
 }
 
-/** What answers managers' requests for this node's own tasks' containers. */
+/** Serves managers' requests for the containers of this node's tasks. */
 export interface PassageServer {
   /**
-   * Serves one connection, and resolves when it is over. Nothing but the container of `task` may be
-   * reached through it.
+   * Serves one connection until it closes. Must allow access only to the container named in
+   * `passage.call`.
    */
   serve(passage: IncomingPassage, signal: AbortSignal): Promise<void>;
 }
@@ -40,15 +40,14 @@ export interface PassagesDeps {
 }
 
 const RETRY_MS = 500;
-/** A manager that knows nothing of passages may be replaced by one that does. */
+/** Keep retrying: the next leader may implement the Passages service. */
 const UNIMPLEMENTED_RETRY_MS = 30_000;
-/** So often a passage that is silent is tried. */
 const KEEPALIVE_MS = 10_000;
-/** No manager opens as many at once. */
+/** Above the leader's own limit of 128 per node. Further passages are refused. */
 const MAX_PASSAGES = 256;
 const TOO_MANY = "The node has too many requests for containers under way";
 
-/** Takes up the passages that the session's manager asks for; none outlives the session. */
+/** Accepts passages from the session's manager. All of them close when the session ends. */
 export class PassageAcceptor {
   readonly #deps: PassagesDeps;
 
@@ -56,7 +55,9 @@ export class PassageAcceptor {
     this.#deps = deps;
   }
 
-  /** Listens to one manager until `signal` aborts. Tasks run on whatever becomes of it. */
+  /**
+   * Listens to one manager until `signal` aborts. Failures are retried and do not end the session.
+   */
   async run(channel: Channel, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#deps;
     while (!signal.aborted) {
@@ -130,8 +131,8 @@ export class PassageAcceptor {
   }
 
   /**
-   * Ends a passage whose other side is gone: an engine that neither says nor takes anything, as of a
-   * command that sleeps, would go on waiting for it.
+   * Aborts the passage when a ping fails. Otherwise an idle connection, such as an exec of `sleep`,
+   * would stay open after its client has disconnected.
    */
   async #keepAlive(ping: () => Promise<void>, controller: AbortController): Promise<void> {
     const { signal } = controller;
@@ -156,10 +157,13 @@ export class PassageAcceptor {
     });
     const request = makeReceivePassageRequest({ passageId, refusal });
     const stream = channel.serverStream(PassagesService.Receive, request, { signal });
-    for await (const _ of stream); // It ends by an error.
+    for await (const _ of stream); // The stream ends with an error.
   }
 
-  /** A manager's word is not enough: this node knows itself which containers are its tasks'. */
+  /**
+   * Verifies locally that the container belongs to a task on this node, instead of trusting the
+   * manager.
+   */
   #refusalOf({ taskId, containerId }: PassageCall): string | undefined {
     const task = this.#deps.tasks.tasks.find(({ id }) => id === taskId);
     const ownContainerId =
@@ -170,11 +174,14 @@ export class PassageAcceptor {
   }
 }
 
-/** The call is made now: by it the manager knows that the passage was taken up. */
+/**
+ * Starts the streaming call immediately, because the manager treats the call as acceptance of the
+ * passage.
+ */
 function startEagerly<T>(messages: AsyncIterable<T>): AsyncIterable<T> {
   const iterator = messages[Symbol.asyncIterator]();
   const first = iterator.next();
-  first.catch(() => undefined); // Told to whoever reads it.
+  first.catch(() => undefined); // The generator rethrows the error.
   return (async function* (): AsyncGenerator<T> {
     const head = await first;
     if (head.done === true) return;

@@ -27,34 +27,36 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { AgentOptions } from "./agent-deps.ts";
 
-/** One session to be held with one manager. */
+/** Parameters of one session with one manager. */
 export interface SessionCall {
   readonly channel: Channel;
   readonly clock: Clock;
   readonly log: Log;
   readonly options: AgentOptions;
-  /** The session before this one; a leader that still has it lets it go on. */
+  /** Id of the previous session, which the leader resumes if it still exists. */
   readonly sessionId: string;
-  /** Undefined: the manager keeps the one that it has. */
+  /** If undefined, the manager keeps its current description. */
   readonly description: NodeDescription | undefined;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription | undefined>;
-  /** Set when `describe` has something new to say. */
+  /** Set when the description may have changed. */
   readonly described: Wake;
-  /** How long the manager may take to open it. */
   readonly openTimeoutMs: number;
   readonly onMessage: (message: SessionMessage) => void;
   readonly onAssignments: (message: AssignmentsMessage) => void;
-  /** Answers what the manager asks for logs until its stream ends. */
+  /** Serves log subscriptions until the manager ends the stream. */
   readonly answerLogs: (signal: AbortSignal) => Promise<void>;
-  /** Lets managers reach tasks' containers until its signal aborts; returns at once where none may. */
+  /** Accepts passages until `signal` aborts. Returns immediately if remote access is disabled. */
   readonly answerPassages: (signal: AbortSignal) => Promise<void>;
-  /** Hears of this node's networks until its signal aborts; returns at once where it has none. */
+  /**
+   * Receives network changes until `signal` aborts. Returns immediately if overlays are
+   * unsupported.
+   */
   readonly followNetworks: (sessionId: string, signal: AbortSignal) => Promise<void>;
-  /** Reports to the session until its signal aborts. */
+  /** Reports task statuses until `signal` aborts. */
   readonly report: (sessionId: string, signal: AbortSignal) => Promise<void>;
 }
 
-/** The node is not any more what it was described as: the session is to be opened anew. */
+/** Thrown to reopen the session with a new node description. */
 export class DescriptionChanged extends Error {
   override readonly name = "DescriptionChanged";
   readonly description: NodeDescription | undefined;
@@ -66,8 +68,8 @@ export class DescriptionChanged extends Error {
 }
 
 /**
- * Holds one session: beats, takes assignments, reports. Ends by throwing why: any part that fails
- * ends the whole. Source: swarmkit agent/session.go.
+ * Runs one session: sends heartbeats, receives assignments and reports statuses. Throws as soon as
+ * any of them fails. Source: swarmkit agent/session.go.
  */
 export async function runSession(call: SessionCall, signal: AbortSignal): Promise<void> {
   const { channel, clock, sessionId, description, openTimeoutMs } = call;
@@ -103,7 +105,7 @@ async function runOpenSession(
   messages: AsyncIterator<SessionMessage>,
   controller: AbortController,
 ): Promise<void> {
-  /** Whatever ends ends the session, whose own stream hangs on its controller. */
+  /** When one loop ends, abort the controller: that is the only way to close the session stream. */
   const endingSession =
     (work: (signal: AbortSignal) => Promise<void>) =>
     async (inner: AbortSignal): Promise<void> => {
@@ -167,12 +169,15 @@ async function sendHeartbeats(
   }
 }
 
-/** However often agents beat, a manager gets this long to answer. */
+/** Keeps a short heartbeat period from causing spurious timeouts. */
 const MIN_HEARTBEAT_TIMEOUT_MS = 1_000;
-/** A manager whose increments never fit is not asked in a tight loop. */
+/** Avoids a tight loop if assignments keep arriving out of sequence. */
 const RESYNC_MS = 200;
 
-/** A message that does not follow the one before it says that one was lost: ask for all anew. */
+/**
+ * A gap in the sequence means that a message was lost. The stream is then reopened to get the
+ * complete list.
+ */
 async function receiveAssignments(
   { channel, clock, log, onAssignments }: SessionCall,
   sessionId: string,

@@ -4,7 +4,7 @@ import { LogStream, makeLogAttr } from "../../model/generated/types.ts";
 import type { LogAttr, LogSubscriptionOptions, Timestamp } from "../../model/generated/types.ts";
 import type { LogLine } from "./engine.ts";
 
-/** The part of a container's logs that is asked for, as the engine's API wants it put. */
+/** Converts subscription options to query parameters of the Engine API. */
 export function logsQuery(options: LogSubscriptionOptions): Record<string, string | undefined> {
   const { streams, follow, tail, since } = options;
   const wants = (stream: LogStream): string =>
@@ -20,7 +20,7 @@ export function logsQuery(options: LogSubscriptionOptions): Record<string, strin
   };
 }
 
-/** How many of the last lines a `tail` of the protocol means, where -1 is none, -2 one and so on. */
+/** Converts SwarmKit's `tail` to a line count: -1 means no lines, -2 the last line, and so on. */
 export function linesOfTail(tail: number): number {
   if (tail < 0) return -tail - 1;
   throw new OperationalError(
@@ -29,7 +29,7 @@ export function linesOfTail(tail: number): number {
   );
 }
 
-/** From the engine's answer, in the form that a container with or without a terminal has. */
+/** Parses a log response, which is raw with a TTY and multiplexed without one. */
 export async function* logLines(
   bytes: AsyncIterable<Uint8Array>,
   tty: boolean,
@@ -48,14 +48,17 @@ interface Frame {
 const HEADER_BYTES = 8;
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
-/** Engines cut lines at 16 KiB; what they put before one is short. */
+/** Sanity limit. Engines split lines at 16 KiB and add only a short prefix. */
 const MAX_FRAME_BYTES = 1024 * 1024;
 const STREAMS: ReadonlyMap<number, LogStream> = new Map([
   [1, LogStream.LOG_STREAM_STDOUT],
   [2, LogStream.LOG_STREAM_STDERR],
 ]);
 
-/** Both streams in one: a header of stream and length, then so many bytes. Source: Engine API, attach. */
+/**
+ * Demultiplexes stdout and stderr. Each frame starts with its stream number and length. Source:
+ * Engine API, attach.
+ */
 async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
   let rest: Uint8Array = new Uint8Array();
   for await (const chunk of bytes) {
@@ -66,7 +69,7 @@ async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame
       if (rest.length < HEADER_BYTES + length) break;
       const payload = rest.slice(HEADER_BYTES, HEADER_BYTES + length);
       const stream = STREAMS.get(rest[0] ?? 0);
-      // The third kind tells that the engine itself failed meanwhile.
+      // Stream 3 carries errors of the engine itself.
       if (stream === undefined) throw protocolError(textOf(payload).trim());
       yield { stream, payload };
       rest = rest.subarray(HEADER_BYTES + length);
@@ -74,7 +77,7 @@ async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame
   }
 }
 
-/** A terminal has one stream, which comes bare. */
+/** A TTY has a single stream without framing. */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
   const stream = LogStream.LOG_STREAM_STDOUT;
   let rest: Uint8Array = new Uint8Array();
@@ -89,7 +92,10 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame>
   if (rest.length > 0) yield { stream, payload: rest };
 }
 
-/** `TIME ATTRIBUTES TEXT`; undefined for what has no time, which is the engine's own word. */
+/**
+ * Parses `TIME ATTRIBUTES TEXT`. Returns undefined for the engine's own messages, which have no
+ * timestamp.
+ */
 function parseLine(payload: Uint8Array): Omit<LogLine, "stream"> | undefined {
   const afterTime = payload.indexOf(SPACE);
   const afterAttrs = payload.indexOf(SPACE, afterTime + 1);
@@ -100,7 +106,9 @@ function parseLine(payload: Uint8Array): Omit<LogLine, "stream"> | undefined {
   return { timestamp, attrs, data: payload.slice(afterAttrs + 1) };
 }
 
-/** RFC 3339 with up to nine digits of a second's fraction. Some log drivers use the engine's time zone. */
+/**
+ * Parses RFC 3339 with up to nine fractional digits. Some log drivers use the engine's time zone.
+ */
 function timeOf(text: string): Timestamp | undefined {
   const [, whole, fraction = "", zone] =
     /^([^.Z]+?)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/.exec(text) ?? [];
@@ -111,7 +119,7 @@ function timeOf(text: string): Timestamp | undefined {
     : { seconds: ms / 1000, nanos: Number(fraction.padEnd(9, "0")) };
 }
 
-/** `key=value,key=value`, as in a query. */
+/** Parses URL-encoded `key=value,key=value`. */
 function attrsOf(text: string): LogAttr[] {
   if (text === "") return [];
   return text.split(",").map((pair) => {
@@ -124,7 +132,7 @@ function urlDecode(text: string): string {
   try {
     return decodeURIComponent(text.replaceAll("+", " "));
   } catch {
-    return text; // Not encoded after all.
+    return text; // Not URL-encoded.
   }
 }
 

@@ -1,10 +1,10 @@
 import type { RequestedNetwork } from "../../model/labels/requested-networks.ts";
 
-/** One of this node's networks as the engine shall have it: a bridge of its own kind. */
+/** The engine's bridge network for one overlay. */
 export interface EngineNetwork {
   readonly networkId: string;
   readonly name: string;
-  /** The interface's name. */
+  /** Name of the bridge interface. */
   readonly bridge: string;
   readonly subnets: readonly string[];
   /** This node's own address in each subnet. */
@@ -13,43 +13,52 @@ export interface EngineNetwork {
   readonly internal: boolean;
 }
 
-/** A container that runs and is on some of these networks, whoever started it. */
+/** A running task container or standalone container that is connected to an overlay. */
 export interface AttachedContainer {
   readonly containerId: string;
-  /** Of its first process, as this machine counts. */
+  /** Host pid of the container's init process. */
   readonly pid: number;
-  /** Whom it wants asked what this node does not know; empty: this machine's own. */
+  /** Upstream nameservers for external names. If empty, the host's are used. */
   readonly nameservers: readonly string[];
   readonly places: readonly { readonly networkId: string; readonly addresses: readonly string[] }[];
 }
 
-/** A container that somebody else runs, and that asks to be on networks of the cluster. */
+/** A container outside any service whose label requests swarm networks. */
 export interface StandaloneContainer {
   readonly id: string;
   readonly name: string;
   readonly networks: readonly RequestedNetwork[];
 }
 
-/** Where those are found that ask. */
+/** Lists and watches standalone containers that request swarm networks. */
 export interface StandaloneContainers {
   asking(signal: AbortSignal): Promise<readonly StandaloneContainer[]>;
-  /** Calls `onChange` whenever one begins to run, until `signal` aborts or the engine ends it. */
+  /**
+   * Calls `onChange` whenever such a container starts, until `signal` aborts or the event stream
+   * ends.
+   */
   followAsking(onChange: () => void, signal: AbortSignal): Promise<void>;
 }
 
 /**
- * The part of an engine that joins containers to networks. Every method may be repeated. Errors are
- * `OperationalError`s in the engine's own words.
+ * Network operations of an engine. All methods are idempotent. Errors are `OperationalError`s with
+ * the engine's message.
  */
 export interface EngineNetworks extends StandaloneContainers {
-  /** Those of this node, as they are in the engine. */
+  /** Lists only the networks that this node created. */
   list(signal: AbortSignal): Promise<readonly EngineNetwork[]>;
   create(network: EngineNetwork, signal: AbortSignal): Promise<void>;
-  /** Refused with `permissionDenied` while a container is on it; what is not there is gone. */
+  /**
+   * Fails with `permissionDenied` while a container is connected. Succeeds if the network does not
+   * exist.
+   */
   remove(networkId: string, signal: AbortSignal): Promise<void>;
   containers(signal: AbortSignal): Promise<readonly AttachedContainer[]>;
-  /** Undefined where it does not run, or is on none of them. */
+  /** Returns undefined if the container is not running or not connected to an overlay. */
   container(containerId: string, signal: AbortSignal): Promise<AttachedContainer | undefined>;
-  /** Calls `onChange` for each container that joins or leaves one, until `signal` aborts or the engine ends it. */
+  /**
+   * Calls `onChange` for each container that connects or disconnects, until `signal` aborts or the
+   * event stream ends.
+   */
   follow(onChange: (containerId: string) => void, signal: AbortSignal): Promise<void>;
 }

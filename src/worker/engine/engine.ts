@@ -13,75 +13,76 @@ import type {
 import type { TaskFile } from "../../model/task/task-file.ts";
 
 /**
- * What runs tasks on this node: Docker Engine, plain processes, or a simulation.
+ * Runs tasks on this node. Implemented with Docker Engine, with plain processes and in the
+ * simulator.
  *
- * Every method may be repeated: after a failure, a cancelled call or a restart of this daemon, the
- * same call again finds what is there and goes on from it. The methods of one task are called one
- * after another, never two at once; those of different tasks freely side by side.
+ * All methods are idempotent, so they can be repeated after a failure, a cancellation or a daemon
+ * restart. Calls for one task are sequential; calls for different tasks may be concurrent.
  *
- * Errors are `OperationalError`s in the engine's own words. `isTemporary` tells those that are worth
- * another try from those that end the task. An aborted signal ends a wait and throws its reason; a
- * change that was under way in the engine is completed first, so that nothing appears afterwards.
+ * Errors are `OperationalError`s with the engine's message. Those for which `isTemporary` is true
+ * are retried; others fail the task. An abort ends a wait and throws the signal's reason. A
+ * mutation in flight completes first, so that it cannot take effect later.
  */
 export interface Engine {
-  /** What this node can run, as its managers need to know. */
+  /** Returns the node's platform, resources and plugins. */
   describe(signal: AbortSignal): Promise<NodeDescription>;
   /**
-   * Puts the files of a task where its container will find them, in memory only; before `prepare` and
-   * before `start`, for those of an earlier life of this machine are gone. `remove` takes them away.
+   * Writes a task's secrets and configs to tmpfs. Call it before both `prepare` and `start`,
+   * because a reboot erases the files. `remove` deletes them.
    */
   provide(task: Task, files: readonly TaskFile[], signal: AbortSignal): Promise<void>;
-  /** Takes a task's files away: it has ended. */
+  /** Removes the files of a task that has ended. */
   withdraw(taskId: string): Promise<void>;
-  /** The tasks that have files, whether they are known otherwise or not. */
+  /** Returns the ids of all tasks that have files, including tasks without a container. */
   provided(): Promise<readonly string[]>;
   /** Makes a task ready to start: finds or pulls the image, creates the container. */
   prepare(task: Task, signal: AbortSignal): Promise<void>;
   /**
-   * Starts a task, unless it was started before; resolves when it was started and, where it has a
-   * health check, is healthy. A task that ends before it is healthy was not started.
+   * Starts a task unless it was already started. If it has a health check, waits until it is
+   * healthy, and throws if it fails first.
    */
   start(task: Task, signal: AbortSignal): Promise<void>;
-  /** Resolves when a started task has ended, however long that takes and whatever becomes of the engine. */
+  /** Resolves when a started task exits. Has no timeout and survives engine restarts. */
   wait(task: Task, signal: AbortSignal): Promise<Exit>;
-  /** Stops a task by its stop signal and, after its grace period, by force. Nothing to stop is no error. */
+  /**
+   * Sends the stop signal, then kills the task after its grace period. Succeeds if the task is not
+   * running.
+   */
   shutDown(task: Task, signal: AbortSignal): Promise<void>;
-  /** Stops a task if it runs, and removes every trace of it. Nothing to remove is no error. */
+  /** Stops a task and removes its container and files. Succeeds if they do not exist. */
   remove(taskId: string, signal: AbortSignal): Promise<void>;
-  /** What there is of a task; undefined before `prepare` and after `remove`. */
+  /** Returns undefined before `prepare` and after `remove`. */
   inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined>;
-  /** All tasks of ours in this engine: what a restarted daemon has to adopt or to remove. */
+  /** Lists this daemon's tasks, so that it can adopt or remove them after a restart. */
   list(signal: AbortSignal): Promise<readonly EngineTask[]>;
   /**
-   * What a task has printed, in the part that `options` ask for. Without `follow` it ends with what
-   * there is; with it, when the task has ended, and it waits for one that was not started yet.
-   * Times within one of a task's streams never go back. A slow reader holds the engine back.
+   * Streams a task's output, with backpressure. With `follow`, waits for the task to start and ends
+   * when it exits. Timestamps never decrease within one stream.
    */
   logs(task: Task, options: LogSubscriptionOptions, signal: AbortSignal): AsyncIterable<LogLine>;
-  /** Ends what this object does in the background. Tasks run on. */
+  /** Stops background work. Tasks keep running. */
   close(): Promise<void>;
 }
 
-/** A line that a task printed, its end included; long lines come in pieces. */
+/** One line of output, including its newline. Long lines are split into several. */
 export interface LogLine {
   readonly timestamp: Timestamp;
   readonly stream: LogStream;
   readonly data: Uint8Array;
-  /** What the engine's log driver was asked to add. */
+  /** Extra attributes added by the log driver. */
   readonly attrs: readonly LogAttr[];
 }
 
-/** How a task ended. */
 export interface Exit {
   readonly exitCode: number;
-  /** Why it counts as a failure; absent when it ended well. */
+  /** Failure message. Absent on success. */
   readonly error?: string | undefined;
 }
 
-/** What a status report tells of a task's container. */
+/** Container details for a status report. */
 export interface RunStatus {
   readonly container: ContainerStatus;
-  /** The host ports that it got. */
+  /** Bound host ports. */
   readonly ports?: PortStatus | undefined;
 }
 
@@ -90,15 +91,15 @@ export interface EngineTask {
   readonly running: boolean;
 }
 
-/** Whether the same call may succeed later: the engine could not be reached, or was not itself. */
+/** Returns true if the engine was unavailable or timed out, so that a retry may succeed. */
 export function isTemporary(error: unknown): boolean {
   const code = errorCodeOf(error);
   return code === "unavailable" || code === "deadlineExceeded";
 }
 
 /**
- * How a task's end is told, in the words that people know from Docker. `cause` is what is known
- * beyond the code. Source: moby daemon/cluster/executor/container/errors.go.
+ * Describes an exit; the texts are Docker's. `cause` adds detail such as "out of memory". Source:
+ * moby daemon/cluster/executor/container/errors.go.
  */
 export function exitOf(exitCode: number, cause: string | undefined): Exit {
   if (exitCode === 0 && cause === undefined) return { exitCode };

@@ -3,7 +3,7 @@ import { OperationalError, errorCodeOf, messageOf, type ErrorCode } from "../../
 /** Out of file descriptors, processes or memory: the same call may succeed later. */
 const EXHAUSTED = ["EMFILE", "ENFILE", "EAGAIN", "ENOMEM"];
 
-/** `unavailable`, so that the task is tried again, or `failedPrecondition`, which ends it. */
+/** Returns `unavailable` to retry the step, or `failedPrecondition` to fail the task. */
 export function failureCode(error: unknown): ErrorCode {
   return isExhausted(error) || errorCodeOf(error) === "unavailable"
     ? "unavailable"
@@ -11,8 +11,8 @@ export function failureCode(error: unknown): ErrorCode {
 }
 
 /**
- * For a read whose failure means that the file does not exist: returns `missing`, but throws when this
- * process is out of file descriptors, or a running task would look like one that was never started.
+ * Returns a catch handler that turns a failed read into `missing`. It throws on resource
+ * exhaustion, which would otherwise make a running task look as if it never started.
  */
 export function unlessExhausted<T>(missing: T): (error: unknown) => T {
   return (error) => {

@@ -1,8 +1,8 @@
 import { isRecord } from "../../base/object/is-record.ts";
 
 /**
- * A way into JSON that another program wrote: what is missing or of another type reads as nothing,
- * because what an engine leaves out depends on its version.
+ * Lenient JSON reader: missing or mistyped values read as empty, because the fields an engine sends
+ * depend on its version.
  */
 export class JsonView {
   readonly #value: unknown;
@@ -11,16 +11,15 @@ export class JsonView {
     this.#value = value;
   }
 
-  /** Parses text; text that is no JSON reads as nothing. */
+  /** Invalid JSON yields an empty view. */
   static parse(text: string): JsonView {
     try {
       return new JsonView(JSON.parse(text));
     } catch {
-      return new JsonView(undefined); // An engine behind a broken proxy says anything.
+      return new JsonView(undefined); // For example, a proxy's error page.
     }
   }
 
-  /** The part at a path of keys. */
   at(...path: readonly string[]): JsonView {
     let value = this.#value;
     for (const key of path) {
@@ -49,7 +48,7 @@ export class JsonView {
     return Array.isArray(this.#value) ? this.#value.map((item) => new JsonView(item)) : [];
   }
 
-  /** The entries of an object, in the order of their keys. */
+  /** Returns an object's entries, sorted by key. */
   entries(): [string, JsonView][] {
     if (!isRecord(this.#value)) return [];
     const entries = Object.entries(this.#value).sort(([a], [b]) => (a < b ? -1 : 1));

@@ -15,7 +15,7 @@ import { dirname, join } from "node:path";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import { failureCode, unlessExhausted } from "./exhaustion.ts";
 
-/** One file, and where it lies in its task's directory. */
+/** `path` is relative to the task's directory. */
 export interface MemoryFile {
   readonly path: string;
   readonly uid: number;
@@ -24,17 +24,17 @@ export interface MemoryFile {
   readonly data: Uint8Array;
 }
 
-/** Source: statfs(2). */
+/** Magic numbers of tmpfs and ramfs. Source: statfs(2). */
 const IN_MEMORY: readonly number[] = [0x01021994, 0x858458f6];
 
 /**
- * Files of tasks that must never be on a disk: a directory a task, in a file system in memory, which
- * only root can look into. The directory of a task is there wholly or not at all.
+ * Stores task files that must never reach a disk. Each task has a private directory on tmpfs, which
+ * is created atomically.
  */
 export class MemoryFiles {
   readonly #directory: string;
 
-  /** `directory` is this daemon's own; it is made when there is something to put there. */
+  /** `directory` is private to this daemon and is created on first use. */
   constructor(directory: string) {
     this.#directory = directory;
   }
@@ -43,7 +43,7 @@ export class MemoryFiles {
     return join(this.#directory, taskId, path);
   }
 
-  /** Puts a task's files there, unless they are. `owner` alone may look into the directory. */
+  /** Writes a task's files unless they exist. Only `owner` can read the directory. */
   async provide(taskId: string, files: readonly MemoryFile[], owner = 0): Promise<void> {
     const taskDirectory = join(this.#directory, taskId);
     if (await exists(taskDirectory)) return;
@@ -69,21 +69,20 @@ export class MemoryFiles {
     }
   }
 
-  /** Takes a task's files away. */
   async withdraw(taskId: string): Promise<void> {
     await rm(join(this.#directory, taskId), { recursive: true, force: true });
-    await rmdir(this.#directory).catch(() => undefined); // Other tasks have some.
+    await rmdir(this.#directory).catch(() => undefined); // Fails while other tasks have files.
   }
 
-  /** The tasks that have files; a draft counts as one of a task that nobody knows. */
+  /** Includes leftover temporary directories, so that they are swept like unknown tasks. */
   async taskIds(): Promise<readonly string[]> {
     return readdir(this.#directory).catch(unlessExhausted<string[]>([]));
   }
 
-  /** Makes the directory and makes sure that it is what it must be. */
+  /** Creates the directory and verifies its owner, mode and file system. */
   async #prepare(): Promise<void> {
     await mkdir(dirname(this.#directory), { recursive: true, mode: 0o711 });
-    await mkdir(this.#directory, { mode: 0o711 }).catch(() => undefined); // Looked at below.
+    await mkdir(this.#directory, { mode: 0o711 }).catch(() => undefined); // Verified below.
     const stats = await lstat(this.#directory);
     const { uid: ownUid } = userInfo();
     if (!stats.isDirectory() || stats.uid !== ownUid || (stats.mode & 0o022) !== 0) {

@@ -2,43 +2,45 @@ import { chown, mkdir, readFile, readdir, rename, rm, stat, writeFile } from "no
 import { dirname, join } from "node:path";
 import { unlessExhausted } from "./exhaustion.ts";
 
-/** What is needed to stop a task whose spec nobody has any more. */
+/** Stored on disk, so that a task can be stopped after its spec is gone. */
 export interface StopPlan {
   readonly signal: NodeJS.Signals;
   readonly graceMs: number;
-  /** Whose processes the task's are, when not the daemon's: it cannot pass off others as its own. */
+  /**
+   * The task's user, if not the daemon's. Prevents the task from passing off another user's process
+   * as its own.
+   */
   readonly uid?: number | undefined;
 }
 
-/** Where a process is in its life, and what is left of it. */
 export type ProcessState =
   | { readonly phase: "absent" }
   | { readonly phase: "prepared" }
-  /** Claimed by a wrapper that has not yet told its process id. */
+  /** A wrapper has claimed the task but has not written its pid yet. */
   | { readonly phase: "starting" }
   | { readonly phase: "running"; readonly programPid: number; readonly group: number }
-  /** `group` is there when processes may be left in it, and it is certainly still ours. */
+  /** `group` is set if the process group may still have members and its id has not been reused. */
   | { readonly phase: "ended"; readonly exitCode: number; readonly group: number | undefined };
 
-/** The code of a process that was killed: the one end that no wrapper can write down. */
+/** Exit code for SIGKILL, the only exit that the wrapper cannot record. */
 const KILLED = 137;
 
 /**
- * The directory of one task. Its files are the only memory there is of the process, so that any
- * later life of the daemon knows as much as the one that started it:
+ * The directory of one task. All process state is stored here, so that a restarted daemon can
+ * adopt the process:
  *
- *     plan.json          how to stop it, written by `prepare`
- *     status/            the current directory of the wrapper, which writes into it:
- *            claim/      whoever makes this runs the program; nobody runs it again
+ *     plan.json          stop signal and grace period, written by `prepare`
+ *     status/            working directory of the wrapper:
+ *            claim/      lock: only the wrapper that creates it runs the program
  *            wrapper     boot id and /proc/PID/stat of the wrapper
- *            program     the same of the program
+ *            program     the same for the program
  *            exit        the program's exit code
- *     work/              the current directory of the program, unless it has another
+ *     work/              default working directory of the program
  *     stdout.log stderr.log
  */
 export class ProcessFiles {
   readonly directory: string;
-  /** Changes in here, and only here, are changes of the state. */
+  /** All state changes happen in this directory, so it is the only one to watch. */
   readonly status: string;
 
   constructor(directory: string) {
@@ -53,7 +55,7 @@ export class ProcessFiles {
       await mkdir(part, { recursive: true });
       if (user !== undefined) await chown(part, user.uid, user.gid);
     }
-    // The plan is last, and whole: where there is a plan, the task is prepared.
+    // Write the plan last and atomically: its existence marks the task as prepared.
     const temporary = join(this.directory, "plan.tmp");
     await writeFile(temporary, JSON.stringify({ ...plan, uid: user?.uid }));
     await rename(temporary, join(this.directory, "plan.json"));
@@ -62,7 +64,7 @@ export class ProcessFiles {
   /** Undefined for a task that is not prepared. */
   async plan(): Promise<StopPlan | undefined> {
     const text = await readText(join(this.directory, "plan.json"));
-    return text === "" ? undefined : (JSON.parse(text) as StopPlan); // We wrote it ourselves.
+    return text === "" ? undefined : (JSON.parse(text) as StopPlan); // Written by `prepare`.
   }
 
   async state(): Promise<ProcessState> {
@@ -72,7 +74,7 @@ export class ProcessFiles {
     if (!names.includes("claim")) return { phase: "prepared" };
     const wrapper = identityOf(await this.#read("wrapper"));
     if (wrapper === undefined) return { phase: "starting" };
-    // In this order: an exit that is written between the two looks is found by the second.
+    // Check the process first, so that an exit between the two reads is not mistaken for a kill.
     const holder = await holderOf(wrapper, plan.uid);
     const exit = await this.#read("exit");
     if (exit === "" && holder === "same") {
@@ -80,7 +82,7 @@ export class ProcessFiles {
       if (program === undefined) return { phase: "starting" };
       return { phase: "running", group: wrapper.pid, programPid: program.pid };
     }
-    // A number is not given away again while a group of that number has members.
+    // The kernel does not reuse a pid while a process group with that id has members.
     const group = holder === "other" ? undefined : wrapper.pid;
     return { phase: "ended", exitCode: exit === "" ? KILLED : Number.parseInt(exit, 10), group };
   }
@@ -94,14 +96,14 @@ export class ProcessFiles {
   }
 }
 
-/** A process, told apart from a later one of the same number. */
+/** Identifies a process across pid reuse and reboots. */
 interface ProcessIdentity {
   readonly pid: number;
   readonly startTime: string;
   readonly bootId: string;
 }
 
-/** From a boot id and a line of /proc/PID/stat. Source: proc(5), fields 1, 3 and 22. */
+/** Parses a boot id followed by a line of /proc/PID/stat. Source: proc(5), fields 1, 3 and 22. */
 function identityOf(text: string): (ProcessIdentity & { readonly isDead: boolean }) | undefined {
   const [bootId = "", line = ""] = text.split("\n");
   const fields = line.slice(line.lastIndexOf(")") + 2).split(" ");
@@ -110,7 +112,7 @@ function identityOf(text: string): (ProcessIdentity & { readonly isDead: boolean
   return { pid: Number.parseInt(line, 10), startTime, bootId, isDead: fields[0] === "Z" };
 }
 
-/** Who has a process's number now: the process itself, another one, or none that runs. */
+/** Checks if the pid now belongs to the same process, to another process or to no live process. */
 async function holderOf(
   process: ProcessIdentity,
   uid: number | undefined,
@@ -132,7 +134,7 @@ async function ownerOf(pid: number): Promise<number | undefined> {
   );
 }
 
-/** A file's text; nothing when there is none. */
+/** Returns "" if the file does not exist. */
 async function readText(path: string): Promise<string> {
   return readFile(path, "utf8").catch(unlessExhausted(""));
 }

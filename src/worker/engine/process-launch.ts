@@ -9,12 +9,12 @@ import type { ProcessFiles } from "./process-files.ts";
 import { startProgram } from "./start-program.ts";
 
 /**
- * Runs the program ("$@", in directory $1) and writes down how it went. It leads a session and a
- * process group of its own, so it outlives the daemon, and one signal reaches all that the program
- * started. Of two wrappers for one task only one goes on: the one whose mkdir succeeds.
+ * Runs the program ("$@", in directory $1) and records its exit code. The wrapper leads its own
+ * session and process group, so it outlives the daemon and one signal reaches all descendants.
+ * `mkdir claim` ensures that only one wrapper per task proceeds.
  *
- * It has to survive the program's stop signal to write down the exit code, so it handles every
- * signal; a handled signal, unlike an ignored one, is itself again in the program.
+ * The wrapper must survive the stop signal to record the exit code, so it traps every signal.
+ * Unlike ignored signals, trapped signals are reset to their defaults in the program.
  */
 const WRAPPER = `
 mkdir claim 2>/dev/null || exit 0
@@ -29,7 +29,7 @@ cat $boot /proc/$$/stat > wrapper.tmp && mv wrapper.tmp wrapper
 echo $? > exit.tmp && mv exit.tmp exit
 kill -9 0`;
 
-/** Where programs are looked for when neither the task nor the daemon says otherwise. */
+/** Used if neither the task nor the daemon sets PATH. */
 const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export interface Launch {
@@ -39,7 +39,7 @@ export interface Launch {
   readonly user: { readonly uid: number; readonly gid: number } | undefined;
 }
 
-/** What a spec asks for, in the terms of this machine. */
+/** Resolves a spec's command, environment, directory and user on this host. */
 export async function planLaunch(
   spec: ContainerSpec,
   inherited: Readonly<Record<string, string>>,
@@ -47,13 +47,14 @@ export async function planLaunch(
   return {
     argv: [...spec.command, ...spec.args],
     environment: { PATH: DEFAULT_PATH, ...inherited, ...variablesOf(spec.env) },
-    // Relative to the status directory: its user may not be able to come here from the root.
+    // Relative to the status directory, because the task's user may not be able to traverse the
+    // full path.
     workingDirectory: spec.dir === "" ? "../work" : resolve("/", spec.dir),
     user: spec.user === "" ? undefined : await lookUpUser(spec.user),
   };
 }
 
-/** Starts the wrapper of a prepared task; resolves when there is a process. */
+/** Starts the wrapper of a prepared task. Resolves once it is spawned. */
 export async function launch(plan: Launch, files: ProcessFiles): Promise<void> {
   const { argv, environment, workingDirectory, user } = plan;
   await findProgram(plan, files.status);
@@ -79,22 +80,22 @@ export async function launch(plan: Launch, files: ProcessFiles): Promise<void> {
   }
 }
 
-/** The daemon may have more than tasks are to have. */
+/** Tasks must not inherit the daemon's raised priority. */
 function resetPriority(pid: number): void {
   if (getPriority() >= 0) return;
   try {
     setPriority(pid, 0);
   } catch {
-    // It has ended already.
+    // The process has already exited.
   }
 }
 
-/** The number of a signal by any of its names: "SIGTERM", "TERM", "15". */
+/** Normalizes "SIGTERM", "TERM" or "15" to a signal name. */
 export function signalOf(name: string): NodeJS.Signals {
   if (name === "") return "SIGTERM";
   const fullName = name.toUpperCase().replace(/^(?!SIG)(?=[A-Z])/, "SIG");
   for (const [signal, number] of Object.entries(osConstants.signals)) {
-    // The table's keys are the type's members.
+    // The keys of this table are exactly `NodeJS.Signals`.
     if (signal === fullName || String(number) === name) return signal as NodeJS.Signals;
   }
   throw new OperationalError(
@@ -103,7 +104,10 @@ export function signalOf(name: string): NodeJS.Signals {
   );
 }
 
-/** A shell would only tell by an exit code, when it is too late to say that the task never ran. */
+/**
+ * Throws if the program is missing. The shell would report that only as an exit code, after the
+ * task counts as started.
+ */
 async function findProgram(
   { argv, environment, workingDirectory: relative }: Launch,
   status: string,
@@ -147,7 +151,7 @@ function variablesOf(env: readonly string[]): Record<string, string> {
   );
 }
 
-/** From `user`, `user:group`, by names or numbers. Source: docker run --user. */
+/** Resolves `user` or `user:group`, as names or numeric ids. Source: docker run --user. */
 async function lookUpUser(text: string): Promise<{ uid: number; gid: number }> {
   const [user = "", group] = text.split(":");
   const users = await readFile("/etc/passwd", "utf8").catch(unlessExhausted(""));
@@ -162,7 +166,7 @@ async function lookUpUser(text: string): Promise<{ uid: number; gid: number }> {
   );
 }
 
-/** The fields of the line of a user or group, by name or number. */
+/** Returns the fields of an entry in /etc/passwd or /etc/group. */
 function entryOf(table: string, nameOrId: string): readonly string[] | undefined {
   const rows = table.split("\n").map((line) => line.split(":"));
   return (

@@ -8,9 +8,8 @@ import { linesOfTail } from "./docker-logs.ts";
 import type { LogLine } from "./engine.ts";
 import { unlessExhausted } from "./exhaustion.ts";
 
-/** A file that grew to this is put aside, and the one put aside before it is gone. */
+/** A log file is rotated at this size. One rotated file is retained. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
-/** How often a follower looks for more. */
 const POLL_MS = 200;
 const NEWLINE = 0x0a;
 const MS_PER_S = 1000;
@@ -21,22 +20,22 @@ const STREAMS = [
   [LogStream.LOG_STREAM_STDERR, "stderr"],
 ] as const;
 
-/** What is known of one file beyond its bytes. Offsets count from the first byte ever printed. */
+/** Timestamps and rotation state of one log. Offsets count from the first byte ever written. */
 interface LogIndex {
-  /** The offset at which the current file begins, and the one put aside. */
+  /** Start offsets of the current file and the rotated file. */
   base: number;
   asideBase: number;
-  /** Up to here every byte has its moment. */
+  /** All bytes before this offset have a timestamp. */
   seen: number;
-  /** From which offset on bytes were first seen at which moment. */
+  /** Start offset and time of each chunk of new output. */
   marks: [from: number, atMs: number][];
 }
 
 /**
- * What a process printed. It writes into its files itself, so that it can outlive the daemon; when it
- * printed what is noted by whoever looks: exact to a second while a daemon waits for the task.
- * A file that grew too large is copied aside and cut, which a program that appends does not notice;
- * what it prints in the very moment of the cut is lost, as with logrotate's copytruncate.
+ * Reads and rotates the output of a process. The process writes its log files directly, so that it
+ * can outlive the daemon. Timestamps come from polling, and are accurate to one second while a
+ * daemon waits for the task. Rotation works like logrotate's copytruncate: output written during
+ * the truncation is lost.
  */
 export class ProcessLogs {
   readonly #directory: string;
@@ -48,7 +47,7 @@ export class ProcessLogs {
     this.#clock = clock;
   }
 
-  /** Notes what is new, and keeps the files from growing without end. */
+  /** Timestamps new output and rotates oversized files. */
   scan(): Promise<void> {
     const scan = this.#lastScan.then(async () => {
       for (const [, name] of STREAMS) await this.#scanFile(name);
@@ -57,7 +56,7 @@ export class ProcessLogs {
     return scan;
   }
 
-  /** Notes now and then until `signal` aborts. */
+  /** Scans once a second until `signal` aborts. */
   async record(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.scan().catch(() => undefined); // The task is being removed.
@@ -65,7 +64,7 @@ export class ProcessLogs {
     }
   }
 
-  /** The lines that are asked for; with `follow`, those to come until `isOver`. */
+  /** Yields the selected lines. With `follow`, polls for more until `hasEnded` returns true. */
   async *read(
     options: LogSubscriptionOptions,
     hasEnded: () => Promise<boolean>,
@@ -154,7 +153,7 @@ export class ProcessLogs {
     const path = join(this.#directory, `${name}.times`);
     const text = await readFile(path, "utf8").catch(unlessExhausted(""));
     if (text === "") return { base: 0, asideBase: 0, seen: 0, marks: [] };
-    return JSON.parse(text) as LogIndex; // We wrote it ourselves.
+    return JSON.parse(text) as LogIndex; // Written by `#writeIndex`.
   }
 
   async #writeIndex(name: string, index: LogIndex): Promise<void> {
@@ -164,18 +163,18 @@ export class ProcessLogs {
   }
 }
 
-/** Notes that everything up to `end` is there now; false when that was known. */
+/** Timestamps the bytes up to `end`. Returns false if there are no new bytes. */
 function addMark(index: LogIndex, end: number, nowMs: number): boolean {
   if (end <= index.seen) return false;
   const [from, atMs] = index.marks.at(-1) ?? [0, 0];
-  // Bytes of one mark are a nanosecond apart: the next mark comes after all of them.
+  // Each byte adds 1 ns to its mark's time, so the next mark must start after all of them.
   const earliestMs = atMs + Math.ceil((index.seen - from) / NANOS_PER_MS);
   index.marks.push([index.seen, Math.max(nowMs, earliestMs)]);
   index.seen = end;
   return true;
 }
 
-/** Those for bytes that are gone, but for the one that the oldest byte kept belongs to. */
+/** Drops marks that cover only discarded bytes. */
 function dropOldMarks(index: LogIndex): void {
   const { marks, asideBase } = index;
   const first = marks.findLastIndex(([from]) => from <= asideBase);

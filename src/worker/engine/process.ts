@@ -39,32 +39,32 @@ import { ProcessLogs } from "./process-logs.ts";
 import { launch, planLaunch, signalOf } from "./process-launch.ts";
 
 export interface ProcessOptions {
-  /** Where tasks have their directories; this daemon's own, the same after every restart. */
+  /** Parent of the task directories. Private to this daemon and stable across restarts. */
   readonly directory: string;
-  /** This daemon's own, in memory: where files of tasks are. */
+  /** Private tmpfs directory for secrets and configs. */
   readonly memoryDirectory: string;
-  /** What tasks inherit, such as PATH. */
+  /** Variables that tasks inherit, such as PATH. */
   readonly environment: Readonly<Record<string, string>>;
   readonly clock: Clock;
 }
 
-/** As long as Docker gives a container. */
+/** Docker's default. */
 const DEFAULT_GRACE_MS = 10_000;
 const DEFAULT_PLAN: StopPlan = { signal: "SIGTERM", graceMs: DEFAULT_GRACE_MS };
-/** What tells a program where its files are. */
+/** Environment variables that point to a task's secrets and configs. */
 const FILE_VARIABLES: Readonly<Record<TaskFile["kind"], string>> = {
   secret: "SKEIN_SECRETS",
   config: "SKEIN_CONFIGS",
 };
 const START_TIMEOUT_MS = 30_000;
-/** A killed process writes nothing down: it is looked for this often. */
+/** Polling detects a killed wrapper, which writes no exit file. */
 const RESYNC_INTERVAL_MS = 1000;
 const NANOS_PER_CPU = 1_000_000_000;
 
 /**
- * Tasks as plain processes of this machine: no image, no isolation, no limits. For trying things
- * out where there is no container engine. Processes outlive the daemon; all that is known of them
- * is in files, so the next daemon goes on where the last one stopped.
+ * Runs tasks as plain host processes, without images, isolation or limits. Meant for trying Skein
+ * without a container engine. Processes outlive the daemon, and their state is stored in files so
+ * that the next daemon can adopt them.
  */
 export class ProcessEngine implements Engine {
   readonly #directory: string;
@@ -90,7 +90,7 @@ export class ProcessEngine implements Engine {
       }),
       engine: makeEngineDescription({
         engineVersion: "process",
-        // A process is on its host's network, and on no other.
+        // Processes can use only the host network.
         plugins: [makePluginDescription({ type: "Network", name: "host" })],
       }),
     });
@@ -200,7 +200,7 @@ export class ProcessEngine implements Engine {
   }
 
   async close(): Promise<void> {
-    // Nothing goes on in the background.
+    // There is no background work to stop.
   }
 
   async #stop(files: ProcessFiles, signal: AbortSignal): Promise<void> {
@@ -210,7 +210,7 @@ export class ProcessEngine implements Engine {
     if (state.phase === "ended") killRest(state);
   }
 
-  /** By the signal it was given for that, and by force when its time is over. */
+  /** Sends the stop signal, then SIGKILL after the grace period. */
   async #terminate(files: ProcessFiles, group: number, signal: AbortSignal): Promise<void> {
     const { signal: stopSignal, graceMs } = (await files.plan()) ?? DEFAULT_PLAN;
     signalGroup(group, stopSignal);
@@ -225,7 +225,7 @@ export class ProcessEngine implements Engine {
     }
   }
 
-  /** Between being launched and saying so lie a few file operations of the wrapper. */
+  /** Waits until the wrapper has written its pid files. */
   #waitForStart(files: ProcessFiles, signal: AbortSignal): Promise<ProcessState> {
     const hasStarted = (state: ProcessState): boolean =>
       state.phase === "running" || hasEnded(state);
@@ -234,7 +234,10 @@ export class ProcessEngine implements Engine {
     );
   }
 
-  /** Looks whenever the wrapper has written something, and now and then because it may be dead. */
+  /**
+   * Waits until `isSatisfied` returns true. Watches the status directory, and also polls in case
+   * the wrapper was killed.
+   */
   async #observe(
     files: ProcessFiles,
     isSatisfied: (state: ProcessState) => boolean,
@@ -256,7 +259,7 @@ export class ProcessEngine implements Engine {
     }
   }
 
-  /** Tells a program where its secrets and configs are: nothing can be mounted for it. */
+  /** A plain process has no mounts, so it finds its secrets and configs through these variables. */
   #fileVariables(taskId: string, spec: ContainerSpec): Readonly<Record<string, string>> {
     const kinds = new Set(fileMounts(spec).map(({ kind }) => kind));
     return Object.fromEntries(
@@ -264,7 +267,7 @@ export class ProcessEngine implements Engine {
     );
   }
 
-  /** Notes what the task prints while `work` waits for it. */
+  /** Timestamps the task's output while `work` runs. */
   async #withLogRecording<T>(
     taskId: string,
     signal: AbortSignal,
@@ -298,7 +301,10 @@ function hasEnded({ phase }: ProcessState): boolean {
   return phase === "ended" || phase === "absent";
 }
 
-/** Refuses what a task would miss; what only confines or decorates a container is left out. */
+/**
+ * Rejects settings that the program would depend on. Others, such as limits and labels, are
+ * ignored.
+ */
 function refuseUnsupported(task: Task, spec: ContainerSpec): void {
   const refuse = (reason: string): never => {
     throw new OperationalError(
@@ -322,7 +328,7 @@ function refuseUnsupported(task: Task, spec: ContainerSpec): void {
   if (test !== "NONE") refuse("health checks need skeind --engine docker");
 }
 
-/** Under the directory that the variable of its kind names. */
+/** Must match the directories in `#fileVariables`. */
 function pathOfFile({ kind, name }: TaskFile): string {
   return join(`${kind}s`, name);
 }
@@ -331,7 +337,7 @@ function notPreparedError(taskId: string): OperationalError {
   return new OperationalError("notFound", `No such process: task "${taskId}" was never prepared`);
 }
 
-/** A killed wrapper cannot take along what the program has started. */
+/** A killed wrapper cannot clean up the program's children. */
 function killRest({ group }: { readonly group: number | undefined }): void {
   if (group !== undefined) signalGroup(group, "SIGKILL");
 }
@@ -340,11 +346,11 @@ function signalGroup(group: number, signal: NodeJS.Signals): void {
   try {
     kill(-group, signal);
   } catch {
-    // The group is gone: so is the reason to signal it.
+    // The group no longer exists.
   }
 }
 
-/** Tells of changes in a directory; undefined where that cannot be had: then looking again must do. */
+/** Returns undefined if the directory cannot be watched. The caller then relies on polling. */
 function tryWatch(directory: string, onChange: () => void): FSWatcher | undefined {
   try {
     const watcher = watch(directory, { persistent: false }, onChange);

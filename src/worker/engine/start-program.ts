@@ -4,9 +4,9 @@ import { OperationalError, messageOf } from "../../base/errors.ts";
 import { failureCode } from "./exhaustion.ts";
 
 /**
- * Starts a program and resolves once it runs. The one way to start programs: `spawn` reports some
- * failures by throwing and others by an event, and without file descriptors it returns a child that
- * has no pipes. Here each of them rejects, with `unavailable` if another try may succeed.
+ * Starts a program and resolves once it runs. Use this instead of `spawn`, which throws some
+ * failures, emits others as events, and returns a child without pipes when out of file descriptors.
+ * Here all failures reject, with `unavailable` if a retry may succeed.
  */
 export async function startProgram(
   program: string,

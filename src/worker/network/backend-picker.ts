@@ -1,6 +1,6 @@
 import type { Clock } from "../../system/clock.ts";
 
-/** Clients that are remembered at once; who has not called for longest is forgotten. */
+/** Size of the affinity table. The least recently used client is evicted. */
 const MAX_CLIENTS = 65_536;
 
 interface Affinity {
@@ -8,10 +8,10 @@ interface Affinity {
   readonly untilMs: number;
 }
 
-/** Which of several tasks the next connection goes to: each in turn, or one for each client. */
+/** Picks a backend for each connection: round robin, with optional client affinity. */
 export class BackendPicker {
   readonly #clock: Clock;
-  /** In the order in which they have called last. */
+  /** Ordered from least to most recently used. */
   readonly #affinities = new Map<string, Affinity>();
   #nextIndex = 0;
 
@@ -19,7 +19,10 @@ export class BackendPicker {
     this.#clock = clock;
   }
 
-  /** Undefined where there is none. A client keeps to its task for so long after each connection. */
+  /**
+   * Returns undefined if there are no backends. Each connection extends the client's affinity by
+   * `affinitySeconds`.
+   */
   pick(client: string, backends: readonly string[], affinitySeconds: number): string | undefined {
     const target =
       this.#stickyBackend(client, backends) ?? backends[this.#nextIndex++ % backends.length];
@@ -33,7 +36,7 @@ export class BackendPicker {
     return target;
   }
 
-  /** What the client kept to does not answer. */
+  /** Clears a client's affinity after its backend has failed. */
   forget(client: string): void {
     this.#affinities.delete(client);
   }

@@ -4,13 +4,13 @@ import { messageOf } from "../../base/errors.ts";
 import type { Log } from "../../system/log.ts";
 import { relay } from "./relay.ts";
 
-/** Connections to one port at once. */
+/** Limit per port. Further connections are dropped. */
 const MAX_CONNECTIONS = 4_096;
 
 /**
- * IPv6's way into a routing mesh whose tasks have addresses of IPv4 alone: the kernel cannot translate
- * from one into the other, so that connections are taken here and made again, to the same port of
- * 127.0.0.1. TCP only. Ends with this process, and its connections with it.
+ * Lets IPv6 clients reach an IPv4-only routing mesh. The kernel cannot translate between the
+ * families, so this proxies TCP connections to the same port on 127.0.0.1. The connections close
+ * when the daemon exits.
  */
 export class MeshProxy {
   readonly #log: Log;
@@ -21,7 +21,7 @@ export class MeshProxy {
     this.#log = log.child("mesh");
   }
 
-  /** Takes connections to exactly these ports from now on. Open ones go on. */
+  /** Listens on exactly these ports. Established connections stay open. */
   async serve(ports: readonly number[]): Promise<void> {
     const wanted = new Set(ports);
     for (const [port, server] of this.#servers) {
@@ -34,7 +34,7 @@ export class MeshProxy {
       try {
         this.#servers.set(port, await this.#listen(port));
       } catch (error) {
-        // Something of this machine's own has the port; or there is no IPv6 here.
+        // The port is in use, or the host has no IPv6.
         this.#log.debug("IPv6 does not lead to a published port", {
           count: port,
           reason: messageOf(error),

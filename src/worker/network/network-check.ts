@@ -18,18 +18,17 @@ export interface CheckDeps {
   readonly plan: OverlayPlan;
   readonly rules: RulesSync;
   readonly probe: Probe | undefined;
-  /** Why the network is not up; undefined where it is. */
+  /** Returns the reason why the network is down, or undefined if it is up. */
   readonly failure: (networkId: string) => string | undefined;
   readonly guard: Pick<SubnetGuard, "overlapOf">;
 }
 
-/** Any packet: what is about the way and not about the size. */
+/** Small enough for any MTU, so that it tests only reachability. */
 const SMALL_BYTES = 64;
 
 /**
- * What this node finds when it looks at one of its networks: that it is up, that the other nodes are
- * reached through it and by packets of full size, what names mean, who stands behind virtual
- * addresses, and whether its containers' rules are as they were left.
+ * Diagnoses one network on this node: interfaces, reachability and MTU of each peer, name
+ * resolution, backends of virtual addresses, and container rules.
  */
 export async function checkNetwork(
   deps: CheckDeps,
@@ -59,7 +58,8 @@ export async function checkNetwork(
       ? faults.join(", ") || `MTU ${mtu}${encrypted}`
       : `its tunnel ${network.tunnel} is gone`,
   });
-  // While this node's own part is broken no other node answers, which says nothing about the way there.
+  // Skip the probes if the local interfaces are broken: all of them would fail regardless of the
+  // path.
   const paths = up.ok
     ? deps.plan
         .peersOf(networkId)
@@ -103,14 +103,14 @@ async function pathFindings(
   return [path, makeNetworkFinding({ kind: "mtu", subject: nodeId, ok: full, detail: size })];
 }
 
-/** Docker Engines encrypt too, in a way of their own. */
+/** Docker Engine nodes have no key, because they use a different encryption scheme. */
 function missingKeyFinding(nodeId: string): NetworkFinding {
   const detail = "it has no key for WireGuard: nothing of this network goes there or comes from it";
   return makeNetworkFinding({ kind: "path", subject: nodeId, detail });
 }
 
 function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly NetworkFinding[] {
-  if (ingress) return []; // Nothing has a name there.
+  if (ingress) return []; // The ingress network has no DNS names.
   return plan.servicesOn(id).flatMap(({ name, serviceId, virtualAddresses }) => {
     const addresses = plan.names.find([id], name)?.addresses ?? [];
     const resolution = makeNetworkFinding({

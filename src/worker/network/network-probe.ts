@@ -5,18 +5,21 @@ import { exchangeByUdp } from "./dns/udp-exchange.ts";
 
 const TIMEOUT_MS = 1_000;
 const TRIES = 3;
-/** An IP and a UDP header. */
+/** Combined size of the IP and UDP headers. */
 const HEADERS_BYTES = { ipv4: 28, ipv6: 48 };
-/** A question that every nameserver answers at once, as it is none that it knows. Source: RFC 1035, 4.1.1. */
+/** Opcode STATUS, which nameservers reject immediately. Source: RFC 1035, 4.1.1. */
 const STATUS_QUERY = [
   ...[0, 1, 0x10, 0, 0, 1, 0, 0, 0, 0, 0, 0],
   ...[5, ...Buffer.from("check"), 0, 0, 1, 0, 1],
 ];
 
-/** Whether packets of this size reach a node's own address on an overlay; and its answers us. */
+/** Returns true if a node's overlay address responds to a packet of this size. */
 export type Probe = (address: string, packetBytes: number, signal: AbortSignal) => Promise<boolean>;
 
-/** Asks the nameserver that each node has on its own addresses; packets are not to be cut in pieces. */
+/**
+ * Probes the DNS server that every node runs on its overlay addresses. The packets must not be
+ * fragmented.
+ */
 export function nameserverProbe(clock: Clock): Probe {
   return async (address, packetBytes, signal) => {
     const headers = isIpv6(address) ? HEADERS_BYTES.ipv6 : HEADERS_BYTES.ipv4;
@@ -29,9 +32,10 @@ export function nameserverProbe(clock: Clock): Probe {
         );
         return true;
       } catch (error) {
-        // Where there is no nameserver, as on a Docker Engine, the address itself says so.
+        // Docker Engine nodes run no DNS server there, but "port unreachable" also proves
+        // reachability.
         if (isRefusal(error)) return true;
-        signal.throwIfAborted(); // Packets get lost: once more.
+        signal.throwIfAborted(); // The packet may have been lost, so retry.
       }
     }
     return false;

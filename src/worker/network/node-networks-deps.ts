@@ -14,22 +14,24 @@ export interface NodeNetworksDeps {
   readonly entropy: Entropy;
   readonly log: Log;
   readonly nodeId: string;
-  /** This node's own address as its managers see it, once they have said so. */
+  /** Returns this node's address as seen by the managers, once it is known. */
   readonly nodeAddress: () => string | undefined;
-  /** What else follows the networks that are up, such as names; gives those where it cannot, and why. */
+  /**
+   * Called with the networks that are up, for example to serve DNS on them. Returns error messages
+   * by network id.
+   */
   readonly onNetworks: (networks: readonly NetworkPlan[]) => Promise<ReadonlyMap<string, string>>;
-  /** Whether packets reach other nodes through an overlay; not known where absent. */
+  /** If absent, network checks skip the reachability tests. */
   readonly probe?: Probe;
-  /** The published ports that IPv6 has to be led to by hand, of TCP. */
+  /** Called with the published TCP ports that need an IPv6-to-IPv4 proxy. */
   readonly onMeshPorts?: (ports: readonly number[]) => Promise<void>;
-  /** Takes the connections that begin with a PROXY header. */
   readonly proxied?: ProxiedMesh;
 }
 
-/** Where published ports are served that rules alone do not lead on. */
+/** Userspace proxy for published ports that use the PROXY protocol. */
 export interface ProxiedMesh {
-  /** New connections to these ports go as said from now on; gives what could not be done. */
+  /** Opens these ports or updates their backends. Returns a message for each failure. */
   open(ports: readonly ProxiedPort[]): Promise<readonly string[]>;
-  /** Takes connections to no other ports than these any more. */
+  /** Stops listening on all other ports. */
   closeOthers(ports: readonly ProxiedPort[]): void;
 }

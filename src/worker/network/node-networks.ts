@@ -26,26 +26,27 @@ import { SubnetGuard } from "./sync/subnet-guard.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { WireGuardSync, type Encryption } from "./sync/wireguard-sync.ts";
 
-/** What is in force. */
+/** The latest network version applied on this node. */
 export interface AppliedState {
-  /** Of which stream of messages; see `begin`. */
+  /** Stream number returned by `begin`. */
   readonly stream: number;
   readonly version: number;
-  /** By network, why it could not be brought up. */
+  /** Error messages by network id. */
   readonly failed: Readonly<Record<string, string>>;
 }
 
-/** Everything is looked at this often, whether something is said to have happened or not. */
+/** Interval of the full check that repairs changes made by other programs. */
 const RESYNC_INTERVAL_MS = 15_000;
 const RETRY_MS = 1_000;
-/** Messages that wait for the kernel before their sender does. */
+/** `accept` applies backpressure once this many changes are queued. */
 const MAX_QUEUED = 256;
-/** How long an asker's own rules, or a name that is being put in force, may keep an answer back. */
+/** Longest time that a DNS response or a container start waits for rules to be applied. */
 const MAX_WAIT_MS = 1_500;
 
 /**
- * The networks of this node: makes kernel and engine be what the managers said, keeps them so, and
- * says how far it has come. One pass after the other, each with everything that was heard meanwhile.
+ * Reconciles the kernel and the engine with the overlay state from the managers, and reports the
+ * applied version. Passes run one at a time; each handles all changes received since the previous
+ * pass.
  */
 export class NodeNetworks {
   readonly #deps: NodeNetworksDeps;
@@ -63,7 +64,7 @@ export class NodeNetworks {
   #queue: { readonly change: OverlayChange; readonly stream: number }[] = [];
   #stream = 0;
   #plannedStream = 0;
-  /** What was heard and is not done: a pass that fails leaves it to the next. */
+  /** Planned changes that are not applied yet. A failed pass leaves them for the next pass. */
   #pending = new PendingChanges();
   readonly #finder: ContainerFinder;
   readonly #up = new Map<string, NetworkPlan>();
@@ -72,10 +73,10 @@ export class NodeNetworks {
   #isUnsupported = false;
   #resyncAtMs = 0;
   #managers: () => readonly string[] = () => [];
-  /** Published ports that no proxy serves, and why. */
+  /** Errors from the previous pass, so that each is logged only once. */
   #proxyFailures: readonly string[] = [];
   readonly #pendingNames = new PendingNames();
-  /** Absent until a manager's word is in force. */
+  /** Undefined until the first version is applied. */
   #applied: AppliedState | undefined;
 
   constructor(deps: NodeNetworksDeps) {
@@ -101,12 +102,11 @@ export class NodeNetworks {
     return this.#plan.names;
   }
 
-  /** Containers of nobody's service that ask to be on networks. */
   get containers(): StandaloneContainers {
     return this.#deps.engine;
   }
 
-  /** What this node finds when it looks at one of its networks. Changes nothing. */
+  /** Diagnoses a network without changing anything. */
   check(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]> {
     const { kernel, probe } = this.#deps;
     const failure = (id: string): string | undefined =>
@@ -115,12 +115,12 @@ export class NodeNetworks {
     return checkNetwork({ kernel, probe, plan, rules, guard, failure }, networkId, signal);
   }
 
-  /** What this node encrypts with, or why it cannot. */
+  /** Returns this node's public key, or the reason why it cannot encrypt. */
   encryption(signal: AbortSignal): Promise<Encryption> {
     return this.#wireGuard.encryption(signal);
   }
 
-  /** How often what was left in order was found otherwise, by kind. */
+  /** Number of repairs by kind. */
   get repaired(): Readonly<Record<string, number>> {
     return this.#repairs.counts;
   }
@@ -129,16 +129,18 @@ export class NodeNetworks {
     return this.#applied;
   }
 
-  /** A manager begins anew: versions of different managers do not compare. Gives the stream's number. */
+  /**
+   * Starts a new stream and returns its number. Versions from different streams are not comparable.
+   */
   begin(): number {
     return ++this.#stream;
   }
 
-  /** Takes a manager's message; waits while too many are not in force. */
+  /** Queues a change from the manager. Waits while the queue is full. */
   async accept(change: OverlayChange, signal: AbortSignal): Promise<void> {
     while (this.#queue.length >= MAX_QUEUED && !signal.aborted) await this.#condition.wait(signal);
     signal.throwIfAborted();
-    // What comes before everything is of no use.
+    // A complete state supersedes all queued changes.
     if (change.complete) this.#queue = [];
     this.#queue.push({ change, stream: this.#stream });
     this.#isUnsupported = false;
@@ -146,7 +148,7 @@ export class NodeNetworks {
     this.#wake.set();
   }
 
-  /** Waits until something else is in force than `told`; gives that. */
+  /** Resolves with the applied state once it differs from `lastReported`. */
   async news(lastReported: AppliedState | undefined, signal: AbortSignal): Promise<AppliedState> {
     for (;;) {
       signal.throwIfAborted();
@@ -155,15 +157,15 @@ export class NodeNetworks {
     }
   }
 
-  /** The manager of the moment says nothing of networks, as Docker's own do not. */
+  /** Records that the current manager has no Overlays service, as with Docker's managers. */
   unheard(): void {
     this.#isUnsupported = true;
     this.#condition.changed();
   }
 
   /**
-   * Waits until these networks are up here; not for a manager that says nothing of them. Throws if one of them would
-   * cut this node off.
+   * Waits until these networks are up, unless the manager has no Overlays service. Throws if one of
+   * them would cut this node off.
    */
   async ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
     while (!this.#isUnsupported && !networkIds.every((id) => this.#up.has(id)) && !signal.aborted) {
@@ -173,13 +175,13 @@ export class NodeNetworks {
     signal.throwIfAborted();
   }
 
-  /** A container has begun to run: waits until it can use its networks, for a while. */
+  /** Waits up to `MAX_WAIT_MS` until a newly started container has its rules. */
   async started(containerId: string, signal: AbortSignal): Promise<void> {
     this.#finder.refresh(containerId);
     await this.#waitBriefly(() => this.#rules.isApplied(containerId), signal);
   }
 
-  /** Whoever asks from an address on a network, once the rules of that container are in force. */
+  /** Finds the container with this address, waiting up to `MAX_WAIT_MS` for its rules. */
   async identifyClient(
     networkId: string,
     address: string,
@@ -197,7 +199,7 @@ export class NodeNetworks {
     };
   }
 
-  /** Waits, for a while, until a name may be said to have these addresses, or, without any, to be unknown. */
+  /** Waits up to `MAX_WAIT_MS` for `PendingNames.canAnswer`. */
   async waitUntilAnswerable(
     addresses: readonly string[] | undefined,
     signal: AbortSignal,
@@ -206,8 +208,8 @@ export class NodeNetworks {
   }
 
   /**
-   * Works until `signal` aborts. Networks and containers stay as they are. `managers` returns the addresses of all
-   * managers, with ports.
+   * Runs until `signal` aborts, and leaves networks and containers in place. `managers` returns all
+   * manager addresses, with ports.
    */
   async run(signal: AbortSignal, managers = this.#managers): Promise<void> {
     this.#managers = managers;
@@ -218,7 +220,7 @@ export class NodeNetworks {
     ]);
   }
 
-  /** Takes away everything that this node has made: it has left its cluster. */
+  /** Removes all networks, interfaces and rules after this node has left the swarm. */
   async clear(signal: AbortSignal): Promise<void> {
     for (const { networkId, bridge } of await this.#syncDeps.engine.list(signal)) {
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
@@ -263,20 +265,20 @@ export class NodeNetworks {
     }
   }
 
-  /** Passes that look at less come between two checks, and keep the second from nobody. */
+  /** Incremental passes do not postpone the next resync. */
   #untilResyncMs(): number {
     if (!this.#hasPlan) return RESYNC_INTERVAL_MS;
     return Math.max(1, this.#resyncAtMs - this.#deps.clock.monotonicMs());
   }
 
-  /** Whether everything is as it should be. What was heard comes first, and looking around last. */
+  /** Applies received changes, then resyncs if due. Returns false if a retry is needed. */
   async #pass(signal: AbortSignal): Promise<boolean> {
     this.#drainQueue();
     const pending = this.#pending;
     this.#finder.drainInto(this.#rules);
     if (!this.#hasPlan) {
       await this.#undoCutOff(signal);
-      return true; // What was left is in use until a manager says otherwise.
+      return true; // Keep existing networks until a manager sends the state.
     }
     await this.#syncNetworks(pending, false, signal);
     await this.#applyMesh(pending.mesh, signal);
@@ -285,17 +287,21 @@ export class NodeNetworks {
     await this.#deps.onMeshPorts?.(this.#portsWithoutIpv6());
     const unserved = await this.#deps.onNetworks([...this.#up.values()]);
     this.#pendingNames.allApplied();
-    // Rules that an earlier life of this daemon has left may lead to tasks that are to stop.
+    // Acknowledge only once all containers are known: rules from before a restart may still route
+    // to stopping tasks.
     if (this.#finder.foundAll) this.#recordApplied(unserved);
     this.#condition.changed();
-    // Rules lead nobody to tasks that are gone any more: what is under way follows.
+    // The rules no longer route to removed tasks, so existing flows can be rebalanced.
     this.#conntrack.schedule(pending, (networkId) => this.#rules.containersOn(networkId));
     await this.#resync(signal);
-    // Conflicts end when addresses change, which the next check finds.
+    // Subnet conflicts need no fast retry. The next resync detects changed addresses.
     return Object.keys(this.#applied?.failed ?? {}).every((id) => this.#guard.isBlocked(id));
   }
 
-  /** A port that changes from rules to a proxy or back is served all the time: rules come first. */
+  /**
+   * Opens proxies before changing the rules and closes them afterwards, so that a port stays served
+   * while it switches. Rules take precedence.
+   */
   async #applyMesh(changes: PlanChange["mesh"], signal: AbortSignal): Promise<void> {
     const { proxied } = this.#deps;
     const plan = this.#guard.meshOf(this.#plan);
@@ -308,7 +314,7 @@ export class NodeNetworks {
     proxied?.closeOthers(ports);
   }
 
-  /** Piece by piece, and not while something was heard: dead tasks are not to wait for it. */
+  /** Stops early when a change arrives, so that it does not delay the removal of dead backends. */
   async #resync(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const isIdle = (): boolean => this.#queue.length === 0;
@@ -321,7 +327,7 @@ export class NodeNetworks {
     this.#resyncAtMs = clock.monotonicMs() + RESYNC_INTERVAL_MS;
   }
 
-  /** Tasks with IPv6 addresses of their own are led to by rules. */
+  /** Empty if the ingress network has IPv6, because the rules then handle both families. */
   #portsWithoutIpv6(): readonly number[] {
     const plan = this.#guard.meshOf(this.#plan);
     const network = plan.meshNetwork;
@@ -344,7 +350,10 @@ export class NodeNetworks {
     this.#condition.changed();
   }
 
-  /** Those that changed, or all of them now and then; of the others, the entries that changed. */
+  /**
+   * Fully syncs the changed networks, or all networks on a resync. For the others, applies only the
+   * changed tunnel entries.
+   */
   async #syncNetworks(
     pending: PendingChanges,
     isResync: boolean,
@@ -359,7 +368,7 @@ export class NodeNetworks {
     const isFailed = [...this.#failed.keys()].some((id) => !this.#guard.isBlocked(id));
     if (isResync || hasChanges || isFailed) {
       const { seen: host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
-      // What else depends on the conflicts, such as the mesh, follows in the next pass.
+      // The mesh also depends on subnet conflicts, so request another pass.
       if (await this.#guard.check(this.#plan, host, signal)) this.#wake.set();
       await this.#dropStrays(host, signal);
       due = [...this.#plan.networks.values()].filter(
@@ -376,13 +385,16 @@ export class NodeNetworks {
       await this.#syncDeps.kernel.changeEntries(change, signal);
     } catch {
       signal.throwIfAborted();
-      // A tunnel is not as it was left: look at all of them.
+      // A tunnel was modified externally. Sync all of them.
       const host = await this.#readHost(signal);
       for (const plan of rest) await this.#syncNetwork(plan, host, false, signal);
     }
   }
 
-  /** What there is then, and whether the tunnels of encrypted networks have to be made anew. */
+  /**
+   * Returns the resulting host state. If the interface was recreated, encrypted tunnels must be
+   * recreated too.
+   */
   async #syncWireGuard(
     plan: OverlayPlan,
     signal: AbortSignal,
@@ -418,7 +430,7 @@ export class NodeNetworks {
     }
   }
 
-  /** A bridge may be what keeps this node from its managers. */
+  /** Removes bridges that cut this node off. They may be the reason why no manager is reachable. */
   async #undoCutOff(signal: AbortSignal): Promise<void> {
     try {
       await this.#guard.check(this.#plan, await this.#readHost(signal), signal);
@@ -439,7 +451,7 @@ export class NodeNetworks {
     };
   }
 
-  /** What this node has made for networks that it is not on any more. */
+  /** Removes the interfaces and bridges of networks that are no longer in the plan. */
   async #dropStrays({ held, links }: HostState, signal: AbortSignal): Promise<void> {
     const { networks } = this.#plan;
     for (const id of [...this.#failed.keys()]) if (!networks.has(id)) this.#failed.delete(id);
@@ -457,7 +469,7 @@ export class NodeNetworks {
         await dropNetwork(this.#syncDeps, networkId, tunnel, bridge, signal);
       } catch (error) {
         signal.throwIfAborted();
-        // Containers that are on it are about to go.
+        // `permissionDenied` is expected while the network's containers are still stopping.
         const reason = messageOf(error);
         this.#failed.set(networkId, reason);
         if (errorCodeOf(error) !== "permissionDenied")

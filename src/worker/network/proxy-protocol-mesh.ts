@@ -8,10 +8,10 @@ import { proxyHeader } from "../overlay/proxy-header.ts";
 import { BackendPicker } from "./backend-picker.ts";
 import { relay } from "./relay.ts";
 
-/** Connections to one port at once, by one family. */
+/** Limit per port and address family. Further connections are dropped. */
 const MAX_CONNECTIONS = 4_096;
 const CONNECT_MS = 3_000;
-/** Tasks that are tried for one connection. */
+/** The client's connection is reset after this many backends have failed. */
 const MAX_TRIES = 3;
 
 interface PortListener {
@@ -21,9 +21,9 @@ interface PortListener {
 }
 
 /**
- * The published ports whose services want to be told who calls: connections are taken here and made
- * again to one of the tasks, with a PROXY header before everything else. TCP only. A connection keeps
- * its task whatever becomes of the service; it ends with this process.
+ * TCP proxy for published ports that use the PROXY protocol. Forwards each connection to a task,
+ * preceded by a header with the client's address. Connections survive service changes, but close
+ * when the daemon exits.
  */
 export class ProxyProtocolMesh {
   readonly #log: Log;
@@ -37,8 +37,8 @@ export class ProxyProtocolMesh {
   }
 
   /**
-   * New connections to these ports go to these tasks from now on; other ports stay as they are. Gives
-   * what could not be done.
+   * Opens these ports or updates their backends, leaving other ports unchanged. Returns a message
+   * for each failure.
    */
   async open(ports: readonly ProxiedPort[]): Promise<readonly string[]> {
     const failures: string[] = [];
@@ -57,7 +57,7 @@ export class ProxyProtocolMesh {
     return failures;
   }
 
-  /** Takes connections to no other ports than these any more. Open ones go on. */
+  /** Stops listening on all other ports. Established connections stay open. */
   closeOthers(ports: readonly ProxiedPort[]): void {
     const wanted = new Set(ports.map(({ published }) => published));
     for (const [published, { servers }] of this.#listeners) {
@@ -123,7 +123,7 @@ export class ProxyProtocolMesh {
     relay(caller, task, this.#sockets);
   }
 
-  /** A connection to one of the tasks; undefined where none takes it. */
+  /** Returns undefined if no backend accepts the connection. */
   async #connectToBackend(client: string, listener: PortListener): Promise<Socket | undefined> {
     const tried = new Set<string>();
     while (tried.size < MAX_TRIES) {
@@ -140,7 +140,7 @@ export class ProxyProtocolMesh {
   }
 }
 
-/** Undefined where nobody takes the connection in time. */
+/** Returns undefined on failure or timeout. */
 function tryConnect(
   host: string,
   port: number,
@@ -151,7 +151,7 @@ function tryConnect(
     const socket = connect({ host, port, allowHalfOpen: true, noDelay: true });
     open.add(socket);
     const cancel = clock.after(CONNECT_MS, () => void socket.destroy());
-    // Every error is followed by the close.
+    // "close" follows every error.
     socket.on("error", () => undefined);
     socket.once("close", () => {
       cancel();
@@ -165,7 +165,7 @@ function tryConnect(
   });
 }
 
-/** Link-local addresses come with their interface's name. */
+/** Link-local addresses have a `%interface` suffix. */
 function withoutZone(address: string): string {
   return address.split("%", 1)[0] ?? address;
 }

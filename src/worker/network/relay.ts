@@ -3,8 +3,8 @@ import type { Socket } from "node:net";
 const IDLE_MS = 3_600_000;
 
 /**
- * Leads what either side says to the other, as fast as the slower one takes it, until both have ended;
- * each may end alone. `open` has them as long as they are.
+ * Pipes two sockets into each other, with backpressure and half-close. Each socket stays in `open`
+ * until it closes.
  */
 export function relay(caller: Socket, task: Socket, open: Set<Socket>): void {
   for (const [socket, other] of [

@@ -2,7 +2,7 @@ import { parseIpAddress, type IpAddress } from "../../model/ip-address.ts";
 
 const MAPPED_PREFIX_BYTES = 12;
 
-/** An address without its prefix length, written the one way that the kernel writes it. */
+/** Strips the prefix length and returns the address in the kernel's canonical form. */
 export function bareAddress(text: string): string {
   const [address = ""] = text.split("/");
   const parsed = parseIpAddress(address);
@@ -13,7 +13,7 @@ export function isIpv6(address: string): boolean {
   return address.includes(":");
 }
 
-/** An address as text; IPv6 in the form of RFC 5952. */
+/** Formats IPv6 addresses according to RFC 5952. */
 export function formatIpAddress(address: IpAddress): string {
   if (isMapped(address)) return address.slice(MAPPED_PREFIX_BYTES).join(".");
   const groups = Array.from(
@@ -27,9 +27,9 @@ export function formatIpAddress(address: IpAddress): string {
 }
 
 /**
- * The hardware address of whoever has these addresses on a network: every node works it out alike, so
- * none has to be told. As Docker Engine makes them: 02:42 and the four bytes of the IPv4 address; the
- * last four of the IPv6 address where there is only that. Undefined where there is no address.
+ * Derives an endpoint's MAC address from its IP address, so that it need not be distributed. Uses
+ * Docker's scheme: 02:42 followed by the IPv4 address, or else by the last four bytes of the IPv6
+ * address. Returns undefined without a valid address.
  */
 export function hardwareAddress(addresses: readonly string[]): string | undefined {
   const bare = addresses.map(bareAddress);
@@ -50,7 +50,7 @@ function byteAt(address: IpAddress, at: number): number {
   return address[at] ?? 0;
 }
 
-/** The first of the longest runs of zeros. */
+/** On a tie, returns the first run. */
 function longestZeros(groups: readonly number[]): { start: number; length: number } {
   let best = { start: 0, length: 0 };
   let start = 0;

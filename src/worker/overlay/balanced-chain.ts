@@ -1,6 +1,8 @@
 import { isIpv6 } from "./addresses.ts";
 
-/** An element of one of the table's sets, or of one of its maps: those lead to the chain. */
+/**
+ * An element of an nftables set or, if `leads` is true, of a verdict map that jumps to the chain.
+ */
 export interface ChainElement {
   readonly set: string;
   readonly key: string;
@@ -8,23 +10,24 @@ export interface ChainElement {
 }
 
 /**
- * A chain of rules that gives each new connection to one of several backends, and the elements by
- * which packets come to it. Open connections keep their backend whatever becomes of the chain.
+ * An nftables chain that balances new connections across backends, with the elements that route
+ * packets to it. Established connections keep their backend when the chain changes.
  */
 export interface BalancedChain {
   readonly name: string;
   readonly elements: readonly ChainElement[];
-  /** Addresses in order; of both families. */
+  /** Sorted IPv4 and IPv6 addresses. */
   readonly backends: readonly string[];
-  /** The protocol and the port that connections are sent to; as they came where absent. */
+  /** Destination protocol and port. If absent, the port is not translated. */
   readonly target?: { readonly protocol: string; readonly port: number } | undefined;
-  /** So long one client stays with one backend; zero: each connection to the next. */
+  /** Time for which a client sticks to one backend. Zero means round robin. */
   readonly affinitySeconds: number;
 }
 
 /**
- * The lines of an nft script that bring chains from one form to another, all or nothing. Elements go
- * first and come last, so that they never lead to what is not there, and one may change hands.
+ * Returns an nft script that atomically changes the chains from `before` to `after`. Elements are
+ * deleted first and added last, so that they never refer to a missing chain and can move between
+ * chains.
  */
 export function chainsScript(
   table: string,
@@ -67,7 +70,7 @@ function rulesScript(
 ): readonly string[] {
   const oldNames = stickyNames(before);
   const newNames = stickyNames(after);
-  // Where the time or the target changes, what clients kept to is forgotten.
+  // Changing the timeout or the target port resets client affinity.
   const isSameAffinity =
     before?.affinitySeconds === after?.affinitySeconds &&
     before?.target?.port === after?.target?.port;
@@ -95,7 +98,7 @@ function rulesScript(
   ];
 }
 
-/** By backend, the chain and the set of clients that keep to it; none without affinity. */
+/** Maps each backend to the name of its affinity chain and client set. Empty without affinity. */
 function stickyNames(chain: BalancedChain | undefined): ReadonlyMap<string, string> {
   if (chain === undefined || chain.affinitySeconds === 0) return new Map();
   return new Map(

@@ -2,30 +2,29 @@ import type { OverlayEndpoint, OverlayPort, OverlayService } from "../../model/g
 import { bareAddress } from "./addresses.ts";
 import type { NetworkPlan } from "./network-plan.ts";
 
-/** A service as containers of one network see it: virtual addresses, and the tasks behind them. */
+/** A service's virtual addresses and backends on one network. */
 export interface Balancer {
   readonly networkId: string;
   readonly serviceId: string;
   readonly chain: string;
   readonly addresses: readonly string[];
-  /** Of its serving tasks, in order. */
+  /** Sorted addresses of the serving tasks. */
   readonly backends: readonly string[];
   readonly affinitySeconds: number;
 }
 
-/** A service as the world sees it through this node. */
+/** A service published through this node's routing mesh. */
 export interface MeshService {
   readonly serviceId: string;
   readonly ports: readonly OverlayPort[];
   readonly backends: readonly string[];
   readonly affinitySeconds: number;
-  /** All backends are on this node, and see who calls. */
+  /** True if all backends are local, so that the client's source address is preserved. */
   readonly keepsClient: boolean;
-  /** The version of the header that connections to its TCP ports begin with; zero without. */
+  /** PROXY protocol version for TCP ports, or zero if disabled. */
   readonly proxyProtocol: number;
 }
 
-/** The tasks that stood behind it and do not any more. */
 export function backendsGone(
   before: { readonly backends: readonly string[] } | undefined,
   after: { readonly backends: readonly string[] } | undefined,
@@ -34,7 +33,7 @@ export function backendsGone(
   return before?.backends.filter((each) => !left.has(each)) ?? [];
 }
 
-/** A TCP port that this process takes connections to, as their PROXY header has to be written. */
+/** A TCP port that the daemon proxies itself, in order to add the PROXY header. */
 export interface ProxiedPort {
   readonly published: number;
   readonly target: number;
@@ -43,7 +42,7 @@ export interface ProxiedPort {
   readonly affinitySeconds: number;
 }
 
-/** The TCP ports of the mesh that rules alone do not lead on. A service that nobody serves refuses. */
+/** Omits services without backends, so that connections to them are refused. */
 export function proxiedPorts(services: readonly MeshService[]): readonly ProxiedPort[] {
   return services.flatMap(({ proxyProtocol, ports, backends, affinitySeconds }) => {
     if (proxyProtocol === 0 || backends.length === 0) return [];

@@ -6,9 +6,9 @@ import type { Balancer } from "./balancers.ts";
 export const CONTAINER_TABLE = "inet skein";
 
 /**
- * A container sees the addresses of services as one of their tasks each. The zone makes a connection
- * that was begun before these rules were there count as a new one when it is tried again; a service
- * without tasks refuses at once.
+ * Translates each virtual address to one of the service's tasks. The conntrack zone makes a retry
+ * of a connection attempt from before these rules count as a new connection. Connections to a
+ * service without tasks are rejected immediately.
  */
 const BASE: readonly string[] = [
   "add map inet skein virtual4 { type ipv4_addr : verdict; }",
@@ -28,7 +28,7 @@ const BASE: readonly string[] = [
   "add rule inet skein late ip6 daddr @all6 reject",
 ];
 
-/** The whole table, in place of whatever was there. */
+/** Returns a script that replaces the whole table. */
 export function containerScript(balancers: readonly Balancer[]): readonly string[] {
   return [
     `add table ${CONTAINER_TABLE}`,
@@ -39,7 +39,7 @@ export function containerScript(balancers: readonly Balancer[]): readonly string
   ];
 }
 
-/** What services' changes are in a container. */
+/** Returns a script that updates the table incrementally. */
 export function balancersScript(
   before: readonly Balancer[],
   after: readonly Balancer[],

@@ -6,27 +6,28 @@ import type { NetworkPlan } from "./network-plan.ts";
 const PROTOCOLS = ["tcp", "udp", "sctp"];
 
 /**
- * For so long the kernel remembers where a connection to a published port was led that is over, or that
- * nobody has answered; of its own accord for two minutes.
+ * Conntrack timeout for closed or unanswered connections to published ports. The kernel's default
+ * is two minutes.
  *
- * A task's engine forgets for it, when its container ends, all that was ever led there, one connection after
- * the other, by the caller's address and port: of those that are over, some were begun anew meanwhile by
- * callers who come back from the same ports, and lead to another task. Those would be lost in their middle.
+ * When a container exits, Docker deletes its conntrack entries one by one, by client address and
+ * port. A client may have reused the port of a closed connection by then, for a connection to
+ * another task, and the deletion would break that connection. A short timeout leaves few such stale
+ * entries.
  */
 const CONNTRACK_TIMEOUT_S = 3;
 
-/** The table on the host; several nodes may share one, each with a table of its own. */
+/** Each node has its own table, because several nodes may share a host. */
 export function meshTable(nodeId: string): string {
   return `inet skein_${nodeId.slice(0, 12)}`;
 }
 
 /**
- * Connections to a published port of any address of this host go to the service's tasks, wherever
- * they run. Those tasks answer this node, so that its address stands for the client's; except where
- * the service keeps the client's and only this node's own tasks serve.
+ * Routes connections to a published port on any host address to the service's tasks. They are
+ * masqueraded, so that replies return through this node, unless the service preserves client
+ * addresses and all backends are local.
  *
- * 127.0.0.1 leads there too: so packets from the network that claim to come from or go to it, which
- * the kernel would otherwise let pass, are dropped.
+ * Published ports also work on 127.0.0.1. That requires route_localnet, so packets from the bridge
+ * with a loopback source or destination are dropped explicitly.
  */
 function baseRules(table: string, network: NetworkPlan, brief: boolean): readonly string[] {
   const subnetList = (ipv6: boolean): string =>
@@ -68,7 +69,7 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
   ];
 }
 
-/** How soon connections are forgotten; a kernel without CONFIG_NF_CONNTRACK_TIMEOUT refuses it. */
+/** Requires a kernel with CONFIG_NF_CONNTRACK_TIMEOUT. */
 function timeoutRules(table: string, ipv6: boolean): readonly string[] {
   const policy = ["syn_sent", "close", "time_wait"].map(
     (state) => `${state} : ${CONNTRACK_TIMEOUT_S}`,
@@ -83,8 +84,8 @@ function timeoutRules(table: string, ipv6: boolean): readonly string[] {
 }
 
 /**
- * The whole table, in place of whatever was there; none without a network to carry it. `brief`: what is over
- * is forgotten soon, which some kernels cannot do.
+ * Returns a script that replaces the whole table, or deletes it if there is no ingress network.
+ * `brief` enables short conntrack timeouts, which some kernels do not support.
  */
 export function meshScript(
   table: string,
@@ -98,7 +99,7 @@ export function meshScript(
   return [...dropTable, `add table ${table}`, ...baseRules(table, network, brief), ...chains];
 }
 
-/** What services' changes are in the table. */
+/** Returns a script that updates the table incrementally. */
 export function meshServicesScript(
   table: string,
   before: readonly MeshService[],
@@ -110,7 +111,7 @@ export function meshServicesScript(
 function chainsOf(service: MeshService): readonly BalancedChain[] {
   const { backends, affinitySeconds, keepsClient, proxyProtocol } = service;
   if (backends.length === 0) return [];
-  // Rules write no PROXY header: connections that begin with one end and begin on this machine.
+  // nftables cannot add a PROXY header, so the userspace proxy handles those ports.
   const known = service.ports.filter(
     ({ protocol }) => PROTOCOLS.includes(protocol) && !(protocol === "tcp" && proxyProtocol !== 0),
   );

@@ -1,4 +1,4 @@
-/** Keys under names: who is on a network, who belongs to a service. Empty groups are not kept. */
+/** Maps each name to a set of keys. Empty sets are deleted. */
 export class MultiMap {
   readonly #groups = new Map<string, Set<string>>();
 

@@ -7,35 +7,38 @@ import {
   wireGuardPort,
 } from "./wireguard-plan.ts";
 
-/** One network on this node: a bridge that the engine makes, and a tunnel to the other nodes. */
+/**
+ * Desired state of one network on this node: an engine bridge and a VXLAN tunnel to the other
+ * nodes.
+ */
 export interface NetworkPlan {
   readonly id: string;
   readonly name: string;
   readonly vxlanId: number;
-  /** UDP, of its tunnel; the same on every node. */
+  /** UDP port of the tunnel, identical on all nodes. */
   readonly tunnelPort: number;
-  /** UDP, by which nodes reach each other for it. */
+  /** UDP port that must be open between nodes. */
   readonly underlayPort: number;
-  /** Names of the interfaces. */
+  /** Interface names. */
   readonly bridge: string;
   readonly tunnel: string;
   readonly subnets: readonly string[];
   /** This node's own address in each subnet. */
   readonly gateways: readonly string[];
   readonly bridgeMac: string | undefined;
-  /** Zero: what the way to the other nodes allows. */
+  /** Zero derives the MTU from the underlay. */
   readonly mtu: number;
   readonly internal: boolean;
   readonly attachable: boolean;
   readonly ingress: boolean;
-  /** What carries the tunnel of an encrypted network, and where it ends here. */
+  /** WireGuard interface and local tunnel address, if the network is encrypted. */
   readonly encryption: { readonly device: string; readonly inside: string } | undefined;
 }
 
 /** Source: RFC 7348, section 5. */
 const VXLAN_PORT = 4789;
 
-/** An interface's name has 15 characters at most; a VXLAN id has 8. */
+/** Interface names are limited to 15 characters, and a VXLAN id needs up to 8. */
 export const BRIDGE_PREFIX = "skb";
 export const TUNNEL_PREFIX = "skv";
 
@@ -43,7 +46,7 @@ export function planNetwork(network: OverlayNetwork, nodeId: string): NetworkPla
   const { id, name, vxlanId, mtu, internal, attachable, encrypted, ingress } = network;
   const port = network.tunnelPort || VXLAN_PORT;
   const gateways = network.gateways.map(bareAddress);
-  // This node takes no part in a subnet where it has no address: there come those last.
+  // Skip subnets in which this node has no address. They are listed last.
   const subnets = network.subnets.slice(0, gateways.length);
   return {
     ...{ id, name, vxlanId, subnets, gateways, mtu, internal, attachable, ingress },

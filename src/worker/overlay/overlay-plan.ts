@@ -19,20 +19,19 @@ import {
 } from "./tunnel-entries.ts";
 import { wireGuardPeers, type WireGuardPlan } from "./wireguard-plan.ts";
 
-/** What is to be done on this node after a message. Differences come in no order between keys. */
+/** Changes to apply on this node after one message. The order of keys is unspecified. */
 export interface PlanChange {
   readonly networks: readonly Difference<NetworkPlan>[];
   readonly entries: EntryChange;
   readonly balancers: readonly Difference<Balancer>[];
   readonly mesh: readonly Difference<MeshService>[];
-  /** What carries encrypted networks is not what it was. */
+  /** True if the WireGuard plan has changed. */
   readonly wireGuard: boolean;
 }
 
 /**
- * What this node's kernel and names have to be like for the networks that it takes part in, kept up
- * to date message by message. What one endpoint's change costs depends on the size of its service and
- * not on how many endpoints there are.
+ * Desired kernel and DNS state for this node's networks, updated incrementally. The cost of an
+ * endpoint change depends on the size of its service, not on the total number of endpoints.
  */
 export class OverlayPlan {
   readonly names: OverlayNames;
@@ -50,7 +49,7 @@ export class OverlayPlan {
     this.names = new OverlayNames(nodeId);
   }
 
-  /** Of the last message; zero before the first. */
+  /** Version of the last message, or zero before the first. */
   get version(): number {
     return this.#tables.version;
   }
@@ -59,12 +58,12 @@ export class OverlayPlan {
     return this.#networks;
   }
 
-  /** The network that carries the routing mesh, if this node knows one. */
+  /** The ingress network, if present. */
   get meshNetwork(): NetworkPlan | undefined {
     return [...this.#networks.values()].find(({ ingress }) => ingress);
   }
 
-  /** What carries this node's encrypted networks; undefined without any. */
+  /** Returns undefined if no network is encrypted. */
   wireGuard(): WireGuardPlan | undefined {
     const encrypted = [...this.#networks.values()].filter(({ encryption }) => encryption);
     const [first] = encrypted;
@@ -81,7 +80,7 @@ export class OverlayPlan {
     return this.#entries.all();
   }
 
-  /** The other nodes that carry the network. */
+  /** Returns the other nodes on the network. */
   peersOf(networkId: string): readonly OverlayPeer[] {
     return this.#membersOf(networkId, "peer").flatMap((key) => this.#tables.peers.get(key) ?? []);
   }
@@ -166,7 +165,10 @@ export class OverlayPlan {
     return { key, before, after: plan };
   }
 
-  /** A network that changed, came or went takes everybody on it along. */
+  /**
+   * Recomputes the tunnel entries of changed peers and endpoints, and of all members of changed
+   * networks.
+   */
   #claimEntries({ peers, endpoints }: Differences, changedNetworks: ReadonlySet<string>): void {
     const members = new Set([...changedNetworks].flatMap((id) => [...this.#byNetwork.get(id)]));
     for (const { key } of peers) members.add(`peer ${key}`);
@@ -178,7 +180,7 @@ export class OverlayPlan {
     const [kind = "", key = ""] = member.split(" ");
     const item = kind === "peer" ? this.#tables.peers.get(key) : this.#tables.endpoints.get(key);
     const network = item && this.#networks.get(item.networkId);
-    // This node's own containers are on its bridge.
+    // Local containers are on the bridge and need no tunnel entries.
     if (!network || item.nodeId === this.#nodeId) return [];
     return "taskId" in item ? endpointEntries(network, item) : peerEntries(network, item);
   }

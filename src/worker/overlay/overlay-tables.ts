@@ -7,14 +7,14 @@ import type {
   OverlayService,
 } from "../../model/generated/types.ts";
 
-/** One object as it was and as it is; absent where there was or is none. */
+/** `before` is undefined for a created object, and `after` for a removed one. */
 export interface Difference<T> {
   readonly key: string;
   readonly before: T | undefined;
   readonly after: T | undefined;
 }
 
-/** What a message changed: what it repeats is not among it. */
+/** Objects changed by one message. Unchanged objects are omitted. */
 export interface Differences {
   readonly networks: readonly Difference<OverlayNetwork>[];
   readonly peers: readonly Difference<OverlayPeer>[];
@@ -30,7 +30,7 @@ export const serviceKey = ({
   serviceId,
 }: Pick<OverlayService, "networkId" | "serviceId">): string => `${networkId}/${serviceId}`;
 
-/** What the managers have said of the networks, as of one version. */
+/** This node's copy of the overlay state sent by the managers. */
 export class OverlayTables {
   readonly networks = new Map<string, OverlayNetwork>();
   readonly peers = new Map<string, OverlayPeer>();

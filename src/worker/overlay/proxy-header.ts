@@ -1,13 +1,13 @@
 import { parseIpAddress } from "../../model/ip-address.ts";
 import { isIpv6 } from "./addresses.ts";
 
-// The header with which a connection says who began it. Source: "The PROXY protocol, versions 1 & 2",
-// haproxy.org, sections 2.1 and 2.2.
+// Header that passes the client's address to the backend. Source: "The PROXY protocol, versions 1 &
+// 2", haproxy.org, sections 2.1 and 2.2.
 
 export interface ProxyHeader {
   readonly version: 1 | 2;
   readonly client: SocketAddress;
-  /** Where the client has connected to. */
+  /** Address that the client connected to. */
   readonly server: SocketAddress;
 }
 
@@ -23,7 +23,7 @@ const TCP_OVER_IPV4 = 0x11;
 const TCP_OVER_IPV6 = 0x21;
 const IPV4_OFFSET = 12;
 
-/** Both places are of the same family, and addresses are such: as sockets tell them. */
+/** Both addresses must be valid IP addresses of the same family. */
 export function proxyHeader({ version, client, server }: ProxyHeader): Uint8Array {
   return version === 1 ? textHeader(client, server) : binaryHeader(client, server);
 }

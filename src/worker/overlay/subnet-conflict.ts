@@ -6,10 +6,10 @@ import {
   type IpSubnet,
 } from "../../model/ip-address.ts";
 
-/** An address that this node has, or cannot do without. */
+/** An address that this node owns or must be able to reach. */
 export interface VitalAddress {
   readonly address: string;
-  /** As in "the default gateway". */
+  /** Description for messages, such as "the default gateway". */
   readonly role: string;
 }
 
@@ -19,7 +19,7 @@ export interface HostRoute {
   readonly device: string;
 }
 
-/** What bridges on a node may collide with. Text that is no address or subnet is ignored. */
+/** Addresses and routes that an overlay subnet can conflict with. Invalid entries are ignored. */
 export interface HostNetworking {
   readonly vital: readonly VitalAddress[];
   readonly managers: readonly string[];
@@ -28,9 +28,12 @@ export interface HostNetworking {
 }
 
 export interface SubnetConflict {
-  /** Whether a bridge cuts the node off. Otherwise a few containers or machines are out of its reach. */
+  /**
+   * True if a bridge would cut the node off. Otherwise only some containers or machines become
+   * unreachable.
+   */
   readonly cutsOff: boolean;
-  /** As in "subnet 10.0.0.0/24 contains 10.0.0.1, the default gateway". */
+  /** For example, "subnet 10.0.0.0/24 contains 10.0.0.1, the default gateway". */
   readonly reason: string;
 }
 
@@ -39,7 +42,7 @@ interface ParsedAddress {
   readonly text: string;
 }
 
-/** Compares subnets of networks with the surroundings of one node. */
+/** Checks overlay subnets against the addresses and routes of one node. */
 export class SubnetComparison {
   readonly #vital: readonly ParsedAddress[];
   readonly #managers: readonly ParsedAddress[];
@@ -57,9 +60,9 @@ export class SubnetComparison {
   }
 
   /**
-   * Why the node must not create a bridge with these subnets; undefined where it may. The most specific route wins: a
-   * bridge takes over a part of a wider route, which is no conflict while the node needs no address there, and loses a
-   * part of its own subnet to a route that is as specific or more.
+   * Returns the conflict that a bridge with these subnets would cause, if any. The most specific
+   * route wins. A wider existing route is therefore harmless unless the node needs an address in
+   * the subnet, but an equal or narrower route takes traffic from the bridge.
    */
   conflictOf(subnets: readonly string[]): SubnetConflict | undefined {
     const parsed = subnets.flatMap((text) => {
@@ -75,7 +78,7 @@ export class SubnetComparison {
     const [vital] = within(this.#vital);
     if (vital !== undefined) return { cutsOff: true, reason: vital };
     const managers = within(this.#managers);
-    // The others must have a majority, or none of them leads.
+    // The managers that stay reachable need a majority to elect a leader.
     const cutsOff = managers.length * 2 >= this.#managers.length;
     if (managers[0] !== undefined) return { cutsOff, reason: managers[0] };
     const [harmless] = [...within(this.#nodes), ...parsed.flatMap((each) => this.#routeIn(each))];

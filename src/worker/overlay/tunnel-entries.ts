@@ -4,8 +4,8 @@ import type { NetworkPlan } from "./network-plan.ts";
 import { insideAddress } from "./wireguard-plan.ts";
 
 /**
- * What a tunnel has to know of one address on another node. Nothing is learned and nothing floods:
- * frames to a hardware address go to its node, and the tunnel itself answers who has an address.
+ * A static VXLAN entry for a remote address. Learning and flooding are disabled: forwarding entries
+ * map a MAC address to its node, and neighbour entries let the tunnel answer ARP and NDP requests.
  */
 export type TunnelEntry =
   | {
@@ -26,7 +26,7 @@ export function entryKey(entry: TunnelEntry): string {
   return `${entry.device} ${id}`;
 }
 
-/** The entries by which an endpoint of another node, or that node itself, is reached. */
+/** Returns the entries needed to reach a remote endpoint or node. */
 export function entriesOf(
   device: string,
   {
@@ -60,7 +60,10 @@ export function endpointEntries(
   return entriesOf(network.tunnel, { addresses: endpoint.addresses, nodeAddress });
 }
 
-/** Where another node's side of the tunnel is: never its own address where the network is encrypted. */
+/**
+ * Returns the remote tunnel endpoint. On an encrypted network this is always the node's WireGuard
+ * address.
+ */
 function tunnelEnd(
   { encryption }: NetworkPlan,
   { nodeId, nodeAddress }: Pick<OverlayPeer, "nodeId" | "nodeAddress">,
@@ -74,16 +77,15 @@ export interface EntryChange {
 }
 
 /**
- * The entries that are wanted, and who wants them. For a moment two may want one address: a task that
- * has ended and the next that was given its address. The later one by key counts, whatever the order
- * in which they were heard of.
+ * Desired tunnel entries, tracked by owner. Two owners may briefly claim one address: a finished
+ * task and the task that reuses its address. The greater owner key wins, so the result does not
+ * depend on message order.
  */
 export class DesiredEntries {
   readonly #byOwner = new Map<string, readonly TunnelEntry[]>();
   readonly #claims = new Map<string, Map<string, TunnelEntry>>();
   readonly #touched = new Map<string, TunnelEntry | undefined>();
 
-  /** The owner wants these, and nothing else. */
   replace(owner: string, entries: readonly TunnelEntry[]): void {
     for (const entry of this.#byOwner.get(owner) ?? []) {
       const key = entryKey(entry);
@@ -102,7 +104,7 @@ export class DesiredEntries {
     }
   }
 
-  /** What has changed since this was asked last. */
+  /** Returns the changes since the previous call. */
   takeChange(): EntryChange {
     const put: TunnelEntry[] = [];
     const removed: TunnelEntry[] = [];

@@ -3,44 +3,46 @@ import { parseIpAddress } from "../../model/ip-address.ts";
 import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
 import { bareAddress, formatIpAddress } from "./addresses.ts";
 
-/** Another node, as WireGuard has to know it. */
 export interface WireGuardPeer {
   readonly publicKey: string;
-  /** The one address that packets from it may come from. */
+  /** The peer's address inside WireGuard, which is its only allowed IP. */
   readonly inside: string;
-  /** Where it is reached. */
+  /** The peer's underlay address. */
   readonly nodeAddress: string;
 }
 
-/** This node's side of what carries its encrypted networks. */
+/** Desired state of this node's WireGuard interface. */
 export interface WireGuardPlan {
   readonly device: string;
-  /** This node's own address within. */
+  /** This node's address inside WireGuard. */
   readonly inside: string;
-  /** UDP, between the nodes. */
+  /** UDP port of WireGuard itself. */
   readonly port: number;
-  /** UDP, of the tunnels within. */
+  /** UDP port of the VXLAN tunnels inside WireGuard. */
   readonly tunnelPort: number;
-  /** In the order of their keys. */
+  /** Sorted by public key. */
   readonly peers: readonly WireGuardPeer[];
 }
 
-/** Everybody's addresses within: `fd` and "skein", a prefix that no registry gives to anybody. Source: RFC 4193. */
+/**
+ * Unique local prefix for addresses inside WireGuard: `fd` followed by "skein" in ASCII. Source:
+ * RFC 4193.
+ */
 const PREFIX = [0xfd, ...[0x73, 0x6b, 0x65, 0x69, 0x6e], 0, 0];
 export const INSIDE_PREFIX_LENGTH = 64;
 
-/** Source: FNV-1a of 64 bits, draft-eastlake-fnv. */
+/** Source: 64-bit FNV-1a, draft-eastlake-fnv. */
 const FNV_OFFSET = 0xcbf29ce484222325n;
 const FNV_PRIME = 0x100000001b3n;
 
 export const WIREGUARD_PREFIX = "skw";
 
-/** The interface's name; a name has 15 characters at most. */
+/** Interface names are limited to 15 characters. */
 export function wireGuardDevice(nodeId: string): string {
   return `${WIREGUARD_PREFIX}${nodeId.slice(0, 12)}`;
 }
 
-/** A node's address within WireGuard, which every other works out alike. */
+/** Derives a node's WireGuard address from its id, so that every node can compute it. */
 export function insideAddress(nodeId: string): string {
   let hash = FNV_OFFSET;
   for (const letter of nodeId) {
@@ -51,20 +53,16 @@ export function insideAddress(nodeId: string): string {
   return formatIpAddress([...PREFIX, ...bytes]);
 }
 
-/** The UDP port that nodes reach each other by: the one after that of the tunnels in clear. */
 export function wireGuardPort(tunnelPort: number): number {
   return tunnelPort + 1;
 }
 
-/**
- * The UDP port of tunnels within: another than that of the tunnels in clear, so that nothing that
- * comes in clear ever reaches one of them.
- */
+/** Encrypted tunnels use their own UDP port, so that unencrypted packets can never reach them. */
 export function insideTunnelPort(tunnelPort: number): number {
   return tunnelPort - 1;
 }
 
-/** Those of the nodes that have said a key; one for each key and address, whatever networks they are on. */
+/** Returns the nodes with a valid key and address, deduplicated across networks. */
 export function wireGuardPeers(peers: readonly OverlayPeer[]): readonly WireGuardPeer[] {
   const byInside = new Map<string, WireGuardPeer>();
   for (const { nodeId, publicKey, nodeAddress } of peers) {
@@ -77,8 +75,8 @@ export function wireGuardPeers(peers: readonly OverlayPeer[]): readonly WireGuar
 }
 
 /**
- * Rules of this machine: tunnels of encrypted networks through WireGuard alone, whatever becomes of
- * it, and through WireGuard nothing but tunnels.
+ * Returns host rules that drop traffic of encrypted tunnels outside WireGuard, even if the
+ * interface is deleted, and allow only tunnel traffic inside it.
  */
 export function wireGuardScript(table: string, plan: WireGuardPlan | undefined): readonly string[] {
   const dropTable = [`add table ${table}`, `delete table ${table}`];
@@ -102,7 +100,7 @@ export function wireGuardScript(table: string, plan: WireGuardPlan | undefined):
   ];
 }
 
-/** The table of those rules; several nodes may share one machine. */
+/** Each node has its own table, because several nodes may share a host. */
 export function wireGuardTable(nodeId: string): string {
   return `inet skein_wg_${nodeId.slice(0, 12)}`;
 }

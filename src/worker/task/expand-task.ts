@@ -7,7 +7,7 @@ import { TASK_FUNCTIONS } from "../../base/template/task-functions.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import type { ContainerSpec, Mount, NodeDescription, Task } from "../../model/generated/types.ts";
 
-/** A template that makes no sense; caught where expanding begins. */
+/** Thrown for an invalid template and caught in `expandTask`. */
 class ExpansionError extends Error {
   override readonly name = "ExpansionError";
 }
@@ -15,9 +15,8 @@ class ExpansionError extends Error {
 type Texts = Readonly<Record<string, string>>;
 
 /**
- * The task with its templates filled in, as only its node can: host name, values of environment
- * variables, and the sources, targets and volumes of mounts, all within `budget`. The same task comes
- * back where there is nothing to fill in. Source: swarmkit template/expand.go.
+ * Expands the templates in a task's host name, environment values and mounts, within `budget`.
+ * Returns the same object if there are no templates. Source: swarmkit template/expand.go.
  */
 export function expandTask(
   task: Task,
@@ -37,7 +36,7 @@ export function expandTask(
   }
 }
 
-/** What templates of a task can ask for. Source: swarmkit template/context.go. */
+/** Returns the values available to a task's templates. Source: swarmkit template/context.go. */
 export function templateContext(
   task: Task,
   node: NodeDescription,
@@ -77,7 +76,8 @@ function expandContainer(
     const template = parseTemplate(text, budget);
     const result = template.ok ? executeTemplate(template.value, context, options) : template;
     if (result.ok) return result.value;
-    // Without the text, which may hold a password: this is logged, and shown by `service ps`.
+    // Omit the template, which may contain a password: this error is logged and shown by `service
+    // ps`.
     throw new ExpansionError(`Cannot expand ${field}: ${result.error}`);
   };
   return {
@@ -88,7 +88,7 @@ function expandContainer(
   };
 }
 
-/** Its value: the name stays as it is. */
+/** Expands only the value, not the name. */
 function expandVariable(entry: string, expand: Expand): string {
   const end = entry.indexOf("=");
   if (end < 0) return entry;

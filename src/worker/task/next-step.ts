@@ -2,21 +2,21 @@ import { isTerminal } from "../../model/task/task-state.ts";
 import { TaskState } from "../../model/generated/types.ts";
 import type { Task } from "../../model/generated/types.ts";
 
-/** The one thing the agent should do next for a task. */
+/** The agent's next action for a task. */
 export type Step =
   | { readonly do: "nothing" }
   /** Enter a state that needs no work. */
   | { readonly do: "enter"; readonly state: TaskState }
   | { readonly do: Work };
 
-/** What only the engine can do: pull and create, start until healthy, wait for the end, stop. */
+/** Steps that call the engine. */
 export type Work = "prepare" | "start" | "wait" | "shutDown";
 
 const NOTHING: Step = { do: "nothing" };
 
 /**
- * Moves a task one state towards what its manager wants. Work that was begun is finished even where
- * the manager asks for less; `accepted` and `ready` are where a task rests until more is asked for.
+ * Returns the step that moves a task one state towards its desired state. Work in progress is
+ * finished first. A task pauses in `accepted` or `ready` until the desired state advances.
  * Source: swarmkit agent/exec/controller.go `Do`.
  */
 export function nextStep(task: Pick<Task, "desiredState" | "status">): Step {
@@ -41,7 +41,7 @@ export function nextStep(task: Pick<Task, "desiredState" | "status">): Step {
     case TaskState.READY:
       return enterBelow(task.desiredState, state, TaskState.STARTING);
     default:
-      return NOTHING; // A state between ours that a newer manager knows: wait for its next word.
+      return NOTHING; // Unknown state from a newer manager: wait for an update.
   }
 }
 

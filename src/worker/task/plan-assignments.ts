@@ -4,20 +4,20 @@ import {
 } from "../../model/generated/types.ts";
 import type { AssignmentsMessage, Config, Secret, Task } from "../../model/generated/types.ts";
 
-/** What one message of assignments asks an agent to do, sorted by what it is about. */
+/** The changes in one assignments message, grouped by object kind. */
 export interface AssignmentPlan {
-  /** Secrets and configs to hold; they come before the tasks that mount them. */
+  /** Store secrets and configs before starting the tasks that mount them. */
   readonly secrets: readonly Secret[];
   readonly configs: readonly Config[];
-  /** Tasks to begin with, or to take a newer wish for. */
+  /** New and updated tasks. */
   readonly tasks: readonly Task[];
-  /** Ids of what this node holds and shall not: tasks are stopped and their containers removed. */
+  /** Ids of the tasks to stop and remove. */
   readonly removedTasks: readonly string[];
   readonly removedSecrets: readonly string[];
   readonly removedConfigs: readonly string[];
 }
 
-/** Ids of what this node holds now. */
+/** Ids of the objects currently on this node. */
 export interface CurrentAssignments {
   readonly tasks: Iterable<string>;
   readonly secrets: Iterable<string>;
@@ -25,8 +25,8 @@ export interface CurrentAssignments {
 }
 
 /**
- * Turns a message into what must be done. A complete one names all that this node shall hold, so
- * everything else goes; an incremental one names what is added, changed and removed.
+ * A complete message lists everything assigned to this node, so all other objects are removed. An
+ * incremental message lists only changes.
  * Source: swarmkit agent/worker.go.
  */
 export function planAssignments(

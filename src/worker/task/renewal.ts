@@ -1,17 +1,17 @@
-/** When a certificate is valid, in milliseconds since the epoch. */
+/** Validity period of a certificate, in milliseconds since the epoch. */
 export interface Validity {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
 }
 
-/** The window of a certificate's life in which it is renewed. Source: swarmkit ca/renewer.go. */
+/** Renewal window, as fractions of the certificate's lifetime. Source: swarmkit ca/renewer.go. */
 const EARLIEST = 0.5;
 const LATEST = 0.8;
 
 /**
- * How long to wait before renewing a certificate: until a moment drawn from 50 to 80 % of its life,
- * so that nodes that joined together do not renew together. `chance` is in [0, 1). Nothing is left
- * to wait for once that moment has passed.
+ * Returns the delay until a random point between 50 and 80 % of the certificate's lifetime, or zero
+ * if it has passed. The jitter keeps nodes that joined together from renewing together. `random` is
+ * in [0, 1).
  */
 export function renewalInMs(validity: Validity, nowMs: number, random: number): number {
   const lifetimeMs = validity.notAfterMs - validity.notBeforeMs;
@@ -22,7 +22,7 @@ export function renewalInMs(validity: Validity, nowMs: number, random: number): 
 const FIRST_RETRY_MS = 5_000;
 const MAX_RETRY_MS = 3_600_000;
 
-/** How long to wait after the given number of failed renewals in a row, at least one. */
+/** `failureCount` is the number of consecutive failures, at least 1. */
 export function renewalRetryInMs(failureCount: number): number {
   return Math.min(FIRST_RETRY_MS * 5 ** (failureCount - 1), MAX_RETRY_MS);
 }

@@ -5,23 +5,22 @@ import type { ContainerStatus, PortStatus, Task, TaskStatus } from "../../model/
 import { timestampOf } from "../../model/time.ts";
 import type { Step } from "./next-step.ts";
 
-/** What the engine knows of a task's container, wherever its last step ended. */
+/** Container details read from the engine after a step. */
 export interface Observation {
   readonly container?: ContainerStatus | undefined;
   readonly ports?: PortStatus | undefined;
 }
 
-/** How one step ended. */
 export type StepOutcome = Observation &
   (
     | { readonly kind: "done" }
-    /** It can be tried again: the state stays. */
+    /** Temporary error: the state is unchanged and the step is retried. */
     | { readonly kind: "postponed"; readonly error: string }
-    /** It cannot: the task is over. */
+    /** Permanent error: the task ends. */
     | { readonly kind: "failed"; readonly error: string }
   );
 
-/** What people read beside a state. Source: swarmkit agent/exec/controller.go. */
+/** Status message for each state. Source: swarmkit agent/exec/controller.go. */
 const MESSAGES: ReadonlyMap<TaskState, string> = new Map([
   [TaskState.ACCEPTED, "accepted"],
   [TaskState.PREPARING, "preparing"],
@@ -33,8 +32,8 @@ const MESSAGES: ReadonlyMap<TaskState, string> = new Map([
 ]);
 
 /**
- * The task's status after a step. A fatal error before `starting` rejects the task, from there on
- * it fails it. The very same object comes back when nothing changed, so that nothing is reported.
+ * Returns the status after a step. A fatal error rejects the task before `starting` and fails it
+ * from then on. Returns the same object if nothing changed, so that no report is sent.
  */
 export function statusAfter(
   task: Pick<Task, "status">,
@@ -88,7 +87,7 @@ function stateAfter(state: TaskState, step: Step): TaskState {
   }
 }
 
-/** A container belongs to the status from `starting` on: before that there may be none. */
+/** The status includes the container only from `starting` on, because it may not exist earlier. */
 function containerFields(
   before: TaskStatus,
   step: Step,

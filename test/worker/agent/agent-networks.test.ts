@@ -16,7 +16,7 @@ import {
 } from "../../../src/worker/agent/agent-networks.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
-/** A manager that says what it is given, and then no more. */
+/** Streams `changes`, then keeps the stream open. */
 function managerSaying(changes: readonly OverlayChange[] | OperationalError): {
   channel: Channel;
   told: OverlaysAppliedRequest[];
@@ -41,7 +41,7 @@ function managerSaying(changes: readonly OverlayChange[] | OperationalError): {
   return { channel, told };
 }
 
-/** Networks where everything is in force at once. */
+/** Applies every change immediately. */
 class QuickNetworks implements AgentNetworks {
   readonly containers = { asking: async () => [], followAsking: async () => undefined };
   inForce: AppliedVersion | undefined;
@@ -99,7 +99,7 @@ async function followed(
   return told;
 }
 
-test("carried networks: what is in force is acknowledged, in the session's name", async (t) => {
+test("followOverlays: acknowledges the applied version with the session id", async (t) => {
   const told = await followed(new QuickNetworks(), [
     makeOverlayChange({ version: 7, complete: true }),
     makeOverlayChange({ version: 8 }),
@@ -108,7 +108,7 @@ test("carried networks: what is in force is acknowledged, in the session's name"
   t.deepEqual(told.map(({ sessionId, version }) => [sessionId, version]).at(-1), ["session", 8]);
 });
 
-test("carried networks: a new manager is told nothing of what an earlier one has said", async (t) => {
+test("followOverlays: does not acknowledge a version from an earlier stream", async (t) => {
   const networks = new QuickNetworks();
   await networks.accept(makeOverlayChange({ version: 900 }));
 
@@ -117,7 +117,7 @@ test("carried networks: a new manager is told nothing of what an earlier one has
   t.deepEqual(told, []);
 });
 
-test("carried networks: nobody waits for a manager that knows no networks", async (t) => {
+test("followOverlays: reports a manager without the Overlays service", async (t) => {
   const networks = new QuickNetworks();
 
   await followed(networks, new OperationalError("unimplemented", "Unknown method"));

@@ -16,7 +16,7 @@ import { WorkerHost } from "./scene.ts";
 const NODES = ["n1", "n2", "n3"];
 const MANAGERS = ["m1", "m2"];
 
-/** Managers and workers to which everything happens that may happen to them. */
+/** A cluster under random task changes and faults. */
 class Turmoil {
   readonly #scene: Scene;
   readonly #prng: Prng;
@@ -45,7 +45,7 @@ class Turmoil {
     return turmoil;
   }
 
-  /** Observed states only grow. */
+  /** Asserts that a task's observed state never moves backwards. */
   #check({ id, status }: Task): void {
     const state = status?.state ?? TaskState.NEW;
     if (state < (this.#seen.get(id) ?? 0)) throw new Error(`Task ${id} went back to ${state}`);
@@ -72,7 +72,7 @@ class Turmoil {
     await this.#scene.sim.advance(this.#prng.below(1_500));
   }
 
-  /** Everything works again. */
+  /** Clears all faults. */
   async calm(): Promise<void> {
     this.#scene.network.links.heal();
     for (const worker of this.#workers) {
@@ -160,7 +160,7 @@ function isAsWanted({ desiredState, status }: Task): boolean {
 }
 
 test.serial(
-  "agents: whatever happens, observed states only grow, and once it ends all is as wanted",
+  "agent: under random faults, task states never regress and converge afterwards",
   async (t) => {
     await forSeeds(t, 20, async (seed) => {
       const turmoil = await Turmoil.begin(seed);

@@ -21,7 +21,7 @@ interface Shape {
   readonly secretId?: string;
 }
 
-/** A task that the scheduler just gave to a node. */
+/** Creates a task in state ASSIGNED, as the scheduler would. */
 async function assign(
   scene: Scene,
   id: string,
@@ -60,7 +60,7 @@ async function untilState(
   return scene.task(id);
 }
 
-/** A cluster of one manager that leads and one worker that has joined. */
+/** Starts a cluster with one leader and one worker. */
 async function begin(): Promise<{ scene: Scene; worker: WorkerHost }> {
   const scene = await Scene.begin();
   await scene.addNode("n1");
@@ -70,34 +70,34 @@ async function begin(): Promise<{ scene: Scene; worker: WorkerHost }> {
   return { scene, worker };
 }
 
-test.serial(
-  "agent: a task assigned to its node runs, and every observer knows the container",
-  async (t) => {
-    const { scene, worker } = await begin();
-    await assign(scene, "t1", "n1");
-
-    const task = await untilState(scene, "t1", TaskState.RUNNING);
-
-    t.deepEqual(worker.running, ["t1"]);
-    t.is(task.status?.message, "started");
-    t.is(task.status?.container?.containerId, worker.engine.containers[0]?.id);
-    t.is(task.status?.appliedBy, "m1");
-    t.is(scene.node("n1").description?.hostname, "n1");
-  },
-);
-
-test.serial("agent: a task that is to be ready waits, and starts when it is wanted", async (t) => {
+test.serial("agent: runs an assigned task and reports its container", async (t) => {
   const { scene, worker } = await begin();
-  await assign(scene, "t1", "n1", { desired: TaskState.READY });
-  await untilState(scene, "t1", TaskState.READY);
-  t.deepEqual(worker.running, []);
+  await assign(scene, "t1", "n1");
 
-  await want(scene, "t1", TaskState.RUNNING);
-  await untilState(scene, "t1", TaskState.RUNNING);
+  const task = await untilState(scene, "t1", TaskState.RUNNING);
+
+  t.deepEqual(worker.running, ["t1"]);
+  t.is(task.status?.message, "started");
+  t.is(task.status?.container?.containerId, worker.engine.containers[0]?.id);
+  t.is(task.status?.appliedBy, "m1");
+  t.is(scene.node("n1").description?.hostname, "n1");
 });
 
 test.serial(
-  "agent: a task that ends well is COMPLETE, one that does not FAILED with its code",
+  "agent: a task with desired state READY starts only after it changes to RUNNING",
+  async (t) => {
+    const { scene, worker } = await begin();
+    await assign(scene, "t1", "n1", { desired: TaskState.READY });
+    await untilState(scene, "t1", TaskState.READY);
+    t.deepEqual(worker.running, []);
+
+    await want(scene, "t1", TaskState.RUNNING);
+    await untilState(scene, "t1", TaskState.RUNNING);
+  },
+);
+
+test.serial(
+  "agent: a task is COMPLETE on exit code 0, and FAILED with the code otherwise",
   async (t) => {
     const { scene } = await begin();
     await assign(scene, "good", "n1", { command: ["sleep", "50", "0"] });
@@ -111,7 +111,7 @@ test.serial(
   },
 );
 
-test.serial("agent: what cannot be prepared is REJECTED, what cannot start FAILED", async (t) => {
+test.serial("agent: a task is REJECTED if prepare fails, and FAILED if start fails", async (t) => {
   const { scene } = await begin();
   await assign(scene, "a", "n1", { command: ["unpullable"] });
   await assign(scene, "b", "n1", { command: ["unstartable"] });
@@ -123,43 +123,39 @@ test.serial("agent: what cannot be prepared is REJECTED, what cannot start FAILE
   t.is(failed.status?.err, "no such file or directory");
 });
 
+test.serial("agent: a stopped task keeps its container until the task is removed", async (t) => {
+  const { scene, worker } = await begin();
+  await assign(scene, "t1", "n1");
+  await untilState(scene, "t1", TaskState.RUNNING);
+
+  await want(scene, "t1", TaskState.SHUTDOWN);
+  await untilState(scene, "t1", TaskState.SHUTDOWN);
+  t.deepEqual(worker.running, []);
+  t.deepEqual(worker.containers, ["t1"]);
+
+  await scene.store.write((tx) => tx.remove("task", "t1"));
+  await scene.sim.runUntil(() => worker.containers.length === 0, 2_000, "the container's removal");
+  t.pass();
+});
+
 test.serial(
-  "agent: a task to be shut down stops, is kept for its logs, and goes when removed",
+  "agent: a new desired state interrupts the backoff for an unreachable engine",
   async (t) => {
     const { scene, worker } = await begin();
+    await scene.sim.advance(100);
+    worker.engine.setDown(true);
     await assign(scene, "t1", "n1");
-    await untilState(scene, "t1", TaskState.RUNNING);
+    await untilState(scene, "t1", TaskState.PREPARING);
+    await scene.sim.advance(5_000);
+    t.regex(scene.task("t1").status?.err ?? "", /Cannot reach/);
 
+    worker.engine.setDown(false);
     await want(scene, "t1", TaskState.SHUTDOWN);
-    await untilState(scene, "t1", TaskState.SHUTDOWN);
-    t.deepEqual(worker.running, []);
-    t.deepEqual(worker.containers, ["t1"]);
-
-    await scene.store.write((tx) => tx.remove("task", "t1"));
-    await scene.sim.runUntil(
-      () => worker.containers.length === 0,
-      2_000,
-      "the container's removal",
-    );
-    t.pass();
+    await untilState(scene, "t1", TaskState.SHUTDOWN, 1_000);
   },
 );
 
-test.serial("agent: a new wish cuts short the wait for an engine that is away", async (t) => {
-  const { scene, worker } = await begin();
-  await scene.sim.advance(100);
-  worker.engine.setDown(true);
-  await assign(scene, "t1", "n1");
-  await untilState(scene, "t1", TaskState.PREPARING);
-  await scene.sim.advance(5_000);
-  t.regex(scene.task("t1").status?.err ?? "", /Cannot reach/);
-
-  worker.engine.setDown(false);
-  await want(scene, "t1", TaskState.SHUTDOWN);
-  await untilState(scene, "t1", TaskState.SHUTDOWN, 1_000);
-});
-
-test.serial("agent: an engine that comes back is used again, by the same task", async (t) => {
+test.serial("agent: a waiting task starts once the engine recovers", async (t) => {
   const { scene, worker } = await begin();
   await scene.sim.advance(100);
   worker.engine.setDown(true);
@@ -171,25 +167,22 @@ test.serial("agent: an engine that comes back is used again, by the same task", 
   t.is(scene.task("t1").status?.err, "");
 });
 
-test.serial(
-  "agent: a secret is here before the task that mounts it, and gone after it",
-  async (t) => {
-    const { scene, worker } = await begin();
-    await scene.store.write((tx) => tx.create("secret", makeSecret({ id: "s1" })));
-    await assign(scene, "t1", "n1", { secretId: "s1" });
-    await untilState(scene, "t1", TaskState.RUNNING);
-    t.truthy(worker.held.secret("s1"));
-    t.is(worker.engine.files.get("t1")?.length, 1);
+test.serial("agent: a secret is present while its task runs and removed afterwards", async (t) => {
+  const { scene, worker } = await begin();
+  await scene.store.write((tx) => tx.create("secret", makeSecret({ id: "s1" })));
+  await assign(scene, "t1", "n1", { secretId: "s1" });
+  await untilState(scene, "t1", TaskState.RUNNING);
+  t.truthy(worker.held.secret("s1"));
+  t.is(worker.engine.files.get("t1")?.length, 1);
 
-    await want(scene, "t1", TaskState.SHUTDOWN);
-    await untilState(scene, "t1", TaskState.SHUTDOWN);
-    await scene.sim.advance(100);
-    t.is(worker.held.secret("s1"), undefined);
-    t.is(worker.engine.files.size, 0);
-  },
-);
+  await want(scene, "t1", TaskState.SHUTDOWN);
+  await untilState(scene, "t1", TaskState.SHUTDOWN);
+  await scene.sim.advance(100);
+  t.is(worker.held.secret("s1"), undefined);
+  t.is(worker.engine.files.size, 0);
+});
 
-test.serial("agent: what a killed agent left in memory is gone when it is back", async (t) => {
+test.serial("agent: removes the files of finished and unknown tasks after a restart", async (t) => {
   const { scene, worker } = await begin();
   await scene.store.write((tx) => tx.create("secret", makeSecret({ id: "s1" })));
   for (const id of ["t1", "t2"]) {
@@ -206,7 +199,7 @@ test.serial("agent: what a killed agent left in memory is gone when it is back",
   t.deepEqual([...worker.engine.files.keys()], ["t2"]);
 });
 
-test.serial("agent: what runs keeps its secrets though the agent's journal is lost", async (t) => {
+test.serial("agent: a running task keeps its secrets if the journal is lost", async (t) => {
   const { scene, worker } = await begin();
   await scene.store.write((tx) => tx.create("secret", makeSecret({ id: "s1" })));
   await assign(scene, "t1", "n1", { secretId: "s1" });
@@ -222,7 +215,7 @@ test.serial("agent: what runs keeps its secrets though the agent's journal is lo
 });
 
 test.serial(
-  "agent: a restarted agent adopts what runs, and nothing is started twice",
+  "agent: adopts running containers after a restart instead of starting new ones",
   async (t) => {
     const { scene, worker } = await begin();
     await assign(scene, "t1", "n1");
@@ -243,7 +236,7 @@ test.serial(
   },
 );
 
-test.serial("agent: a restart without a manager goes on with the tasks it knows", async (t) => {
+test.serial("agent: resumes its tasks after a restart while no manager is reachable", async (t) => {
   const { scene, worker } = await begin();
   await assign(scene, "t1", "n1");
   await assign(scene, "t2", "n1", { desired: TaskState.READY });
@@ -263,7 +256,7 @@ test.serial("agent: a restart without a manager goes on with the tasks it knows"
   t.is(stateOf(scene, "t2"), TaskState.READY);
 });
 
-test.serial("agent: a task that was over before a restart never runs again", async (t) => {
+test.serial("agent: a finished task does not run again after a restart", async (t) => {
   const { scene, worker } = await begin();
   await assign(scene, "t1", "n1", { command: ["sleep", "50", "0"] });
   await untilState(scene, "t1", TaskState.COMPLETE);
@@ -275,29 +268,26 @@ test.serial("agent: a task that was over before a restart never runs again", asy
   t.deepEqual(worker.running, []);
 });
 
-test.serial(
-  "agent: what was taken from its node while it was paused is removed when it comes back",
-  async (t) => {
-    const { scene, worker } = await begin();
-    await assign(scene, "mine", "n1");
-    await assign(scene, "moved", "n1");
-    await untilState(scene, "mine", TaskState.RUNNING);
-    await untilState(scene, "moved", TaskState.RUNNING);
-    worker.process.pause();
-    await scene.sim.advance(10_000);
-    t.is(scene.stateOf("n1"), "DOWN");
-    await scene.store.write((tx) => tx.remove("task", "moved"));
+test.serial("agent: removes tasks that were unassigned while it was paused", async (t) => {
+  const { scene, worker } = await begin();
+  await assign(scene, "mine", "n1");
+  await assign(scene, "moved", "n1");
+  await untilState(scene, "mine", TaskState.RUNNING);
+  await untilState(scene, "moved", TaskState.RUNNING);
+  worker.process.pause();
+  await scene.sim.advance(10_000);
+  t.is(scene.stateOf("n1"), "DOWN");
+  await scene.store.write((tx) => tx.remove("task", "moved"));
 
-    worker.process.resume();
-    await scene.sim.runUntil(() => worker.containers.length === 1, 5_000, "the removal");
+  worker.process.resume();
+  await scene.sim.runUntil(() => worker.containers.length === 1, 5_000, "the removal");
 
-    t.deepEqual(worker.running, ["mine"]);
-    await scene.sim.advance(1_000);
-    t.is(scene.stateOf("n1"), "READY");
-  },
-);
+  t.deepEqual(worker.running, ["mine"]);
+  await scene.sim.advance(1_000);
+  t.is(scene.stateOf("n1"), "READY");
+});
 
-test.serial("agent: containers whose tasks nobody knows any more are removed", async (t) => {
+test.serial("agent: removes the containers of unknown tasks", async (t) => {
   const { scene, worker } = await begin();
   await assign(scene, "t1", "n1");
   await untilState(scene, "t1", TaskState.RUNNING);
@@ -309,7 +299,7 @@ test.serial("agent: containers whose tasks nobody knows any more are removed", a
   await scene.sim.finish(stale.prepare(forgotten, never).then(() => stale.start(forgotten, never)));
   t.deepEqual(worker.running, ["forgotten", "t1"]);
 
-  // The disk is another one: nothing of the old list is left.
+  // Same engine, but an empty disk and therefore no journal.
   Object.assign(fresh, { engine: worker.engine });
   await fresh.start();
   await scene.sim.runUntil(() => worker.containers.length === 1, 5_000, "the removal");
@@ -319,29 +309,26 @@ test.serial("agent: containers whose tasks nobody knows any more are removed", a
   t.is(stateOf(scene, "t1"), TaskState.RUNNING);
 });
 
-test.serial(
-  "agent: a task that managers gave up is stopped when its node comes back",
-  async (t) => {
-    const { scene, worker } = await begin();
-    await assign(scene, "t1", "n1");
-    await untilState(scene, "t1", TaskState.RUNNING);
-    worker.process.pause();
-    await scene.sim.advance(10_000);
-    await scene.store.write((tx) => {
-      const task = tx.tasks.get("t1")!;
-      const status = { ...task.status!, state: TaskState.ORPHANED };
-      tx.update("task", { ...task, status });
-    });
+test.serial("agent: stops an orphaned task after reconnecting", async (t) => {
+  const { scene, worker } = await begin();
+  await assign(scene, "t1", "n1");
+  await untilState(scene, "t1", TaskState.RUNNING);
+  worker.process.pause();
+  await scene.sim.advance(10_000);
+  await scene.store.write((tx) => {
+    const task = tx.tasks.get("t1")!;
+    const status = { ...task.status!, state: TaskState.ORPHANED };
+    tx.update("task", { ...task, status });
+  });
 
-    worker.process.resume();
-    await scene.sim.runUntil(() => worker.running.length === 0, 5_000, "the stop");
-    await scene.sim.advance(1_000);
+  worker.process.resume();
+  await scene.sim.runUntil(() => worker.running.length === 0, 5_000, "the stop");
+  await scene.sim.advance(1_000);
 
-    t.is(stateOf(scene, "t1"), TaskState.ORPHANED);
-  },
-);
+  t.is(stateOf(scene, "t1"), TaskState.ORPHANED);
+});
 
-test.serial("agent: eighty tasks start together, soon, and in few reports", async (t) => {
+test.serial("agent: starts 80 tasks within 1.5 s and batches the status reports", async (t) => {
   const { scene, worker } = await begin();
   await scene.sim.advance(200);
   const before = scene.store.commitCount;
@@ -367,43 +354,40 @@ test.serial("agent: eighty tasks start together, soon, and in few reports", asyn
   await scene.sim.runUntil(allRun, 10_000, "all tasks");
 
   t.is(worker.running.length, 80);
-  // At most 150 ms a task, sixteen at once: five rounds, and the reports after the last.
+  // Each task takes at most 150 ms, so this requires concurrent starts.
   t.true(scene.sim.nowMs - startMs < 1_500, `took ${scene.sim.nowMs - startMs} ms`);
   t.true(scene.store.commitCount - before < 60, `${scene.store.commitCount - before} entries`);
 });
 
-test.serial(
-  "agent: after its leader's death it is back with the next within a second",
-  async (t) => {
-    for (let seed = 1; seed <= 10; seed++) {
-      const scene = await Scene.begin({}, seed);
-      scene.addManager("m2");
-      scene.addManager("m3");
-      await scene.addNode("n1");
-      scene.lead("m1");
-      const worker = new WorkerHost(scene, "n1");
-      await worker.start();
-      await assign(scene, "t1", "n1");
-      await untilState(scene, "t1", TaskState.RUNNING);
-      await scene.sim.advance(3_000 + seed * 100);
+test.serial("agent: reconnects within 1 s of a leader failover", async (t) => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const scene = await Scene.begin({}, seed);
+    scene.addManager("m2");
+    scene.addManager("m3");
+    await scene.addNode("n1");
+    scene.lead("m1");
+    const worker = new WorkerHost(scene, "n1");
+    await worker.start();
+    await assign(scene, "t1", "n1");
+    await untilState(scene, "t1", TaskState.RUNNING);
+    await scene.sim.advance(3_000 + seed * 100);
 
-      scene.manager.kill();
-      scene.leader = undefined;
-      await scene.sim.advance(600);
-      scene.lead("m2");
-      const sessions = worker.sessionCount;
-      const startMs = scene.sim.nowMs;
-      await scene.sim.runUntil(() => worker.sessionCount > sessions, 3_000, "a new session");
+    scene.manager.kill();
+    scene.leader = undefined;
+    await scene.sim.advance(600);
+    scene.lead("m2");
+    const sessions = worker.sessionCount;
+    const startMs = scene.sim.nowMs;
+    await scene.sim.runUntil(() => worker.sessionCount > sessions, 3_000, "a new session");
 
-      t.true(scene.sim.nowMs - startMs < 1_000, `seed ${seed}: ${scene.sim.nowMs - startMs} ms`);
-      await scene.sim.advance(5_000);
-      t.is(scene.stateOf("n1"), "READY");
-      t.deepEqual(worker.running, ["t1"]);
-    }
-  },
-);
+    t.true(scene.sim.nowMs - startMs < 1_000, `seed ${seed}: ${scene.sim.nowMs - startMs} ms`);
+    await scene.sim.advance(5_000);
+    t.is(scene.stateOf("n1"), "READY");
+    t.deepEqual(worker.running, ["t1"]);
+  }
+});
 
-test.serial("agent: a leader that hangs is given up, and its reports reach the next", async (t) => {
+test.serial("agent: leaves a hung leader and reports to the new one", async (t) => {
   const scene = await Scene.begin();
   scene.addManager("m2");
   await scene.addNode("n1");
@@ -421,25 +405,22 @@ test.serial("agent: a leader that hangs is given up, and its reports reach the n
   t.is(scene.task("t1").status?.appliedBy, "m2");
 });
 
-test.serial(
-  "agent: learns of managers it was not told of at first, and remembers them",
-  async (t) => {
-    const { scene, worker } = await begin();
-    scene.addManager("m2");
-    await scene.sim.advance(2_000);
-    worker.process.kill();
-    scene.manager.kill();
-    scene.lead("m2");
+test.serial("agent: persists the addresses of managers that joined later", async (t) => {
+  const { scene, worker } = await begin();
+  scene.addManager("m2");
+  await scene.sim.advance(2_000);
+  worker.process.kill();
+  scene.manager.kill();
+  scene.lead("m2");
 
-    await worker.start();
-    await scene.sim.runUntil(() => scene.stateOf("n1") === "READY", 10_000, "the node");
-    await scene.sim.advance(5_000);
+  await worker.start();
+  await scene.sim.runUntil(() => scene.stateOf("n1") === "READY", 10_000, "the node");
+  await scene.sim.advance(5_000);
 
-    t.is(scene.stateOf("n1"), "READY");
-  },
-);
+  t.is(scene.stateOf("n1"), "READY");
+});
 
-test.serial("agent: a changed description is told, in the same session", async (t) => {
+test.serial("agent: sends a changed node description and keeps its session id", async (t) => {
   const { scene, worker } = await begin();
   await scene.sim.advance(1_000);
   Object.assign(worker.engine.options, { nanoCpus: 8e9 });
@@ -450,7 +431,7 @@ test.serial("agent: a changed description is told, in the same session", async (
   t.is(scene.stateOf("n1"), "READY");
 });
 
-test.serial("agent: stops in good order, leaves containers running and no timer", async (t) => {
+test.serial("agent: a clean stop leaves containers running and no timers", async (t) => {
   const { scene, worker } = await begin();
   await assign(scene, "t1", "n1");
   await untilState(scene, "t1", TaskState.RUNNING);
@@ -463,43 +444,40 @@ test.serial("agent: stops in good order, leaves containers running and no timer"
   t.is(scene.sim.pendingCount, 0);
 });
 
-test.serial(
-  "agent: under lost packets and broken connections nothing is lost or run twice",
-  async (t) => {
-    for (let seed = 1; seed <= 5; seed++) {
-      const scene = await Scene.begin({}, seed);
-      scene.addManager("m2");
-      await scene.addNode("n1", NodeStatus_State.UNKNOWN);
-      scene.lead();
-      const worker = new WorkerHost(scene, "n1");
-      await worker.start();
-      scene.network.links.options = {
-        minLatencyMs: 1,
-        maxLatencyMs: 50,
-        lossProbability: 0.05,
-        retransmitMs: 200,
-      };
-      for (let index = 0; index < 20; index++) {
-        await assign(scene, `t${index}`, "n1");
-        if (scene.sim.prng.chance(0.3)) scene.network.reset("n1");
-        await scene.sim.advance(scene.sim.prng.below(400));
-        const victim = `t${scene.sim.prng.below(index + 1)}`;
-        if (scene.sim.prng.chance(0.5)) await want(scene, victim, TaskState.SHUTDOWN);
-      }
-      const settled = (): boolean =>
-        scene.store
-          .view((tx) => tx.tasks.all())
-          .every(({ desiredState, status }) => status?.state === Math.min(desiredState, 640));
-      await scene.sim.runUntil(settled, 60_000, "everything as wanted");
-
-      const wanted = scene.store.view((tx) => tx.tasks.all());
-      const running = wanted.filter(({ desiredState }) => desiredState === TaskState.RUNNING);
-      t.deepEqual(worker.running, running.map(({ id }) => id).toSorted());
+test.serial("agent: tasks converge despite packet loss and connection resets", async (t) => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const scene = await Scene.begin({}, seed);
+    scene.addManager("m2");
+    await scene.addNode("n1", NodeStatus_State.UNKNOWN);
+    scene.lead();
+    const worker = new WorkerHost(scene, "n1");
+    await worker.start();
+    scene.network.links.options = {
+      minLatencyMs: 1,
+      maxLatencyMs: 50,
+      lossProbability: 0.05,
+      retransmitMs: 200,
+    };
+    for (let index = 0; index < 20; index++) {
+      await assign(scene, `t${index}`, "n1");
+      if (scene.sim.prng.chance(0.3)) scene.network.reset("n1");
+      await scene.sim.advance(scene.sim.prng.below(400));
+      const victim = `t${scene.sim.prng.below(index + 1)}`;
+      if (scene.sim.prng.chance(0.5)) await want(scene, victim, TaskState.SHUTDOWN);
     }
-  },
-);
+    const settled = (): boolean =>
+      scene.store
+        .view((tx) => tx.tasks.all())
+        .every(({ desiredState, status }) => status?.state === Math.min(desiredState, 640));
+    await scene.sim.runUntil(settled, 60_000, "everything as wanted");
 
-test.serial("agent: a report that died with its leader is made again to the next", async (t) => {
+    const wanted = scene.store.view((tx) => tx.tasks.all());
+    const running = wanted.filter(({ desiredState }) => desiredState === TaskState.RUNNING);
+    t.deepEqual(worker.running, running.map(({ id }) => id).toSorted());
+  }
+});
+
+test.serial("agent: resends an uncommitted status to the new leader", async (t) => {
   const scene = await Scene.begin();
   scene.addManager("m2");
   await scene.addNode("n1");
@@ -511,7 +489,7 @@ test.serial("agent: a report that died with its leader is made again to the next
   const { commitPoint } = scene.store;
   scene.store.commitPoint = () => Promise.reject(new Error("no quorum"));
 
-  // The manager takes the report and never gets to write it.
+  // The manager accepts the report but cannot commit it.
   worker.engine.endContainer("t1", 5);
   await scene.sim.advance(2_000);
   scene.manager.kill();
@@ -522,7 +500,7 @@ test.serial("agent: a report that died with its leader is made again to the next
   t.is(task.status?.container?.exitCode, 5);
 });
 
-test.serial("agent: that a task is over survives the loss of power", async (t) => {
+test.serial("agent: a terminal task state survives a power loss", async (t) => {
   const { scene, worker } = await begin();
   await assign(scene, "t1", "n1", { command: ["unpullable"] });
   await untilState(scene, "t1", TaskState.REJECTED);
@@ -532,7 +510,7 @@ test.serial("agent: that a task is over survives the loss of power", async (t) =
   worker.engine.losePower();
   scene.network.links.setUp("m1", false);
 
-  // Its image could be pulled now.
+  // A second attempt would now succeed.
   worker.engine.fateOf = () => ({});
   await worker.start();
   await scene.sim.advance(10_000);
@@ -540,20 +518,17 @@ test.serial("agent: that a task is over survives the loss of power", async (t) =
   t.deepEqual(worker.containers, []);
 });
 
-test.serial(
-  "agent: a task that is taken away and given again at any moment runs in the end",
-  async (t) => {
-    for (let delayMs = 0; delayMs < 250; delayMs += 10) {
-      const { scene, worker } = await begin();
-      await assign(scene, "t1", "n1");
-      await untilState(scene, "t1", TaskState.RUNNING);
-      await scene.store.write((tx) => tx.remove("task", "t1"));
-      await scene.sim.advance(delayMs);
-      await assign(scene, "t1", "n1");
+test.serial("agent: a task reassigned at any point during its removal runs again", async (t) => {
+  for (let delayMs = 0; delayMs < 250; delayMs += 10) {
+    const { scene, worker } = await begin();
+    await assign(scene, "t1", "n1");
+    await untilState(scene, "t1", TaskState.RUNNING);
+    await scene.store.write((tx) => tx.remove("task", "t1"));
+    await scene.sim.advance(delayMs);
+    await assign(scene, "t1", "n1");
 
-      await untilState(scene, "t1", TaskState.RUNNING);
-      await scene.sim.advance(1_000);
-      t.deepEqual(worker.running, ["t1"], `after ${delayMs} ms`);
-    }
-  },
-);
+    await untilState(scene, "t1", TaskState.RUNNING);
+    await scene.sim.advance(1_000);
+    t.deepEqual(worker.running, ["t1"], `after ${delayMs} ms`);
+  }
+});

@@ -23,7 +23,7 @@ async function begin(): Promise<{ readonly scene: Scene; readonly worker: Worker
 }
 
 test.serial(
-  "agent: a node whose engine does not answer is down with the reason after 15 s, until it answers",
+  "agent: a node is marked down, with the reason, while its engine stays unreachable",
   async (t) => {
     const { scene, worker } = await begin();
     worker.more = { describeWithoutEngine };
@@ -63,22 +63,19 @@ test.serial("agent: a daemon that starts before its engine keeps its node's stat
   );
 });
 
-test.serial(
-  "agent: after a change of its engine a node rejects tasks that were assigned before",
-  async (t) => {
-    const { scene, worker } = await begin();
-    await scene.addTask("before", "n1");
-    let isSettled = false;
-    worker.more = { onEarlierTasksRejected: () => (isSettled = true) };
-    await worker.start();
-    const stateOf = (id: string): TaskState | undefined => scene.task(id).status?.state;
-    await scene.sim.runUntil(() => stateOf("before") === TaskState.REJECTED, 5_000, "rejection");
+test.serial("agent: rejects tasks that were assigned before the engine type changed", async (t) => {
+  const { scene, worker } = await begin();
+  await scene.addTask("before", "n1");
+  let isSettled = false;
+  worker.more = { onEarlierTasksRejected: () => (isSettled = true) };
+  await worker.start();
+  const stateOf = (id: string): TaskState | undefined => scene.task(id).status?.state;
+  await scene.sim.runUntil(() => stateOf("before") === TaskState.REJECTED, 5_000, "rejection");
 
-    await scene.addTask("after", "n1");
-    await scene.sim.runUntil(() => stateOf("after") === TaskState.RUNNING, 5_000, "the new task");
+  await scene.addTask("after", "n1");
+  await scene.sim.runUntil(() => stateOf("after") === TaskState.RUNNING, 5_000, "the new task");
 
-    t.regex(scene.task("before").status?.err ?? "", /changed its engine/);
-    t.deepEqual(worker.containers, ["after"]);
-    await scene.sim.runUntil(() => isSettled, 15_000, "the change to be over");
-  },
-);
+  t.regex(scene.task("before").status?.err ?? "", /changed its engine/);
+  t.deepEqual(worker.containers, ["after"]);
+  await scene.sim.runUntil(() => isSettled, 15_000, "the change to be over");
+});

@@ -12,7 +12,7 @@ function peers(...addresses: readonly string[]): readonly WeightedPeer[] {
   );
 }
 
-/** How often each of 1000 picks was which. */
+/** Counts how often each manager comes first in 1000 draws. */
 function picks(managers: KnownManagers, justTried?: string): Map<string | undefined, number> {
   const prng = new Prng(1);
   const counts = new Map<string | undefined, number>();
@@ -23,7 +23,7 @@ function picks(managers: KnownManagers, justTried?: string): Map<string | undefi
   return counts;
 }
 
-test("KnownManagers: none gives none", (t) => {
+test("KnownManagers: the order is empty without managers", (t) => {
   t.deepEqual(new KnownManagers([]).order(new Prng(1), undefined), []);
 });
 
@@ -33,7 +33,7 @@ test("KnownManagers: equal managers are picked about equally often", (t) => {
   for (const address of ["a", "b", "c"]) t.true((counts.get(address) ?? 0) > 250);
 });
 
-test("KnownManagers: one that fails is hardly picked until it does well again", (t) => {
+test("KnownManagers: a failing manager is rarely picked until it recovers", (t) => {
   const managers = new KnownManagers(["a", "b", "c"]);
   managers.observe("a", "well");
   managers.observe("b", "badly");
@@ -44,7 +44,7 @@ test("KnownManagers: one that fails is hardly picked until it does well again", 
   t.true((picks(managers).get("b") ?? 0) > 250);
 });
 
-test("KnownManagers: the one just tried is not picked again while there is another", (t) => {
+test("KnownManagers: the last manager tried comes first only if it is the only one", (t) => {
   const managers = new KnownManagers(["a", "b"]);
   managers.observe("b", "badly");
 
@@ -52,7 +52,7 @@ test("KnownManagers: the one just tried is not picked again while there is anoth
   t.deepEqual([...picks(new KnownManagers(["a"]), "a").keys()], ["a"]);
 });
 
-test("KnownManagers: the cluster's list replaces what was known; an empty one says nothing", (t) => {
+test("KnownManagers: replace adopts a new list and ignores an empty one", (t) => {
   const managers = new KnownManagers(["seed", "b"]);
 
   t.true(managers.replace(peers("b", "c")));
@@ -62,7 +62,7 @@ test("KnownManagers: the cluster's list replaces what was known; an empty one sa
   t.deepEqual(managers.addresses, ["b", "c"]);
 });
 
-test("KnownManagers: weights stay finite whatever is observed", (t) => {
+test("KnownManagers: weights stay finite for any sequence of observations", (t) => {
   const observations = fc.array(fc.constantFrom("well" as const, "badly" as const));
   holds(
     t,

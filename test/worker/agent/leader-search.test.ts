@@ -5,7 +5,7 @@ import { WorkerHost } from "./scene.ts";
 
 const MANAGERS = ["m1", "m2", "m3"];
 
-/** A worker with a session at the first of three managers. */
+/** Starts three managers and a worker with an open session. */
 async function begin(seed: number): Promise<{ scene: Scene; worker: WorkerHost }> {
   const scene = await Scene.begin({}, seed);
   for (const name of MANAGERS.slice(1)) scene.addManager(name);
@@ -19,7 +19,7 @@ async function begin(seed: number): Promise<{ scene: Scene; worker: WorkerHost }
   return { scene, worker };
 }
 
-/** How long the worker takes to open a session after `lead`. */
+/** Makes `leader` the leader and returns the time until the worker has a new session. */
 async function returnMs(scene: Scene, worker: WorkerHost, leader: string): Promise<number> {
   const before = worker.sessionCount;
   const electedAtMs = scene.sim.nowMs;
@@ -28,7 +28,7 @@ async function returnMs(scene: Scene, worker: WorkerHost, leader: string): Promi
   return scene.sim.nowMs - electedAtMs;
 }
 
-test.serial("findLeader: a worker is back within 2.1 s after any outage", async (t) => {
+test.serial("findLeader: a worker reconnects within 2.1 s after a long outage", async (t) => {
   await forSeeds(t, 10, async (seed) => {
     const { scene, worker } = await begin(seed);
     await scene.stepDown();
@@ -39,7 +39,7 @@ test.serial("findLeader: a worker is back within 2.1 s after any outage", async 
   });
 });
 
-test.serial("findLeader: dead managers cost no time", async (t) => {
+test.serial("findLeader: dead managers do not delay the reconnect", async (t) => {
   await forSeeds(t, 10, async (seed) => {
     const { scene, worker } = await begin(seed);
     await scene.stepDown();
@@ -51,7 +51,7 @@ test.serial("findLeader: dead managers cost no time", async (t) => {
   });
 });
 
-test.serial("findLeader: passes over a manager that is cut off from the leader", async (t) => {
+test.serial("findLeader: skips a manager that is partitioned from the leader", async (t) => {
   await forSeeds(t, 10, async (seed) => {
     const { scene, worker } = await begin(seed);
     await scene.stepDown();

@@ -13,7 +13,7 @@ import { SimEngineHost } from "../../sim/engine.ts";
 
 const NEVER = new AbortController().signal;
 
-/** A worker that answers for logs, with the engine that it reads them from. */
+/** A `LogPublisher` with a simulated engine. */
 class Worker {
   readonly host: SimEngineHost;
   readonly tasks: Task[] = [];
@@ -74,7 +74,7 @@ async function begin(...nodeIds: string[]): Promise<[LogScene, ...Worker[]]> {
   return [scene, ...nodeIds.map((nodeId) => new Worker(scene, nodeId))];
 }
 
-test("logs of all of a service's tasks are sent, each line with its task, stream and time", async (t) => {
+test("LogPublisher: sends the lines of all tasks of a service, with their task, node and stream", async (t) => {
   const [scene, one, two] = await begin("n1", "n2");
   await one!.run("t1", "talk");
   await two!.run("t2", "talk");
@@ -100,7 +100,7 @@ test("logs of all of a service's tasks are sent, each line with its task, stream
   );
 });
 
-test("who follows a service reads on when its task moves to another node", async (t) => {
+test("LogPublisher: following a service continues when its task moves to another node", async (t) => {
   const [scene, one, two] = await begin("n1", "n2");
   await one!.run("t1", "talk");
   const reader = scene.read({ serviceIds: ["s"] }, { follow: true });
@@ -113,7 +113,7 @@ test("who follows a service reads on when its task moves to another node", async
   t.deepEqual(reader.texts, ["one\n", "two\n", "still here\n", "one\n", "two\n"]);
 });
 
-test("a task assigned while somebody follows is followed from its first line", async (t) => {
+test("LogPublisher: a task assigned during a follow is streamed from its first line", async (t) => {
   const [scene, one] = await begin("n1");
   await one!.run("t1", "talk");
   const reader = scene.read({ serviceIds: ["s"] }, { follow: true, tail: -1 });
@@ -125,7 +125,7 @@ test("a task assigned while somebody follows is followed from its first line", a
   t.deepEqual(reader.texts, ["hello\n"]);
 });
 
-test("an engine that goes away and comes back costs no line and repeats none", async (t) => {
+test("LogPublisher: an engine outage neither loses nor repeats lines", async (t) => {
   const [scene, one] = await begin("n1");
   await one!.run("t1", "talk");
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true });
@@ -139,7 +139,7 @@ test("an engine that goes away and comes back costs no line and repeats none", a
   t.deepEqual(reader.texts, ["one\n", "two\n", "unseen\n"]);
 });
 
-test("a worker that loses its manager for a while goes on where it was", async (t) => {
+test("LogPublisher: resumes at the same position after reconnecting to the manager", async (t) => {
   const [scene, one] = await begin("n1");
   await one!.run("t1", "talk");
   const reader = scene.read({ taskIds: ["t1"] }, { follow: true });
@@ -153,7 +153,7 @@ test("a worker that loses its manager for a while goes on where it was", async (
   t.deepEqual(reader.texts, ["one\n", "two\n", "meanwhile\n"]);
 });
 
-test("what an engine cannot give is said in its place, and the rest is given", async (t) => {
+test("LogPublisher: an unreachable engine produces a warning line and the stream ends normally", async (t) => {
   const [scene, one] = await begin("n1");
   await one!.run("t1", "talk");
   one!.host.setDown(true);

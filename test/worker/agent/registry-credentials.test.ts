@@ -25,7 +25,7 @@ const PRIVATE_TASK = makeTask({
 });
 
 test.serial(
-  "agent: credentials of a registry are not on its disk, and a restarted agent pulls once a manager sent them again",
+  "agent: does not store registry credentials, and waits for them before pulling after a restart",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1");

@@ -8,7 +8,7 @@ import { SimDisk } from "../../sim/disk.ts";
 import { SimEngineHost } from "../../sim/engine.ts";
 import type { SimProcess } from "../../sim/process.ts";
 
-/** A worker's host: its engine and disk outlive its agents. */
+/** A simulated worker host. Its engine and disk survive agent restarts. */
 export class WorkerHost {
   readonly nodeId: string;
   readonly engine: SimEngineHost;
@@ -18,11 +18,11 @@ export class WorkerHost {
   held = new DependencyStore();
   #controller = new AbortController();
   #life: Promise<void> = Promise.resolve();
-  /** Sessions the agent opened or took up again. */
+  /** Incremented whenever the agent receives a new session id. */
   sessionCount = 0;
   managers: readonly string[] = ["m1:2377"];
   options: Partial<AgentOptions> = {};
-  /** False: calls for the node's description fail. */
+  /** If false, `describe` fails. */
   isEngineUp = true;
   more: Pick<AgentDeps, "describeWithoutEngine" | "onEarlierTasksRejected"> = {};
 
@@ -34,7 +34,7 @@ export class WorkerHost {
     this.process = scene.sim.process(nodeId);
   }
 
-  /** Starts the agent; again after `kill` or `stop`. */
+  /** May be called again after `kill` or `stop`. */
   async start(): Promise<void> {
     if (!this.process.isAlive) this.process = this.#scene.sim.process(this.nodeId);
     const { process } = this;
@@ -70,7 +70,7 @@ export class WorkerHost {
     this.#life.catch((error: unknown) => this.#scene.sim.fail(error));
   }
 
-  /** The agent ends in good order; its containers run on. */
+  /** Stops the agent cleanly. Its containers keep running. */
   async stop(): Promise<void> {
     this.#controller.abort();
     await this.#scene.sim.finish(this.#life);

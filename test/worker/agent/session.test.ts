@@ -32,20 +32,20 @@ function silence(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
 }
 
-/** A manager that says what the test tells it to. */
+/** A manager with scripted responses. */
 class Manager {
   readonly sim = new Simulation(1);
   readonly network = new SimNetwork(this.sim);
   readonly process = this.sim.process("m1");
   readonly worker = this.sim.process("n1");
-  /** What each Assignments call is answered with, before silence. */
+  /** Messages to send for each successive Assignments call. */
   assignments: AssignmentsMessage[][] = [[message(COMPLETE, "", "0")]];
   assignmentCalls = 0;
   beat: () => Promise<void> = () => Promise.resolve();
-  /** Unimplemented where undefined, as on managers before there were service logs. */
+  /** If undefined, the log broker is unimplemented, as on older managers. */
   logs: ((signal: AbortSignal) => Promise<void>) | undefined = silence;
   readonly received: string[] = [];
-  /** What the node has to say of itself since the session began. */
+  /** Overrides the initial node description. */
   described: NodeDescription | undefined;
   readonly redescribe = new Wake();
   readonly controller = new AbortController();
@@ -107,7 +107,7 @@ class Manager {
     await silence(signal);
   }
 
-  /** How the session ended, within the given time. */
+  /** Waits for the session to end and returns its error code. */
   async outcome(holding: Promise<void>, limitMs = 10_000): Promise<string> {
     const error = await this.sim.finish(
       holding.then(
@@ -120,7 +120,7 @@ class Manager {
   }
 }
 
-test.serial("session: assignments that do not follow each other are asked for anew", async (t) => {
+test.serial("session: a gap in the assignments reopens the stream", async (t) => {
   const manager = new Manager();
   manager.assignments = [
     [message(COMPLETE, "", "0"), message(INCREMENTAL, "0", "1"), message(INCREMENTAL, "5", "6")],
@@ -134,7 +134,7 @@ test.serial("session: assignments that do not follow each other are asked for an
   await manager.outcome(holding);
 });
 
-test.serial("session: a beat without an answer ends it", async (t) => {
+test.serial("session: ends when a heartbeat times out", async (t) => {
   const manager = new Manager();
   const never = new AbortController().signal;
   const holding = manager.hold();
@@ -144,7 +144,7 @@ test.serial("session: a beat without an answer ends it", async (t) => {
   t.is(await manager.outcome(holding, 3_000), "deadlineExceeded");
 });
 
-test.serial("session: a manager that does not know it ends it", async (t) => {
+test.serial("session: ends when the manager rejects the session id", async (t) => {
   const manager = new Manager();
   const holding = manager.hold();
   await manager.sim.advance(1_000);
@@ -153,7 +153,7 @@ test.serial("session: a manager that does not know it ends it", async (t) => {
   t.is(await manager.outcome(holding, 3_000), "invalidArgument");
 });
 
-test.serial("session: a manager that opens none is given up", async (t) => {
+test.serial("session: opening times out if the manager hangs", async (t) => {
   const manager = new Manager();
   manager.process.pause();
 
@@ -161,26 +161,23 @@ test.serial("session: a manager that opens none is given up", async (t) => {
   t.true(manager.sim.nowMs < 1_600);
 });
 
-test.serial(
-  "session: a node that has something new to say of itself opens another one",
-  async (t) => {
-    const manager = new Manager();
-    const holding = manager.hold();
-    await manager.sim.advance(1_000);
-    manager.redescribe.set(); // For nothing.
-    await manager.sim.advance(1_000);
-    manager.described = makeNodeDescription({ hostname: "another" });
-    manager.redescribe.set();
+test.serial("session: a new node description ends it with DescriptionChanged", async (t) => {
+  const manager = new Manager();
+  const holding = manager.hold();
+  await manager.sim.advance(1_000);
+  manager.redescribe.set(); // The description is unchanged.
+  await manager.sim.advance(1_000);
+  manager.described = makeNodeDescription({ hostname: "another" });
+  manager.redescribe.set();
 
-    const ended = await t.throwsAsync(manager.sim.finish(holding), {
-      instanceOf: DescriptionChanged,
-    });
-    t.is(ended.description?.hostname, "another");
-    t.true(manager.sim.nowMs < 3_000, "not only when the time to look has come");
-  },
-);
+  const ended = await t.throwsAsync(manager.sim.finish(holding), {
+    instanceOf: DescriptionChanged,
+  });
+  t.is(ended.description?.hostname, "another");
+  t.true(manager.sim.nowMs < 3_000, "not only when the time to look has come");
+});
 
-test.serial("session: a manager without logs holds it all the same", async (t) => {
+test.serial("session: stays open if the manager has no log broker", async (t) => {
   const manager = new Manager();
   manager.logs = undefined;
   const holding = manager.hold();
@@ -191,7 +188,7 @@ test.serial("session: a manager without logs holds it all the same", async (t) =
   await manager.outcome(holding);
 });
 
-test.serial("session: an end of any of its streams ends it, and leaves no timer", async (t) => {
+test.serial("session: ends when the log stream ends, and leaves no timers", async (t) => {
   const manager = new Manager();
   manager.logs = () => manager.process.clock.sleep(2_500, new AbortController().signal);
 

@@ -40,7 +40,7 @@ async function read(bytes: AsyncIterable<Uint8Array>, tty: boolean): Promise<unk
   return lines;
 }
 
-test("docker logs: both streams, with times and attributes, however the bytes are cut", async (t) => {
+test("docker logs: parses both streams with timestamps and attributes at any chunk boundaries", async (t) => {
   const bytes = Buffer.concat([
     frame(OUT, "2026-01-02T03:04:05.000000007Z  hello world\n"),
     frame(ERR, "2026-01-02T03:04:06.5Z env=a%2Cb,x=1 oops\n"),
@@ -60,7 +60,7 @@ test("docker logs: both streams, with times and attributes, however the bytes ar
   );
 });
 
-test("docker logs: a terminal's stream has no frames", async (t) => {
+test("docker logs: parses the unframed stream of a TTY", async (t) => {
   const bytes = Buffer.from("2026-01-02T03:04:05Z  a\r\n2026-01-02T03:04:06Z  b\r\n");
 
   t.deepEqual(await read(inPieces(bytes, [3, 30]), true), [
@@ -77,13 +77,13 @@ test("docker logs: times may be in the engine's time zone", async (t) => {
   ]);
 });
 
-test("docker logs: an engine that fails meanwhile says so in the stream", async (t) => {
+test("docker logs: throws an error that the engine sends in the stream", async (t) => {
   const bytes = inPieces(frame(3, "Error grabbing logs: unexpected EOF"), []);
 
   await t.throwsAsync(read(bytes, false), { message: /Error grabbing logs: unexpected EOF/ });
 });
 
-test("docker logs: what is asked for, in the engine's terms", (t) => {
+test("docker logs: converts subscription options to query parameters", (t) => {
   t.like(logsQuery(makeLogSubscriptionOptions()), {
     ...{ stdout: "true", stderr: "true", follow: undefined, tail: undefined, since: undefined },
   });

@@ -18,7 +18,7 @@ for (const [exitCode, cause, error] of EXITS) {
   });
 }
 
-test("isTemporary: an engine that cannot be reached, and nothing that it says", (t) => {
+test("isTemporary: is true only for unavailable and deadlineExceeded", (t) => {
   t.true(isTemporary(new OperationalError("unavailable", "")));
   t.true(isTemporary(new OperationalError("deadlineExceeded", "")));
   t.false(isTemporary(new OperationalError("notFound", "")));
@@ -86,7 +86,7 @@ const managedPlugin = (Name: string, Enabled: boolean, ...Types: readonly string
   Config: { Interface: { Types } },
 });
 
-test("nodeDescription: what an engine says of itself", (t) => {
+test("nodeDescription: reads platform, resources, labels and enabled plugins", (t) => {
   const info = {
     ...{ Name: "h1", Architecture: "x86_64", OSType: "linux", NCPU: 2, MemTotal: 1000 },
     ServerVersion: "20.10.24",

@@ -24,11 +24,11 @@ async function inMemory(body: (directory: string) => Promise<void>): Promise<voi
   }
 }
 
-test("memory files: a task's are there with owner and mode, for root alone, until withdrawn", async (t) => {
+test("MemoryFiles: writes files with their mode to a private directory and removes them", async (t) => {
   await inMemory(async (directory) => {
     const files = new MemoryFiles(join(directory, "n1"));
     await files.provide("t1", [FILE]);
-    await files.provide("t1", []); // They are there.
+    await files.provide("t1", []); // No effect: the files already exist.
     const path = files.pathOf("t1", "0");
 
     t.is(await readFile(path, "utf8"), "sesame");
@@ -41,7 +41,7 @@ test("memory files: a task's are there with owner and mode, for root alone, unti
   });
 });
 
-test("memory files: a disk is refused, with what to do about it", async (t) => {
+test("MemoryFiles: rejects a directory on disk and suggests --memory-dir", async (t) => {
   const directory = await mkdtemp(join(process.cwd(), "build", "not-in-memory-"));
   const onDisk = join(directory, "n1");
   const error = await t.throwsAsync(new MemoryFiles(onDisk).provide("t1", [FILE]));
@@ -53,7 +53,7 @@ test("memory files: a disk is refused, with what to do about it", async (t) => {
   );
 });
 
-test("memory files: a directory that somebody else prepared is refused", async (t) => {
+test("MemoryFiles: rejects a symlink, a world-writable directory and a regular file", async (t) => {
   await inMemory(async (directory) => {
     const elsewhere = join(directory, "elsewhere");
     await mkdir(elsewhere);

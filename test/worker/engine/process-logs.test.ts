@@ -27,7 +27,7 @@ async function textsOf(logs: ProcessLogs): Promise<string[]> {
   return texts;
 }
 
-test("process logs: lines bear the moment when they were noted, and keep it", async (t) => {
+test("process logs: a line keeps the timestamp of the scan that first found it", async (t) => {
   await inDirectory(async (directory) => {
     let nowMs = 1_000_000;
     const clock = { ...FROZEN_CLOCK, wallMs: () => nowMs };
@@ -51,7 +51,7 @@ test("process logs: lines bear the moment when they were noted, and keep it", as
   });
 });
 
-test("process logs: files that grow too large are put aside, and the newest lines are kept", async (t) => {
+test("process logs: rotation limits the file size and keeps the newest lines", async (t) => {
   await inDirectory(async (directory) => {
     const logs = new ProcessLogs(directory, FROZEN_CLOCK);
     const line = "x".repeat(1023);

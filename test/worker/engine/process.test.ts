@@ -39,7 +39,7 @@ engineConformance(
   },
 );
 
-/** An engine in a directory of its own; whatever the body leaves running is stopped. */
+/** Runs `body` with an engine in a temporary directory, then removes all its tasks. */
 async function withEngine(
   body: (engine: ProcessEngine, directory: string) => Promise<void>,
 ): Promise<void> {
@@ -60,7 +60,7 @@ const shell = (script: string, more: Partial<ContainerSpec> = {}): Partial<Conta
   ...more,
 });
 
-test("process engine: a task without a command is refused, with what to do about it", async (t) => {
+test("process engine: rejects a task without a command and suggests a fix", async (t) => {
   await withEngine(async (engine) => {
     const error = await t.throwsAsync(engine.prepare(engineTask({ image: "nginx" })), {
       message: /no images, so the service must have a command; or run skeind --engine docker$/,
@@ -86,7 +86,7 @@ for (const [what, spec] of UNSUPPORTED) {
   });
 }
 
-test("process engine: a secret for an absolute path is refused, with where it could be", async (t) => {
+test("process engine: rejects secret and config targets outside the task's directory", async (t) => {
   await withEngine(async (engine) => {
     const file = makeFileTarget({ name: "/etc/key" });
     const secrets = [makeSecretReference({ secretId: "x", secretName: "key", file })];
@@ -101,7 +101,7 @@ test("process engine: a secret for an absolute path is refused, with where it co
   });
 });
 
-test("process engine: a program finds its secrets in memory, and nobody finds them later", async (t) => {
+test("process engine: secrets are readable on tmpfs until they are removed", async (t) => {
   await withEngine(async (engine, directory) => {
     const file = makeFileTarget({ name: "db/key", mode: 0o400 });
     const secrets = [makeSecretReference({ secretId: "x", secretName: "key", file })];
@@ -145,7 +145,7 @@ test("process engine: other users cannot read the output of tasks", async (t) =>
   });
 });
 
-test("process engine: a task runs where its spec says", async (t) => {
+test("process engine: a task runs in the working directory of its spec", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("pwd", { dir: "/usr" }));
     await engine.prepare(task);
@@ -156,7 +156,7 @@ test("process engine: a task runs where its spec says", async (t) => {
   });
 });
 
-test("process engine: a task inherits nothing but what the daemon hands on", async (t) => {
+test("process engine: a task does not inherit the daemon's environment", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("env", { env: ["A=1"] }));
     await engine.prepare(task);
@@ -175,7 +175,7 @@ test("process engine: a task inherits nothing but what the daemon hands on", asy
   });
 });
 
-/** A test of what only root may do, or nothing at all for others. */
+/** Declares a test that needs root. It passes trivially for other users. */
 const asRoot = (title: string, body: (t: ExecutionContext) => Promise<void>): void => {
   test(
     title,
@@ -245,7 +245,7 @@ test("process engine: a task is stopped by the signal of its spec", async (t) =>
   });
 });
 
-test("process engine: what a task has started ends with it", async (t) => {
+test("process engine: child processes end with their task", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("sleep 1000 & echo $!"));
     await engine.prepare(task);
@@ -259,7 +259,7 @@ test("process engine: what a task has started ends with it", async (t) => {
   });
 });
 
-test("process engine: a killed process is told as killed, and takes the rest along", async (t) => {
+test("process engine: killing the wrapper reports exit code 137 and ends the program", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("sleep 1000 & echo $!; wait"));
     await engine.prepare(task);
@@ -281,7 +281,7 @@ test("process engine: a killed process is told as killed, and takes the rest alo
   });
 });
 
-test("process engine: a process of the same number in a later life of the machine is not ours", async (t) => {
+test("process engine: a process with the same pid but another boot id is left alone", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("sleep 1000"));
     await engine.prepare(task);
@@ -298,7 +298,7 @@ test("process engine: a process of the same number in a later life of the machin
   });
 });
 
-test("process engine: two starts at once run the program once", async (t) => {
+test("process engine: two concurrent starts run the program once", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("echo once; sleep 0.2"));
     await engine.prepare(task);
@@ -310,7 +310,7 @@ test("process engine: two starts at once run the program once", async (t) => {
   });
 });
 
-test("process engine: tasks outlive a killed daemon, and the next one ends them", async (t) => {
+test("process engine: tasks outlive a killed daemon, and the next daemon can remove them", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("sleep 1000"));
     const script = `
@@ -338,7 +338,7 @@ test("process engine: tasks outlive a killed daemon, and the next one ends them"
   });
 });
 
-test("signalOf: any name of a signal", (t) => {
+test("signalOf: accepts full names, short names and numbers", (t) => {
   t.deepEqual(["", "SIGTERM", "int", "10"].map(signalOf), [
     "SIGTERM",
     "SIGTERM",
@@ -352,7 +352,7 @@ async function isRunning(pid: string): Promise<boolean> {
   return stat !== "" && !stat.includes(") Z ");
 }
 
-/** Whether a process ends soon: one that was killed is seen for a moment longer. */
+/** Polls for up to 2 s, because a killed process stays visible briefly. */
 async function hasEnded(pid: string): Promise<boolean> {
   for (let look = 0; look < 100 && (await isRunning(pid)); look++) {
     await new Promise((resolve) => setTimeout(resolve, 20));

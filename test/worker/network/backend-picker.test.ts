@@ -2,7 +2,7 @@ import test from "ava";
 import { BackendPicker } from "../../../src/worker/network/backend-picker.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
-test("backend choice: a client with affinity keeps to its task while it calls, and as long as it is there", async (t) => {
+test("BackendPicker: an active client with affinity keeps its backend while the backend exists", async (t) => {
   const sim = new Simulation(1);
   const choice = new BackendPicker(sim.process("w1").clock);
   const backends = ["a", "b", "c"];

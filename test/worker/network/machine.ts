@@ -19,12 +19,12 @@ import { Simulation } from "../../sim/simulation.ts";
 
 export const ME = "n1";
 
-/** One machine whose daemon may be started again and again. */
+/** A simulated host with a restartable `NodeNetworks`. */
 export class Machine {
   readonly sim: Simulation;
   readonly host: SimHostNetworks;
   networks: NodeNetworks;
-  /** The published ports with a proxy, and what was done to them. */
+  /** Open proxy ports, by published port. */
   readonly proxied = new Map<number, ProxiedPort>();
   readonly proxyLog: string[] = [];
   proxyFailures: readonly string[] = [];
@@ -82,7 +82,7 @@ export class Machine {
     await this.networks.accept(message, this.#life.signal);
   }
 
-  /** The daemon ends, a new one starts, and a manager tells it everything. */
+  /** Restarts the daemon and sends it the complete state. */
   async restart(): Promise<void> {
     await this.stop();
     this.start();
@@ -101,7 +101,7 @@ export class Machine {
     await this.#running;
   }
 
-  /** What is there, and what should be after all that was said. */
+  /** Returns the host's actual state and the state expected from all messages sent. */
   compare(): { actual: unknown; wanted: unknown } {
     const plan = new OverlayPlan(ME);
     plan.apply(wholeOf(this.#sent));

@@ -6,7 +6,7 @@ import { MeshProxy } from "../../../src/worker/network/mesh-proxy.ts";
 
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
-test("mesh proxy: what comes by IPv6 goes on by IPv4, both ways, to the last byte", async (t) => {
+test("MeshProxy: relays an IPv6 connection to IPv4 in both directions without losing data", async (t) => {
   const task = createServer({ allowHalfOpen: true }, (socket) => {
     let heard = 0;
     socket.on("data", (bytes) => (heard += bytes.length));

@@ -18,7 +18,7 @@ import {
   service,
 } from "./machine.ts";
 
-test("node networks: bring up what they are told, in kernel and engine and containers", async (t) => {
+test("NodeNetworks: applies the plan to the kernel, the engine and containers", async (t) => {
   const machine = new Machine();
   await machine.say({
     complete: true,
@@ -36,7 +36,7 @@ test("node networks: bring up what they are told, in kernel and engine and conta
   await machine.stop();
 });
 
-test("node networks: a version is in force only when its rules are, in every container", async (t) => {
+test("NodeNetworks: a version counts as applied only once every container has its rules", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1)], services: [service(1)] });
   machine.host.startContainer(container("c1", 20, 1));
@@ -55,7 +55,7 @@ test("node networks: a version is in force only when its rules are, in every con
   await machine.stop();
 });
 
-test("node networks: a port is served while it passes from rules to a proxy and back", async (t) => {
+test("NodeNetworks: a port stays served while it switches between rules and the proxy", async (t) => {
   const machine = new Machine();
   const mesh = network(1, true);
   const proxied = { ...service(1), proxyProtocol: 1 };
@@ -87,7 +87,7 @@ test("node networks: a port is served while it passes from rules to a proxy and 
   await machine.stop();
 });
 
-test("node networks: what was led to a published port and is over is forgotten soon, where the kernel can", async (t) => {
+test("NodeNetworks: sets short conntrack timeouts only if the kernel supports them", async (t) => {
   const begin = async (forgetsSoon: boolean): Promise<string> => {
     const machine = new Machine();
     machine.host.forgetsSoon = forgetsSoon;
@@ -107,7 +107,7 @@ test("node networks: what was led to a published port and is over is forgotten s
   t.false((await begin(false)).includes("ct timeout"));
 });
 
-test("node networks: flows of UDP to a task that is gone are led anew, on the host and in containers", async (t) => {
+test("NodeNetworks: deletes UDP flows to a removed task on the host and in containers", async (t) => {
   const machine = new Machine();
   const ports = [makeOverlayPort({ protocol: "udp", published: 53, target: 5353 })];
   await machine.say({
@@ -125,14 +125,14 @@ test("node networks: flows of UDP to a task that is gone are led anew, on the ho
   await machine.sim.advance(500);
   t.deepEqual(machine.host.forgotten, ["host: 10.0.2.11", "container 20: 10.0.1.11"]);
 
-  await machine.say({ services: [service(2)] }); // No port of UDP any more.
+  await machine.say({ services: [service(2)] }); // Removes the UDP port.
   await machine.say({ removedEndpoints: ["net2/task2"] });
   await machine.sim.advance(500);
   t.is(machine.host.forgotten.filter((each) => each.startsWith("host")).length, 1);
   await machine.stop();
 });
 
-test("node networks: a port that a proxy cannot take is told of, until it can", async (t) => {
+test("NodeNetworks: reports a proxy port that fails to open, until it succeeds", async (t) => {
   const machine = new Machine();
   const services = [{ ...service(1), proxyProtocol: 1 }];
   machine.proxyFailures = ["published port 80 is not served: EADDRINUSE"];
@@ -150,7 +150,7 @@ test("node networks: a port that a proxy cannot take is told of, until it can", 
   await machine.stop();
 });
 
-test("node networks: a name that is on its way is waited for; others are told while things change", async (t) => {
+test("NodeNetworks: delays DNS answers for pending names but not for known names", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1)], services: [service(1)] });
   machine.host.startContainer(container("c1", 20, 1));
@@ -161,7 +161,7 @@ test("node networks: a name that is on its way is waited for; others are told wh
     machine.networks.waitUntilAnswerable(addresses, life.signal).then(() => told.push(name));
 
   await machine.say({ endpoints: [endpoint(1, 2)] });
-  await machine.sim.advance(0); // A pass is under way, and what comes now is of the next one.
+  await machine.sim.advance(0); // A pass is running, so the next change is queued.
   const more = { ...service(1), serviceId: "more", name: "more", virtualAddresses: ["10.0.1.4"] };
   await machine.say({ services: [more], endpoints: [endpoint(1, 1)] });
   const asked = [ask("unknown"), ask("known", ["10.0.1.3"])];
@@ -178,7 +178,7 @@ test("node networks: a name that is on its way is waited for; others are told wh
   await machine.stop();
 });
 
-test("node networks: a daemon that starts again finds everything in place and changes nothing but rules", async (t) => {
+test("NodeNetworks: a restart rewrites only the rules", async (t) => {
   const machine = new Machine();
   await machine.say({
     complete: true,
@@ -199,7 +199,7 @@ test("node networks: a daemon that starts again finds everything in place and ch
   await machine.stop();
 });
 
-test("node networks: what somebody deletes is put back, and counted", async (t) => {
+test("NodeNetworks: restores deleted tunnels, entries and rules, and counts the repairs", async (t) => {
   const machine = new Machine();
   await machine.say({
     complete: true,
@@ -223,7 +223,7 @@ test("node networks: what somebody deletes is put back, and counted", async (t) 
   await machine.stop();
 });
 
-test("node networks: a bridge that was set down or changed is repaired, counted and logged", async (t) => {
+test("NodeNetworks: restores a modified bridge and counts the repair", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1)] });
   await machine.sim.advance(500);
@@ -241,7 +241,7 @@ test("node networks: a bridge that was set down or changed is repaired, counted 
   await machine.stop();
 });
 
-test("node networks: what is said between two checks puts off none of them", async (t) => {
+test("NodeNetworks: incoming changes do not postpone the resync", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1)] });
   await machine.sim.advance(14_500);
@@ -256,7 +256,7 @@ test("node networks: what is said between two checks puts off none of them", asy
   await machine.stop();
 });
 
-test("node networks: nothing is left when the last network goes, once its containers are gone", async (t) => {
+test("NodeNetworks: cleans up the last network once its containers have stopped", async (t) => {
   const machine = new Machine();
   await machine.say({
     complete: true,
@@ -281,7 +281,7 @@ test("node networks: nothing is left when the last network goes, once its contai
   await machine.stop();
 });
 
-test("node networks: a network is ready only when it is up, and nothing of the others waits for it", async (t) => {
+test("NodeNetworks: a failed network is not ready and does not block other networks", async (t) => {
   const machine = new Machine();
   machine.host.wireGuardLack = "there is no WireGuard here";
   const life = new AbortController();
@@ -304,7 +304,7 @@ test("node networks: a network is ready only when it is up, and nothing of the o
   await machine.stop();
 });
 
-test("node networks: an engine that takes its time over a container keeps nobody from letting go of a dead task", async (t) => {
+test("NodeNetworks: a slow container inspect does not delay the removal of a dead backend", async (t) => {
   const machine = new Machine();
   await machine.say({
     complete: true,
@@ -330,7 +330,7 @@ test("node networks: an engine that takes its time over a container keeps nobody
   await machine.stop();
 });
 
-test("node networks: a daemon that has heard from no manager leaves everything as it is", async (t) => {
+test("NodeNetworks: changes nothing before the first message from a manager", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1)] });
   await machine.sim.advance(500);
@@ -359,7 +359,7 @@ test("node networks: a daemon that has heard from no manager leaves everything a
   await running;
 });
 
-test("node networks: whatever happens, kernel and engine become what was said last", (t) =>
+test("NodeNetworks: converges on the latest plan under random changes and faults", (t) =>
   forSeeds(t, 30, async (seed) => {
     const machine = new Machine(seed);
     const { prng } = machine.sim;
@@ -394,7 +394,7 @@ test("node networks: whatever happens, kernel and engine become what was said la
       await machine.sim.advance(prng.below(300));
     }
     machine.host.failureRate = 0;
-    // Containers on networks that are gone hold these up.
+    // Connected containers would block the removal of deleted networks.
     for (const id of [...machine.host.containers.keys()]) machine.host.stopContainer(id);
     await machine.sim.advance(40_000);
 

@@ -8,7 +8,7 @@ import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
 
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
-/** A task that says what it was told, once its caller has ended. */
+/** Starts a backend that echoes its input after the client half-closes. */
 async function newTask(host = "127.0.0.1", port = 0): Promise<{ server: Server; port: number }> {
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     let said = "";
@@ -21,7 +21,6 @@ async function newTask(host = "127.0.0.1", port = 0): Promise<{ server: Server; 
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-/** Somebody's port that nobody has at the moment. */
 async function freePort(): Promise<number> {
   const { server, port } = await newTask();
   server.close();
@@ -58,7 +57,7 @@ const portOf = (
 });
 
 test.serial(
-  "proxy protocol: a task hears first who calls, by either family, and then every byte",
+  "proxy protocol: the backend receives the header and then all data, over IPv4 and IPv6",
   async (t) => {
     const task = await newTask();
     const published = await freePort();
@@ -86,7 +85,7 @@ test.serial(
 );
 
 test.serial(
-  "proxy protocol: connections go to the tasks of the moment, in turn, and those that are open stay",
+  "proxy protocol: new connections rotate over the current backends, and open ones survive updates",
   async (t) => {
     const target = await freePort();
     const tasks = [await newTask("127.0.0.1", target), await newTask("127.0.0.2", target)];
@@ -117,7 +116,7 @@ test.serial(
 );
 
 test.serial(
-  "proxy protocol: another task is tried where one does not answer; with none the caller is cut off",
+  "proxy protocol: tries another backend on failure, and resets the client if all fail",
   async (t) => {
     const task = await newTask("127.0.0.2");
     const published = await freePort();
@@ -133,7 +132,7 @@ test.serial(
   },
 );
 
-test.serial("proxy protocol: a port that somebody else has is said to be", async (t) => {
+test.serial("proxy protocol: reports a port that is already in use", async (t) => {
   const task = await newTask("0.0.0.0");
   const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
   const [failure] = await mesh.open([portOf(task.port, 1)]);

@@ -5,7 +5,7 @@ import { newPrivateKey, publicKeyOf } from "../../../src/worker/network/kernel/w
 import { insideAddress, wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
 import { ME, Machine, encrypted, endpoint, keyOf, network, peer } from "./machine.ts";
 
-test("node networks: an encrypted network's tunnel is in WireGuard, with the nodes that have said a key", async (t) => {
+test("NodeNetworks: an encrypted tunnel runs over WireGuard, only to peers with a valid key", async (t) => {
   const machine = new Machine();
   await machine.say({
     complete: true,
@@ -33,7 +33,7 @@ test("node networks: an encrypted network's tunnel is in WireGuard, with the nod
   await machine.stop();
 });
 
-test("node networks: a key is the interface's as long as it lives, whatever becomes of the daemon; then a new one", async (t) => {
+test("NodeNetworks: a restart keeps the WireGuard key unless the interface is gone", async (t) => {
   const machine = new Machine();
   const { signal } = new AbortController();
   await machine.say({
@@ -59,7 +59,7 @@ test("node networks: a key is the interface's as long as it lives, whatever beco
   await machine.stop();
 });
 
-test("node networks: WireGuard that somebody deletes or changes is put back with all that was in it, and counted", async (t) => {
+test("NodeNetworks: restores a deleted or modified WireGuard interface and counts the repairs", async (t) => {
   const machine = new Machine();
   await machine.say({
     complete: true,
@@ -96,15 +96,15 @@ test("node networks: WireGuard that somebody deletes or changes is put back with
   await machine.stop();
 });
 
-test("WireGuard keys: a private key is clamped, and gives the public one that others know", (t) => {
+test("WireGuard keys: the private key is clamped and the public key matches wg pubkey", (t) => {
   const entropy = { bytes: () => new Uint8Array(32).fill(0xff), prng: () => new Prng(1) };
   const key = newPrivateKey(entropy);
   t.is(key, `+P${"/".repeat(39)}38=`);
-  // As `wg pubkey` makes it.
+  // Output of `wg pubkey`.
   t.is(publicKeyOf(key), "hHwNLDdSNPNl5mCVUYejc1oPdhPRYJ06ak2MU66qWiI=");
 });
 
-test("WireGuard's configuration: has each peer's one address, and where it is reached", (t) => {
+test("configurationOf: lists each peer's allowed IP and endpoint", (t) => {
   const peers = [
     { publicKey: keyOf("B"), inside: "fd00::2", nodeAddress: "192.0.2.2" },
     { publicKey: keyOf("C"), inside: "fd00::3", nodeAddress: "2001:db8::3" },

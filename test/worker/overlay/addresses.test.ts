@@ -8,7 +8,7 @@ import {
 } from "../../../src/worker/overlay/addresses.ts";
 import { holds } from "../../support/properties.ts";
 
-test("bareAddress: leaves the prefix out and writes what is left as the kernel does", (t) => {
+test("bareAddress: strips the prefix length and canonicalizes the address", (t) => {
   const cases: Record<string, string> = {
     "10.0.1.5/24": "10.0.1.5",
     "10.0.1.5": "10.0.1.5",
@@ -21,7 +21,7 @@ test("bareAddress: leaves the prefix out and writes what is left as the kernel d
   for (const [text, bare] of Object.entries(cases)) t.is(bareAddress(text), bare, text);
 });
 
-test("formatIpAddress: what it writes is read as the same address", (t) => {
+test("formatIpAddress: round-trips through parseIpAddress", (t) => {
   const bytes = fc.array(fc.constantFrom(0, 1, 255, 16), { minLength: 16, maxLength: 16 });
   holds(
     t,
@@ -31,7 +31,7 @@ test("formatIpAddress: what it writes is read as the same address", (t) => {
   );
 });
 
-test("hardwareAddress: comes from the IPv4 address, or else the end of the IPv6 one", (t) => {
+test("hardwareAddress: uses the IPv4 address, or else the last bytes of the IPv6 address", (t) => {
   t.is(hardwareAddress(["fd00::5/64", "10.0.1.5/24"]), "02:42:0a:00:01:05");
   t.is(hardwareAddress(["fd00::1:5/64"]), "02:42:00:01:00:05");
   t.is(hardwareAddress([]), undefined);

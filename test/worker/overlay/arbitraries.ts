@@ -15,7 +15,7 @@ import type {
   OverlayService,
 } from "../../../src/model/generated/types.ts";
 
-/** A cluster as its managers might describe it: few objects, so that they meet often. */
+/** Few distinct ids, so that generated changes often touch the same objects. */
 const NETWORKS = ["front", "back", "mesh"];
 const NODES = ["n1", "n2", "n3"];
 
@@ -93,7 +93,7 @@ const service: fc.Arbitrary<OverlayService> = fc
       name: `web${which}`,
       virtualAddresses: virtual ? [`10.0.${at}.${50 + which}`, `fd00:${at}::${50 + which}`] : [],
       aliases: which === 0 ? ["db"] : [],
-      // A manager gives no port to two services.
+      // Published ports are unique across services.
       ports: published.map((port) =>
         makeOverlayPort({
           protocol: which === 1 ? "udp" : "tcp",

@@ -74,7 +74,7 @@ const ask = (name: string, type: number = RecordType.A, turn = 0): readonly stri
     return record.type === "pointer" ? record.target : `${record.target}:${record.port}`;
   });
 
-test("names: a service is its virtual address, or its serving tasks where it has none", (t) => {
+test("names: a service resolves to its virtual address, or else to its serving tasks", (t) => {
   t.deepEqual(ask("web"), ["10.0.1.100"]);
   t.deepEqual(ask("www"), ["10.0.1.100"]);
   t.deepEqual(ask("WEB.backend".toLowerCase()), ["10.0.1.100"]);
@@ -82,7 +82,7 @@ test("names: a service is its virtual address, or its serving tasks where it has
   t.deepEqual(ask("db", RecordType.A, 1), ["10.0.1.22", "10.0.1.21"], "each first in its turn");
 });
 
-test("names: tasks, their containers and their aliases, and only those that serve", (t) => {
+test("names: task names, host names and aliases resolve to serving tasks only", (t) => {
   t.deepEqual(ask("tasks.web"), ["10.0.1.11"]);
   t.deepEqual(ask("tasks.www"), ["10.0.1.11"]);
   t.deepEqual(ask("web.11.web11"), ["10.0.1.11"]);
@@ -91,20 +91,20 @@ test("names: tasks, their containers and their aliases, and only those that serv
   t.deepEqual(ask("web.12.web12"), [], "known, and does not serve");
 });
 
-test("names: IPv6 has answers of its own, and none where there are none", (t) => {
+test("names: a known name returns only records of the requested type", (t) => {
   t.deepEqual(ask("db", RecordType.AAAA), ["fd00::21", "fd00::22"]);
   t.deepEqual(ask("web", RecordType.AAAA), []);
   t.deepEqual(ask("db", 15), [], "no mail there, and nobody else to ask");
 });
 
-test("names: what is on no network of the asker is for others to answer", (t) => {
+test("names: queries for names outside the client's networks are forwarded", (t) => {
   t.is(ask("secret"), undefined);
   t.is(ask("example.com"), undefined);
   t.is(ask("tasks.example.com"), undefined);
   t.is(ask("1.0.0.10.in-addr.arpa", RecordType.PTR), undefined);
 });
 
-test("names: addresses lead back to names", (t) => {
+test("names: PTR queries resolve addresses to names", (t) => {
   t.deepEqual(ask("11.1.0.10.in-addr.arpa", RecordType.PTR), ["web.11.web11.backend"]);
   t.deepEqual(ask("100.1.0.10.in-addr.arpa", RecordType.PTR), ["Web.backend"]);
   const six = `${"1.2.0.0.".padEnd(48, "0.")}0.0.d.f.`.split(".").filter(Boolean);
@@ -113,7 +113,7 @@ test("names: addresses lead back to names", (t) => {
   t.deepEqual(ask(`${name}.ip6.arpa`, RecordType.PTR), ["db.21.db21.backend"]);
 });
 
-test("names: services tell on which port their tasks are", (t) => {
+test("names: SRV queries return tasks and ports", (t) => {
   t.deepEqual(ask("web", RecordType.SRV), ["web.11.web11:8080"]);
   t.deepEqual(ask("_5432._tcp.db", RecordType.SRV), ["db.21.db21:5432", "db.22.db22:5432"]);
   t.deepEqual(ask("_0x50._tcp.web", RecordType.SRV), ["web.11.web11:8080"], "not a number");
@@ -125,7 +125,7 @@ const address = (last: number): DnsRecord => ({
   address: `10.0.1.${last}`,
 });
 
-test("dns message: a question is read, and its answer goes back under its id", (t) => {
+test("dns message: parses a query and encodes a response with the same id", (t) => {
   const query = parseQuery(queryFor("DB", RecordType.A, { id: 0x1234, udpSize: 4096 }));
 
   t.like(query, { id: 0x1234, name: "db", type: 1, recordClass: 1, operation: 0, udpSize: 4096 });
@@ -152,7 +152,7 @@ test("dns message: a label with a dot in it is not two labels", (t) => {
   t.is(answerFrom(plan.names, ["back"], one!, 0), undefined);
 });
 
-test("dns message: what does not fit is left out, and said to be", (t) => {
+test("dns message: an oversized response is truncated and flagged", (t) => {
   const query = parseQuery(queryFor("db", RecordType.A))!;
   const many = Array.from({ length: 200 }, (_, at) => address(at));
 
@@ -166,7 +166,7 @@ test("dns message: what does not fit is left out, and said to be", (t) => {
   t.is(parseAnswer(long).addresses.length, 200);
 });
 
-test("dns message: no bytes whatsoever do harm", (t) => {
+test("dns message: arbitrary input never throws or produces an oversized response", (t) => {
   const sound = [queryFor("web", 1, { udpSize: 1232 }), queryFor("a.b.c", 28)];
   const broken = fc
     .tuple(

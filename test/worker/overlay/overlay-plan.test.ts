@@ -31,7 +31,7 @@ const ME = "n1";
 const MESH = meshTable(ME);
 const ALL = ["net0", "net1", "net2"];
 
-/** The whole of what a sequence of messages said, as one message. */
+/** Merges a sequence of changes into one complete message. */
 function wholeOf(changes: readonly OverlayChange[]): OverlayChange {
   const tables = new OverlayTables();
   for (const change of changes) tables.apply(change);
@@ -48,7 +48,7 @@ const sorted = (entries: Iterable<TunnelEntry>): TunnelEntry[] =>
   [...entries].sort((left, right) => (entryKey(left) < entryKey(right) ? -1 : 1));
 const present = <T>(items: readonly (T | undefined)[]): T[] => items.flatMap((item) => item ?? []);
 
-test("overlay plan: what messages add up to is what one message with everything says", (t) => {
+test("overlay plan: incremental changes produce the same state as one complete message", (t) => {
   holds(
     t,
     fc.property(fc.array(arbitraryChange, { minLength: 1, maxLength: 12 }), (changes) => {
@@ -107,7 +107,7 @@ test("overlay plan: what messages add up to is what one message with everything 
   );
 });
 
-test("overlay plan: nothing is left of networks that are gone", (t) => {
+test("overlay plan: removing all networks leaves no state behind", (t) => {
   holds(
     t,
     fc.property(fc.array(arbitraryChange, { maxLength: 10 }), (changes) => {
@@ -181,7 +181,7 @@ function planWith(...changes: Partial<OverlayChange>[]): { plan: OverlayPlan; la
   return { plan, last };
 }
 
-test("overlay plan: an endpoint of another node is reached by its node, by a hardware address that all work out alike", (t) => {
+test("overlay plan: only remote endpoints get forwarding and neighbour entries", (t) => {
   const { last } = planWith({ endpoints: [endpointAt(5, "n2"), endpointAt(6, "n1")] });
 
   t.deepEqual(last.entries, {
@@ -193,7 +193,7 @@ test("overlay plan: an endpoint of another node is reached by its node, by a har
   });
 });
 
-test("overlay plan: other nodes' own addresses are reached like those of tasks", (t) => {
+test("overlay plan: a peer's gateway address gets tunnel entries", (t) => {
   const peer = makeOverlayPeer({
     networkId: "net",
     nodeId: "n2",
@@ -208,7 +208,7 @@ test("overlay plan: other nodes' own addresses are reached like those of tasks",
   );
 });
 
-test("overlay plan: an address that passes from one task to the next is kept, whichever is heard of first", (t) => {
+test("overlay plan: a reused address keeps its entries when the previous task is removed", (t) => {
   const next = { ...endpointAt(5, "n3"), taskId: "t9" };
   const { last, plan } = planWith(
     { endpoints: [endpointAt(5, "n2")] },
@@ -220,7 +220,7 @@ test("overlay plan: an address that passes from one task to the next is kept, wh
   t.true(plan.entries().some((entry) => entry.kind === "forwarding" && entry.node === "192.0.2.3"));
 });
 
-test("overlay plan: one endpoint among many changes only what is its own", (t) => {
+test("overlay plan: an endpoint change affects only its own entries and service", (t) => {
   const many = Array.from({ length: 200 }, (_, at) => ({
     ...endpointAt(5 + at, "n2"),
     serviceId: `other${at}`,
@@ -234,7 +234,7 @@ test("overlay plan: one endpoint among many changes only what is its own", (t) =
   );
 });
 
-test("overlay plan: only serving tasks stand behind a virtual address", (t) => {
+test("overlay plan: only serving tasks are backends of a virtual address", (t) => {
   const { plan } = planWith({ endpoints: [endpointAt(5, "n2"), endpointAt(6, "n1", false)] });
 
   t.deepEqual(
@@ -243,7 +243,7 @@ test("overlay plan: only serving tasks stand behind a virtual address", (t) => {
   );
 });
 
-test("overlay plan: nothing has a name on the ingress network, which is a way and no place", (t) => {
+test("overlay plan: the ingress network has no DNS names", (t) => {
   const { plan } = planWith(
     { networks: [{ ...NETWORK, ingress: true }], services: [WEB] },
     { endpoints: [endpointAt(5, "n2"), endpointAt(6, "n1")] },
@@ -259,7 +259,7 @@ test("overlay plan: nothing has a name on the ingress network, which is a way an
   t.not(plan.names.reverse(["net"], "10.0.1.5").length, 0);
 });
 
-test("overlay plan: a service that serves locally first keeps to its own tasks while it has some", (t) => {
+test("overlay plan: a local-first service uses only local tasks while there are any", (t) => {
   const ingress = { ...NETWORK, ingress: true };
   const service = {
     ...WEB,
@@ -278,7 +278,7 @@ test("overlay plan: a service that serves locally first keeps to its own tasks w
   t.like(plan.meshServices()[0], { backends: ["10.0.1.5"], keepsClient: false });
 });
 
-test("overlay plan: connections to published ports are forgotten 3 s after their end, in each family that has rules", (t) => {
+test("overlay plan: sets a 3 s conntrack timeout for each address family in use", (t) => {
   const families = (subnets: readonly string[]): readonly string[] => {
     const gateways = subnets.map((subnet) =>
       subnet.replace(/\.0\/|\/(?=\d+$)/, (at) => (at === "/" ? "1/" : ".1/")),
@@ -292,7 +292,7 @@ test("overlay plan: connections to published ports are forgotten 3 s after their
   t.deepEqual(families(["10.0.0.0/24", "fd00:1::/64"]), ["ip", "ip6"]);
 });
 
-test("overlay plan: TCP ports that begin with a PROXY header are no rule's; others of the service are", (t) => {
+test("overlay plan: with the PROXY protocol, TCP ports use the proxy and UDP ports use rules", (t) => {
   const ports = [
     makeOverlayPort({ protocol: "tcp", published: 443, target: 8443 }),
     makeOverlayPort({ protocol: "udp", published: 443, target: 8443 }),
@@ -311,7 +311,7 @@ test("overlay plan: TCP ports that begin with a PROXY header are no rule's; othe
   t.notRegex(script, /port_tcp_443/);
 });
 
-test("overlay plan: a message that says again what is known changes nothing", (t) => {
+test("overlay plan: a repeated message changes nothing", (t) => {
   const known = {
     complete: true,
     networks: [NETWORK],

@@ -19,7 +19,7 @@ test("proxyHeader: version 1 is a line of text", (t) => {
   t.is(text({ version: 1, ...SIX }), "PROXY TCP6 2001:db8::7 2001:db8::ff 1 65535\r\n");
 });
 
-test("proxyHeader: version 2 is a signature, what it is, how long, addresses and ports", (t) => {
+test("proxyHeader: version 2 encodes signature, command, length, addresses and ports", (t) => {
   t.is(hex({ version: 2, ...FOUR }), `${SIGNATURE}2111000cc0000207c6336401dc0401bb`);
   const prefix = "20010db8".padEnd(30, "0");
   t.is(hex({ version: 2, ...SIX }), `${SIGNATURE}21210024${prefix}07${prefix}ff0001ffff`);

@@ -70,7 +70,7 @@ for (const [title, subnets, surroundings, expected] of [
   });
 }
 
-/** 16 addresses, so that routes and addresses meet often. */
+/** Only 16 addresses, so that overlaps are frequent. */
 const HOSTS = Array.from({ length: 16 }, (_, at) => at);
 const subnet = fc
   .record({ bits: fc.integer({ min: 0, max: 4 }), at: fc.nat(15) })
@@ -80,7 +80,7 @@ const textOf = ({ first, bits }: Subnet): string => `10.0.0.${first}/${28 + bits
 const contains = ({ first, bits }: Subnet, host: number): boolean =>
   host >= first && host < first + 2 ** (4 - bits);
 
-/** The devices of the most specific routes to a host: two where it depends on their order. */
+/** Returns the devices of the most specific routes to a host, joined by "or" on a tie. */
 function devicesTo(host: number, routes: readonly (Subnet & { device: string })[]): string {
   const matching = routes.filter((route) => contains(route, host));
   const most = Math.max(...matching.map(({ bits }) => bits));
@@ -88,7 +88,7 @@ function devicesTo(host: number, routes: readonly (Subnet & { device: string })[
   return [...new Set(best)].join(" or ");
 }
 
-test("SubnetComparison: without a conflict a bridge gets its whole subnet and no address of others, else not", (t) => {
+test("SubnetComparison: conflicts agree with a model of longest-prefix routing", (t) => {
   const scene = fc.record({
     bridge: subnet,
     others: fc.array(subnet, { maxLength: 3 }),

@@ -11,20 +11,20 @@ const peer = (
 ): ReturnType<typeof makeOverlayPeer> =>
   makeOverlayPeer({ networkId: "net", nodeId, nodeAddress, publicKey });
 
-test("insideAddress: is the same for everybody, and ends in the hash of the node's id", (t) => {
-  // The published values of FNV-1a.
+test("insideAddress: ends in the FNV-1a hash of the node id", (t) => {
+  // Published FNV-1a test vectors.
   t.is(insideAddress("a"), "fd73:6b65:696e:0:af63:dc4c:8601:ec8c");
   t.is(insideAddress("foobar"), "fd73:6b65:696e:0:8594:4171:f739:67e8");
 });
 
-test("isWireGuardKey: takes 32 bytes in base64, and nothing that would read as more", (t) => {
+test("isWireGuardKey: accepts only exactly 32 bytes in base64", (t) => {
   t.true(isWireGuardKey("CENvMxH3NoQ/pAm2lgUn1VFc+EuAVusN6cYBiU95LWQ="));
   for (const text of ["", KEY.slice(1), `${KEY}\n`, `${KEY}\nEndpoint = 192.0.2.9:1`, `A${KEY}`])
     t.false(isWireGuardKey(text), text);
   t.false(isWireGuardKey(`${"B".repeat(42)}B=`), "bits that no key has");
 });
 
-test("wireGuardPeers: those that have told a key and where they are, each once", (t) => {
+test("wireGuardPeers: lists each node with a valid key and address once", (t) => {
   const other = `${"C".repeat(42)}A=`;
   const found = wireGuardPeers([
     peer("n3", other, "2001:db8::0:3"),
@@ -40,6 +40,6 @@ test("wireGuardPeers: those that have told a key and where they are, each once",
   ]);
 });
 
-test("wireGuardPeers: a key that two claim is one peer, for one of them", (t) => {
+test("wireGuardPeers: two nodes with the same key yield one peer", (t) => {
   t.is(wireGuardPeers([peer("n2"), peer("n3")]).length, 1);
 });

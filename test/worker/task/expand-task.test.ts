@@ -56,7 +56,7 @@ for (const [template, expected] of VALUES) {
   });
 }
 
-test("expandTask: host name, variables and mounts are templates, and nothing else is", (t) => {
+test("expandTask: expands only the host name, environment values and mounts", (t) => {
   const template = "{{.Task.Slot}}";
   const given = task({
     image: template,
@@ -94,11 +94,11 @@ test("expandTask: host name, variables and mounts are templates, and nothing els
   });
 });
 
-test("expandTask: where there is no slot, the node takes its place", (t) => {
+test("expandTask: .Task.Slot is the node id for a task without a slot", (t) => {
   t.like(containerOf(task({ hostname: "{{.Task.Slot}}" }, { slot: 0 })), { hostname: "n1" });
 });
 
-test("expandTask: a task without templates is the same task", (t) => {
+test("expandTask: returns the same object for a task without templates", (t) => {
   const plain = task({ env: ["A=1"] });
   const none = makeTask({ id: "t1" });
 

@@ -50,7 +50,7 @@ for (const [stateName, goals] of Object.entries(EXPECTED)) {
   }
 }
 
-test("nextStep: a task whose steps all succeed reaches what is wanted of it and rests there", (t) => {
+test("nextStep: a task whose steps all succeed reaches its desired state", (t) => {
   const desired = fc.constantFrom(
     TaskState.READY,
     TaskState.RUNNING,

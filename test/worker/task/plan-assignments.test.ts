@@ -36,7 +36,7 @@ const task = (id: string): Item => ({ task: makeTask({ id }) });
 const secret = (id: string): Item => ({ secret: makeSecret({ id }) });
 const config = (id: string): Item => ({ config: makeConfig({ id }) });
 
-test("planAssignments: a complete message removes whatever it does not list", (t) => {
+test("planAssignments: a complete message removes unlisted objects", (t) => {
   const plan = planAssignments(message(Type.COMPLETE, [task("b"), secret("s2")]), {
     tasks: ["c", "a", "b"],
     secrets: ["s1", "s2"],
@@ -52,7 +52,7 @@ test("planAssignments: a complete message removes whatever it does not list", (t
   t.deepEqual(plan.removedConfigs, ["k1"]);
 });
 
-test("planAssignments: an incremental message leaves alone what it does not name", (t) => {
+test("planAssignments: an incremental message keeps unlisted objects", (t) => {
   const plan = planAssignments(message(Type.INCREMENTAL, [task("b")], [task("a"), config("k1")]), {
     tasks: ["a", "b", "c"],
     secrets: ["s1"],
@@ -68,7 +68,7 @@ test("planAssignments: an incremental message leaves alone what it does not name
   t.deepEqual(plan.removedConfigs, ["k1"]);
 });
 
-test("planAssignments: of two changes to one object the later one counts", (t) => {
+test("planAssignments: the last change to an object wins", (t) => {
   const changes = [
     ...message(Type.INCREMENTAL, [task("a")], [task("a")]).changes,
     ...message(Type.INCREMENTAL, [], [task("b")]).changes,
@@ -93,7 +93,7 @@ test("planAssignments: a complete message without changes removes everything", (
   t.deepEqual(plan.removedTasks, ["a"]);
 });
 
-test("planAssignments: an item of a kind this version does not know is passed over", (t) => {
+test("planAssignments: ignores an assignment of an unknown kind", (t) => {
   const plan = planAssignments(message(Type.COMPLETE, [{}, task("a")]), NOTHING_HELD);
 
   t.deepEqual(

@@ -5,7 +5,7 @@ import { holds } from "../../support/properties.ts";
 
 const HOUR_MS = 3_600_000;
 
-test("renewalInMs: the moment lies between 50 and 80 % of the certificate's life", (t) => {
+test("renewalInMs: renews between 50 and 80 % of the certificate's lifetime", (t) => {
   const validity = { notBeforeMs: 1000, notAfterMs: 1000 + 100 * HOUR_MS };
   const chance = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
   holds(
@@ -18,7 +18,7 @@ test("renewalInMs: the moment lies between 50 and 80 % of the certificate's life
   t.is(renewalInMs(validity, 1000, 0), 50 * HOUR_MS);
 });
 
-test("renewalInMs: a certificate past its moment, or expired, is renewed at once", (t) => {
+test("renewalInMs: an overdue or expired certificate is renewed immediately", (t) => {
   const validity = { notBeforeMs: 0, notAfterMs: HOUR_MS };
 
   t.is(renewalInMs(validity, 0.9 * HOUR_MS, 0.5), 0);

@@ -64,7 +64,7 @@ for (const [from, to] of Object.entries(FAILED)) {
   });
 }
 
-test("statusAfter: an error that may pass keeps the state and tells the error", (t) => {
+test("statusAfter: a temporary error is recorded and keeps the state", (t) => {
   const outcome = { kind: "postponed", error: "engine is away" } as const;
 
   const status = statusAfter(inState(TaskState.PREPARING), { do: "prepare" }, outcome, 5000);
@@ -73,14 +73,14 @@ test("statusAfter: an error that may pass keeps the state and tells the error", 
   t.is(status.err, "engine is away");
 });
 
-test("statusAfter: the same error again is the same status, timestamp and all", (t) => {
+test("statusAfter: a repeated error returns the same status object", (t) => {
   const task = inState(TaskState.PREPARING, "engine is away");
   const outcome = { kind: "postponed", error: "engine is away" } as const;
 
   t.is(statusAfter(task, { do: "prepare" }, outcome, 5000), task.status);
 });
 
-test("statusAfter: the container is told from starting on", (t) => {
+test("statusAfter: includes the container only from STARTING on", (t) => {
   const prepared = statusAfter(
     inState(TaskState.PREPARING),
     { do: "prepare" },
@@ -98,7 +98,7 @@ test("statusAfter: the container is told from starting on", (t) => {
   t.deepEqual(started.container, container);
 });
 
-test("statusAfter: shutting down ends every task the same way", (t) => {
+test("statusAfter: shutDown results in SHUTDOWN from any active state", (t) => {
   for (const state of [TaskState.ASSIGNED, TaskState.PREPARING, TaskState.RUNNING]) {
     const status = statusAfter(inState(state), { do: "shutDown" }, { kind: "done" }, 1);
     t.is(status.state, TaskState.SHUTDOWN);

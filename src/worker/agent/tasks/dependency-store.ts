@@ -1,8 +1,8 @@
 import type { Config, Secret, Task } from "../../../model/generated/types.ts";
 
 /**
- * The secrets and configs this node was given, in memory only: nothing of a secret is ever on
- * disk. What the engine reads them from.
+ * Secrets and configs assigned to this node. They stay in memory, because secrets must never reach
+ * the disk.
  */
 export class DependencyStore {
   readonly #secrets = new Map<string, Secret>();
@@ -40,7 +40,7 @@ export class DependencyStore {
     this.#configs.delete(id);
   }
 
-  /** Whether all that the task's container refers to is here. */
+  /** Returns true if all secrets and configs of the task are present. */
   has({ spec }: Task): boolean {
     const container = spec?.container;
     return (

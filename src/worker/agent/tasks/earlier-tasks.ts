@@ -2,7 +2,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import type { Clock } from "../../../system/clock.ts";
 
-/** Longer than the journal takes to record that they were rejected. */
+/** Long enough for the journal to record the rejections. */
 const SETTLE_MS = 10_000;
 
 /** Tasks that were assigned to this node before it changed its engine. They must not start on the new one. */
@@ -12,14 +12,17 @@ export class EarlierTasks {
   #awaitsAssignments: boolean;
   #ids: ReadonlySet<string> = new Set();
 
-  /** `onSettled`: absent where the engine was not changed. It is called once a restart need not reject them again. */
+  /**
+   * `onSettled` is called once the rejections would survive a restart. Pass undefined if the engine
+   * has not changed.
+   */
   constructor(clock: Clock, onSettled: (() => void) | undefined) {
     this.#clock = clock;
     this.#onSettled = onSettled ?? (() => undefined);
     this.#awaitsAssignments = onSettled !== undefined;
   }
 
-  /** Takes the first complete list of assignments, which managers made for the old engine. */
+  /** Records the first complete assignment list, which the managers computed for the old engine. */
   onAssignments(taskIds: Iterable<string>): void {
     if (!this.#awaitsAssignments) return;
     this.#awaitsAssignments = false;

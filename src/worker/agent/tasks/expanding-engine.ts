@@ -14,9 +14,8 @@ import { networkIdsOf, type AgentNetworks } from "../agent-networks.ts";
 import { taskFiles, type DependencyReader } from "./task-files.ts";
 
 /**
- * An engine whose tasks may have templates in them, which only their node can fill in, and secrets
- * and configs, which are handed out before a task needs them and taken back when it has ended; and
- * networks, which have to be up before.
+ * Wraps an engine. Before a task is prepared or started, it waits for the task's networks, expands
+ * its templates and writes its secrets and configs. It removes those files when the task ends.
  */
 export class ExpandingEngine implements Engine {
   readonly #engine: Engine;
@@ -25,7 +24,10 @@ export class ExpandingEngine implements Engine {
   readonly #networks: Pick<AgentNetworks, "ready"> | undefined;
   #node: NodeDescription | undefined;
 
-  /** `describe` gives the node as its managers know it, which the engine alone may not know. */
+  /**
+   * `describe` returns the description sent to the managers, which may differ from the engine's
+   * own.
+   */
   constructor(
     engine: Engine,
     describe: (signal: AbortSignal) => Promise<NodeDescription>,
@@ -93,7 +95,7 @@ export class ExpandingEngine implements Engine {
     return this.#engine.close();
   }
 
-  /** A step that ends the task for good takes its files away with it. */
+  /** Runs `step` on the expanded task. Removes the task's files if the step fails permanently. */
   async #withFiles(
     task: Task,
     signal: AbortSignal,
@@ -102,7 +104,7 @@ export class ExpandingEngine implements Engine {
     try {
       await this.#networks?.ready(networkIdsOf(task), signal);
       this.#node ??= await this.#describe(signal);
-      // One for all templates of the task: nothing else runs while they are expanded.
+      // All templates of the task share one budget, because expansion blocks the event loop.
       const budget = new TemplateBudget();
       const expanded = valueOrThrow(expandTask(task, this.#node, budget));
       const files = valueOrThrow(taskFiles(expanded, this.#node, this.#dependencies, budget));

@@ -15,14 +15,14 @@ export interface ReporterDeps {
   readonly rpcTimeoutMs: number;
 }
 
-/** Reports that come together leave together. */
+/** Status changes within this window are sent in one call. */
 const COALESCE_MS = 5;
 const MAX_PER_CALL = 100;
 const BUSY_RETRY_MS = 200;
 
 /**
- * Tells the manager how far tasks got: the newest status of each, again and again until it was
- * taken, and everything anew to every new session, for a new leader may not have heard it.
+ * Sends the latest status of each task to the manager, retrying until it is accepted. Resends all
+ * statuses in each new session, because a new leader may not have received them.
  */
 export class Reporter {
   readonly #deps: ReporterDeps;
@@ -34,7 +34,7 @@ export class Reporter {
     this.#deps = deps;
   }
 
-  /** The task got as far as `status`. */
+  /** Queues a status, unless a later state is already recorded. */
   report(taskId: string, status: TaskStatus): void {
     const known = this.#statuses.get(taskId);
     if (known !== undefined && known.state > status.state) return;
@@ -43,7 +43,6 @@ export class Reporter {
     this.#wake.set();
   }
 
-  /** Nobody asks for the task any more. */
   forget(taskId: string): void {
     this.#statuses.delete(taskId);
     this.#unsent.delete(taskId);
@@ -93,7 +92,10 @@ export class Reporter {
     }
   }
 
-  /** One task among them is not this node's any more: it alone is given up. */
+  /**
+   * One task in the batch is no longer assigned to this node. Sends the statuses one by one, so
+   * that only that task's is dropped.
+   */
   async #sendIndividually(
     channel: Channel,
     sessionId: string,

@@ -15,15 +15,15 @@ import type {
 import { fileMounts, type FileMount, type TaskFile } from "../../../model/task/task-file.ts";
 import { templateContext } from "../../task/expand-task.ts";
 
-/** The secrets and configs that this node was given. */
+/** Read access to the secrets and configs assigned to this node. */
 export interface DependencyReader {
   secret(id: string): Secret | undefined;
   config(id: string): Config | undefined;
 }
 
 /**
- * The files of a task whose own templates are filled in, those of its secrets and configs filled in
- * as well, all within `budget`. No message tells anything of a secret's content.
+ * Returns the secret and config files of an expanded task, expanding their templates within
+ * `budget`. Error messages never contain secret data.
  * Source: swarmkit template/getter.go.
  */
 export function taskFiles(
@@ -97,13 +97,16 @@ function expandContent(
       })
     : template;
   if (result.ok) return ok(new TextEncoder().encode(result.value));
-  // The words of a mistake quote the template, which is a secret's content.
+  // Template errors quote the template, which would leak the secret.
   const reason =
     kind === "secret" ? "its template has a mistake that is not shown here" : result.error;
   return err(`${prefix}: ${reason}`);
 }
 
-/** Files are found by the name they have in the container. Source: swarmkit template/context.go. */
+/**
+ * `secret` and `config` look up files by their target name in the container. Source: swarmkit
+ * template/context.go.
+ */
 function payloadFunctions({ dependencies, container }: FileContext): TemplateFunctions {
   const content = (object: Secret | Config | undefined): string =>
     new TextDecoder().decode(object?.spec?.data ?? new Uint8Array());

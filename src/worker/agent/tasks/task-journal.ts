@@ -8,15 +8,15 @@ import { Wake } from "../../../system/async/wake.ts";
 import { TaskCodec } from "../../../wire/generated/codecs.ts";
 
 const TASK_PREFIX = "task/";
-/** The character after "/". */
+/** Exclusive end of the key range: "0" follows "/" in ASCII. */
 const TASK_END = "task0";
 const MANAGERS_KEY = "managers";
-/** Deletions of this long share one compaction, which rewrites the whole journal. */
+/** Deletions within this window share one compaction, which rewrites the whole journal. */
 const PURGE_AFTER_MS = 5_000;
-/** Stands in the journal for credentials of a registry, which are never on disk: managers send them again. */
+/** Placeholder for registry credentials, which are never written to disk. Managers resend them. */
 const OMITTED = "omitted";
 
-/** The task needs credentials to pull its image, and only a manager can say which. */
+/** Returns true if the task cannot pull its image until a manager resends the credentials. */
 export function awaitsCredentials({ spec, status }: Task): boolean {
   const isPulled = (status?.state ?? TaskState.NEW) > TaskState.PREPARING;
   return !isPulled && spec?.container?.pullOptions?.registryAuth === OMITTED;
@@ -31,12 +31,14 @@ function withoutCredentials(task: Task): Task {
 }
 
 /**
- * What an agent must know after a restart without its managers: its tasks, how far each got, and
- * where the managers are. Writes happen behind, many at a time; the newest word for a key counts.
- * That a task is over is made durable, for it must never run again, and so is where the managers
- * are, for a node that joined with one that is lost would find nobody; what else a crash may lose,
- * the engine and the managers know as well. Deleted tasks are purged from the disk: their environment may hold
- * passwords.
+ * Persists tasks, their statuses and manager addresses, so that the agent can restart without a
+ * manager. Writes are batched in the background; the last write to a key wins.
+ *
+ * Two kinds of writes are synced: terminal states, because a finished task must never run again,
+ * and manager addresses, because the original join address may be gone. Anything else that a crash
+ * loses can be recovered from the engine and the managers.
+ *
+ * Deleted tasks are purged from the disk, because their environment may contain passwords.
  */
 export class TaskJournal {
   readonly #storage: Storage;
@@ -81,7 +83,7 @@ export class TaskJournal {
     this.#add({ type: "put", key: MANAGERS_KEY, value });
   }
 
-  /** Writes until `signal` aborts, and what is left then. A disk that fails ends it. */
+  /** Writes until `signal` aborts, then flushes pending changes. Throws if the disk fails. */
   run(signal: AbortSignal): Promise<void> {
     return runConcurrently(signal, [(inner) => this.#write(inner), (inner) => this.#purge(inner)]);
   }

@@ -22,29 +22,32 @@ export interface TaskRunnerDeps {
   readonly permits: Semaphore;
   /** Throws if the task must not start on this node. */
   readonly checkStart: (task: Task) => void;
-  /** Whether what the task refers to is here, or will not come. */
+  /** Returns false while the task must wait for secrets, configs or registry credentials. */
   readonly isProvided: (task: Task) => boolean;
-  /** The task, with its own status, is as given from now on. */
+  /** Persists the task with its local status. */
   readonly keep: (task: Task) => void;
-  /** It got as far as its status says. */
+  /** Sends the task's status to the manager. */
   readonly report: (task: Task) => void;
 }
 
 /**
- * One task on this node, from its assignment until nothing is left of it. Takes one step at a time
- * towards what the manager wants; a new wish cuts a step short that no longer leads there.
+ * Drives one task towards its desired state, one step at a time, from assignment to removal. A new
+ * desired state interrupts a step that is no longer needed.
  */
 export class TaskRunner {
   readonly taskId: string;
   readonly #deps: TaskRunnerDeps;
   readonly #log: Log;
   readonly #wake = new Wake();
-  /** As the manager wants it, with the status it has here. */
+  /** The assigned task, with its local status. */
   #task: Task | undefined;
-  /** The manager holds the task for over although it is not, here: it is stopped, and then so. */
+  /**
+   * Terminal status set by the manager while the task was still active here. Adopted once the task
+   * has stopped.
+   */
   #managerFinalStatus: TaskStatus | undefined;
   #dropped = false;
-  /** The engine runs something of a task that is over. */
+  /** The task is in a terminal state, but its container is still running. */
   #hasLeftoverContainer = false;
   #currentWork:
     { readonly work: Work | "remove"; readonly controller: AbortController } | undefined;
@@ -56,7 +59,7 @@ export class TaskRunner {
     this.#log = deps.log.child("task", { taskId });
   }
 
-  /** As it is now; absent for what is only to be removed. */
+  /** Undefined if this runner only removes an unknown container. */
   get task(): Task | undefined {
     return this.#task;
   }
@@ -65,41 +68,43 @@ export class TaskRunner {
     return this.#dropped;
   }
 
-  /** Takes the manager's word for what the task is and shall be. Its status here stays its own. */
+  /** Adopts the manager's version of the task, but keeps the local status. */
   assign(task: Task): void {
     const local = this.#dropped ? undefined : this.#task;
     this.#dropped = false;
     const managerStatus = task.status;
     const status = local?.status ?? managerStatus;
-    const desiredState = Math.max(local?.desiredState ?? 0, task.desiredState) as TaskState; // One of the two.
+    const desiredState = Math.max(local?.desiredState ?? 0, task.desiredState) as TaskState; // Both operands are task states.
     this.#task = { ...task, desiredState, status };
     if (managerStatus !== undefined && hasEnded(managerStatus) && !hasEnded(status))
       this.#managerFinalStatus = managerStatus;
     this.#deps.keep(this.#task);
-    // Where the manager has not heard how far it got, or lost it, it is told again.
+    // Report again if the manager's copy of the status is out of date.
     if (managerStatus?.state !== status?.state) this.#deps.report(this.#task);
     this.#replan();
   }
 
-  /** The task is no longer this node's: everything of it goes. */
+  /** Marks the task as unassigned, so that its container and files are removed. */
   drop(): void {
     this.#dropped = true;
     this.#replan();
   }
 
-  /** Something the task may have waited for is here. */
+  /** Rechecks the task's dependencies. */
   wake(): void {
     this.#wake.set();
   }
 
-  /** The engine was found running it. If it is over it must not. */
+  /**
+   * Called when a sweep finds the container running. Stops it if the task is in a terminal state.
+   */
   foundRunning(): void {
     if (!hasEnded(this.#task?.status)) return;
     this.#hasLeftoverContainer = true;
     this.#wake.set();
   }
 
-  /** Works until the task is dropped and gone, or `signal` aborts; then the task runs on. */
+  /** Runs until the task is removed or `signal` aborts. An abort leaves the container running. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       if (this.#dropped || this.#task === undefined) {
@@ -152,7 +157,7 @@ export class TaskRunner {
 
   async #perform(step: Step, work: Work, task: Task, signal: AbortSignal): Promise<void> {
     const outcome = await this.#attempt(work, task, signal);
-    if (outcome === undefined) return; // Cut short: look again at what is wanted.
+    if (outcome === undefined) return; // Interrupted: choose the next step again.
     this.#recordOutcome(step, outcome);
     if (outcome.kind === "postponed") await this.#backOff(outcome.error, signal);
     else this.#failures = 0;
@@ -195,14 +200,14 @@ export class TaskRunner {
     }
   }
 
-  /** What the engine shows of the container; nothing when it cannot be asked. */
+  /** Inspects the container. Returns an empty observation on failure. */
   async #observe(task: Task, signal: AbortSignal): Promise<Observation> {
     try {
       const observation = await this.#deps.engine.inspect(task, signal);
       return { container: observation?.container, ports: observation?.ports };
     } catch (error) {
       if (error instanceof InvariantError) throw error;
-      return {}; // The report is worth more than what it would add.
+      return {}; // Report the status anyway, without container details.
     }
   }
 
@@ -227,7 +232,7 @@ export class TaskRunner {
     else if (outcome !== undefined) this.#hasLeftoverContainer = false;
   }
 
-  /** True when nothing is left. */
+  /** Returns true on success. */
   async #remove(signal: AbortSignal): Promise<boolean> {
     const { engine, permits } = this.#deps;
     const { controller, release } = childController(signal);
@@ -245,7 +250,7 @@ export class TaskRunner {
     }
   }
 
-  /** Waits before another try, longer each time; a new wish ends it. */
+  /** Waits before a retry, with backoff. A new assignment ends the wait early. */
   async #backOff(reason: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const retryInMs = stepRetryMs(++this.#failures);

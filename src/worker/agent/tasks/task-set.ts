@@ -28,19 +28,22 @@ export interface TaskSetDeps {
   readonly earlier: EarlierTasks;
 }
 
-/** Containers that are made, started or stopped at once. */
+/**
+ * Limits concurrent engine calls. A permit expires after `holdMs`, so that a slow pull does not
+ * block other tasks.
+ */
 const PERMITS = { count: 8, holdMs: 2_000 };
 
 const SWEEP_RETRY_MS = 1_000;
 
-/** All tasks of this node: what its managers assigned, and whatever else the engine still holds. */
+/** Runs all tasks assigned to this node, and removes the containers of unassigned tasks. */
 export class TaskSet {
   readonly #deps: TaskSetDeps;
   readonly #runnerDeps: TaskRunnerDeps;
   readonly #runners = new Map<string, TaskRunner>();
   readonly #unstarted: TaskRunner[] = [];
   readonly #wake = new Wake();
-  /** A manager said what this node holds since this process began. */
+  /** True once this process has received a complete assignment list. */
   #hasFullAssignments = false;
   readonly #sweepWake = new Wake();
   readonly #listeners = new Set<(task: Task) => void>();
@@ -61,7 +64,7 @@ export class TaskSet {
     };
   }
 
-  /** How many tasks there are, and those that are being removed. */
+  /** Includes tasks that are being removed. */
   get size(): number {
     return this.#runners.size;
   }
@@ -70,18 +73,17 @@ export class TaskSet {
     return [...this.#runners.values()].flatMap(({ task }) => task ?? []);
   }
 
-  /** Calls `listener` for every task that a manager assigns; gives the function that ends it. */
+  /** Calls `listener` for each assigned task. Returns a function that unsubscribes. */
   onAssigned(listener: (task: Task) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Goes on with what an earlier process left. */
+  /** Resumes the tasks in the journal after a restart. */
   adopt(tasks: readonly Task[]): void {
     for (const task of tasks) this.#runner(task.id).assign(task);
   }
 
-  /** Does what a message of assignments asks for. */
   apply(message: AssignmentsMessage): void {
     const { held } = this.#deps;
     const plan = planAssignments(message, {
@@ -109,7 +111,7 @@ export class TaskSet {
     }
   }
 
-  /** Moves every task on until `signal` aborts; they run on without it. */
+  /** Drives all tasks until `signal` aborts. Their containers keep running afterwards. */
   run(signal: AbortSignal): Promise<void> {
     return runConcurrently(signal, [
       (inner) => this.#runAll(inner),
@@ -142,7 +144,7 @@ export class TaskSet {
   async #runUntilRemoved(runner: TaskRunner, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await runner.run(signal);
-      // It may have been assigned again the moment it was gone.
+      // The task may have been reassigned just after its removal.
       if (!runner.dropped || signal.aborted) continue;
       this.#runners.delete(runner.taskId);
       this.#deps.journal.remove(runner.taskId);
@@ -165,7 +167,7 @@ export class TaskSet {
     this.#runner(taskId).drop();
   }
 
-  /** After a complete list of what is ours: whatever else the engine holds of ours goes. */
+  /** After each complete assignment list, removes the containers and files of unlisted tasks. */
   async #sweepAll(signal: AbortSignal): Promise<void> {
     const { engine, clock, log } = this.#deps;
     const warning = new RepeatedWarning(log, "the engine does not list its tasks");

@@ -7,13 +7,13 @@ import type { Exit } from "../engine.ts";
 import { ownNameservers } from "./joined-networks.ts";
 import type { JsonView } from "../json-view.ts";
 
-/** How long one call that waits for a container's end may last; then follows the next. */
+/** Timeout of one wait request. The request is repeated after a timeout. */
 const WAIT_MS = 3_600_000;
 const COMPLETED: Exit = { exitCode: 0 };
 
 /**
- * Tasks that are no containers of their own: each lends a network to a container that somebody else
- * has started, and lasts as long as that one runs. The container itself is never stopped.
+ * Runs attachment tasks. Each connects a standalone container to a network and lasts as long as the
+ * container runs. The container itself is never stopped.
  */
 export class AttachedContainers {
   readonly #http: DockerHttp;
@@ -24,7 +24,7 @@ export class AttachedContainers {
     this.#networks = networks;
   }
 
-  /** The container whose networks the task is about; undefined for a task with one of its own. */
+  /** Returns the container id of an attachment task, or undefined for other tasks. */
   static idOf({ spec }: Task): string | undefined {
     return spec?.attachment?.containerId;
   }
@@ -52,7 +52,7 @@ export class AttachedContainers {
   }
 
   /**
-   * Waits until the container has ended. However it ended, the attachment has served its purpose.
+   * Waits until the container exits. The attachment completes regardless of the exit code.
    * Source: moby daemon/cluster/executor/container/attachment.go.
    */
   async wait(id: string, signal: AbortSignal): Promise<Exit> {
@@ -73,7 +73,7 @@ export class AttachedContainers {
     }
   }
 
-  /** Takes the container off the task's networks; it may be gone. */
+  /** Disconnects the container from the task's networks. */
   async leave(id: string, task: Task, signal: AbortSignal): Promise<void> {
     for (const { engineId } of await this.#networks.joinedBy(task, signal)) {
       const body = { Container: id, Force: true };
@@ -81,14 +81,14 @@ export class AttachedContainers {
       try {
         await this.#http.change({ method: "POST", path, body }, signal);
       } catch (error) {
-        // It is not on it, or is no more.
+        // The container may already be disconnected or removed.
         const code = errorCodeOf(error);
         if (code !== "notFound" && code !== "permissionDenied" && code !== "unknown") throw error;
       }
     }
   }
 
-  /** The container; undefined if it has ended or was removed. */
+  /** Returns undefined if the container has exited or was removed. */
   async #inspectRunning(id: string, signal: AbortSignal): Promise<JsonView | undefined> {
     const container = await this.#inspect(id, signal);
     if (container?.at("State", "Running").isTrue()) return container;
@@ -107,8 +107,9 @@ export class AttachedContainers {
   }
 
   /**
-   * The engine asks for names itself, of whom the container was started with: it knows nothing of the
-   * cluster's. The file is the container's /etc/resolv.conf; the engine leaves alone what others wrote.
+   * Points the container's /etc/resolv.conf at this node. The engine's resolver forwards only to
+   * the nameservers set at container start, which cannot resolve swarm names. The engine does not
+   * overwrite a modified file.
    */
   async #writeResolvConf(container: JsonView, nameservers: readonly string[]): Promise<void> {
     const path = container.at("ResolvConfPath").text();

@@ -25,22 +25,22 @@ import {
   type JoinedNetwork,
 } from "./joined-networks.ts";
 
-/** Says which daemon a container belongs to: several nodes may share one engine. */
+/** Identifies the daemon that owns a container, because several nodes may share one engine. */
 export const OWNER_LABEL = "io.skein.owner";
 
 const SYSTEM_LABELS = "com.docker.swarm";
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 const NANOS_PER_MS = 1_000_000;
 
-/** A file of this machine, and where the container finds it, to read only. */
+/** A read-only bind mount of a host file. */
 export interface FileMount {
   readonly source: string;
   readonly target: string;
 }
 
 /**
- * The body of the request that creates a task's container; absent values are left out. What only a
- * newer engine understands is sent all the same where the spec asks for it.
+ * Builds the body of `POST /containers/create`, omitting unset values. Fields that need a newer
+ * engine are still sent if the spec sets them.
  * Source: moby daemon/cluster/executor/container/container.go.
  */
 export function containerConfig(
@@ -74,7 +74,7 @@ export function containerConfig(
   });
 }
 
-/** The container part of a task's spec; refuses tasks that are something else. */
+/** Throws if the task is not a container task. */
 export function containerSpecOf(task: Task): ContainerSpec {
   const spec = task.spec?.container;
   if (spec !== undefined) return spec;
@@ -84,7 +84,7 @@ export function containerSpecOf(task: Task): ContainerSpec {
   );
 }
 
-/** Better no container than one that lacks what its program counts on. */
+/** Rejects unsupported settings instead of silently dropping them. */
 function refuseUnsupported(
   task: Task,
   spec: ContainerSpec,
@@ -102,12 +102,12 @@ function refuseUnsupported(
   for (const { network } of overlaysOf(task)) {
     const { annotations, ingress = false } = network?.spec ?? {};
     if (ingress || joined.some(({ networkId }) => networkId === network?.id)) continue;
-    // Without the routing mesh, a task that is published through it is of use all the same.
+    // Only the ingress network is optional: a task is still useful without the routing mesh.
     refuse(`this node cannot attach it to overlay network "${annotations?.name ?? ""}"`);
   }
 }
 
-/** How long it may take to stop, in the engine's unit; undefined leaves it to image and engine. */
+/** Returns the stop grace period, or undefined to use the default of the image or engine. */
 export function graceSeconds(spec: ContainerSpec): number | undefined {
   return spec.stopGracePeriod && Math.ceil(durationMs(spec.stopGracePeriod, 0) / 1000);
 }
@@ -142,7 +142,7 @@ function hostConfig(
   return omitUndefined({
     NanoCpus: omitZero(limits?.nanoCpus),
     Memory: memory,
-    // Docker's figure is memory and swap together; -1 is as much as there is.
+    // Docker's value is memory plus swap; -1 means unlimited.
     MemorySwap: swap === undefined || swap < 0 ? swap : sum(swap, memory ?? 0),
     MemorySwappiness: task.spec?.resources?.memorySwappiness,
     PidsLimit: omitZero(spec.pidsLimit),
@@ -167,7 +167,7 @@ function hostConfig(
     LogConfig: logConfig(task),
     PortBindings: portBindings(hostPorts(task)),
     NetworkMode: joined[0]?.engineId ?? networkMode(task),
-    RestartPolicy: { Name: "no" }, // A task that ends is replaced by another task, never started again.
+    RestartPolicy: { Name: "no" }, // The orchestrator replaces tasks instead.
   });
 }
 
@@ -175,7 +175,7 @@ function fileMountOf({ source, target }: FileMount): Readonly<Record<string, unk
   return { Type: "bind", Source: source, Target: target, ReadOnly: true };
 }
 
-/** Amounts that the scheduler gave this task, as the program in it finds them. */
+/** Exposes the assigned generic resources as environment variables. */
 function resourceEnv(resources: readonly GenericResource[]): string[] {
   const values = new Map<string, string[]>();
   for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of resources) {
@@ -201,7 +201,7 @@ function healthcheckOf(health: HealthConfig): Readonly<Record<string, unknown>> 
   });
 }
 
-/** From `address name alias…`, as in /etc/hosts, to Docker's `name:address`. */
+/** Converts an /etc/hosts line (`address name alias…`) to Docker's `name:address` entries. */
 function extraHost(line: string): string[] {
   const [address, ...names] = line.trim().split(/\s+/);
   return names.map((name) => `${name}:${address ?? ""}`);
@@ -212,7 +212,7 @@ function logConfig(task: Task): Readonly<Record<string, unknown>> | undefined {
   return driver && { Type: driver.name, Config: driver.options };
 }
 
-/** A task on one of the engine's own networks joins it by name; others get theirs attached elsewhere. */
+/** Predefined networks such as `host` are joined by name. Overlays are attached separately. */
 function networkMode(task: Task): string | undefined {
   const annotations = task.networks[0]?.network?.spec?.annotations;
   return annotations?.labels[PREDEFINED_LABEL] === "true" ? annotations.name : undefined;
@@ -231,7 +231,7 @@ function exposedPorts(ports: readonly PortConfig[]): Record<string, object> | un
 function portBindings(ports: readonly PortConfig[]): Record<string, object> | undefined {
   const bindings: Record<string, { HostPort?: string }[]> = {};
   for (const port of ports) {
-    // Without a port of its own the engine finds a free one.
+    // Without a published port, the engine picks a free one.
     const binding = port.publishedPort === 0 ? {} : { HostPort: String(port.publishedPort) };
     bindings[portKey(port)] = [...(bindings[portKey(port)] ?? []), binding];
   }

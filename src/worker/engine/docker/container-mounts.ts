@@ -37,7 +37,7 @@ const PROPAGATION_NAMES: Readonly<Record<Mount_BindOptions_Propagation, string>>
   [Mount_BindOptions_Propagation.SLAVE]: "slave",
 };
 
-/** A mount of a task as an entry of the engine's HostConfig.Mounts. */
+/** Converts a mount to an entry of the engine's `HostConfig.Mounts`. */
 export function mountOf(mount: Mount): Readonly<Record<string, unknown>> {
   if (mount.type === Mount_Type.CLUSTER) {
     throw new OperationalError(

@@ -4,7 +4,9 @@ import {
 } from "../../../model/generated/types.ts";
 import type { Privileges } from "../../../model/generated/types.ts";
 
-/** A task's privileges as the engine's security options. Windows' credential specs are not for us. */
+/**
+ * Converts privileges to the engine's `SecurityOpt`. Windows credential specs are not supported.
+ */
 export function securityOptions(privileges: Privileges | undefined): string[] {
   if (privileges === undefined) return [];
   const { selinuxContext, seccomp, apparmor, noNewPrivileges } = privileges;

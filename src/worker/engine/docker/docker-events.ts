@@ -9,27 +9,27 @@ import { pathOf, type DockerHttp } from "./docker-http.ts";
 /** Docker's label for the task a container runs. */
 export const TASK_ID_LABEL = "com.docker.swarm.task.id";
 
-/** Not those of every single health check: a container may have one a second. */
+/** Excludes exec events, which health checks may emit every second per container. */
 const WATCHED_EVENTS = ["start", "die", "destroy", "health_status"];
 const RETRY_FIRST_MS = 100;
 const RETRY_MAX_MS = 2000;
-/** Everybody looks again this often, whatever the events say. */
+/** Wakes all watchers at this interval, in case an event was missed. */
 const RESYNC_INTERVAL_MS = 30_000;
 
 interface EventsDeps {
   readonly http: DockerHttp;
-  /** As in the label of its containers. */
+  /** Value of `OWNER_LABEL` on this daemon's containers. */
   readonly owner: string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Called when the stream of events breaks: the engine may have ended. */
+  /** Called when the event stream breaks, which may mean that the engine has stopped. */
   readonly onLost: () => void;
 }
 
 /**
- * One stream of the engine's events for all tasks. It only says "look again": whoever waits for a
- * task inspects it, so a lost event costs time and never correctness. After every reconnection all
- * look again, because what happened in between was not heard.
+ * Shares one engine event stream among all tasks. Events only wake watchers, which then inspect
+ * their container, so a lost event causes a delay but no wrong state. All watchers are woken after
+ * each reconnect.
  */
 export class DockerEvents {
   readonly #http: DockerHttp;
@@ -47,7 +47,9 @@ export class DockerEvents {
     this.#onLost = onLost;
   }
 
-  /** Is woken when something happened to the task's container; call `release` when done with it. */
+  /**
+   * Returns a `Wake` that is set on each event of the task's container. Call `release` when done.
+   */
   watch(taskId: string): { readonly wake: Wake; readonly release: () => void } {
     const wake = new Wake();
     const wakes = this.#watchers.get(taskId) ?? new Set();
@@ -62,7 +64,7 @@ export class DockerEvents {
     };
   }
 
-  /** Follows the engine's events until `signal` aborts, through any number of its restarts. */
+  /** Follows events until `signal` aborts, reconnecting when the engine restarts. */
   async run(signal: AbortSignal): Promise<void> {
     let retryInMs = RETRY_FIRST_MS;
     const warning = new RepeatedWarning(this.#log, "engine events lost");

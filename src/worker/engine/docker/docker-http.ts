@@ -8,17 +8,22 @@ import { withDeadline } from "../../../system/async/deadline.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 import { JsonView } from "../json-view.ts";
 
-/** The Engine API versions this code was written for; an older engine lacks what tasks may ask for. */
+/**
+ * Range of supported Engine API versions. Older engines are missing features that tasks may use.
+ */
 const OLDEST_API = "1.41";
 const NEWEST_API = "1.47";
 
-/** An answer that takes longer means that the engine stands still. Creating on a busy machine takes seconds. */
+/**
+ * After this the engine is considered hung. Creating a container on a busy machine can take
+ * seconds.
+ */
 const RESPONSE_TIMEOUT_MS = 120_000;
-/** Quick calls at once: more only queue inside the engine. */
+/** More concurrent requests would only queue inside the engine. */
 const MAX_QUICK_CALLS = 32;
 /**
- * Changes at once. An engine creates, starts and removes containers no faster with more of them,
- * measured from 2 to 40 at once on 2 processors, and the first are done the later.
+ * Limit of concurrent mutations. More did not raise throughput (measured from 2 to 40 on 2 CPUs)
+ * and delayed the first containers.
  */
 const MAX_CHANGES = Math.max(4, availableParallelism());
 const PING_TIMEOUT_MS = 10_000;
@@ -26,20 +31,20 @@ const MAX_LINE_CHARS = 4 * 1024 * 1024;
 
 export interface DockerRequest {
   readonly method?: "GET" | "POST" | "DELETE";
-  /** Below the version, query included; ids and names in it are already encoded. */
+  /** URL-encoded path and query, without the version prefix. */
   readonly path: string;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** How much longer than usual the answer may take: it waits for a container to stop. */
+  /** Added to the timeout of requests that wait for a container to stop. */
   readonly extraMs?: number;
 }
 
-/** The Docker Engine's HTTP API over its Unix socket. */
+/** Client for the Docker Engine API on a Unix socket. */
 export class DockerHttp {
   readonly #socketPath: string;
   readonly #clock: Clock;
   readonly #quickAgent = new Agent({ keepAlive: true, maxSockets: MAX_QUICK_CALLS });
-  /** For answers that wait for something: they must not keep the quick ones waiting. */
+  /** Separate pool for long polls and streams, so that they cannot block short requests. */
   readonly #slowAgent = new Agent({ keepAlive: false });
   readonly #lifetime = new AbortController();
   readonly #changes = new Semaphore(MAX_CHANGES);
@@ -48,10 +53,13 @@ export class DockerHttp {
   constructor({ socketPath, clock }: { socketPath: string; clock: Clock }) {
     this.#socketPath = socketPath;
     this.#clock = clock;
-    setMaxListeners(0, this.#lifetime.signal); // As many as there are calls: that is no leak.
+    setMaxListeners(0, this.#lifetime.signal); // One listener per call is not a leak.
   }
 
-  /** One request and its whole answer. Throws an `OperationalError` with the engine's own words. */
+  /**
+   * Sends a request and parses the response. Throws an `OperationalError` with the engine's
+   * message.
+   */
   async call(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
     const timeoutMs = RESPONSE_TIMEOUT_MS + (dockerRequest.extraMs ?? 0);
     const agent = dockerRequest.extraMs === undefined ? this.#quickAgent : this.#slowAgent;
@@ -62,8 +70,8 @@ export class DockerHttp {
   }
 
   /**
-   * As `call`, for what changes something: once sent it is completed, so that the engine does not
-   * go on with it behind the back of a caller that has given up. Throws what `signal` says at last.
+   * Like `call`, for mutations. Once sent, the request completes even if `signal` aborts, so that
+   * it cannot take effect after the caller has moved on. The abort reason is thrown afterwards.
    */
   async change(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
     const answer = await this.#changes.run(signal, () =>
@@ -74,8 +82,8 @@ export class DockerHttp {
   }
 
   /**
-   * A request whose answer is a sequence of JSON values, one a line, possibly without end. Resolves
-   * when the engine has begun to answer.
+   * Sends a request and streams the response as newline-delimited JSON. Resolves when the headers
+   * arrive.
    */
   async stream(
     dockerRequest: DockerRequest,
@@ -85,7 +93,7 @@ export class DockerHttp {
     return readLines(response, signal);
   }
 
-  /** A request whose answer is bytes, possibly without end. A slow reader holds the engine back. */
+  /** Sends a request and streams the response body, with backpressure. */
   async bytes(
     dockerRequest: DockerRequest,
     signal: AbortSignal,
@@ -96,7 +104,7 @@ export class DockerHttp {
     return readChunks(response, signal);
   }
 
-  /** Forgets what the engine can do: it may come back as another version. */
+  /** Clears the negotiated API version, because the engine may have been upgraded. */
   forgetVersion(): void {
     this.#prefix = undefined;
   }
@@ -140,7 +148,10 @@ export class DockerHttp {
     }
   }
 
-  /** `/v1.45`: the newest version that both sides speak. One question for all who want to know. */
+  /**
+   * Returns the newest version that both sides support, such as `/v1.45`. All callers share one
+   * negotiation.
+   */
   async #versionPrefix(): Promise<string> {
     const negotiation = (this.#prefix ??= this.#withTimeout(
       PING_TIMEOUT_MS,
@@ -150,7 +161,7 @@ export class DockerHttp {
     try {
       return await negotiation;
     } catch (error) {
-      if (this.#prefix === negotiation) this.#prefix = undefined; // The next call asks again.
+      if (this.#prefix === negotiation) this.#prefix = undefined; // The next call negotiates again.
       throw error;
     }
   }
@@ -207,7 +218,7 @@ export class DockerHttp {
   }
 }
 
-/** A request line of a path and its query; undefined parameters are left out. */
+/** Appends a query string to `path`, omitting undefined parameters. */
 export function pathOf(
   path: string,
   query: Readonly<Record<string, string | undefined>> = {},
@@ -270,7 +281,7 @@ async function readAll(response: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString("utf8");
 }
 
-/** The engine or its containerd going down shows as an ordinary 500: what it says tells them apart. */
+/** A shutdown of the engine or containerd is a plain HTTP 500. Only the message identifies it. */
 const SHUTTING_DOWN =
   /daemon is shutting down|context canceled|transport is closing|connection error: desc|ttrpc: closed|containerd.*(unavailable|refused)/i;
 
@@ -308,13 +319,12 @@ function protocolError(reason: string): OperationalError {
   return new OperationalError("unavailable", `Cannot understand the Docker Engine: ${reason}`);
 }
 
-/** The reason of an abort, as something that can be thrown. */
 function abortError(signal: AbortSignal): Error {
   const reason: unknown = signal.reason;
   return reason instanceof Error ? reason : new OperationalError("cancelled", String(reason));
 }
 
-/** Versions such as 1.9 and 1.41, by number. */
+/** Compares numerically: 1.9 is older than 1.41. */
 function isOlderVersion(version: string, other: string): boolean {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   const [otherMajor = 0, otherMinor = 0] = other.split(".").map(Number);

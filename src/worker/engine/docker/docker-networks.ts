@@ -20,15 +20,17 @@ import {
 } from "./joined-networks.ts";
 import type { JsonView } from "../json-view.ts";
 
-/** The cluster's id of the network that a bridge network of the engine is part of. */
+/** Label on a bridge network that holds the id of its swarm network. */
 export const NETWORK_LABEL = "io.skein.network";
 
 const BRIDGE_NAME = "com.docker.network.bridge.name";
 const BRIDGE_MTU = "com.docker.network.driver.mtu";
-/** How long the engine may take to say of each container where it is. */
 const MAX_CONCURRENT_INSPECTS = 8;
 
-/** Overlays as bridge networks of a Docker Engine, each with this node's own address as its gateway. */
+/**
+ * Represents each overlay as a Docker bridge network, with this node's overlay address as the
+ * gateway.
+ */
 export class DockerNetworks implements EngineNetworks {
   readonly #http: DockerHttp;
   readonly #owner: string;
@@ -53,7 +55,7 @@ export class DockerNetworks implements EngineNetworks {
     }));
   }
 
-  /** The engine's own ids by those of the cluster. */
+  /** Maps swarm network ids to the engine's network ids. */
   async ids(signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
     const ownNetworks = await this.#listOwn(signal);
     return new Map(
@@ -66,14 +68,15 @@ export class DockerNetworks implements EngineNetworks {
     const { name, networkId, subnets, gateways, bridge, mtu, internal } = network;
     const body = {
       Name: name,
-      // Another network of that name is somebody else's: names would lead to either.
+      // A second network with the same name would make lookups by name ambiguous.
       CheckDuplicate: true,
       Driver: "bridge",
       Internal: internal,
       EnableIPv6: subnets.some((subnet) => subnet.includes(":")),
       IPAM: {
         Driver: "default",
-        // Nothing is left for the engine to give out by itself: addresses come from the managers.
+        // The range contains only the gateway, so the engine cannot assign addresses. The managers
+        // do that.
         Config: subnets.map((Subnet, at) => {
           const Gateway = gateways[at] ?? "";
           return { Subnet, Gateway, IPRange: `${Gateway}/${Gateway.includes(":") ? 128 : 32}` };
@@ -152,7 +155,7 @@ export class DockerNetworks implements EngineNetworks {
     for await (const event of events) if (event.at("Type").text() !== "") onChange();
   }
 
-  /** The overlays of a task that this node carries, as its container joins them. */
+  /** Returns the task's overlays that exist on this node. */
   async joinedBy(task: Task, signal: AbortSignal): Promise<readonly JoinedNetwork[]> {
     const overlays = overlaysOf(task);
     if (overlays.length === 0) return [];
@@ -167,7 +170,7 @@ export class DockerNetworks implements EngineNetworks {
     });
   }
 
-  /** Joins a container to those of the networks that it is not on. */
+  /** Connects the container to each network that it is not connected to yet. */
   async join(
     containerId: string,
     joined: readonly JoinedNetwork[],

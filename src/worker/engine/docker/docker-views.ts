@@ -19,22 +19,22 @@ import type { RunStatus } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 
 const NANOS_PER_CPU = 1_000_000_000;
-/** Failed checks until a container is unhealthy. Source: moby daemon/health.go. */
+/** Number of failed checks after which a container is unhealthy. Source: moby daemon/health.go. */
 const DEFAULT_RETRIES = 3;
 
-/** Where a container is in its life. */
+/** Lifecycle state of a container. */
 export interface ContainerView {
   readonly id: string;
   readonly taskId: string;
   readonly phase: "created" | "running" | "ended";
   readonly exitCode: number;
-  /** What is known of the end beyond the code. */
+  /** Reason for the exit, if known. */
   readonly cause: string | undefined;
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
   readonly status: RunStatus;
 }
 
-/** From the engine's answer to an inspect. */
+/** Parses the response to a container inspect. */
 export function containerView(json: JsonView, taskIdLabel: string): ContainerView {
   const state = json.at("State");
   const exitCode = state.at("ExitCode").number();
@@ -65,7 +65,7 @@ function causeOf(state: JsonView, isUnhealthy: boolean): string | undefined {
   return error === "" ? undefined : error;
 }
 
-/** Engines call every container unhealthy once it has ended, so the failed checks are counted. */
+/** The engine reports every exited container as unhealthy, so count the failed checks instead. */
 function isFailing(json: JsonView): boolean {
   const health = json.at("State", "Health");
   if (health.at("Status").text() !== "unhealthy") return false;
@@ -76,7 +76,7 @@ function isFailing(json: JsonView): boolean {
 function phaseOf(state: JsonView): ContainerView["phase"] {
   const isRunning = state.at("Running").isTrue() || state.at("Restarting").isTrue();
   if (isRunning) return "running";
-  // A container that never ran carries the beginning of time.
+  // A container that never started has Go's zero time.
   const startedAt = state.at("StartedAt").text();
   return startedAt === "" || startedAt.startsWith("0001-") ? "created" : "ended";
 }
@@ -91,7 +91,7 @@ const PROTOCOLS: ReadonlyMap<string, PortConfig_Protocol> = new Map([
   ["sctp", PortConfig_Protocol.SCTP],
 ]);
 
-/** An engine binds each port for IPv4 and for IPv6; people want to see it once. */
+/** Removes duplicates: the engine lists each port for both IPv4 and IPv6. */
 function portsOf(ports: JsonView): PortConfig[] {
   const found = new Map<string, PortConfig>();
   for (const [key, bindings] of ports.entries()) {
@@ -112,7 +112,7 @@ function portsOf(ports: JsonView): PortConfig[] {
   return [...found.values()];
 }
 
-/** From the engine's `/info`. */
+/** Builds the description from the engine's `/info` and `/plugins`. */
 export function nodeDescription(info: JsonView, managedPlugins: JsonView): NodeDescription {
   return makeNodeDescription({
     hostname: info.at("Name").text(),
@@ -154,7 +154,7 @@ function labelOf(json: JsonView): [string, string] {
   return end < 0 ? [text, ""] : [text.slice(0, end), text.slice(end + 1)];
 }
 
-/** Built-in plugins, and those that run as programs of the host. */
+/** Built-in and legacy plugins. */
 function pluginsOf(plugins: JsonView): PluginDescription[] {
   return plugins
     .entries()

@@ -31,30 +31,33 @@ import { MemoryFiles } from "../memory-files.ts";
 export interface DockerOptions {
   readonly socketPath: string;
   /**
-   * Says which containers of the engine are this daemon's; the same after every restart, and
-   * another one for every daemon that shares the engine.
+   * Identifies this daemon's containers. Must be stable across restarts and unique among the
+   * daemons that share the engine.
    */
   readonly owner: string;
-  /** This daemon's own, in memory, and the same to the engine: where files of tasks are. */
+  /** Private tmpfs directory for secrets and configs. The engine must see it at the same path. */
   readonly memoryDirectory: string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Told of each container that was just started; waited for, that it can use its networks. */
+  /**
+   * Called after each container start. `start` awaits it, so that the container's networks are
+   * usable.
+   */
   readonly onStarted?: ((containerId: string, signal: AbortSignal) => Promise<void>) | undefined;
   /** Called when the connection to the engine breaks. */
   readonly onDisconnected?: (() => void) | undefined;
 }
 
-/** A container that ignores its signal is answered for after its grace period and a kill. */
+/** Added to the grace period for the timeout of a stop request, to allow for the final SIGKILL. */
 const STOP_SLACK_MS = 30_000;
-/** So long after the end of a container that was killed it is asked again why. */
+/** Delay before a killed container is inspected again for the OOM flag. */
 const OOM_RECHECK_MS = 500;
-/** A container's own stop timeout is not known here, and there is no answer before it. */
+/** Assumed grace period when the container's own stop timeout is unknown. */
 const UNKNOWN_GRACE_MS = 600_000;
 
 /**
- * Tasks as containers of a Docker Engine, with the names and labels that Docker's own swarm mode
- * gives them. Source of the behaviour: moby daemon/cluster/executor/container/controller.go.
+ * Runs tasks as Docker containers, with the same names and labels as Docker's swarm mode.
+ * Source of the behaviour: moby daemon/cluster/executor/container/controller.go.
  */
 export class DockerEngine implements Engine {
   readonly #owner: string;
@@ -64,7 +67,6 @@ export class DockerEngine implements Engine {
   readonly #pulls: ImagePulls;
   readonly #files: MemoryFiles;
   readonly #onStarted: DockerOptions["onStarted"];
-  /** The part of this engine that joins containers to networks. */
   readonly networks: DockerNetworks;
   readonly #attached: AttachedContainers;
   readonly #clock: Clock;
@@ -121,7 +123,7 @@ export class DockerEngine implements Engine {
     const joined = await this.networks.joinedBy(task, signal);
     const config = containerConfig(task, this.#owner, files, joined);
     const existing = (await this.#find(task, signal)) ?? (await this.#create(task, config, signal));
-    // The first came with the container; whoever made it may have got no further.
+    // Creation connects only the first network, and an earlier attempt may have stopped there.
     if (joined.length > 1) await this.networks.join(existing.id, joined, signal);
   }
 
@@ -136,7 +138,7 @@ export class DockerEngine implements Engine {
     const container = await this.#get(task, signal);
     if (container.phase === "created") await this.#startContainer(container, signal);
     const now = await this.#observe(task, ({ health }) => health !== "starting", signal);
-    if (now.phase === "running" || now.health === "none") return; // `wait` tells an early end.
+    if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
     if (error !== undefined) throw new OperationalError("failedPrecondition", error);
   }
@@ -158,7 +160,7 @@ export class DockerEngine implements Engine {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.leave(attachedId, task, signal);
     const container = await this.#find(task, signal);
-    // One that never ran may be about to: a daemon that died may have asked for its start.
+    // Stop a created container too: a crashed daemon may have left a start request in flight.
     if (container !== undefined && container.phase !== "ended") {
       await this.#stop(container.id, graceSeconds(containerSpecOf(task)), signal);
     }
@@ -205,7 +207,7 @@ export class DockerEngine implements Engine {
       ? await this.#awaitStart(task, signal)
       : (await this.#find(task, signal))?.id;
     if (id === undefined) {
-      // One that has not got so far has printed nothing.
+      // A task that has not started has no output.
       if ((task.status?.state ?? TaskState.NEW) < TaskState.STARTING) return;
       throw new OperationalError("notFound", "its container is gone, and what it printed with it");
     }
@@ -220,7 +222,7 @@ export class DockerEngine implements Engine {
     await this.#eventLoop;
   }
 
-  /** The container's id once it was started. */
+  /** Waits until the container has started, and returns its id. */
   async #awaitStart(task: Task, signal: AbortSignal): Promise<string> {
     const { wake, release } = this.#events.watch(task.id);
     try {
@@ -235,7 +237,10 @@ export class DockerEngine implements Engine {
     }
   }
 
-  /** Looks at a container whenever something may have happened, until `enough` says so or it does not run. */
+  /**
+   * Waits until `isSatisfied` returns true or the container is not running. Stops an unhealthy
+   * container.
+   */
   async #observe(
     task: Task,
     isSatisfied: (container: ContainerView) => boolean,
@@ -260,7 +265,7 @@ export class DockerEngine implements Engine {
     }
   }
 
-  /** The engine learns of memory that ran out by an event of its own, often after the end. */
+  /** The engine often receives the OOM event only after the exit event. */
   async #recheckExit(
     task: Task,
     ended: ContainerView,
@@ -268,11 +273,11 @@ export class DockerEngine implements Engine {
   ): Promise<ContainerView> {
     await this.#clock.sleep(OOM_RECHECK_MS, signal);
     signal.throwIfAborted();
-    // What is known is enough where the container or the engine has gone meanwhile.
+    // Fall back to the first result if the container or the engine is gone.
     return (await this.#find(task, signal).catch(() => undefined)) ?? ended;
   }
 
-  /** The container, or undefined while the engine cannot be reached: its return wakes whoever waits. */
+  /** Returns undefined while the engine is unreachable. A reconnect wakes all watchers. */
   async #tryGet(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
     try {
       return await this.#get(task, signal);
@@ -299,7 +304,7 @@ export class DockerEngine implements Engine {
     }
   }
 
-  /** Our containers that carry all these labels as well. */
+  /** Lists this daemon's containers that have all of `labels`. */
   async #listOwn(
     labels: readonly string[],
     signal: AbortSignal,
@@ -325,7 +330,7 @@ export class DockerEngine implements Engine {
       const answer = await this.#http.change({ method: "POST", path, body: config }, signal);
       return { id: answer.at("Id").text() };
     } catch (error) {
-      // The answer to an earlier attempt may have been lost, and not the container.
+      // An earlier attempt may have created the container although its response was lost.
       const isTaken = errorCodeOf(error) === "alreadyExists";
       const existing = isTaken ? await this.#find(task, signal) : undefined;
       if (existing !== undefined) return existing;
@@ -338,7 +343,8 @@ export class DockerEngine implements Engine {
   }
 
   /**
-   * Pulls the task's image, as its tag may have moved. Returns why there may be none; undefined where there is one.
+   * Pulls the task's image, because its tag may have moved. Returns the pull error, or undefined if
+   * an image is available.
    * Source of the behaviour: moby daemon/cluster/executor/container/adapter.go.
    */
   async #ensureImage(task: Task, signal: AbortSignal): Promise<string | undefined> {
@@ -380,14 +386,16 @@ export class DockerEngine implements Engine {
     }
   }
 
-  /** Resolves when the container has stopped. The engine goes on with it should we be cancelled. */
+  /**
+   * Resolves when the container has stopped. The engine completes the stop even if `signal` aborts.
+   */
   async #stop(id: string, seconds: number | undefined, signal: AbortSignal): Promise<void> {
     const path = pathOf(`/containers/${id}/stop`, { t: seconds?.toString() });
     const extraMs = seconds === undefined ? UNKNOWN_GRACE_MS : seconds * 1000 + STOP_SLACK_MS;
     await ignoreNotFound(this.#http.call({ method: "POST", path, extraMs }, signal));
   }
 
-  /** Whether the container is gone; false when somebody else is just removing it. */
+  /** Removes the container. Returns false if another removal is in progress. */
   async #discard(id: string, signal: AbortSignal): Promise<boolean> {
     const path = pathOf(`/containers/${id}`, { v: "true", force: "true" });
     try {
@@ -400,13 +408,12 @@ export class DockerEngine implements Engine {
   }
 }
 
-/** Killed, and nobody has said why: a task with a limit of memory may have reached it. */
+/** An unexplained SIGKILL of a task with a memory limit may be an OOM kill. */
 function mayBeOutOfMemory({ spec }: Task, { exitCode, cause }: ContainerView): boolean {
   const limited = (spec?.resources?.limits?.memoryBytes ?? 0) > 0;
   return limited && exitCode === 137 && cause === undefined;
 }
 
-/** What happens to a container that is not there has happened. */
 async function ignoreNotFound(change: Promise<unknown>): Promise<void> {
   try {
     await change;

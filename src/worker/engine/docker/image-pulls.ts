@@ -4,18 +4,21 @@ import { unlessAborted } from "../../../system/async/deadline.ts";
 import { retry } from "../../../system/async/retry.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 
-/** Waits between the attempts of one pull. After the last the task fails, and its restart policy rules. */
+/**
+ * Delays between pull attempts. After the last attempt the task fails and its restart policy
+ * applies.
+ */
 const RETRIES_MS = [250, 500, 1000];
-/** The same after a registry's rate limit (429), which sooner attempts only prolong. */
+/** Longer delays after HTTP 429, because early retries prolong the rate limit. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000, 16_000, 32_000];
 const RATE_LIMITED = /too ?many ?requests|\b429\b/i;
-/** What engines say of a registry that may answer better the next time. */
+/** Engine messages for registry failures that are worth retrying. */
 const TRANSIENT_FAILURE =
   /connection re(fused|set)|i\/o timeout|TLS handshake timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|50[0234] |service unavailable|bad gateway/i;
 
 /**
- * Pulls images, each one once however many tasks wait for it. A pull goes on while anybody waits
- * for it, and ends with the last who gave up.
+ * Shares one pull among all tasks that need the same image. The pull is cancelled when its last
+ * caller aborts.
  */
 export class ImagePulls {
   readonly #http: DockerHttp;
@@ -34,7 +37,7 @@ export class ImagePulls {
     attempts: Attempts,
     signal: AbortSignal,
   ): Promise<void> {
-    // Two tasks with different credentials are two pulls: one of them may be refused.
+    // Pulls with different credentials are not shared, because one of them may be refused.
     const key = `${image} ${registryAuth} ${attempts}`;
     let pull = this.#inFlight.get(key);
     if (pull === undefined) {
@@ -69,7 +72,7 @@ export class ImagePulls {
     return { controller, waiting: 0, done };
   }
 
-  /** Retries while the registry is overloaded or limits its clients, with growing pauses. */
+  /** Retries with backoff while the registry is overloaded or rate limiting. */
   async #pullWithRetries(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
     const backoff = (error: unknown, failureCount: number): number | undefined =>
       retriesAfter(messageOf(error))[failureCount - 1];
@@ -83,8 +86,8 @@ export class ImagePulls {
     const headers = registryAuth === "" ? {} : { "x-registry-auth": padded(registryAuth) };
     const progress = await this.#http.stream({ method: "POST", path, headers }, signal);
     for await (const line of progress) {
-      // The status was sent before the work was done: a failure is one of the lines.
-      // Newer engines send `errorDetail` alone, older ones both.
+      // The HTTP status is sent before the pull ends, so failures arrive in the body. Newer engines
+      // send only `errorDetail`; older ones also send `error`.
       const error = line.at("errorDetail").at("message").text() || line.at("error").text();
       if (error !== "") throw new OperationalError("notFound", error);
     }
@@ -96,7 +99,7 @@ function retriesAfter(reason: string): readonly number[] {
   return TRANSIENT_FAILURE.test(reason) ? RETRIES_MS : [];
 }
 
-/** Whether a registry that fails is asked again. */
+/** Retry policy for transient registry failures. */
 export type Attempts = "once" | "patiently";
 
 interface Pull {
@@ -105,17 +108,17 @@ interface Pull {
   waiting: number;
 }
 
-/** Engines pass over credentials without their padding, and clients leave it out. */
+/** Clients omit the base64 padding, but the engine ignores unpadded credentials. */
 function padded(base64: string): string {
   return base64.padEnd(Math.ceil(base64.length / 4) * 4, "=");
 }
 
-/** Whether `image` names one content for ever: by a digest, or by the id of a local image. */
+/** Returns true if `image` is a digest reference or a local image id. */
 export function isImmutable(image: string): boolean {
   return image.includes("@") || /^(sha256:)?[0-9a-f]{64}$/.test(image);
 }
 
-/** Without a tag the engine would pull every tag there is. */
+/** Defaults to `latest`: without a tag the engine would pull all tags. */
 export function referenceQuery(image: string): { fromImage: string; tag?: string } {
   if (image.includes("@")) return { fromImage: image };
   const nameStart = image.lastIndexOf("/") + 1;

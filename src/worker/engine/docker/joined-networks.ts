@@ -2,24 +2,26 @@ import type { NetworkAttachment, Task } from "../../../model/generated/types.ts"
 import { bareAddress, hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import { omitUndefined } from "./omit-empty.ts";
 
-/** Which nameservers a task's spec names: containers ask this node, which asks those. */
+/**
+ * Holds the nameservers from the task's spec. This node's DNS server forwards the container's
+ * queries to them.
+ */
 export const NAMESERVERS_LABEL = "io.skein.nameservers";
 
-/** An overlay as one task's container joins it. */
+/** A container's attachment to an overlay. */
 export interface JoinedNetwork {
   readonly networkId: string;
-  /** The engine's own id of its bridge. */
+  /** The engine's id of the bridge network. */
   readonly engineId: string;
-  /** This node's own addresses there, where it answers what names mean. */
+  /** This node's addresses on the network. Its DNS server listens on them. */
   readonly gateways: readonly string[];
-  /** The task's own. */
+  /** The task's addresses on the network. */
   readonly addresses: readonly string[];
 }
 
-/** A container's resolver takes no more. Source: resolv.conf(5). */
+/** Resolvers ignore further nameservers. Source: resolv.conf(5). */
 const MAX_NAMESERVERS = 3;
 
-/** The networks that are this project's own to carry: not those of the engine itself. */
 export function overlaysOf({ networks }: Task): readonly NetworkAttachment[] {
   return networks.filter(({ network }) => {
     const driver = network?.driverState?.name ?? network?.spec?.driverConfig?.name;
@@ -37,7 +39,9 @@ export function nameserversLabel(nameservers: readonly string[]): Record<string,
   return nameservers.length === 0 ? {} : { [NAMESERVERS_LABEL]: nameservers.join(",") };
 }
 
-/** Older engines take one network when a container is made; the others are joined afterwards. */
+/**
+ * Older engines accept only one network at container creation. The others are connected afterwards.
+ */
 export function networkingConfig(
   joined: readonly JoinedNetwork[],
 ): Readonly<Record<string, unknown>> | undefined {
@@ -46,8 +50,9 @@ export function networkingConfig(
 }
 
 /**
- * The addresses that the manager chose. The hardware address is said, as newer engines make one up.
- * No aliases: the engine would answer them itself, with its own containers alone.
+ * Uses the addresses that the manager allocated. Sets the MAC address, because newer engines would
+ * pick a random one. Sets no aliases, because the engine would resolve them to local containers
+ * only.
  */
 export function endpointConfig({
   addresses,

@@ -1,9 +1,9 @@
-/*
- * From protobuf, where a field that was not given reads as its zero, to the engine's JSON, where it
- * is left out.
+/**
+ * Protobuf reads an unset field as its zero value, but the engine's JSON omits it, like Go's
+ * `omitempty`.
  */
 
-/** The value, or undefined when it is the zero of its type. */
+/** Returns undefined for "", 0, false and empty objects. */
 export function omitZero<T extends string | number | bigint | boolean | object>(
   value: T | undefined,
 ): T | undefined {
@@ -11,12 +11,10 @@ export function omitZero<T extends string | number | bigint | boolean | object>(
   return typeof value === "object" && Object.keys(value).length === 0 ? undefined : value;
 }
 
-/** The list, or undefined when it is empty. */
 export function omitEmpty<T>(items: readonly T[]): readonly T[] | undefined {
   return items.length === 0 ? undefined : items;
 }
 
-/** The fields that are not undefined. */
 export function omitUndefined(
   fields: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {

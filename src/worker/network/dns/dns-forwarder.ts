@@ -9,9 +9,9 @@ import { exchangeByUdp } from "./udp-exchange.ts";
 export interface ForwarderDeps {
   readonly clock: Clock;
   readonly entropy: Entropy;
-  /** Whom this machine asks, one `nameserver` a line. */
+  /** Path of the host's resolv.conf. */
   readonly resolvConf: string;
-  /** Of the other nameservers; absent for 53. */
+  /** Port of the upstream nameservers. Defaults to 53. */
   readonly port?: number;
 }
 
@@ -20,7 +20,7 @@ const QUERY_TIMEOUT_MS = 2_500;
 const RESOLV_CONF_TTL_MS = 5_000;
 const MAX_TCP_BYTES = 65_535;
 
-/** Asks other nameservers, in their order, what this node does not know. */
+/** Forwards queries to upstream nameservers, trying them in order. */
 export class DnsForwarder {
   readonly #deps: ForwarderDeps;
   #cachedNameservers: readonly string[] = [];
@@ -30,7 +30,7 @@ export class DnsForwarder {
     this.#deps = deps;
   }
 
-  /** The answer's bytes, with the query's id. Throws when nobody answers. */
+  /** Returns the raw response with the query's id. Throws if no nameserver responds. */
   async ask(
     query: Uint8Array,
     nameservers: readonly string[],
@@ -65,7 +65,9 @@ export class DnsForwarder {
     throw lastError;
   }
 
-  /** Under another id, so that nobody who sees the one can answer the other. */
+  /**
+   * Uses a random query id, so that knowing the client's id does not help to spoof the response.
+   */
   async #queryOverUdp(
     query: Uint8Array,
     server: string,

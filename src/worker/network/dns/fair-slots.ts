@@ -1,8 +1,9 @@
 /**
- * Limits what is in progress for all clients together. A client may take a slot only while it holds fewer than are
- * free: one client gets at most half of all slots, two that always want more get a third each, and so on. So there are
- * free ones left for the others.
- * Source: Choudhury and Hahne, Dynamic queue length thresholds for shared-memory packet switches, 1998.
+ * A concurrency limit shared fairly among clients. A client may take a slot only while it holds
+ * fewer than are free. One greedy client gets at most half of the slots, two get a third each, and
+ * so on, which leaves slots for the others.
+ * Source: Choudhury and Hahne, Dynamic queue length thresholds for shared-memory packet switches,
+ * 1998.
  */
 export class FairSlots {
   #free: number;
@@ -12,7 +13,9 @@ export class FairSlots {
     this.#free = slots;
   }
 
-  /** Takes a slot for `client`, which must be released; false if the client has its share already. */
+  /**
+   * Takes a slot, which the caller must release. Returns false if `client` has used up its share.
+   */
   take(client: string): boolean {
     const count = this.#countByClient.get(client) ?? 0;
     if (count >= this.#free) return false;

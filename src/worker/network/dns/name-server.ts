@@ -20,18 +20,18 @@ import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import type { DnsForwarder } from "./dns-forwarder.ts";
 import { FairSlots } from "./fair-slots.ts";
 
-/** Who asks, as far as it matters to the answer. */
+/** The container that sent a query. */
 export interface DnsClient {
   readonly networkIds: readonly string[];
-  /** Whom to ask further; empty: whom this machine asks. */
+  /** Upstream nameservers. If empty, the host's are used. */
   readonly nameservers: readonly string[];
 }
 
 export interface NameServerDeps {
   readonly names: () => OverlayNames;
-  /** Who has an address on a network; waits until that one may be answered. */
+  /** Identifies the client by its address, waiting until its rules are applied. */
   readonly asker: (networkId: string, address: string, signal: AbortSignal) => Promise<DnsClient>;
-  /** Waits until a name may be said to have these addresses, or, without any, to be unknown. */
+  /** Waits until it is safe to answer with `addresses`. Undefined stands for an unknown name. */
   readonly mayTell: (
     addresses: readonly string[] | undefined,
     signal: AbortSignal,
@@ -45,11 +45,17 @@ export interface NameServerDeps {
 const DNS_PORT = 53;
 const TCP_LIMIT = 65_535;
 const TCP_IDLE_MS = 10_000;
-/** Connections to one address of this node. Clients share these and the slots below fairly. */
+/**
+ * Limit of TCP connections per listening address. Like the limits below, it is shared fairly among
+ * clients.
+ */
 const MAX_TCP = 256;
-/** Queries over UDP that are not answered yet: each may wait a while for rules or other nameservers. */
+/**
+ * Limit of UDP queries in flight, which may be waiting for rules or upstream servers. Further
+ * queries are dropped.
+ */
 const MAX_OPEN = 4_096;
-/** Queries that wait for other nameservers, each with a socket. Further ones fail. */
+/** Limit of forwarded queries, each of which uses a socket. Further queries get SERVFAIL. */
 const MAX_FORWARDED = 1_024;
 
 interface Listener {
@@ -58,7 +64,7 @@ interface Listener {
   readonly tcp: Server;
 }
 
-/** Tells containers what names mean, each on this node's own addresses in its networks. */
+/** DNS server for containers. Listens on this node's address in each overlay network. */
 export class NameServer {
   readonly #deps: NameServerDeps;
   readonly #log: Log;
@@ -73,7 +79,7 @@ export class NameServer {
     this.#log = deps.log.child("names");
   }
 
-  /** Answers on exactly these networks from now on; gives those where it cannot, and why. */
+  /** Listens on exactly these networks. Returns error messages by network id. */
   async serve(networks: readonly NetworkPlan[]): Promise<ReadonlyMap<string, string>> {
     const networkByAddress = new Map(
       networks.flatMap(({ id, gateways }) => gateways.map((each) => [each, id])),
@@ -90,7 +96,7 @@ export class NameServer {
       try {
         this.#listeners.set(address, await this.#listen(networkId, address));
       } catch (error) {
-        // An address of IPv6 is of use only a moment after it was given.
+        // A new IPv6 address cannot be bound immediately.
         failed.set(networkId, `names cannot be served: ${messageOf(error)}`);
       }
     }
@@ -160,12 +166,12 @@ export class NameServer {
     );
   }
 
-  /** One question after the other: whoever does not read the answers is not read any further either. */
+  /** Applies backpressure: stops reading queries from a client that does not read the responses. */
   async #answerSequentially(networkId: string, socket: Socket): Promise<void> {
     const { signal } = this.#lifetime;
     let buffer = Buffer.alloc(0);
     for await (const chunk of socket) {
-      buffer = Buffer.concat([buffer, chunk as Buffer]); // A socket without an encoding gives buffers.
+      buffer = Buffer.concat([buffer, chunk as Buffer]); // Without an encoding, chunks are buffers.
       for (;;) {
         const length = buffer.length < 2 ? TCP_LIMIT : buffer.readUInt16BE(0);
         if (buffer.length < length + 2) break;
@@ -182,7 +188,7 @@ export class NameServer {
     }
   }
 
-  /** Undefined if no answer is to be sent. */
+  /** Returns undefined if the message should be ignored. */
   async #answer(
     networkId: string,
     message: Uint8Array,
@@ -208,7 +214,7 @@ export class NameServer {
     }
   }
 
-  /** Asks other nameservers, unless the client has its share of such queries open already. */
+  /** Throws if the client has used up its share of forwarded queries. */
   async #forward(
     client: string,
     message: Uint8Array,
@@ -233,7 +239,7 @@ export class NameServer {
   }
 }
 
-/** Networks may have the same addresses. */
+/** Includes the network id, because subnets may overlap. */
 function clientKey(networkId: string, address: string): string {
   return `${networkId} ${address}`;
 }

@@ -2,7 +2,10 @@ import { readFile } from "node:fs/promises";
 import { parseIpAddress } from "../../../model/ip-address.ts";
 import { unlessExhausted } from "../../engine/exhaustion.ts";
 
-/** The `nameserver` lines of a resolv.conf, without what is no address; none where the file does not exist. */
+/**
+ * Returns the valid `nameserver` addresses in a resolv.conf, or an empty list if the file does not
+ * exist.
+ */
 export async function readNameservers(path: string): Promise<readonly string[]> {
   const text = await readFile(path, "utf8").catch(unlessExhausted(""));
   return [...text.matchAll(/^\s*nameserver\s+(\S+)/gm)].flatMap(([, address = ""]) =>

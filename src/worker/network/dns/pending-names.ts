@@ -4,22 +4,22 @@ import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import type { PlanChange } from "../../overlay/overlay-plan.ts";
 
 /**
- * What nobody may be told yet: that a name means nothing while a manager has just said what it means,
- * and virtual addresses that containers' rules do not know. Everything else is answered at once,
- * however much is changing.
+ * Tracks the DNS answers that must be delayed: "unknown name" while a new service is still queued,
+ * and virtual addresses that are not in the container rules yet. All other answers are sent
+ * immediately.
  */
 export class PendingNames {
   readonly #names = new Set<string>();
   readonly #addresses = new Set<string>();
 
-  /** A message has come that is not planned yet. */
+  /** Records the new service names in a queued change. */
   onReceived({ services }: OverlayChange, names: OverlayNames): void {
     for (const { networkId, name } of services) {
       if (names.find([networkId], name) === undefined) this.#names.add(name);
     }
   }
 
-  /** All that was heard is planned. */
+  /** Call when all queued changes are in the plan. */
   allPlanned(): void {
     this.#names.clear();
   }
@@ -33,12 +33,14 @@ export class PendingNames {
     }
   }
 
-  /** All that was planned is in force. */
+  /** Call when the rules for all planned changes are applied. */
   allApplied(): void {
     this.#addresses.clear();
   }
 
-  /** Whether a name may be said to have these addresses, or, without any, to be unknown. */
+  /**
+   * Returns true if it is safe to answer with `addresses`. Undefined stands for an unknown name.
+   */
   canAnswer(addresses: readonly string[] | undefined): boolean {
     if (addresses === undefined) return this.#names.size === 0;
     return !addresses.some((address) => this.#addresses.has(bareAddress(address)));

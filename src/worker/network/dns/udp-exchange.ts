@@ -4,7 +4,7 @@ import { isIpv6 } from "../../overlay/addresses.ts";
 
 const DNS_PORT = 53;
 
-/** Sends a message to a nameserver, and gives the first that comes back for which `answers` is true. */
+/** Sends a datagram to a nameserver and returns the first reply that satisfies `isAnswer`. */
 export function exchangeByUdp(
   server: string,
   message: Uint8Array,
@@ -33,8 +33,8 @@ export function exchangeByUdp(
       end();
       resolve(answer);
     });
-    // A connected socket hears that nobody listens there, and hears nobody else.
-    // Without a listener of its own: that one would be told of failures, in place of "error".
+    // A connected socket receives ICMP errors and ignores other senders. Do not pass a callback to
+    // `connect`: failures would go to it instead of the "error" event.
     socket.once("connect", () => {
       if (!ended) socket.send(message);
     });

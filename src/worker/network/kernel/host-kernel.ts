@@ -20,14 +20,17 @@ import type {
 import { readNameservers } from "../dns/nameservers.ts";
 import { outputOf, type Run } from "./programs.ts";
 
-/** The second names the servers behind systemd-resolved, which the first one gives as 127.0.0.53. */
+/**
+ * With systemd-resolved, the first file lists only 127.0.0.53 and the second lists the real
+ * servers.
+ */
 const RESOLV_CONFS = ["/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"];
 const PROBE_TABLE = "inet skein_probe";
 const DEFAULT_MTU = 1500;
-/** Docker looks here before its own rules. */
+/** Docker evaluates this chain before its own rules. */
 const USER_CHAIN = "DOCKER-USER";
 
-/** What the rules need of the kernel, tried in a table that is deleted at once. */
+/** Tests the required nftables features in a temporary table. */
 const PROBE = [
   `add table ${PROBE_TABLE}`,
   `add map ${PROBE_TABLE} m { type ipv4_addr : verdict; }`,
@@ -40,14 +43,14 @@ const PROBE = [
   `delete table ${PROBE_TABLE}`,
 ];
 
-/** Not every kernel can do that, and rules do without. */
+/** Tests for per-rule conntrack timeouts, which are optional. */
 const PROBE_CT_TIMEOUT = [
   `add table ${PROBE_TABLE}`,
   `add ct timeout ${PROBE_TABLE} t { protocol tcp; l3proto ip; policy = { time_wait : 3 }; }`,
   `delete table ${PROBE_TABLE}`,
 ];
 
-/** Prints what `configureBridge` has set, for each bridge where it can be set. */
+/** Prints the sysctls that `configureBridge` sets, for each bridge on which they are writable. */
 const MESH_SETTINGS = `
 for path in /proc/sys/net/ipv4/conf/${BRIDGE_PREFIX}*; do
   [ -w "$path/rp_filter" ] || continue
@@ -56,15 +59,15 @@ for path in /proc/sys/net/ipv4/conf/${BRIDGE_PREFIX}*; do
 done`;
 
 /**
- * What nobody answers is forgotten after 3 s rather than 120: a connection that was led to a task that has gone
- * since is led anew when it asks once more, and the next one from the same port is not led there. Of the
- * container alone, and only known once rules have made the kernel follow connections there.
+ * Runs nft, then lowers the container's SYN_SENT conntrack timeout from 120 s to 3 s. A connection
+ * attempt to a removed task is then rebalanced on its next retry, as is a new connection from the
+ * same port. The sysctl exists only after the rules have enabled conntrack.
  */
 const CONTAINER_NFT =
   "nft -f - || exit $?; " +
   "{ echo 3 > /proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent; } 2> /dev/null || true";
 
-/** The kernel of this machine, through iproute2, nftables and util-linux. */
+/** Configures the host's kernel through iproute2, nftables and util-linux. */
 export class HostKernel implements Kernel {
   readonly wireGuard: WireGuard;
   readonly #run: Run;
@@ -172,7 +175,7 @@ export class HostKernel implements Kernel {
     }
     const settings = `/proc/sys/net/ipv4/conf/${name}`;
     const script = `echo 1 > ${settings}/route_localnet; echo 2 > ${settings}/rp_filter`;
-    // Where /proc is read-only, 127.0.0.1 does not lead to the mesh; the rest works.
+    // If /proc is read-only, the mesh is unreachable through 127.0.0.1, but everything else works.
     await this.#run(["sh", "-c", script], "", signal);
   }
 
@@ -215,7 +218,7 @@ export class HostKernel implements Kernel {
       const ofKind = (entries: readonly TunnelEntry[]): TunnelEntry[] =>
         entries.filter((each) => each.kind === kind);
       const stale = ofKind(removed).map((each) => deleteCommand(each));
-      // Of what is to go, some may be gone: with -force the rest goes too, and the code says little.
+      // Some entries may already be gone. -force continues past them, so ignore the exit code.
       if (stale.length > 0)
         await this.#run([program, "-force", "-batch", "-"], `${stale.join("\n")}\n`, signal);
       const additions = ofKind(put).map((each) => replaceCommand(each));
@@ -225,7 +228,7 @@ export class HostKernel implements Kernel {
   }
 
   async forgetsSoon(signal: AbortSignal): Promise<boolean> {
-    // A refusal may be a passing one, and is asked for again; that is once for each life of the table.
+    // Cache only success, because a failure may be transient. This runs once per table rebuild.
     if (!this.#hasCtTimeout) {
       const script = `${PROBE_CT_TIMEOUT.join("\n")}\n`;
       this.#hasCtTimeout = (await this.#run(["nft", "-f", "-"], script, signal)).code === 0;
@@ -274,7 +277,7 @@ export class HostKernel implements Kernel {
     for (const family of ["ipv4", "ipv6"]) {
       const stale = addresses.filter((each) => isIpv6(each) === (family === "ipv6"));
       if (stale.length === 0) continue;
-      // Most places have none of them, and each deletion is a program of its own.
+      // List first: most namespaces have no matching flows, and each deletion spawns a process.
       const replySources = parseReplySources((await conntrack("-L", "-f", family)).stdout);
       for (const address of stale.filter((each) => replySources.has(each)))
         await conntrack("-D", "-f", family, "--reply-src", address);
@@ -286,7 +289,7 @@ export class HostKernel implements Kernel {
       const rule = [USER_CHAIN, ...meshMatch(bridge)];
       const check = await this.#run([program, "-w", "-C", ...rule], "", signal);
       if (check.code === 0) continue;
-      // Where Docker keeps no such chain it does not filter either.
+      // Ignore failure: if the chain does not exist, Docker does not filter.
       await this.#run([program, "-w", "-I", ...rule], "", signal);
     }
   }
@@ -297,7 +300,7 @@ export class HostKernel implements Kernel {
     }
   }
 
-  /** The program may be missing: everything else works without it. */
+  /** The conntrack program is optional. */
   async #probeConntrack(signal: AbortSignal): Promise<boolean> {
     if (this.#hasConntrack === undefined) {
       const probe = this.#run(["conntrack", "--version"], "", signal);
@@ -320,7 +323,7 @@ function meshMatch(bridge: string): readonly string[] {
   return ["-o", bridge, "-m", "conntrack", "--ctstate", "DNAT", "-j", "ACCEPT"];
 }
 
-/** A process id may have been given to somebody else: this machine's own namespace is never meant. */
+/** Rejects a pid in the host's own namespace, because the container's pid may have been reused. */
 async function nsenterPrefix(namespace: NetworkNamespace): Promise<readonly string[]> {
   if (namespace === "host") return [];
   const path = `/proc/${namespace.pid}/ns/net`;
@@ -334,7 +337,7 @@ async function nsenterPrefix(namespace: NetworkNamespace): Promise<readonly stri
   return ["nsenter", `--net=${path}`];
 }
 
-/** A listing without what tells nothing of what was asked for: numbers, and what packets put into sets. */
+/** Strips the volatile parts of a listing: handles, metadata and the elements of dynamic sets. */
 function canonicalRules(listing: string): string {
   const parsed: unknown = JSON.parse(listing);
   return JSON.stringify(parsed, (key, value: unknown) => {
@@ -385,7 +388,7 @@ function deleteCommand(entry: TunnelEntry): string {
     : `neigh del ${entry.address} dev ${device}`;
 }
 
-/** Who answers in flows, one a line: each says the way there first, and then the way back. */
+/** Parses `conntrack -L`. The second `src=` on each line belongs to the reply direction. */
 function parseReplySources(flows: string): ReadonlySet<string> {
   const sources = flows.split("\n").map((line) => [...line.matchAll(/\bsrc=(\S+)/g)].at(1)?.[1]);
   return new Set(sources.filter((each) => each !== undefined));

@@ -1,13 +1,13 @@
 import { JsonView } from "../../engine/json-view.ts";
 import type { Route } from "./kernel.ts";
 
-/** Routes in the output of `ip -j route show table all` that lead to an interface, those of other tables included. */
+/** Parses the unicast routes in the output of `ip -j route show table all`. */
 export function parseRoutes(text: string): readonly Route[] {
   return JsonView.parse(text).items().flatMap(routesOf);
 }
 
 function routesOf(json: JsonView): readonly Route[] {
-  // Such as "local" and "broadcast", which follow from the addresses.
+  // Skip types such as "local" and "broadcast", which are derived from interface addresses.
   if (!["", "unicast"].includes(json.at("type").text())) return [];
   const hops = json.at("nexthops").items();
   return (hops.length > 0 ? hops : [json]).flatMap((hop) => {
@@ -17,7 +17,7 @@ function routesOf(json: JsonView): readonly Route[] {
   });
 }
 
-/** The program writes "default", and leaves out the prefix length of a single address. */
+/** `ip` prints "default" for /0 and omits the prefix length of host routes. */
 function subnetOf(destination: string, gateway: string | undefined): string {
   if (destination === "default") return gateway?.includes(":") ? "::/0" : "0.0.0.0/0";
   if (destination.includes("/")) return destination;

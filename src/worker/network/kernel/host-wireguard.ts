@@ -7,27 +7,33 @@ import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { WireGuard, WireGuardState, WireGuardSpec } from "./kernel.ts";
 import { outputOf, type ProgramResult, type Run } from "./programs.ts";
 
-/** Another daemon may look at the same machine. */
+/** Includes the pid, because several daemons may probe the same host. */
 const PROBE_DEVICE = `skwp${pid}`;
-/** A program that does in user space what the kernel's module does. */
+/** Fallback if the kernel module is missing. */
 const USERSPACE_PROGRAM = "wireguard-go";
 
-/** Another by that name may be about to end: it would take the new one's socket with it. */
+/**
+ * Waits up to 1 s for a previous instance to exit, because it would delete the new instance's
+ * socket.
+ */
 const START_USERSPACE = `for i in 1 2 3 4 5 6 7 8 9 10; do
   [ -S "/var/run/wireguard/$0.sock" ] || break
   sleep 0.1
 done
 exec ${USERSPACE_PROGRAM} "$0"`;
 
-/** The tool opens its configuration by name, which a socket has not: what Node.js gives it is one. */
+/**
+ * `wg` opens its configuration by path, which fails for the socket that Node.js uses as stdin.
+ * `cat` provides a pipe.
+ */
 const CONFIGURE = 'cat | wg syncconf "$0" /dev/stdin';
 
-/** IPv6 may be off by default, and must be there for this interface. */
+/** The interface needs IPv6 even if the host disables it by default. */
 const ENABLE_IPV6 = 'echo 0 > "/proc/sys/net/ipv6/conf/$0/disable_ipv6"';
 
 /**
- * WireGuard through iproute2 and wireguard-tools. Private keys come in and go out by pipes alone: no
- * argument, no file, and no error has one.
+ * Configures WireGuard through iproute2 and wireguard-tools. Private keys pass only through pipes,
+ * never through arguments, files or errors.
  */
 export class HostWireGuard implements WireGuard {
   readonly #run: Run;
@@ -79,7 +85,7 @@ export class HostWireGuard implements WireGuard {
   }
 
   async create(device: string, alias: string, signal: AbortSignal): Promise<void> {
-    // Whatever it is that has the name: where nothing has, that is as well.
+    // Delete any existing interface with this name.
     await this.#run(["ip", "link", "del", device], "", signal);
     const argv = ["ip", "link", "add", device, "type", "wireguard"];
     const added = await this.#run(argv, "", signal);
@@ -103,7 +109,6 @@ export class HostWireGuard implements WireGuard {
     await this.#ip(["address", "replace", address, "dev", device, "nodad"], signal);
   }
 
-  /** Where the kernel has none of its own. */
   async #startUserspace(device: string, reason: string, signal: AbortSignal): Promise<void> {
     const started = await this.#run(["sh", "-c", START_USERSPACE, device], "", signal);
     if (started.code === 0) return;
@@ -124,7 +129,7 @@ function firstErrorLine({ stderr }: ProgramResult): string {
   return stderr.trim().split("\n", 1)[0] ?? "";
 }
 
-/** In the form of wg(8), "CONFIGURATION FILE FORMAT". */
+/** Source: wg(8), "CONFIGURATION FILE FORMAT". */
 export function configurationOf({
   privateKey,
   port,

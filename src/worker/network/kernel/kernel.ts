@@ -1,34 +1,36 @@
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 
-/** Where rules are: on this machine, or in the container whose first process has that id. */
+/** The host's namespace, or that of the container whose init process has `pid`. */
 export type NetworkNamespace = "host" | { readonly pid: number };
 
-/** An interface of this machine, as far as networks depend on it. */
+/** A network interface of the host. */
 export interface Link {
   readonly name: string;
   readonly kind: "bridge" | "vxlan" | "other";
   readonly mtu: number;
   readonly mac: string;
-  /** The bridge that it is part of. */
+  /** Bridge that the interface is attached to. */
   readonly master?: string | undefined;
   readonly up: boolean;
-  /** A note that whoever made it has left. */
+  /** Free-form text that identifies the node that created the interface. */
   readonly alias: string;
-  /** Without the lengths of their prefixes. */
+  /** Addresses without prefix lengths. */
   readonly addresses: readonly string[];
-  /** Of a bridge: see `configureBridge`. Undefined where this cannot be set. */
+  /**
+   * True if the bridge has the sysctls that `configureBridge` sets. Undefined if they are
+   * read-only.
+   */
   readonly admitsMesh?: boolean | undefined;
   readonly vxlanId?: number | undefined;
-  /** UDP, of a tunnel. */
+  /** UDP port of the tunnel. */
   readonly port?: number | undefined;
-  /** Where a tunnel ends here. */
+  /** Local endpoint address of the tunnel. */
   readonly local?: string | undefined;
-  /** The interface that a tunnel is bound to: it goes when that one goes. */
+  /** Underlying interface of the tunnel. Deleting it also deletes the tunnel. */
   readonly over?: string | undefined;
 }
 
-/** A route by which this machine reaches others. */
 export interface Route {
   /** In CIDR notation; a default route is 0.0.0.0/0 or ::/0. */
   readonly subnet: string;
@@ -36,20 +38,18 @@ export interface Route {
   readonly gateway: string | undefined;
 }
 
-/** What a bridge is to be like. */
 export interface BridgeSpec {
   readonly name: string;
   readonly mac: string | undefined;
   readonly mtu: number;
-  /** With the lengths of their prefixes. */
+  /** Addresses in CIDR notation. */
   readonly addresses: readonly string[];
 }
 
-/** What a tunnel is to be like. */
 export interface TunnelSpec {
   readonly name: string;
   readonly vxlanId: number;
-  /** UDP. */
+  /** UDP port of the tunnel. */
   readonly port: number;
   readonly bridge: string;
   readonly mtu: number;
@@ -58,95 +58,93 @@ export interface TunnelSpec {
   readonly alias: string;
 }
 
-/** What an interface of WireGuard is to be like. */
 export interface WireGuardSpec {
   readonly device: string;
   readonly privateKey: string;
-  /** UDP. */
+  /** UDP listen port. */
   readonly port: number;
-  /** Its address, with the length of the prefix that is reached through it. */
+  /** Interface address in CIDR notation. */
   readonly address: string;
   readonly mtu: number;
   readonly alias: string;
   readonly peers: readonly WireGuardPeer[];
 }
 
-/** What an interface of WireGuard is like. */
 export interface WireGuardState {
   readonly privateKey: string;
   readonly port: number;
   readonly addresses: readonly string[];
-  /** By public key, the addresses that packets from that peer may come from. */
+  /** Allowed IPs by peer public key. */
   readonly peers: ReadonlyMap<string, string>;
 }
 
-/** This machine's WireGuard: the kernel's own, or a program's that stands in for it. */
+/** The host's WireGuard: the kernel module or a userspace implementation. */
 export interface WireGuard {
-  /** Why there is none; undefined where there is. */
+  /** Returns the reason why WireGuard is unavailable, or undefined if it works. */
   lack(signal: AbortSignal): Promise<string | undefined>;
-  /** Undefined where nothing of that name is an interface of WireGuard. */
+  /** Returns undefined if `device` is not a WireGuard interface. */
   look(device: string, signal: AbortSignal): Promise<WireGuardState | undefined>;
-  /** Makes an interface that lets nothing through yet, in place of whatever has that name. */
+  /** Creates an interface without peers, replacing any interface with the same name. */
   create(device: string, alias: string, signal: AbortSignal): Promise<void>;
-  /** Makes an interface that is there be as wished. Peers that stay keep their sessions. */
+  /** Applies `spec` to an existing interface. Unchanged peers keep their sessions. */
   configure(spec: WireGuardSpec, signal: AbortSignal): Promise<void>;
 }
 
 /**
- * This machine's kernel, as far as networks need it. Every call may be repeated. Errors are
- * `OperationalError`s in the words of the kernel's own tools.
+ * Kernel operations for overlay networks. All methods are idempotent. Errors are
+ * `OperationalError`s with the message of the underlying tool.
  */
 export interface Kernel {
   readonly wireGuard: WireGuard;
-  /** Why this machine cannot carry networks; undefined where it can. */
+  /** Returns undefined if this host supports overlay networks. */
   lack(signal: AbortSignal): Promise<string | undefined>;
   links(signal: AbortSignal): Promise<readonly Link[]>;
   routes(signal: AbortSignal): Promise<readonly Route[]>;
-  /** The nameservers that this machine itself asks. */
+  /** Returns the host's own nameservers. */
   nameservers(signal: AbortSignal): Promise<readonly string[]>;
   /** Removes an interface's addresses and with them the routes to their subnets. */
   removeAddresses(device: string, signal: AbortSignal): Promise<void>;
-  /** The largest packet that the way from `address`, one of this machine's own, takes. */
+  /** Returns the MTU of the interface that has `address`, or else of the default route. */
   underlayMtu(address: string | undefined, signal: AbortSignal): Promise<number>;
-  /** Makes a tunnel, in place of one of that name. */
+  /** Creates a tunnel, replacing any interface with the same name. */
   putTunnel(spec: TunnelSpec, signal: AbortSignal): Promise<void>;
   removeLink(name: string, signal: AbortSignal): Promise<void>;
   /**
-   * Sets the bridge up as specified. For the routing mesh packets may arrive on another bridge than the
-   * one they are answered by, and come from this machine's loopback address.
+   * Applies `spec`. Also enables loose reverse-path filtering and loopback routing, which the
+   * routing mesh needs.
    */
   configureBridge(spec: BridgeSpec, signal: AbortSignal): Promise<void>;
-  /** The permanent entries of a tunnel. */
+  /** Returns the permanent FDB and neighbour entries of a tunnel. */
   entries(device: string, signal: AbortSignal): Promise<readonly TunnelEntry[]>;
-  /** What is to be removed may be gone already. */
+  /** Removing a missing entry is not an error. */
   changeEntries(change: EntryChange, signal: AbortSignal): Promise<void>;
-  /** Whether rules may say how soon connections are forgotten (CONFIG_NF_CONNTRACK_TIMEOUT). */
+  /** Returns true if rules can set conntrack timeouts (CONFIG_NF_CONNTRACK_TIMEOUT). */
   forgetsSoon(signal: AbortSignal): Promise<boolean>;
   /**
-   * Runs a script of nft, all or nothing. In a container connections that nobody answers are forgotten soon
-   * from then on, where the kernel can do that.
+   * Runs an nft script atomically. In a container, also shortens the SYN_SENT conntrack timeout if
+   * possible.
    */
   runRules(
     namespace: NetworkNamespace,
     lines: readonly string[],
     signal: AbortSignal,
   ): Promise<void>;
-  /** A text that differs where a table differs in what scripts put there; undefined without table. */
+  /** Returns a hash of the table's static contents, or undefined if the table does not exist. */
   fingerprint(
     namespace: NetworkNamespace,
     table: string,
     signal: AbortSignal,
   ): Promise<string | undefined>;
   /**
-   * Forgets where flows of UDP were led that go to these addresses: the next packet of each is led
-   * anew. Where nothing can do that they stay where they are.
+   * Deletes UDP conntrack entries for these backends, so that each flow's next packet is
+   * rebalanced. Does nothing if conntrack is not installed.
    */
   forgetFlows(
     namespace: NetworkNamespace,
     addresses: readonly string[],
     signal: AbortSignal,
   ): Promise<void>;
-  /** Lets what the mesh has translated into a bridge pass the engine's own filter. */
+  /** Lets mesh traffic to the bridge pass the engine's firewall rules. */
   admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;
 }

@@ -10,7 +10,7 @@ export interface ProgramResult {
   readonly stderr: string;
 }
 
-/** Runs a program to its end, with `input` on its standard input. */
+/** Runs a program to completion, with `input` on stdin. */
 export type Run = (
   argv: readonly string[],
   input: string,
@@ -18,16 +18,16 @@ export type Run = (
 ) => Promise<ProgramResult>;
 
 const TIMEOUT_MS = 10_000;
-/** Where these programs are, whatever the daemon's own environment says. */
+/** Fixed, so that finding system tools does not depend on the daemon's environment. */
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Programs of this machine. One that does not end in time is killed. */
+/** Runs host programs, killing any that exceeds `TIMEOUT_MS`. */
 export function realPrograms(clock: Clock): Run {
   return (argv, input, signal) =>
     withDeadline(clock, TIMEOUT_MS, signal, (deadline) => runProgram(argv, input, deadline));
 }
 
-/** The output of a program that must succeed. */
+/** Returns stdout. Throws if the exit code is not zero. */
 export async function outputOf(
   run: Run,
   argv: readonly string[],
@@ -57,7 +57,7 @@ async function runProgram(
     let stderr = "";
     child.stdout?.setEncoding("utf8").on("data", (text: string) => (stdout += text));
     child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    // A program that does not read its input closes the pipe: its exit code tells the story.
+    // Ignore EPIPE from a program that does not read stdin. Its exit code reports any failure.
     child.stdin?.on("error", () => undefined);
     child.stdin?.end(input);
     await once(child, "close");

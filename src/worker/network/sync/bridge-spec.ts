@@ -2,7 +2,7 @@ import { bareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { BridgeSpec, Link } from "../kernel/kernel.ts";
 
-/** What a network's bridge must be like, once the engine has created it. */
+/** Returns the settings to apply to a bridge after the engine has created it. */
 export function bridgeSpec(plan: NetworkPlan, mtu: number): BridgeSpec {
   const { bridge: name, bridgeMac: mac, gateways, subnets } = plan;
   const addresses = gateways.map((gateway, at) => {
@@ -12,7 +12,7 @@ export function bridgeSpec(plan: NetworkPlan, mtu: number): BridgeSpec {
   return { name, mac, mtu, addresses };
 }
 
-/** Every difference from the specification that keeps packets from passing, in words. */
+/** Describes each difference from `spec` that blocks traffic. */
 export function bridgeFaults(spec: BridgeSpec, link: Link | undefined): readonly string[] {
   const { name, mac, mtu, addresses } = spec;
   if (link?.kind !== "bridge") return [`bridge ${name} does not exist`];

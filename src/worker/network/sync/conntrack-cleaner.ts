@@ -7,15 +7,15 @@ import type { PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel, NetworkNamespace } from "../kernel/kernel.ts";
 
 /**
- * Flows of UDP that lead to tasks that are gone, which the kernel would let go on for as long as
- * packets come: it is made to forget them. Beside all else, one place after the other, as rules lead
- * nobody new there and nothing has to wait.
+ * Deletes UDP conntrack entries that point to removed tasks. The kernel would keep them for as long
+ * as packets arrive. Runs in the background, one namespace at a time, because new flows already
+ * avoid those tasks.
  */
 export class ConntrackCleaner {
   readonly #kernel: Kernel;
   readonly #log: Log;
   readonly #wake = new Wake();
-  /** By place: what is still to be forgotten there. */
+  /** Backend addresses still to clean, by namespace. */
   readonly #pending = new Map<
     string,
     { readonly namespace: NetworkNamespace; readonly addresses: Set<string> }
@@ -26,7 +26,10 @@ export class ConntrackCleaner {
     this.#log = log;
   }
 
-  /** After the rules of these changes are in force, on the host and in the containers on each network. */
+  /**
+   * Queues cleanup on the host and in the affected containers. Call after the rules for these
+   * changes are applied.
+   */
   schedule(
     { mesh, balancers }: Pick<PlanChange, "mesh" | "balancers">,
     containersOn: (networkId: string) => readonly AttachedContainer[],
@@ -42,7 +45,6 @@ export class ConntrackCleaner {
     }
   }
 
-  /** Works until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#wake.wait(signal);
@@ -52,7 +54,7 @@ export class ConntrackCleaner {
         try {
           await this.#kernel.forgetFlows(namespace, [...addresses], signal);
         } catch (error) {
-          // A container that has ended has taken its flows along.
+          // The container may have exited, which also removes its entries.
           if (!signal.aborted)
             this.#log.debug("flows stay as they are", { reason: messageOf(error) });
         }

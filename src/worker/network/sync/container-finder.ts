@@ -10,7 +10,7 @@ export interface FinderDeps {
   readonly engine: EngineNetworks;
   readonly clock: Clock;
   readonly log: Log;
-  /** Something was found that `take` gives. */
+  /** Called when `drainInto` has new results. */
   readonly onFound: () => void;
 }
 
@@ -18,21 +18,19 @@ type LookupResult =
   | { readonly all: readonly AttachedContainer[] }
   | { readonly id: string; readonly container: AttachedContainer | undefined };
 
-/** Containers that the engine is asked about at once. */
 const MAX_CONCURRENT_INSPECTS = 8;
 const RETRY_MS = 1_000;
 
 /**
- * Asks the engine which containers are on networks. That goes on beside everything else, for an
- * engine takes its time over a container that it is starting: connections must not be led to a dead
- * task meanwhile.
+ * Tracks the containers connected to overlays. Runs in the background, because inspecting a
+ * starting container is slow and must not delay the removal of dead backends.
  */
 export class ContainerFinder {
   readonly #deps: FinderDeps;
   readonly #condition = new Condition();
   readonly #queue = new Set<string>();
   readonly #inFlight = new Set<string>();
-  /** Of these an answer came while all were asked for: that answer may be the newer one. */
+  /** Containers inspected during a full listing, which may overwrite them with older data. */
   readonly #toReinspect = new Set<string>();
   #needsList = true;
   #isListing = false;
@@ -43,7 +41,7 @@ export class ContainerFinder {
     this.#deps = deps;
   }
 
-  /** All containers that ran when this began are known. */
+  /** True once the first full listing has been drained. */
   get foundAll(): boolean {
     return this.#foundAll;
   }
@@ -58,7 +56,6 @@ export class ContainerFinder {
     this.#condition.changed();
   }
 
-  /** Hands over what was found since. */
   drainInto(rules: RulesSync): void {
     for (const result of this.#results.splice(0)) {
       if ("all" in result) {
@@ -68,7 +65,6 @@ export class ContainerFinder {
     }
   }
 
-  /** Asks until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const workers = Array.from(
       { length: MAX_CONCURRENT_INSPECTS },
@@ -134,7 +130,7 @@ export class ContainerFinder {
         this.#queue.add(id);
       }
       this.#inFlight.delete(id);
-      // Somebody may have left it to whoever asks about it already.
+      // Other workers may have skipped this id while it was in flight.
       this.#condition.changed();
     }
   }

@@ -10,14 +10,14 @@ import type { Repairs } from "./repairs.ts";
 /** The network of the routing mesh and the services behind published ports. */
 export type MeshPlan = Pick<OverlayPlan, "meshNetwork" | "meshServices">;
 
-/** The routing mesh's rules on this machine. */
+/** Keeps the host's routing mesh rules in sync with the plan. */
 export class MeshSync {
   readonly #kernel: Kernel;
   readonly #repairs: Repairs;
   readonly #log: Log;
   readonly #table: string;
   #isApplied = false;
-  /** With which network the rules were made that may be in force. */
+  /** Ingress network that the table was last built for. */
   #network: NetworkPlan | undefined;
   #fingerprint: string | undefined;
   #failure: string | undefined;
@@ -30,12 +30,12 @@ export class MeshSync {
     this.#table = meshTable(nodeId);
   }
 
-  /** Why what was planned is not in force. */
+  /** Error of the last `apply`, if it failed. */
   get failure(): string | undefined {
     return this.#failure;
   }
 
-  /** What is there is not what was planned. */
+  /** Makes the next `apply` rebuild the table. */
   invalidate(): void {
     this.#isApplied = false;
   }
@@ -56,7 +56,7 @@ export class MeshSync {
     }
   }
 
-  /** Looks at what was left, and mends what somebody else has changed. */
+  /** Rebuilds the table if another program has changed it. */
   async check(plan: MeshPlan, signal: AbortSignal): Promise<void> {
     const network = plan.meshNetwork;
     if (!this.#isApplied || network === undefined) return;
@@ -73,7 +73,7 @@ export class MeshSync {
     if (this.#isApplied) this.#fingerprint ??= await this.#readFingerprint(signal);
   }
 
-  /** False where it has to be made anew. */
+  /** Updates the table incrementally. Returns false if it must be rebuilt. */
   async #change(changes: PlanChange["mesh"], signal: AbortSignal): Promise<boolean> {
     const before = present(changes.map((each) => each.before));
     const after = present(changes.map((each) => each.after));
@@ -84,7 +84,7 @@ export class MeshSync {
       return true;
     } catch {
       signal.throwIfAborted();
-      return false; // Something of it was changed by hand.
+      return false; // The table was modified externally.
     }
   }
 

@@ -13,28 +13,28 @@ export interface SyncDeps {
   readonly kernel: Kernel;
   readonly engine: EngineNetworks;
   readonly repairs: Repairs;
-  /** Left on what this node makes, so that it takes nothing of others away. */
+  /** Marks the interfaces that this node creates, so that it never deletes others. */
   readonly alias: string;
 }
 
-/** What there is on this machine, as of the beginning of a pass. */
+/** Snapshot of the host at the start of a pass. */
 export interface HostState {
   readonly links: readonly Link[];
   readonly held: readonly EngineNetwork[];
   readonly underlayMtu: number;
-  /** This node's own address, where tunnels end. */
+  /** This node's address, used as the local tunnel endpoint. */
   readonly local: string | undefined;
-  /** Why encrypted networks cannot be carried. */
+  /** Reason why encryption is unavailable, if it is. */
   readonly unencrypted?: string | undefined;
 }
 
-/** What a tunnel puts around each packet. Source: RFC 7348, section 4. */
+/** VXLAN encapsulation overhead per packet. Source: RFC 7348, section 4. */
 const OVERHEAD_BYTES = { ipv4: 50, ipv6: 70 };
 const MIN_MTU = 576;
 
 /**
- * Makes one network be as planned: the engine's bridge, the tunnel in it, and the tunnel's entries.
- * Whatever is so already is left alone; `wasUp` counts the rest as mended.
+ * Syncs one network's bridge, tunnel and tunnel entries with the plan. If `wasUp` is true, every
+ * change counts as a repair.
  */
 export async function syncNetwork(
   deps: SyncDeps,
@@ -75,7 +75,7 @@ export async function syncNetwork(
   if (wasUp && !isNew) repairs.add("entries", count, { network });
 }
 
-/** Takes a network away. Refused by the engine while a container is on it. */
+/** The engine refuses this while a container is connected. */
 export async function dropNetwork(
   { kernel, engine }: SyncDeps,
   networkId: string,
@@ -88,7 +88,6 @@ export async function dropNetwork(
   await kernel.withdrawMesh(bridge, signal);
 }
 
-/** What makes entries that are there into those that are wanted. */
 export function entryDifference(
   actual: readonly TunnelEntry[],
   desiredEntries: readonly TunnelEntry[],
@@ -96,7 +95,7 @@ export function entryDifference(
   const existing = new Set(actual.map(identity));
   const slots = new Set(desiredEntries.map(slotOf));
   return {
-    // Replacing changes what an entry says: only what nobody wants in its place is removed.
+    // `put` overwrites an entry with the same key, so remove only keys that are no longer needed.
     removed: actual.filter((entry) => !slots.has(slotOf(entry))),
     put: desiredEntries.filter((entry) => !existing.has(identity(entry))),
   };
@@ -132,7 +131,7 @@ function overheadBytes(local: string | undefined): number {
   return local !== undefined && isIpv6(local) ? OVERHEAD_BYTES.ipv6 : OVERHEAD_BYTES.ipv4;
 }
 
-/** Whether the engine's bridge had to be made. */
+/** Returns true if the bridge had to be created. */
 async function syncBridge(
   { engine }: SyncDeps,
   plan: NetworkPlan,

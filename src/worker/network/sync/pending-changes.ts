@@ -2,7 +2,7 @@ import type { PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Difference } from "../../overlay/overlay-tables.ts";
 import { entryKey, type EntryChange, type TunnelEntry } from "../../overlay/tunnel-entries.ts";
 
-/** Several changes as one: what is between the first and the last of them is not done. */
+/** Merges plan changes, so that intermediate states are never applied. */
 export class PendingChanges {
   readonly #balancers = new Map<string, PlanChange["balancers"][number]>();
   readonly #mesh = new Map<string, PlanChange["mesh"][number]>();
@@ -28,12 +28,12 @@ export class PendingChanges {
     return [...this.#mesh.values()];
   }
 
-  /** What carries encrypted networks is not what it was. */
+  /** True if the WireGuard plan has changed. */
   get wireGuard(): boolean {
     return this.#wireGuard;
   }
 
-  /** Of these tunnels alone. */
+  /** Returns the entry changes for these tunnels only. */
   entries(devices: ReadonlySet<string>): EntryChange {
     const all = [...this.#entries.values()].filter(({ entry }) => devices.has(entry.device));
     return {

@@ -1,10 +1,10 @@
 import type { Log, LogFields } from "../../../system/log.ts";
 
-/** What kinds of things are mended, as people read them. */
+/** These names appear in log messages. */
 export type RepairKind =
   "networks" | "encryption" | "bridges" | "tunnels" | "entries" | "mesh" | "containers" | "strays";
 
-/** Counts and logs what another program has changed or removed, and this node has repaired. */
+/** Counts and logs repairs of network state that another program changed or removed. */
 export class Repairs {
   readonly #log: Log;
   readonly #counts = new Map<RepairKind, number>();

@@ -13,19 +13,18 @@ import type { Repairs } from "./repairs.ts";
 
 interface ContainerRules {
   readonly container: AttachedContainer;
-  /** What its rules say is what was planned last. */
+  /** True if the container's rules match the latest plan. */
   isApplied: boolean;
-  /** Of the table as it was left; absent after a change until it is looked at. */
+  /** Expected hash of the table. Undefined after an update, until it is recorded again. */
   fingerprint?: string | undefined;
   failure?: string | undefined;
-  /** In which round of looking at all it was looked at last. */
+  /** Resync round in which the table was last checked. */
   checkedRound?: number | undefined;
 }
 
-/** Containers whose rules are changed at once. */
 const MAX_CONCURRENT_UPDATES = 4;
 
-/** The rules inside this node's containers. */
+/** Keeps the load-balancing rules inside this node's containers in sync with the plan. */
 export class RulesSync {
   readonly #kernel: Kernel;
   readonly #repairs: Repairs;
@@ -42,7 +41,7 @@ export class RulesSync {
     return this.#byContainer.size;
   }
 
-  /** A container is as given now; undefined: it is gone. */
+  /** Adds or updates a container. Undefined removes it. */
   put(containerId: string, container: AttachedContainer | undefined): void {
     const known = this.#byContainer.get(containerId);
     if (known && container && sameContainer(known.container, container)) return;
@@ -50,14 +49,13 @@ export class RulesSync {
     if (container) this.#add({ container, isApplied: false });
   }
 
-  /** These are all there are. */
   replace(containers: readonly AttachedContainer[]): void {
     const ids = new Set(containers.map(({ containerId }) => containerId));
     for (const id of [...this.#byContainer.keys()]) if (!ids.has(id)) this.put(id, undefined);
     for (const container of containers) this.put(container.containerId, container);
   }
 
-  /** Whoever has an address, once its rules are in force. */
+  /** Returns the container with this address, but only once its rules are applied. */
   containerAt(networkId: string, address: string): AttachedContainer | undefined {
     const rules = this.#byAddress.get(`${networkId} ${address}`);
     return rules?.isApplied === true ? rules.container : undefined;
@@ -67,7 +65,7 @@ export class RulesSync {
     return this.#byContainer.get(containerId)?.isApplied === true;
   }
 
-  /** Networks some container's rules of which could not be put in force, and why. */
+  /** Returns the errors of failed rule updates, by network id. */
   failures(): ReadonlyMap<string, string> {
     const failed = new Map<string, string>();
     for (const { container, failure } of this.#byContainer.values()) {
@@ -77,7 +75,10 @@ export class RulesSync {
     return failed;
   }
 
-  /** Does in every container what a change is there, and everything where nothing was done yet. */
+  /**
+   * Applies the changes to each affected container, and the whole table to containers without
+   * rules.
+   */
   async apply(
     plan: OverlayPlan,
     changes: PlanChange["balancers"],
@@ -99,8 +100,8 @@ export class RulesSync {
   }
 
   /**
-   * Looks at what was left, and mends what somebody else has changed, as long as `goesOn`; whether
-   * all were looked at. The next call takes up where this one has left.
+   * Repairs tables that another program has changed. Returns false if `shouldContinue` interrupted
+   * it; the next call resumes the round.
    */
   async check(
     plan: OverlayPlan,
@@ -122,7 +123,7 @@ export class RulesSync {
     return true;
   }
 
-  /** Remembers how tables were left that were changed since, as long as `goesOn`. */
+  /** Hashes the recently updated tables while `shouldContinue` returns true. */
   async recordFingerprints(shouldContinue: () => boolean, signal: AbortSignal): Promise<void> {
     for (const rules of [...this.#byContainer.values()]) {
       if (!shouldContinue()) return;
@@ -130,14 +131,14 @@ export class RulesSync {
     }
   }
 
-  /** The containers on a network, whose rules are or shall be in force. */
+  /** Includes containers whose rules are not applied yet. */
   containersOn(networkId: string): readonly AttachedContainer[] {
     return [...this.#byContainer.values()]
       .map(({ container }) => container)
       .filter((container) => networksOf(container).includes(networkId));
   }
 
-  /** Whether the rules of each container on the network are in force and as they were left. */
+  /** Checks that each container on the network has its rules, unmodified. */
   async findings(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]> {
     const attached = [...this.#byContainer.values()].filter(({ container }) =>
       networksOf(container).includes(networkId),
@@ -183,7 +184,7 @@ export class RulesSync {
     } catch (error) {
       signal.throwIfAborted();
       rules.isApplied = false;
-      // What was there may have been changed by hand: once more, from nothing.
+      // The table may have been modified externally. Rebuild it.
       if (wasApplied) return this.#update(rules, plan, [], signal);
       if (errorCodeOf(error) === "notFound") this.#remove(rules);
       else rules.failure = messageOf(error);
@@ -198,7 +199,7 @@ export class RulesSync {
       return await this.#kernel.fingerprint({ pid: container.pid }, CONTAINER_TABLE, signal);
     } catch {
       signal.throwIfAborted();
-      return undefined; // It has ended: whoever follows the engine will say so.
+      return undefined; // The container has exited. An engine event will remove it.
     }
   }
 

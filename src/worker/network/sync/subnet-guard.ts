@@ -20,18 +20,19 @@ export interface SubnetGuardDeps {
 }
 
 const REMEDY = "Remove the network and create it again with another --subnet";
-/** Interfaces that nodes make for the networks of clusters. */
+/** Name prefixes of the interfaces that Skein creates. */
 const OVERLAY_PREFIXES = [BRIDGE_PREFIX, TUNNEL_PREFIX, WIREGUARD_PREFIX];
 
 /**
- * Keeps bridges of networks from cutting this node off: none is created whose subnet contains an address that the node
- * needs. One that exists already loses its addresses, and with them the route to its subnet.
+ * Prevents overlay bridges from cutting this node off. No bridge is created for a subnet that
+ * contains an address the node needs. An existing bridge loses its addresses, which removes the
+ * route to its subnet.
  */
 export class SubnetGuard {
   readonly #deps: SubnetGuardDeps;
-  /** By network, why this node must not have a bridge of it. */
+  /** Reason why each blocked network must not have a bridge here, by network id. */
   #blocked: ReadonlyMap<string, string> = new Map();
-  /** By network with a bridge, a conflict that does not cut this node off. */
+  /** Conflicts of existing bridges that do not cut this node off, by network id. */
   #overlaps: ReadonlyMap<string, string> = new Map();
 
   constructor(deps: SubnetGuardDeps) {
@@ -52,7 +53,10 @@ export class SubnetGuard {
     if (reason !== undefined) throw new OperationalError("failedPrecondition", reason);
   }
 
-  /** Nothing while the ingress network is blocked: its addresses belong to other machines. */
+  /**
+   * Returns an empty plan while the ingress network is blocked, because its addresses belong to
+   * other machines.
+   */
   meshOf(plan: OverlayPlan): MeshPlan {
     const id = plan.meshNetwork?.id;
     const isBlocked = id !== undefined && this.isBlocked(id);
@@ -60,8 +64,8 @@ export class SubnetGuard {
   }
 
   /**
-   * Compares all networks with the node as it is now, and undoes bridges that cut it off. Returns whether other
-   * networks than before are blocked.
+   * Checks all networks for conflicts and removes bridges that cut this node off. Returns true if
+   * the set of blocked networks changed.
    */
   async check(plan: OverlayPlan, host: HostState, signal: AbortSignal): Promise<boolean> {
     if (plan.networks.size === 0 && host.held.length === 0) return false;
@@ -82,7 +86,7 @@ export class SubnetGuard {
     for (const { id, name, subnets } of networks.values()) {
       const conflict = comparison.conflictOf(subnets);
       if (conflict?.cutsOff === false && existing.has(id)) {
-        overlaps.set(id, conflict.reason); // It is in use, and does little harm.
+        overlaps.set(id, conflict.reason); // Tolerated, because the network is already in use.
         if (this.#overlaps.get(id) === conflict.reason) continue;
         const fields = { network: name, reason: conflict.reason };
         this.#deps.log.warn("a network's subnet is in use elsewhere", fields);
@@ -95,7 +99,9 @@ export class SubnetGuard {
     this.#overlaps = overlaps;
   }
 
-  /** Addresses go first: that needs no engine, and works while containers are on the network. */
+  /**
+   * Removes the addresses first, which works without the engine and while containers are connected.
+   */
   async #removeBridge(
     { networkId, name, bridge, gateways }: EngineNetwork,
     { links }: HostState,
@@ -112,7 +118,7 @@ export class SubnetGuard {
       await engine.remove(networkId, signal);
     } catch {
       signal.throwIfAborted();
-      return; // Containers are on it, or the engine is down. The next check tries again.
+      return; // Containers are connected, or the engine is down. The next check retries.
     }
     await kernel.removeLink(bridge.replace(BRIDGE_PREFIX, TUNNEL_PREFIX), signal);
     await kernel.withdrawMesh(bridge, signal);
@@ -154,12 +160,12 @@ function gatewayOf({ subnet, device, gateway }: Route): readonly VitalAddress[] 
   ]);
 }
 
-/** Sorted, so that the first conflict, which is reported, stays the same. */
+/** Sorts the addresses, so that the same conflict is reported each time. */
 function withRole(role: string, addresses: readonly string[]): readonly VitalAddress[] {
   return addresses.toSorted().map((address) => ({ address, role }));
 }
 
-/** `10.0.0.1:2377` or `[fd00::1]:2377`. */
+/** Accepts `10.0.0.1:2377` and `[fd00::1]:2377`. */
 function withoutPort(address: string): string {
   return address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
 }

@@ -14,7 +14,7 @@ import type { Kernel, Link, WireGuardState, WireGuardSpec } from "../kernel/kern
 import type { Repairs } from "./repairs.ts";
 import { newPrivateKey, publicKeyOf } from "../kernel/wireguard-key.ts";
 
-/** What it puts around each packet. Source: the WireGuard paper, section 5.4.6. */
+/** WireGuard encapsulation overhead per packet. Source: the WireGuard paper, section 5.4.6. */
 const OVERHEAD_BYTES = { ipv4: 60, ipv6: 80 };
 
 export interface WireGuardDeps {
@@ -26,7 +26,7 @@ export interface WireGuardDeps {
   readonly alias: string;
 }
 
-/** What there is on this machine, as of the beginning of a pass. */
+/** Snapshot of the host at the start of a pass. */
 export interface Underlay {
   readonly links: readonly Link[];
   readonly underlayMtu: number;
@@ -34,20 +34,19 @@ export interface Underlay {
   readonly local: string | undefined;
 }
 
-/** Whether a node can encrypt: the key that others know it by, or why there is none. */
+/** The node's public key, or the reason why it cannot encrypt. */
 export type Encryption = { readonly publicKey: string } | { readonly lack: string };
 
-/** The largest packet that WireGuard takes for the way from this address. */
 export function wireGuardMtu({ underlayMtu, local }: Omit<Underlay, "links">): number {
   const ipv6 = local !== undefined && isIpv6(local);
   return underlayMtu - (ipv6 ? OVERHEAD_BYTES.ipv6 : OVERHEAD_BYTES.ipv4);
 }
 
 /**
- * What carries a node's encrypted networks: an interface of WireGuard with every other node on one of
- * them, and the rules that keep their tunnels in it. The private key is in this process and in the
- * interface and nowhere else: a daemon that starts again finds it there, and a machine that does gets
- * a new one, of which managers tell the others.
+ * Maintains the WireGuard interface for encrypted networks, its peers, and the rules that confine
+ * encrypted tunnels to it. The private key exists only in this process and in the interface. A
+ * restarted daemon reads it from the interface. After a reboot the node generates a new key, and
+ * the managers distribute the public half.
  */
 export class WireGuardSync {
   readonly #deps: WireGuardDeps;
@@ -55,7 +54,6 @@ export class WireGuardSync {
   readonly #table: string;
   #probe: Promise<string | undefined> | undefined;
   #key: string | undefined;
-  /** As it was configured last. */
   #lastSpec: WireGuardSpec | undefined;
   #rulesPlan: WireGuardPlan | undefined;
   #rulesApplied = false;
@@ -68,7 +66,7 @@ export class WireGuardSync {
     this.#table = wireGuardTable(deps.nodeId);
   }
 
-  /** Why encrypted networks cannot be carried. */
+  /** Error of the last `sync`, if it failed. */
   get failure(): string | undefined {
     return this.#failure;
   }
@@ -79,7 +77,10 @@ export class WireGuardSync {
     return { publicKey: publicKeyOf(await this.#privateKey(signal)) };
   }
 
-  /** Makes it be as planned; whether the interface is another one now, so that no tunnel is in it. */
+  /**
+   * Applies the plan. Returns true if the interface was recreated, which deletes the tunnels bound
+   * to it.
+   */
   async sync(
     plan: WireGuardPlan | undefined,
     underlay: Underlay,
@@ -141,7 +142,7 @@ export class WireGuardSync {
     this.#rulesApplied = true;
   }
 
-  /** Asked once: what a machine lacks it gets while the daemon does not run. */
+  /** Probes only once, so installing WireGuard requires a daemon restart. */
   async #unsupportedReason(signal: AbortSignal): Promise<string | undefined> {
     this.#probe ??= this.#probeSupport(signal);
     try {

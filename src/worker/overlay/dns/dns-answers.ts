@@ -4,9 +4,9 @@ import { RecordType, type DnsRecord, type Query } from "./dns-message.ts";
 import type { NameResolution, OverlayNames } from "./overlay-names.ts";
 
 /**
- * What names of this node's networks answer to a question of somebody on them; undefined where
- * others have to be asked. No records for a name that is known, and has none of the kind asked for.
- * `turn` says with which of several to begin, so that each comes first in its turn.
+ * Resolves a query on the client's networks. Returns undefined if the query must be forwarded, and
+ * no records if the name exists but has none of this type. `rotation` selects the first record, for
+ * round robin.
  */
 export function answerFrom(
   names: OverlayNames,
@@ -37,7 +37,7 @@ function pointers(
     : found.map((target) => ({ type: "pointer", name, target }));
 }
 
-/** `_80._tcp.web`, or `web` for every port that is known. */
+/** Resolves SRV names: `_80._tcp.web` for one port, or `web` for all known ports. */
 function services(
   names: OverlayNames,
   networkIds: readonly string[],
@@ -64,7 +64,7 @@ function rotated<T>(items: readonly T[], rotation: number): readonly T[] {
   return [...items.slice(at), ...items.slice(0, at)];
 }
 
-/** The address that a name below in-addr.arpa or ip6.arpa stands for. */
+/** Parses the address in an in-addr.arpa or ip6.arpa name. */
 function reversedAddress(name: string): string | undefined {
   const ipv4 = name.endsWith(".in-addr.arpa") ? name.slice(0, -".in-addr.arpa".length) : undefined;
   if (ipv4 !== undefined) {

@@ -1,6 +1,6 @@
 import { parseIpAddress } from "../../../model/ip-address.ts";
 
-/** What is asked for. Source: the IANA registry of resource record types. */
+/** Source: the IANA registry of resource record types. */
 export const RecordType = { A: 1, PTR: 12, AAAA: 28, SRV: 33, OPT: 41, ANY: 255 } as const;
 
 /** Source: RFC 1035, section 4.1.1. */
@@ -10,16 +10,16 @@ export type ResponseCode = (typeof ResponseCode)[keyof typeof ResponseCode];
 export interface Query {
   readonly id: number;
   readonly recursionDesired: boolean;
-  /** Zero for an ordinary question. */
+  /** DNS opcode; 0 is a standard query. */
   readonly operation: number;
-  /** In lower case, without a dot at the end. */
+  /** Lowercase, without the trailing dot. */
   readonly name: string;
   readonly type: number;
-  /** One for the internet. */
+  /** 1 is class IN. */
   readonly recordClass: number;
-  /** The question as it came, to be sent back. */
+  /** Raw question section, echoed in the response. */
   readonly question: Uint8Array;
-  /** How much the asker takes in one datagram; absent without EDNS. */
+  /** The client's UDP payload limit. Absent without EDNS. */
   readonly udpSize?: number | undefined;
 }
 
@@ -37,18 +37,18 @@ const HEADER_BYTES = 12;
 const MAX_NAME = 255;
 const MAX_LABEL = 63;
 const CLASS_INTERNET = 1;
-/** Every name may mean something else a second from now. */
+/** Short, because tasks can be replaced at any time. */
 const TTL_S = 1;
-/** What every asker takes. Source: RFC 1035, section 2.3.4. */
+/** UDP payload limit without EDNS. Source: RFC 1035, section 2.3.4. */
 const PLAIN_UDP_BYTES = 512;
-/** What we take ourselves, and send at most: no larger than what fits one packet everywhere. */
+/** Largest UDP payload that this server advertises or sends. It avoids IP fragmentation. */
 const OUR_UDP_BYTES = 1232;
 
-/** Names are bytes; what came as such is written as it came. */
+/** Encodes as Latin-1, so that the bytes of a parsed name round-trip. */
 const bytesOf = (text: string): readonly number[] =>
   Array.from({ length: text.length }, (_, at) => text.charCodeAt(at) & 0xff);
 
-/** The question in a message; undefined where there is none to be understood. */
+/** Returns undefined if the message is not a valid query. */
 export function parseQuery(bytes: Uint8Array): Query | undefined {
   if (bytes.length < HEADER_BYTES) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -70,13 +70,15 @@ export function parseQuery(bytes: Uint8Array): Query | undefined {
   };
 }
 
-/** How large an answer to this query may be. */
+/** Returns the maximum size of a UDP response, in bytes. */
 export function answerLimit({ udpSize }: Pick<Query, "udpSize">): number {
   if (udpSize === undefined) return PLAIN_UDP_BYTES;
   return Math.min(Math.max(udpSize, PLAIN_UDP_BYTES), OUR_UDP_BYTES);
 }
 
-/** An answer; with as many records as fit `limit`, and a mark where that is not all. */
+/**
+ * Encodes a response with as many records as fit in `limit`. Sets the TC flag if any do not fit.
+ */
 export function writeAnswer(
   query: Query,
   code: ResponseCode,
@@ -98,7 +100,7 @@ export function writeAnswer(
   }
   const truncated = room < 0 ? 0x0200 : 0;
   const desired = query.recursionDesired ? 0x0100 : 0;
-  // An answer, of authority, from one who would ask others.
+  // QR, AA and RA are always set.
   const flags = 0x8000 | (query.operation << 11) | 0x0400 | truncated | desired | 0x0080 | code;
   const counts = [1, fitting.length, 0, opt.length === 0 ? 0 : 1];
   return Uint8Array.from([
@@ -111,15 +113,17 @@ export function writeAnswer(
   ]);
 }
 
-/** What to say to bytes that are no query, if there is whom to say it to. */
+/**
+ * Encodes a FORMERR response to a malformed query. Returns undefined if no response should be sent.
+ */
 export function writeRefusal(bytes: Uint8Array): Uint8Array | undefined {
   const [first, second, third = 0] = bytes;
-  // An answer to an answer might go on for ever.
+  // Replying to a response could cause an endless loop.
   if (first === undefined || second === undefined || (third & 0x80) !== 0) return undefined;
   return Uint8Array.from([first, second, 0x80, ResponseCode.MALFORMED, 0, 0, 0, 0, 0, 0, 0, 0]);
 }
 
-/** A name at an offset, in lower case, and where it ends; questions are never compressed. */
+/** Returns the lowercased name and its end offset. Names in questions are never compressed. */
 function readName(bytes: Uint8Array, from: number): { name: string; end: number } | undefined {
   const labels: string[] = [];
   let at = from;
@@ -129,14 +133,14 @@ function readName(bytes: Uint8Array, from: number): { name: string; end: number 
     at++;
     if (length === 0) return { name: labels.join(".").toLowerCase(), end: at };
     if (at + length > bytes.length) return undefined;
-    // A dot within a label separates nothing. Source: RFC 1035, section 5.1.
+    // Escape dots within a label, which are not separators. Source: RFC 1035, section 5.1.
     const label = String.fromCharCode(...bytes.subarray(at, at + length));
     labels.push(label.replaceAll(".", "\\."));
     at += length;
   }
 }
 
-/** The size that EDNS offers, if the records behind the question can be read. Source: RFC 6891. */
+/** Returns the UDP payload size from the OPT record, if present and readable. Source: RFC 6891. */
 function ednsSize(bytes: Uint8Array, view: DataView, from: number): number | undefined {
   const count = view.getUint16(6) + view.getUint16(8) + view.getUint16(10);
   let at = from;
@@ -161,7 +165,7 @@ function skipName(bytes: Uint8Array, from: number): number | undefined {
 }
 
 function recordBytes(record: DnsRecord, queryName: string): readonly number[] | undefined {
-  // A pointer to the question's name.
+  // Compress the name as a pointer to the question.
   const owner = record.name === queryName ? [0xc0, HEADER_BYTES] : nameBytes(record.name);
   const [type, data] = dataOf(record);
   if (owner === undefined || data === undefined) return undefined;
@@ -193,7 +197,7 @@ function dataOf(record: DnsRecord): readonly [number, readonly number[] | undefi
   }
 }
 
-/** Undefined for what is no name on the wire. */
+/** Returns undefined for an invalid DNS name. */
 function nameBytes(name: string): readonly number[] | undefined {
   const labels = name.split(".");
   if (labels.some((label) => label === "" || label.length > MAX_LABEL)) return undefined;

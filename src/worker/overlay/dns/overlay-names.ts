@@ -8,19 +8,18 @@ import {
   type OverlayTables,
 } from "../overlay-tables.ts";
 
-/** What a name stands for on a network. */
 export interface NameResolution {
-  /** One of them is enough, or all of them, in any order. */
+  /** Addresses for A and AAAA records, in no particular order. */
   readonly addresses: readonly string[];
-  /** Of the service, if that is what was named, or whose tasks were. */
+  /** The service's ports. Empty if the name refers to a single task. */
   readonly ports: OverlayService["ports"];
-  /** Names of tasks that serve, for answers that need names. */
+  /** Serving tasks, for SRV records. */
   readonly targets: readonly { readonly name: string; readonly addresses: readonly string[] }[];
 }
 
 const TASKS = "tasks.";
 
-/** Names and addresses of each network but the ingress one's, kept up to date change by change. */
+/** Incrementally updated index of DNS names and addresses on all networks except ingress. */
 export class OverlayNames {
   readonly #nodeId: string;
   readonly #names = new MultiMap();
@@ -37,7 +36,7 @@ export class OverlayNames {
   apply(tables: OverlayTables, { networks, endpoints, services }: Differences): void {
     this.#tables = tables;
     for (const { key, after } of networks) {
-      // The ingress network is a way and no place: services that share nothing else are strangers.
+      // Services that share only the ingress network must not resolve each other.
       if (after && !after.ingress) this.#networkNames.set(key, after.name.toLowerCase());
       else this.#networkNames.delete(key);
     }
@@ -53,12 +52,12 @@ export class OverlayNames {
     }
   }
 
-  /** How many names, addresses and groups are kept. */
+  /** Total number of index entries. */
   get size(): number {
     return this.#names.size + this.#addresses.size + this.#tasks.size + this.#members.size;
   }
 
-  /** The networks that one of this node's own containers is on, by its address on one of them. */
+  /** Returns all networks of the local container that has `address` on `networkId`. */
   networksOf(networkId: string, address: string): readonly string[] {
     const networks = new Set<string>();
     for (const { taskId, nodeId } of this.#endpointsAt(networkId, address)) {
@@ -71,7 +70,7 @@ export class OverlayNames {
     return [...networks].toSorted();
   }
 
-  /** What a name means on one of the networks; undefined where it means nothing. */
+  /** Resolves a name on the first network that has it. Returns undefined for an unknown name. */
   find(networkIds: readonly string[], name: string): NameResolution | undefined {
     const canonicalName = name.toLowerCase().replace(/\.$/, "");
     for (const networkId of networkIds) {
@@ -83,7 +82,7 @@ export class OverlayNames {
     return undefined;
   }
 
-  /** The names of an address, the network's own behind each. */
+  /** Returns the names of an address, each as `name.network`. */
   reverse(networkIds: readonly string[], address: string): readonly string[] {
     return networkIds.flatMap((networkId) => {
       const network = this.#networkNames.get(networkId);

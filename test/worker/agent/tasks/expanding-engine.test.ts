@@ -35,7 +35,7 @@ function scene(held = new DependencyStore()): {
   return { sim, host, engine };
 }
 
-test.serial("ExpandingEngine: the engine gets tasks with their templates filled in", async (t) => {
+test.serial("ExpandingEngine: expands templates before calling the engine", async (t) => {
   const { sim, host, engine } = scene();
 
   await sim.finish(engine.prepare(task("{{.Node.Hostname}}-{{.Task.Slot}}"), NEVER));
@@ -43,7 +43,7 @@ test.serial("ExpandingEngine: the engine gets tasks with their templates filled 
   t.is(host.containers[0]?.task.spec?.container?.hostname, "as-managers-know-it-3");
 });
 
-test.serial("ExpandingEngine: a template that makes no sense ends the task", async (t) => {
+test.serial("ExpandingEngine: an invalid template is a permanent error", async (t) => {
   const { sim, host, engine } = scene();
 
   const error = await t.throwsAsync(
@@ -109,7 +109,7 @@ test.serial("ExpandingEngine: a task that ends or cannot start leaves no files",
   }
 });
 
-test.serial("ExpandingEngine: a secret that is not here ends the task, by name", async (t) => {
+test.serial("ExpandingEngine: the error for a missing secret names the secret", async (t) => {
   const { sim, engine } = scene();
 
   await t.throwsAsync(() => sim.finish(engine.prepare(withSecret("serve"), NEVER)), {

@@ -88,7 +88,7 @@ const both = {
   env: ["PORT=80", "EMPTY="],
 };
 
-test("taskFiles: a config with templating is filled in, with Swarm's functions", (t) => {
+test("taskFiles: expands a templated config with Swarm's functions", (t) => {
   const config =
     '{{.Service.Name}}.{{.Task.Slot}}@{{.Node.Hostname}} {{env "PORT"}}{{env "NONE"}} {{secret "p"}}';
 
@@ -98,7 +98,7 @@ test("taskFiles: a config with templating is filled in, with Swarm's functions",
   );
 });
 
-test("taskFiles: without templating braces stay what they are", (t) => {
+test("taskFiles: leaves braces unchanged without a template driver", (t) => {
   t.deepEqual(files({ configs: both.configs }, { config: "{{.X}}" }), ["/c 0:0 0 {{.X}}"]);
 });
 
@@ -152,7 +152,7 @@ for (const [what, spec, content, message] of REFUSALS) {
   });
 }
 
-test("taskFiles: a mistake in a secret's template shows nothing of the secret", (t) => {
+test("taskFiles: a template error does not reveal the secret", (t) => {
   for (const secret of ["{{hunter2}}", "{{ .hunter2 }}", '{{secret "hunter2"}}', "{{ hunter2"]) {
     const message = files({ secrets: both.secrets }, { secret, templating: "golang" });
 

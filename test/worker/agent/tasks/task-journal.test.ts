@@ -67,7 +67,7 @@ test("task journal: one compaction removes the values of all deleted tasks from 
       await realClock.sleep(0, new AbortController().signal);
     }
   });
-  // That process ended before it compacted.
+  // The first journal stopped before it could compact.
   t.is(purges, 0);
   t.true(holds(PASSWORD));
   await run(() => compacted(1));

@@ -28,10 +28,13 @@ const TASK = makeTask({
   ],
 });
 
-/** What the engine says of the container at each request; undefined once it is removed. */
+/** Container status returned by one inspect. Undefined means removed. */
 type Status = "created" | "running" | "exited" | undefined;
 
-/** An engine with one network and one container, whose last status stays; it refuses to join it. */
+/**
+ * Fakes an engine with one network and one container. It repeats the last status and rejects
+ * connect requests.
+ */
 async function withEngine(
   statuses: readonly Status[],
   body: (engine: DockerEngine, started: readonly string[]) => Promise<void>,

@@ -46,7 +46,7 @@ const LABELS = {
   "io.skein.owner": "daemon",
 };
 
-/** What every container has. */
+/** Expected config for a spec with only an image. */
 const BARE = {
   Image: "busybox:1",
   Labels: LABELS,
@@ -394,7 +394,7 @@ for (const [what, fields, expected] of TASKS) {
   });
 }
 
-test("containerConfig: refuses for good what is no container", (t) => {
+test("containerConfig: a task without a container spec is a permanent error", (t) => {
   const error = t.throws(() => containerConfig(makeTask({ id: "t1" }), "daemon"), {
     message: 'Cannot run task "t1": its spec has no container',
   });
@@ -402,7 +402,7 @@ test("containerConfig: refuses for good what is no container", (t) => {
   t.false(isTemporary(error));
 });
 
-test("containerConfig: refuses a cluster volume and says what to use", (t) => {
+test("containerConfig: rejects a cluster volume", (t) => {
   const mounts = [makeMount({ type: Mount_Type.CLUSTER, source: "v", target: "/v" })];
 
   t.throws(() => containerConfig(task({ mounts }), "daemon"), {
@@ -410,7 +410,7 @@ test("containerConfig: refuses a cluster volume and says what to use", (t) => {
   });
 });
 
-test("containerConfig: a secret or a config is a file, bound to be read only", (t) => {
+test("containerConfig: secrets and configs become read-only bind mounts", (t) => {
   const files = [{ source: "/memory/t1/0", target: "/run/secrets/key" }];
 
   t.deepEqual(
@@ -452,7 +452,7 @@ for (const [what, refused, message] of UNSUPPORTED) {
   });
 }
 
-test("containerConfig: the ingress network is no matter of the container", (t) => {
+test("containerConfig: ignores an ingress network that the node has not joined", (t) => {
   t.deepEqual(containerConfig(task({}, { networks: [overlay("ingress", true)] }), "daemon"), BARE);
 });
 

@@ -15,7 +15,7 @@ const NEVER = new AbortController().signal;
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** An engine that answers as a test wants, on a socket of its own. */
+/** Runs a fake engine on a temporary socket. */
 async function withServer(
   { apiVersion = "1.45", answer }: { apiVersion?: string; answer: Answer },
   body: (http: DockerHttp, socketPath: string) => Promise<void>,
@@ -60,7 +60,7 @@ for (const [apiVersion, used] of VERSIONS) {
   });
 }
 
-test("DockerHttp: an engine that is too old is refused, with what to do", async (t) => {
+test("DockerHttp: rejects an outdated engine and names the required version", async (t) => {
   const answer: Answer = (_, response) => response.end("{}");
   await withServer({ apiVersion: "1.40", answer }, async (http) => {
     const error = await t.throwsAsync(http.call({ path: "/info" }, NEVER), {
@@ -95,7 +95,7 @@ for (const [status, message, code, temporary] of FAILURES) {
   });
 }
 
-test("DockerHttp: an engine that is not there may come back", async (t) => {
+test("DockerHttp: a missing socket is a temporary error", async (t) => {
   const socketPath = join(tmpdir(), "skein-no-such.sock");
   const http = new DockerHttp({ socketPath, clock: realClock });
 
@@ -107,7 +107,7 @@ test("DockerHttp: an engine that is not there may come back", async (t) => {
   http.close();
 });
 
-test("DockerHttp: a change is completed though its caller gives up", async (t) => {
+test("DockerHttp: a mutation completes even if the caller aborts", async (t) => {
   let completed = false;
   const patience = new AbortController();
   const answer: Answer = (request, response) => {
@@ -126,7 +126,7 @@ test("DockerHttp: a change is completed though its caller gives up", async (t) =
   });
 });
 
-/** Holds back the end of a pull until told. */
+/** Keeps each pull open until `finish` is called. */
 function registry(): {
   answer: Answer;
   asked: string[];
@@ -152,15 +152,14 @@ function registry(): {
   };
 }
 
-/** Lets the requests that were begun arrive. */
 async function arrived(asked: readonly string[], count: number): Promise<void> {
   while (asked.length < count) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
-/** Waits are over at once. */
+/** Skips retry delays. */
 const HASTY: Clock = { ...realClock, sleep: () => Promise.resolve() };
 
-test("ImagePulls: a registry that is out of breath is asked again, one that refuses is not", async (t) => {
+test("ImagePulls: retries transient failures and rate limits, but not permanent errors", async (t) => {
   const attempts = async (error: string): Promise<number> => {
     let count = 0;
     const answer: Answer = (_request, response) => {
@@ -182,7 +181,7 @@ test("ImagePulls: a registry that is out of breath is asked again, one that refu
   t.is(await attempts("pull access denied for web"), 1);
 });
 
-test("ImagePulls: an image is pulled once for all who want it", async (t) => {
+test("ImagePulls: concurrent callers share one pull", async (t) => {
   const { answer, asked, finish } = registry();
   await withServer({ answer }, async (http) => {
     const pulls = new ImagePulls(http, HASTY);
@@ -196,7 +195,7 @@ test("ImagePulls: an image is pulled once for all who want it", async (t) => {
   });
 });
 
-test("ImagePulls: what the registry says in the middle of a pull is its failure", async (t) => {
+test("ImagePulls: an error in the progress stream fails the pull", async (t) => {
   const { answer, asked, finish } = registry();
   await withServer({ answer }, async (http) => {
     const waiting = new ImagePulls(http, HASTY).pull("web:1", "", "patiently", NEVER);
@@ -207,7 +206,7 @@ test("ImagePulls: what the registry says in the middle of a pull is its failure"
   });
 });
 
-test("ImagePulls: a failure that an engine sends as errorDetail alone is a failure", async (t) => {
+test("ImagePulls: a line with only errorDetail fails the pull", async (t) => {
   const { answer, asked, finish } = registry();
   await withServer({ answer }, async (http) => {
     const waiting = new ImagePulls(http, HASTY).pull("web:1", "", "patiently", NEVER);
@@ -218,7 +217,7 @@ test("ImagePulls: a failure that an engine sends as errorDetail alone is a failu
   });
 });
 
-test("ImagePulls: a pull goes on while anybody waits, and ends with the last who gave up", async (t) => {
+test("ImagePulls: a pull is cancelled only when its last caller aborts", async (t) => {
   const { answer, asked, aborted } = registry();
   await withServer({ answer }, async (http) => {
     const pulls = new ImagePulls(http, HASTY);

@@ -5,7 +5,7 @@ import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.t
 import { SimEntropy } from "../../../sim/entropy.ts";
 import { runWithFewDescriptors } from "../../../support/exhausted-process.ts";
 
-test("a nameserver that there is no way to is a question without an answer, and nothing worse", async (t) => {
+test("DnsForwarder: an unroutable nameserver fails the query without crashing", async (t) => {
   const forwarder = new DnsForwarder({
     ...{ clock: realClock, entropy: new SimEntropy(new Prng(1)) },
     resolvConf: "/dev/null",
@@ -13,13 +13,13 @@ test("a nameserver that there is no way to is a question without an answer, and 
   const query = Uint8Array.from([0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 1, 97, 0, 0, 1, 0, 1]);
   const { signal } = new AbortController();
 
-  // The kernel refuses to connect to it at once.
+  // The kernel rejects the connect call immediately.
   await t.throwsAsync(forwarder.ask(query, ["255.255.255.255"], "udp", signal), {
     message: /EACCES|ENETUNREACH|EADDRNOTAVAIL/,
   });
 });
 
-test("DnsForwarder: a resolv.conf that cannot be read for lack of descriptors is read again with the next query", async (t) => {
+test("DnsForwarder: reads resolv.conf again after running out of file descriptors", async (t) => {
   const printed = await runWithFewDescriptors(`
     import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
     const { DnsForwarder } = await load("worker/network/dns-forwarder");

@@ -1,14 +1,13 @@
 import test from "ava";
 import { FairSlots } from "../../../../src/worker/network/dns/fair-slots.ts";
 
-/** Takes as many slots as `client` gets. */
 function takeAll(slots: FairSlots, client: string): number {
   let taken = 0;
   while (slots.take(client)) taken++;
   return taken;
 }
 
-test("FairSlots: one client gets half of the slots, and each further one a part of the rest", (t) => {
+test("FairSlots: each new client gets half of the remaining slots", (t) => {
   const slots = new FairSlots(512);
 
   t.is(takeAll(slots, "a"), 256);
@@ -18,12 +17,12 @@ test("FairSlots: one client gets half of the slots, and each further one a part 
   t.false(slots.take("a"), "still more than are free");
 });
 
-test("FairSlots: clients that always want more end with equal shares, and leave one free", (t) => {
+test("FairSlots: greedy clients converge on equal shares and leave one share free", (t) => {
   const slots = new FairSlots(512);
   const clients = ["a", "b", "c"];
   const held = new Map(clients.map((client) => [client, takeAll(slots, client)]));
 
-  // Queries end and the next ones begin.
+  // Each client finishes one query and starts as many as it can.
   for (let round = 0; round < 1_000; round++) {
     for (const client of clients) {
       slots.release(client);
@@ -35,7 +34,7 @@ test("FairSlots: clients that always want more end with equal shares, and leave 
   t.is(takeAll(slots, "late"), 64);
 });
 
-test("FairSlots: released slots can be taken again, and are released once", (t) => {
+test("FairSlots: a released slot is reusable, and a second release has no effect", (t) => {
   const slots = new FairSlots(2);
 
   t.true(slots.take("a"));

@@ -40,7 +40,7 @@ plan.apply(
   }),
 );
 
-/** A nameserver on loopback whose answers wait until `tell` is called once for each. */
+/** Starts a DNS server on loopback. Each call of `release` lets one response through. */
 async function served(): Promise<{
   server: NameServer;
   port: number;
@@ -67,7 +67,7 @@ async function served(): Promise<{
 const framed = (message: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from([message.length >> 8, message.length & 0xff]), message]);
 
-test("nameserver: over TCP one question is answered after the other, however they are cut", async (t) => {
+test("NameServer: answers TCP queries in order, across chunk boundaries", async (t) => {
   const { server, port, waiting, tell } = await served();
   const socket = connect({ host: "127.0.0.1", port });
   const questions = ["one", "two", "three"].map((name, id) => framed(queryFor(name, 1, { id })));
@@ -93,7 +93,7 @@ test("nameserver: over TCP one question is answered after the other, however the
   await server.close();
 });
 
-test("nameserver: whoever sends what is no question over TCP is hung up on", async (t) => {
+test("NameServer: closes a TCP connection after an invalid query", async (t) => {
   const { server, port } = await served();
   const socket = connect({ host: "127.0.0.1", port });
   socket.write(framed(Uint8Array.from([0])));
@@ -102,7 +102,7 @@ test("nameserver: whoever sends what is no question over TCP is hung up on", asy
   t.is(socket.bytesRead, 0);
 });
 
-test("nameserver: over UDP nobody waits for whoever asked before", async (t) => {
+test("NameServer: handles UDP queries concurrently", async (t) => {
   const { server, port, waiting, tell } = await served();
   const socket = createSocket("udp4");
   const heard: number[] = [];
@@ -120,8 +120,8 @@ test("nameserver: over UDP nobody waits for whoever asked before", async (t) => 
   await server.close();
 });
 
-test("nameserver: a container that floods it with names of others does not stop its neighbours' queries", async (t) => {
-  // Another nameserver, which answers only what the neighbour asks.
+test("NameServer: a flood of external queries from one container does not block other containers", async (t) => {
+  // The upstream server answers only the neighbour's query.
   const upstream = createSocket("udp4");
   upstream.bind(0, "127.0.0.1");
   await once(upstream, "listening");
@@ -145,7 +145,8 @@ test("nameserver: a container that floods it with names of others does not stop 
   const flood = await clientAt("127.0.0.2", port);
   const neighbour = await clientAt("127.0.0.3", port);
 
-  // One after the other, so that no socket's buffer overflows: whatever is not forwarded is refused.
+  // Send one at a time, so that no socket buffer overflows. Each query is either forwarded or
+  // refused.
   for (let id = 0; id < 1_100; id++) {
     const before = flooding + flood.answers.length;
     flood.ask(`x${id}.example.com`, id);
@@ -176,7 +177,7 @@ function answersIn(heard: Buffer): { id: number; addresses: readonly string[] }[
   return found;
 }
 
-/** The query as an answer without records. */
+/** Turns a query into an empty response. */
 function asAnswer(query: Uint8Array): Uint8Array {
   const answer = Uint8Array.from(query);
   answer[2] = 0x80;
@@ -192,7 +193,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** Somebody who asks from an address of its own. */
+/** Creates a DNS client bound to `address`. */
 async function clientAt(
   address: string,
   port: number,

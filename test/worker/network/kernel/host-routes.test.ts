@@ -1,8 +1,8 @@
 import test from "ava";
 import { parseRoutes } from "../../../../src/worker/network/kernel/host-routes.ts";
 
-test("parseRoutes: routes to interfaces are read, with all next hops, and those of the addresses are left out", (t) => {
-  // As iproute2 6.1 prints them.
+test("parseRoutes: returns unicast routes with all next hops and skips other types", (t) => {
+  // Output format of iproute2 6.1.
   const text = `[
     {"dst":"default","gateway":"192.0.2.1","dev":"eth0","flags":[]},
     {"dst":"10.8.0.0/16","table":"52","dev":"tailscale0","flags":[]},

@@ -7,7 +7,7 @@ import { realPrograms } from "../../../../src/worker/network/kernel/programs.ts"
 
 const NEVER = new AbortController().signal;
 
-test("programs: input, output and exit code, and an error for a program that does not exist", async (t) => {
+test("programs: returns output and exit code, and throws for a missing program", async (t) => {
   const run = realPrograms(realClock);
   const script = "cat; echo bad >&2; exit 3";
   const outcome = await run(["sh", "-c", script], "in", NEVER);
@@ -41,7 +41,7 @@ for (const spare of [0, 1, 3, 5]) {
 for (const descriptor of taken) closeSync(descriptor);
 console.log((await run(["true"], "", signal)).code);`;
 
-test("programs: without file descriptors a program fails, and the process goes on", async (t) => {
+test("programs: running out of file descriptors is a recoverable error", async (t) => {
   const module = (path: string): string =>
     JSON.stringify(new URL(`../../../../src/${path}`, import.meta.url).href);
   const { stdout } = await promisify(execFile)("sh", [

@@ -45,7 +45,7 @@ for (const [role, prepare] of [
   });
 }
 
-test("subnet guard: a bridge goes when the node gets an address in its subnet, and comes back after that", async (t) => {
+test("subnet guard: removes a bridge while the node has an address in its subnet, then restores it", async (t) => {
   const machine = new Machine();
   const mesh = { services: [service(1)], endpoints: [endpoint(1, 1)] };
   await machine.say({ complete: true, networks: [network(1, true), network(2)], ...mesh });
@@ -93,7 +93,7 @@ test("subnet guard: containers stay connected to each other when their node is d
   await machine.stop();
 });
 
-test("subnet guard: a daemon that reaches no manager undoes the bridge that hides them", async (t) => {
+test("subnet guard: removes a bridge that shadows a manager, even without a session", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1), network(2)] });
   await machine.sim.advance(500);
@@ -106,7 +106,7 @@ test("subnet guard: a daemon that reaches no manager undoes the bridge that hide
   await machine.stop();
 });
 
-test("subnet guard: a network whose bridge exists keeps working beside a node with an address in its subnet", async (t) => {
+test("subnet guard: keeps an existing bridge whose subnet contains another node", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1)] });
   await machine.sim.advance(500);
@@ -122,7 +122,7 @@ test("subnet guard: a network whose bridge exists keeps working beside a node wi
   await machine.stop();
 });
 
-test("subnet guard: a network whose bridge exists keeps working beside a narrower route, which is reported once", async (t) => {
+test("subnet guard: keeps an existing bridge despite a narrower route, and warns once", async (t) => {
   const machine = new Machine();
   await machine.say({ complete: true, networks: [network(1)] });
   await machine.sim.advance(500);
