@@ -115,7 +115,8 @@ async function requestAttachment(
     const refusalCodes = ["notFound", "permissionDenied", "unimplemented", "invalidArgument"];
     if (!refusalCodes.includes(code)) throw error;
     log.warn("container may not join a network", {
-      ...{ path: name, network },
+      path: name,
+      network,
       reason: messageOf(error),
     });
     return false;

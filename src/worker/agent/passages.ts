@@ -153,7 +153,9 @@ export class PassageAcceptor {
     signal: AbortSignal,
   ): Promise<void> {
     this.#deps.log.warn("a manager's request for a container was refused", {
-      ...{ peer: managerId, taskId, reason: refusal },
+      peer: managerId,
+      taskId,
+      reason: refusal,
     });
     const request = makeReceivePassageRequest({ passageId, refusal });
     const stream = channel.serverStream(PassagesService.Receive, request, { signal });

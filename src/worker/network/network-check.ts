@@ -53,7 +53,9 @@ export async function checkNetwork(
   ];
   const encrypted = network.encryption ? ", encrypted by WireGuard" : "";
   const up = makeNetworkFinding({
-    ...{ kind: "network", subject: network.name, ok: tunnel !== undefined && faults.length === 0 },
+    kind: "network",
+    subject: network.name,
+    ok: tunnel !== undefined && faults.length === 0,
     detail: tunnel
       ? faults.join(", ") || `MTU ${mtu}${encrypted}`
       : `its tunnel ${network.tunnel} is gone`,
@@ -114,7 +116,9 @@ function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly
   return plan.servicesOn(id).flatMap(({ name, serviceId, virtualAddresses }) => {
     const addresses = plan.names.find([id], name)?.addresses ?? [];
     const resolution = makeNetworkFinding({
-      ...{ kind: "name", subject: name, ok: addresses.length > 0 },
+      kind: "name",
+      subject: name,
+      ok: addresses.length > 0,
       detail: addresses.length > 0 ? addresses.join(", ") : "means nothing",
     });
     if (virtualAddresses.length === 0) return [resolution];
@@ -123,7 +127,9 @@ function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly
     return [
       resolution,
       makeNetworkFinding({
-        ...{ kind: "virtual address", subject: name, ok: count > 0 },
+        kind: "virtual address",
+        subject: name,
+        ok: count > 0,
         detail: count > 0 ? `leads to ${count} tasks` : "leads to nobody: no task serves",
       }),
     ];

@@ -49,7 +49,15 @@ export function planNetwork(network: OverlayNetwork, nodeId: string): NetworkPla
   // Skip subnets in which this node has no address. They are listed last.
   const subnets = network.subnets.slice(0, gateways.length);
   return {
-    ...{ id, name, vxlanId, subnets, gateways, mtu, internal, attachable, ingress },
+    id,
+    name,
+    vxlanId,
+    subnets,
+    gateways,
+    mtu,
+    internal,
+    attachable,
+    ingress,
     tunnelPort: encrypted ? insideTunnelPort(port) : port,
     underlayPort: encrypted ? wireGuardPort(port) : port,
     encryption: encrypted

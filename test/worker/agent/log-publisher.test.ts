@@ -55,7 +55,9 @@ class Worker {
   async run(id: string, ...command: string[]): Promise<void> {
     const container = makeContainerSpec({ command });
     const task = makeTask({
-      ...{ id, serviceId: "s", nodeId: this.#nodeId },
+      id,
+      serviceId: "s",
+      nodeId: this.#nodeId,
       spec: makeTaskSpec({ container }),
     });
     await this.#scene.putTask(id, "s", this.#nodeId);

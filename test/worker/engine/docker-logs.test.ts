@@ -85,7 +85,11 @@ test("docker logs: throws an error that the engine sends in the stream", async (
 
 test("docker logs: converts subscription options to query parameters", (t) => {
   t.like(logsQuery(makeLogSubscriptionOptions()), {
-    ...{ stdout: "true", stderr: "true", follow: undefined, tail: undefined, since: undefined },
+    stdout: "true",
+    stderr: "true",
+    follow: undefined,
+    tail: undefined,
+    since: undefined,
   });
   t.like(
     logsQuery(

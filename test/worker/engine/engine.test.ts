@@ -60,7 +60,8 @@ const STATES: readonly [what: string, state: object, expected: object][] = [
   [
     "stopped for its health",
     {
-      ...{ StartedAt: "2026-01-01T00:00:00Z", ExitCode: 137 },
+      StartedAt: "2026-01-01T00:00:00Z",
+      ExitCode: 137,
       Health: { Status: "unhealthy", FailingStreak: 3 },
     },
     { phase: "ended", cause: "unhealthy container" },
@@ -68,7 +69,8 @@ const STATES: readonly [what: string, state: object, expected: object][] = [
   [
     "crashed between two health checks",
     {
-      ...{ StartedAt: "2026-01-01T00:00:00Z", ExitCode: 3 },
+      StartedAt: "2026-01-01T00:00:00Z",
+      ExitCode: 3,
       Health: { Status: "unhealthy", FailingStreak: 0 },
     },
     { phase: "ended", exitCode: 3, cause: undefined },
@@ -82,13 +84,18 @@ for (const [what, State, expected] of STATES) {
 }
 
 const managedPlugin = (Name: string, Enabled: boolean, ...Types: readonly string[]): object => ({
-  ...{ Name, Enabled },
+  Name,
+  Enabled,
   Config: { Interface: { Types } },
 });
 
 test("nodeDescription: reads platform, resources, labels and enabled plugins", (t) => {
   const info = {
-    ...{ Name: "h1", Architecture: "x86_64", OSType: "linux", NCPU: 2, MemTotal: 1000 },
+    Name: "h1",
+    Architecture: "x86_64",
+    OSType: "linux",
+    NCPU: 2,
+    MemTotal: 1000,
     ServerVersion: "20.10.24",
     Labels: ["zone=a=b", "ssd"],
     GenericResources: [{ NamedResourceSpec: { Kind: "gpu", Value: "u1" } }],

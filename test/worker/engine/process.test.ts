@@ -25,7 +25,9 @@ const NEVER = new AbortController().signal;
 
 const open = (directory: string): ProcessEngine =>
   new ProcessEngine({
-    ...{ directory, environment: {}, clock: realClock },
+    directory,
+    environment: {},
+    clock: realClock,
     memoryDirectory: join("/dev/shm", basename(directory)),
   });
 

@@ -137,7 +137,9 @@ export class Machine {
           ]),
         ].sort(),
         wireGuards: [wireGuard ?? []].flat().map(({ device, inside, port, peers }) => ({
-          ...{ name: device, port, addresses: [`${inside}/64`] },
+          name: device,
+          port,
+          addresses: [`${inside}/64`],
           peers: peers.map((each) => [each.publicKey, `${each.inside}/128`]).sort(),
         })),
         guard: guard.listing(wireGuardTable(ME)),

@@ -52,7 +52,11 @@ const portOf = (
   target: number,
   more: Partial<ProxiedPort> = {},
 ): ProxiedPort => ({
-  ...{ published, target, version: 1, backends: ["127.0.0.1"], affinitySeconds: 0 },
+  published,
+  target,
+  version: 1,
+  backends: ["127.0.0.1"],
+  affinitySeconds: 0,
   ...more,
 });
 

@@ -148,7 +148,8 @@ export class DockerNetworks implements EngineNetworks {
 
   async followAsking(onChange: () => void, signal: AbortSignal): Promise<void> {
     const filters = JSON.stringify({
-      ...{ type: ["container"], event: ["start"] },
+      type: ["container"],
+      event: ["start"],
       label: [NETWORK_REQUEST_LABEL],
     });
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);

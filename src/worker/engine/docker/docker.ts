@@ -81,7 +81,10 @@ export class DockerEngine implements Engine {
     this.#log = log.child("engine");
     this.#http = new DockerHttp({ socketPath, clock });
     this.#events = new DockerEvents({
-      ...{ http: this.#http, owner, clock, log: this.#log },
+      http: this.#http,
+      owner,
+      clock,
+      log: this.#log,
       onLost: () => options.onDisconnected?.(),
     });
     this.networks = new DockerNetworks(this.#http, owner);

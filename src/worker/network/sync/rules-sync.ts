@@ -153,7 +153,9 @@ export class RulesSync {
         : "its rules are not there";
       findings.push(
         makeNetworkFinding({
-          ...{ kind: "task", subject: container.containerId.slice(0, 12), ok },
+          kind: "task",
+          subject: container.containerId.slice(0, 12),
+          ok,
           detail: ok ? "its rules are in force" : (failure ?? problem),
         }),
       );

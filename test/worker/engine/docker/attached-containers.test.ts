@@ -60,7 +60,11 @@ async function withEngine(
   await once(server, "listening");
   const started: string[] = [];
   const engine = new DockerEngine({
-    ...{ socketPath, owner: "o1", memoryDirectory: directory, clock: realClock, log: SILENT_LOG },
+    socketPath,
+    owner: "o1",
+    memoryDirectory: directory,
+    clock: realClock,
+    log: SILENT_LOG,
     onStarted: (id) => Promise.resolve(void started.push(id)),
   });
   try {

@@ -88,7 +88,9 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     { hostname: "h", user: "u:g", dir: "/d", groups: ["g1"] },
     {
       ...BARE,
-      ...{ Hostname: "h", User: "u:g", WorkingDir: "/d" },
+      Hostname: "h",
+      User: "u:g",
+      WorkingDir: "/d",
       HostConfig: { ...BARE.HostConfig, GroupAdd: ["g1"] },
     },
   ],
@@ -269,7 +271,8 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     ofHost({
       Mounts: [
         {
-          ...{ Type: "tmpfs", Target: "/b" },
+          Type: "tmpfs",
+          Target: "/b",
           TmpfsOptions: { Options: [["noexec"], ["context", "a=b,c"]] },
         },
       ],

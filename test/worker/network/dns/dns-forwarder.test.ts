@@ -7,7 +7,8 @@ import { runWithFewDescriptors } from "../../../support/exhausted-process.ts";
 
 test("DnsForwarder: an unroutable nameserver fails the query without crashing", async (t) => {
   const forwarder = new DnsForwarder({
-    ...{ clock: realClock, entropy: new SimEntropy(new Prng(1)) },
+    clock: realClock,
+    entropy: new SimEntropy(new Prng(1)),
     resolvConf: "/dev/null",
   });
   const query = Uint8Array.from([0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 1, 97, 0, 0, 1, 0, 1]);

@@ -26,14 +26,18 @@ plan.apply(
     complete: true,
     networks: [
       makeOverlayNetwork({
-        ...{ id: "back", name: "backend", vxlanId: 1 },
+        id: "back",
+        name: "backend",
+        vxlanId: 1,
         subnets: ["127.0.0.0/8"],
         gateways: ["127.0.0.1/8"],
       }),
     ],
     services: ["one", "two", "three"].map((name, at) =>
       makeOverlayService({
-        ...{ networkId: "back", serviceId: name, name },
+        networkId: "back",
+        serviceId: name,
+        name,
         virtualAddresses: [`10.0.1.${at + 1}/24`],
       }),
     ),
@@ -54,10 +58,13 @@ async function served(): Promise<{
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: [] }),
     mayTell: () => new Promise((resolve) => void held.push(resolve)),
     forwarder: new DnsForwarder({
-      ...{ clock: realClock, entropy: new SimEntropy(new Prng(1)) },
+      clock: realClock,
+      entropy: new SimEntropy(new Prng(1)),
       resolvConf: "/dev/null",
     }),
-    ...{ clock: realClock, log: silent, port },
+    clock: realClock,
+    log: silent,
+    port,
   });
   const failed = await server.serve([...plan.networks.values()]);
   if (failed.size > 0) throw new Error([...failed.values()].join());
@@ -136,10 +143,14 @@ test("NameServer: a flood of external queries from one container does not block 
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: ["127.0.0.1"] }),
     mayTell: () => Promise.resolve(),
     forwarder: new DnsForwarder({
-      ...{ clock: stopped, entropy: new SimEntropy(new Prng(1)) },
-      ...{ resolvConf: "/dev/null", port: upstream.address().port },
+      clock: stopped,
+      entropy: new SimEntropy(new Prng(1)),
+      resolvConf: "/dev/null",
+      port: upstream.address().port,
     }),
-    ...{ clock: realClock, log: silent, port },
+    clock: realClock,
+    log: silent,
+    port,
   });
   await server.serve([...plan.networks.values()]);
   const flood = await clientAt("127.0.0.2", port);
