@@ -102,7 +102,12 @@ async function runOnce(
   const handle = await openManager({ ...context, ...host.managerOptions() }, host.state, signal);
   const { manager } = handle;
   const { raftId } = manager.status();
-  await host.saveRaftId(raftId);
+  try {
+    await host.saveRaftId(raftId);
+  } catch (error) {
+    await handle.close();
+    throw error;
+  }
   const detach = host.attachManager(handle);
   try {
     const outcome = await manager.run(signal).finally(() => handle.close());
