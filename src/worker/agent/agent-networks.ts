@@ -78,7 +78,7 @@ export async function followOverlays(call: OverlayCall, signal: AbortSignal): Pr
       if (errorCodeOf(error) === "unimplemented") {
         retryInMs = UNIMPLEMENTED_RETRY_MS;
         call.networks.unheard();
-      } else log.info("networks are not heard of", { retryInMs, reason: messageOf(error) });
+      } else log.info("overlay stream failed, retrying", { retryInMs, reason: messageOf(error) });
     }
     await clock.sleep(retryInMs, signal);
   }

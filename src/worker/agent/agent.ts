@@ -79,7 +79,7 @@ async function removeLeftoverFiles(
   const running = hasUnknownTask ? await runningTaskIds(engine, signal) : undefined;
   for (const taskId of taskIds) {
     if (alive.get(taskId) ?? running?.has(taskId) ?? true) continue;
-    log.info("files of a task that is over removed", { taskId });
+    log.info("removed the files of a finished task", { taskId });
     await engine.withdraw(taskId);
   }
 }
@@ -249,7 +249,7 @@ class Sessions {
     const { clock, log } = this.#deps;
     if (signal.aborted) return undefined;
     const backoff = (error: unknown): number => {
-      log.warn("the engine does not describe the node", {
+      log.warn("cannot read the node description from the engine", {
         retryInMs: DESCRIBE_RETRY_MS,
         error,
       });

@@ -49,7 +49,7 @@ async function watchContainers(
       await containers.followAsking(() => wake.set(), signal);
     } catch (error) {
       if (signal.aborted) return;
-      log.debug("the engine does not say who starts", { reason: messageOf(error) });
+      log.debug("cannot watch container starts", { reason: messageOf(error) });
     }
     await clock.sleep(RETRY_MS, signal);
   }
@@ -86,7 +86,7 @@ async function runRequestLoop(
     } catch (error) {
       if (signal.aborted) return;
       retryDelayMs = RETRY_MS;
-      log.info("networks for containers cannot be asked for", {
+      log.info("cannot request network attachments", {
         retryInMs: retryDelayMs,
         reason: messageOf(error),
       });
@@ -108,13 +108,13 @@ async function requestAttachment(
     await withDeadline(clock, rpcTimeoutMs, signal, (deadline) =>
       channel.unary(ResourceAllocatorService.AttachNetwork, request, { signal: deadline }),
     );
-    log.info("container is to join a network", { path: name, network });
+    log.info("network attachment granted", { path: name, network });
     return true;
   } catch (error) {
     const code = errorCodeOf(error);
     const refusalCodes = ["notFound", "permissionDenied", "unimplemented", "invalidArgument"];
     if (!refusalCodes.includes(code)) throw error;
-    log.warn("container may not join a network", {
+    log.warn("network attachment refused", {
       path: name,
       network,
       reason: messageOf(error),

@@ -111,7 +111,8 @@ async function probeUntilLeader(
         channel = undefined;
         managers.observe(address, "badly");
       }
-      if (reason !== lastReason) log.info("manager does not reach a leader", { address, reason });
+      if (reason !== lastReason)
+        log.info("cannot reach a leader through this manager", { address, reason });
       lastReason = reason;
       onNoSession?.(error);
     }

@@ -34,13 +34,13 @@ export class NodeDescriber {
     const { clock, log, describe, describeWithoutEngine, described } = this.#deps;
     try {
       this.#last = await describe(signal);
-      if (this.#unreachableSinceMs !== undefined) log.info("the engine answers again");
+      if (this.#unreachableSinceMs !== undefined) log.info("the engine is reachable again");
       this.#unreachableSinceMs = undefined;
       return this.#last;
     } catch (error) {
       if (signal.aborted || !describeWithoutEngine) throw error;
       if (this.#unreachableSinceMs === undefined) {
-        log.warn("the engine does not answer: tasks wait for it", { reason: messageOf(error) });
+        log.warn("the engine is unreachable, tasks are waiting", { reason: messageOf(error) });
       }
       this.#unreachableSinceMs ??= clock.monotonicMs();
       clock.after(RETRY_MS, () => described.set());

@@ -45,7 +45,7 @@ const UNIMPLEMENTED_RETRY_MS = 30_000;
 const KEEPALIVE_MS = 10_000;
 /** Above the leader's own limit of 128 per node. Further passages are refused. */
 const MAX_PASSAGES = 256;
-const TOO_MANY = "The node has too many requests for containers under way";
+const TOO_MANY = "The node has too many container requests in progress";
 
 /** Accepts passages from the session's manager. All of them close when the session ends. */
 export class PassageAcceptor {
@@ -67,7 +67,7 @@ export class PassageAcceptor {
       } catch (error) {
         if (signal.aborted) return;
         if (errorCodeOf(error) === "unimplemented") retryInMs = UNIMPLEMENTED_RETRY_MS;
-        else log.info("managers cannot reach containers here", { reason: messageOf(error) });
+        else log.info("passage stream failed, retrying", { reason: messageOf(error) });
       }
       await clock.sleep(retryInMs, signal);
     }
@@ -88,7 +88,7 @@ export class PassageAcceptor {
         const handler: Promise<void> = answer
           .catch((error: unknown) => {
             if (controller.signal.aborted) return;
-            log.debug("a request for a container broke off", { reason: messageOf(error) });
+            log.debug("container request interrupted", { reason: messageOf(error) });
           })
           .finally(() => handlers.delete(handler));
         handlers.add(handler);
@@ -125,7 +125,7 @@ export class PassageAcceptor {
       };
       await this.#deps.server.serve(passage, signal);
     } finally {
-      controller.abort(new OperationalError("cancelled", "The connection is over"));
+      controller.abort(new OperationalError("cancelled", "The connection is closed"));
       release();
     }
   }
@@ -172,7 +172,7 @@ export class PassageAcceptor {
       task?.spec?.attachment === undefined ? task?.status?.container?.containerId : "";
     if (ownContainerId !== undefined && ownContainerId !== "" && ownContainerId === containerId)
       return undefined;
-    return `Container ${containerId} is no task's of this node`;
+    return `Container ${containerId} does not belong to a task on this node`;
   }
 }
 

@@ -196,7 +196,7 @@ async function receiveAssignments(
       onAssignments(message);
     }
     if (isInSequence) throw streamEndedError("assignments");
-    log.warn("assignments do not follow each other: asking for all of them", { sessionId });
+    log.warn("assignments out of sequence, requesting the complete list", { sessionId });
     await clock.sleep(RESYNC_MS, signal);
   }
 }
@@ -215,7 +215,7 @@ async function watchDescription(
       if (!deepEqual(now, description)) throw new DescriptionChanged(now);
     } catch (error) {
       if (error instanceof DescriptionChanged) throw error;
-      if (!signal.aborted) log.warn("the engine does not describe the node", { error });
+      if (!signal.aborted) log.warn("cannot read the node description from the engine", { error });
     }
   }
 }

@@ -25,7 +25,7 @@ export function linesOfTail(tail: number): number {
   if (tail < 0) return -tail - 1;
   throw new OperationalError(
     "invalidArgument",
-    `Cannot give the first ${tail} lines of a log: only the last ones can be asked for`,
+    `Cannot return the first ${tail} lines of a log: only the last ones can be requested`,
   );
 }
 
@@ -87,7 +87,7 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame>
       yield { stream, payload: rest.slice(0, end + 1) };
       rest = rest.subarray(end + 1);
     }
-    if (rest.length > MAX_FRAME_BYTES) throw protocolError("a log line without end");
+    if (rest.length > MAX_FRAME_BYTES) throw protocolError("an oversized log line");
   }
   if (rest.length > 0) yield { stream, payload: rest };
 }

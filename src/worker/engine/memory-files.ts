@@ -64,7 +64,7 @@ export class MemoryFiles {
     } catch (error) {
       await rm(temporary, { recursive: true, force: true }).catch(() => undefined);
       if (error instanceof OperationalError) throw error;
-      const text = `Cannot hand out secrets and configs in "${this.#directory}": ${messageOf(error)}`;
+      const text = `Cannot write secrets and configs in "${this.#directory}": ${messageOf(error)}`;
       throw new OperationalError(failureCode(error), text, { cause: error });
     }
   }
@@ -88,14 +88,14 @@ export class MemoryFiles {
     if (!stats.isDirectory() || stats.uid !== ownUid || (stats.mode & 0o022) !== 0) {
       throw new OperationalError(
         "failedPrecondition",
-        `Cannot hand out secrets and configs: "${this.#directory}" is not this daemon's own directory; remove it`,
+        `Cannot write secrets and configs: "${this.#directory}" is not this daemon's own directory; remove it`,
       );
     }
     const { type } = await statfs(this.#directory);
     if (!IN_MEMORY.includes(type)) {
       throw new OperationalError(
         "failedPrecondition",
-        `Cannot hand out secrets and configs: "${this.#directory}" is on a disk; start skeind with --memory-dir and a directory on a tmpfs`,
+        `Cannot write secrets and configs: "${this.#directory}" is on a disk; start skeind with --memory-dir and a directory on a tmpfs`,
       );
     }
   }

@@ -98,10 +98,7 @@ export function signalOf(name: string): NodeJS.Signals {
     // The keys of this table are exactly `NodeJS.Signals`.
     if (signal === fullName || String(number) === name) return signal as NodeJS.Signals;
   }
-  throw new OperationalError(
-    "invalidArgument",
-    `Cannot stop by signal "${name}": there is none such`,
-  );
+  throw new OperationalError("invalidArgument", `Cannot stop by signal "${name}": no such signal`);
 }
 
 /**
@@ -162,7 +159,7 @@ async function lookUpUser(text: string): Promise<{ uid: number; gid: number }> {
   if (/^\d+$/.test(uid) && /^\d+$/.test(gid)) return { uid: Number(uid), gid: Number(gid) };
   throw new OperationalError(
     "invalidArgument",
-    `Cannot run as user "${text}": this node has none such`,
+    `Cannot run as user "${text}": no such user or group on this node`,
   );
 }
 

@@ -35,7 +35,7 @@ export class MeshProxy {
         this.#servers.set(port, await this.#listen(port));
       } catch (error) {
         // The port is in use, or the host has no IPv6.
-        this.#log.debug("IPv6 does not lead to a published port", {
+        this.#log.debug("cannot listen on a published port over IPv6", {
           count: port,
           reason: messageOf(error),
         });
@@ -55,7 +55,9 @@ export class MeshProxy {
     server.maxConnections = MAX_CONNECTIONS;
     server.listen({ host: "::", port, ipv6Only: true });
     await once(server, "listening");
-    server.on("error", (error) => this.#log.warn("IPv6 mesh", { reason: error.message }));
+    server.on("error", (error) =>
+      this.#log.warn("IPv6 mesh listener failed", { reason: error.message }),
+    );
     return server;
   }
 

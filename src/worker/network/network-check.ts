@@ -38,7 +38,7 @@ export async function checkNetwork(
   const network = deps.plan.networks.get(networkId);
   const failure = deps.failure(networkId);
   if (network === undefined || failure !== undefined) {
-    const detail = failure ?? "this node was not told of it";
+    const detail = failure ?? "this node has not received its configuration";
     return [makeNetworkFinding({ kind: "network", subject: networkId, detail })];
   }
   const links = await deps.kernel.links(signal);
@@ -81,7 +81,7 @@ function overlapFindings(
   overlap: string | undefined,
 ): readonly NetworkFinding[] {
   if (overlap === undefined) return [];
-  const detail = `${overlap}: this node does not reach everything there`;
+  const detail = `${overlap}: some addresses in it are unreachable from this node`;
   return [makeNetworkFinding({ kind: "subnet", subject, detail })];
 }
 
@@ -107,7 +107,7 @@ async function pathFindings(
 
 /** Docker Engine nodes have no key, because they use a different encryption scheme. */
 function missingKeyFinding(nodeId: string): NetworkFinding {
-  const detail = "it has no key for WireGuard: nothing of this network goes there or comes from it";
+  const detail = "it has no WireGuard key: no traffic of this network reaches or leaves it";
   return makeNetworkFinding({ kind: "path", subject: nodeId, detail });
 }
 
@@ -119,7 +119,7 @@ function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly
       kind: "name",
       subject: name,
       ok: addresses.length > 0,
-      detail: addresses.length > 0 ? addresses.join(", ") : "means nothing",
+      detail: addresses.length > 0 ? addresses.join(", ") : "does not resolve",
     });
     if (virtualAddresses.length === 0) return [resolution];
     const balancer = plan.balancers([id]).find((each) => each.serviceId === serviceId);
@@ -130,7 +130,7 @@ function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly
         kind: "virtual address",
         subject: name,
         ok: count > 0,
-        detail: count > 0 ? `leads to ${count} tasks` : "leads to nobody: no task serves",
+        detail: count > 0 ? `leads to ${count} tasks` : "no serving task behind it",
       }),
     ];
   });

@@ -253,7 +253,7 @@ export class NodeNetworks {
       } catch (error) {
         if (signal.aborted) return;
         this.#resyncAtMs = 0;
-        this.#log.warn("networks are not as they should be", {
+        this.#log.warn("network sync failed, retrying", {
           retryInMs: delayMs,
           reason: messageOf(error),
         });
@@ -308,7 +308,7 @@ export class NodeNetworks {
     const ports = plan.meshNetwork ? proxiedPorts(plan.meshServices()) : [];
     const failures = (await proxied?.open(ports)) ?? [];
     for (const reason of failures.filter((each) => !this.#proxyFailures.includes(each)))
-      this.#log.warn("a published port leads nowhere", { reason });
+      this.#log.warn("cannot proxy a published port", { reason });
     this.#proxyFailures = failures;
     await this.#mesh.apply(plan, plan.meshNetwork ? changes : [], signal);
     proxied?.closeOthers(ports);
@@ -473,7 +473,7 @@ export class NodeNetworks {
         const reason = messageOf(error);
         this.#failed.set(networkId, reason);
         if (errorCodeOf(error) !== "permissionDenied")
-          this.#log.warn("network is not gone", { networkId, reason });
+          this.#log.warn("cannot remove network", { networkId, reason });
       }
     }
   }

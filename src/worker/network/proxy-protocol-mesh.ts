@@ -81,7 +81,7 @@ export class ProxyProtocolMesh {
       const ipv6 = { host: "::", port: published, ipv6Only: true };
       listener.servers.push(await this.#server(listener, ipv6));
     } catch (error) {
-      this.#log.debug("IPv6 does not lead to a published port", {
+      this.#log.debug("cannot listen on a published port over IPv6", {
         count: published,
         reason: messageOf(error),
       });
@@ -96,13 +96,15 @@ export class ProxyProtocolMesh {
     server.maxConnections = MAX_CONNECTIONS;
     server.on("connection", (caller) => {
       this.#accept(caller, listener).catch((error: unknown) => {
-        this.#log.warn("PROXY protocol", { error });
+        this.#log.warn("PROXY protocol connection failed", { error });
         caller.destroy();
       });
     });
     server.listen(address);
     await once(server, "listening");
-    server.on("error", (error) => this.#log.warn("PROXY protocol", { reason: error.message }));
+    server.on("error", (error) =>
+      this.#log.warn("PROXY protocol listener failed", { reason: error.message }),
+    );
     return server;
   }
 

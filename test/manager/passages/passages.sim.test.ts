@@ -181,7 +181,9 @@ test("passages: a node serves only the containers of its own tasks", async (t) =
   scene.agent("n1", [other], { serve: async () => void (served += 1) });
   await scene.sim.advance(100);
   for (const taskId of ["t1", "t2"]) {
-    await t.throwsAsync(scene.open({ taskId }), { message: /is no task's of this node/ });
+    await t.throwsAsync(scene.open({ taskId }), {
+      message: /does not belong to a task on this node/,
+    });
   }
   t.is(served, 0);
 });

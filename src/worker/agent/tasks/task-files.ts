@@ -56,7 +56,7 @@ interface FileContext {
 function refusalOf({ kind, objectName, name, uid, gid }: FileMount): string | undefined {
   if (name === "") return `Cannot mount ${kind} "${objectName}": its target has no name`;
   if (Number.isNaN(uid) || Number.isNaN(gid)) {
-    return `Cannot mount ${kind} "${objectName}": its owner must be given by numbers`;
+    return `Cannot mount ${kind} "${objectName}": its uid and gid must be numeric`;
   }
   return undefined;
 }
@@ -99,7 +99,7 @@ function expandContent(
   if (result.ok) return ok(new TextEncoder().encode(result.value));
   // Template errors quote the template, which would leak the secret.
   const reason =
-    kind === "secret" ? "its template has a mistake that is not shown here" : result.error;
+    kind === "secret" ? "invalid template (details hidden to protect the secret)" : result.error;
   return err(`${prefix}: ${reason}`);
 }
 

@@ -221,7 +221,7 @@ export class TaskRunner {
     this.#task = { ...task, status };
     const state = taskStateName(status.state);
     if (outcome.kind === "failed") this.#log.warn("task failed", { state, reason: outcome.error });
-    else this.#log.debug("task moved", { state });
+    else this.#log.debug("task state changed", { state });
     this.#deps.keep(this.#task);
     this.#deps.report(this.#task);
   }
@@ -254,7 +254,7 @@ export class TaskRunner {
   async #backOff(reason: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const retryInMs = stepRetryMs(++this.#failures);
-    this.#log.warn("the engine did not do its part yet", { reason, retryInMs });
+    this.#log.warn("engine call failed, retrying", { reason, retryInMs });
     const cancel = clock.after(retryInMs, () => this.#wake.set());
     await this.#wake.wait(signal);
     cancel();

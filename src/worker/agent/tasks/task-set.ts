@@ -170,7 +170,7 @@ export class TaskSet {
   /** After each complete assignment list, removes the containers and files of unlisted tasks. */
   async #sweepAll(signal: AbortSignal): Promise<void> {
     const { engine, clock, log } = this.#deps;
-    const warning = new RepeatedWarning(log, "the engine does not list its tasks");
+    const warning = new RepeatedWarning(log, "cannot list the engine's tasks");
     for (;;) {
       await this.#sweepWake.wait(signal);
       if (signal.aborted) return;

@@ -240,7 +240,7 @@ async function* readLines(
       rest += String(chunk);
       const lines = rest.split("\n");
       rest = lines.pop() ?? "";
-      if (rest.length > MAX_LINE_CHARS) throw protocolError("it sends a line without end");
+      if (rest.length > MAX_LINE_CHARS) throw protocolError("a response line is too long");
       for (const line of lines) if (line.trim() !== "") yield JsonView.parse(line);
     }
     if (rest.trim() !== "") yield JsonView.parse(rest);

@@ -156,7 +156,10 @@ export class DockerEngine implements Engine {
         : ended;
       return exitOf(exitCode, cause);
     }
-    throw new OperationalError("failedPrecondition", "Cannot wait for a container never started");
+    throw new OperationalError(
+      "failedPrecondition",
+      "Cannot wait for a container that was never started",
+    );
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
@@ -212,7 +215,7 @@ export class DockerEngine implements Engine {
     if (id === undefined) {
       // A task that has not started has no output.
       if ((task.status?.state ?? TaskState.NEW) < TaskState.STARTING) return;
-      throw new OperationalError("notFound", "its container is gone, and what it printed with it");
+      throw new OperationalError("notFound", "its container is gone, along with its logs");
     }
     const path = pathOf(`/containers/${id}/logs`, query);
     const bytes = await this.#http.bytes({ path }, signal);

@@ -56,7 +56,7 @@ export class ImagePulls {
       if (pull.waiting === 0) {
         this.#inFlight.delete(key);
         pull.controller.abort(
-          new OperationalError("cancelled", `Nobody waits for "${image}" any more`),
+          new OperationalError("cancelled", `The pull of "${image}" was cancelled`),
         );
       }
     }

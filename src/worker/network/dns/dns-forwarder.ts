@@ -104,7 +104,7 @@ function queryOverTcp(
     let buffer = Buffer.alloc(0);
     socket.once("error", reject);
     socket.once("close", () =>
-      reject(new OperationalError("unavailable", "The nameserver said nothing")),
+      reject(new OperationalError("unavailable", "The nameserver closed the connection")),
     );
     socket.on("data", (chunk) => {
       buffer = Buffer.concat([buffer, chunk]);

@@ -97,7 +97,7 @@ export class NameServer {
         this.#listeners.set(address, await this.#listen(networkId, address));
       } catch (error) {
         // A new IPv6 address cannot be bound immediately.
-        failed.set(networkId, `names cannot be served: ${messageOf(error)}`);
+        failed.set(networkId, `cannot start the DNS server: ${messageOf(error)}`);
       }
     }
     return failed;
@@ -119,7 +119,7 @@ export class NameServer {
       throw error;
     }
     const logError = (error: Error): void =>
-      this.#log.warn("names", { address, reason: error.message });
+      this.#log.warn("DNS socket failed", { address, reason: error.message });
     udp.on("error", logError);
     const connections = new FairSlots(MAX_TCP);
     const tcp = createServer((socket) => {
@@ -178,7 +178,8 @@ export class NameServer {
         const message = buffer.subarray(2, length + 2);
         buffer = buffer.subarray(length + 2);
         const answer = await this.#answer(networkId, message, socket.remoteAddress ?? "", "tcp");
-        if (answer === undefined) throw new OperationalError("invalidArgument", "No question");
+        if (answer === undefined)
+          throw new OperationalError("invalidArgument", "Invalid DNS query");
         const framed = Buffer.concat([
           Buffer.from([answer.length >> 8, answer.length & 0xff]),
           answer,
@@ -222,7 +223,7 @@ export class NameServer {
     transport: "udp" | "tcp",
   ): Promise<Uint8Array> {
     if (!this.#forwardSlots.take(client)) {
-      const text = "This container waits for too many answers of other nameservers";
+      const text = "This container has too many forwarded DNS queries in flight";
       throw new OperationalError("resourceExhausted", text);
     }
     try {

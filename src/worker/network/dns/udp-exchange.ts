@@ -25,7 +25,8 @@ export function exchangeByUdp(
       end();
       reject(error);
     };
-    const abort = (): void => fail(new OperationalError("cancelled", "Not waited for"));
+    const abort = (): void =>
+      fail(new OperationalError("cancelled", "The DNS query was cancelled"));
     signal.addEventListener("abort", abort, { once: true });
     socket.on("error", fail);
     socket.on("message", (answer) => {

@@ -56,7 +56,7 @@ export class ConntrackCleaner {
         } catch (error) {
           // The container may have exited, which also removes its entries.
           if (!signal.aborted)
-            this.#log.debug("flows stay as they are", { reason: messageOf(error) });
+            this.#log.debug("cannot delete conntrack entries", { reason: messageOf(error) });
         }
       }
     }

@@ -85,7 +85,7 @@ export class ContainerFinder {
         await engine.follow((containerId) => this.refresh(containerId), signal);
       } catch (error) {
         if (signal.aborted) return;
-        log.debug("the engine does not say who joins networks", { reason: messageOf(error) });
+        log.debug("cannot watch network events", { reason: messageOf(error) });
       }
       await clock.sleep(RETRY_MS, signal);
     }
@@ -142,7 +142,7 @@ export class ContainerFinder {
 
   async #afterFailure(error: unknown, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#deps;
-    log.debug("the engine does not say who is on networks", {
+    log.debug("cannot inspect connected containers", {
       retryInMs: RETRY_MS,
       reason: messageOf(error),
     });

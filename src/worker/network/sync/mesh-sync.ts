@@ -94,9 +94,7 @@ export class MeshSync {
     const brief = await this.#kernel.forgetsSoon(signal);
     if (!brief && !this.#hasWarned) {
       this.#hasWarned = true;
-      this.#log.warn(
-        "this kernel remembers for minutes where connections to published ports were led",
-      );
+      this.#log.warn("this kernel does not support short conntrack timeouts for published ports");
     }
     const script = meshScript(this.#table, network, plan.meshServices(), { brief });
     await this.#kernel.runRules("host", script, signal);

@@ -149,14 +149,14 @@ export class RulesSync {
       const now = isApplied ? await this.#fingerprint(rules, signal) : undefined;
       const ok = now !== undefined && (fingerprint === undefined || fingerprint === now);
       const problem = isApplied
-        ? "its rules were changed by somebody else"
-        : "its rules are not there";
+        ? "its rules were changed by another program"
+        : "its rules are missing";
       findings.push(
         makeNetworkFinding({
           kind: "task",
           subject: container.containerId.slice(0, 12),
           ok,
-          detail: ok ? "its rules are in force" : (failure ?? problem),
+          detail: ok ? "its rules are applied" : (failure ?? problem),
         }),
       );
     }

@@ -118,7 +118,7 @@ const REFUSALS: readonly [
     "an owner by name",
     { secrets: [secretRef({ name: "p", uid: "www" })] },
     {},
-    'Cannot mount secret "pass": its owner must be given by numbers',
+    'Cannot mount secret "pass": its uid and gid must be numeric',
   ],
   [
     "a file without a name",
@@ -156,7 +156,10 @@ test("taskFiles: a template error does not reveal the secret", (t) => {
   for (const secret of ["{{hunter2}}", "{{ .hunter2 }}", '{{secret "hunter2"}}', "{{ hunter2"]) {
     const message = files({ secrets: both.secrets }, { secret, templating: "golang" });
 
-    t.is(message, 'Cannot expand secret "pass": its template has a mistake that is not shown here');
+    t.is(
+      message,
+      'Cannot expand secret "pass": invalid template (details hidden to protect the secret)',
+    );
   }
 });
 

@@ -140,7 +140,7 @@ test("subnet guard: keeps an existing bridge despite a narrower route, and warns
       ["network", true, "MTU 1450"],
       [
         ...["subnet", false],
-        "subnet 10.0.1.0/24 contains the route 10.0.1.64/26 of eth1: this node does not reach everything there",
+        "subnet 10.0.1.0/24 contains the route 10.0.1.64/26 of eth1: some addresses in it are unreachable from this node",
       ],
     ],
   );
