@@ -1,5 +1,6 @@
-import { errorCodeOf } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import type {
+  ContainerSpec,
   ContainerStatus,
   LogAttr,
   LogStream,
@@ -106,4 +107,14 @@ export function exitOf(exitCode: number, cause: string | undefined): Exit {
   const text = `task: non-zero exit (${exitCode})`;
   if (cause === undefined) return { exitCode, error: text };
   return { exitCode, error: exitCode === 0 ? `task: ${cause}` : `${text}: ${cause}` };
+}
+
+/** Throws if the task is not a container task. */
+export function containerSpecOf(task: Task): ContainerSpec {
+  const spec = task.spec?.container;
+  if (spec !== undefined) return spec;
+  throw new OperationalError(
+    "invalidArgument",
+    `Cannot run task "${task.id}": its spec has no container`,
+  );
 }

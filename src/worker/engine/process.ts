@@ -23,8 +23,8 @@ import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
-import { containerSpecOf } from "./docker/container-config.ts";
 import {
+  containerSpecOf,
   exitOf,
   type Engine,
   type Exit,

@@ -24,6 +24,7 @@ import {
   ownNameservers,
   type JoinedNetwork,
 } from "./joined-networks.ts";
+import { containerSpecOf } from "../engine.ts";
 
 /** Identifies the daemon that owns a container, because several nodes may share one engine. */
 export const OWNER_LABEL = "io.skein.owner";
@@ -72,16 +73,6 @@ export function containerConfig(
     HostConfig: hostConfig(task, spec, files, joined),
     NetworkingConfig: networkingConfig(joined),
   });
-}
-
-/** Throws if the task is not a container task. */
-export function containerSpecOf(task: Task): ContainerSpec {
-  const spec = task.spec?.container;
-  if (spec !== undefined) return spec;
-  throw new OperationalError(
-    "invalidArgument",
-    `Cannot run task "${task.id}": its spec has no container`,
-  );
 }
 
 /** Rejects unsupported settings instead of silently dropping them. */

@@ -10,13 +10,14 @@ import { taskName } from "../../../model/task/task-name.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { AttachedContainers } from "./attached-containers.ts";
-import { OWNER_LABEL, containerConfig, containerSpecOf, graceSeconds } from "./container-config.ts";
+import { containerConfig, graceSeconds } from "./container-config.ts";
 import { DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { logLines, logsQuery } from "../docker-logs.ts";
 import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
-import { containerView, nodeDescription, type ContainerView } from "./docker-views.ts";
+import { nodeDescription, type ContainerView } from "./docker-views.ts";
 import {
+  containerSpecOf,
   exitOf,
   isTemporary,
   type Engine,
@@ -27,6 +28,7 @@ import {
 } from "../engine.ts";
 import { ImagePulls, isImmutable } from "./image-pulls.ts";
 import { MemoryFiles } from "../memory-files.ts";
+import { ContainerWatch } from "./container-watch.ts";
 
 export interface DockerOptions {
   readonly socketPath: string;
@@ -50,8 +52,6 @@ export interface DockerOptions {
 
 /** Added to the grace period for the timeout of a stop request, to allow for the final SIGKILL. */
 const STOP_SLACK_MS = 30_000;
-/** Delay before a killed container is inspected again for the OOM flag. */
-const OOM_RECHECK_MS = 500;
 /** Assumed grace period when the container's own stop timeout is unknown. */
 const UNKNOWN_GRACE_MS = 600_000;
 
@@ -69,14 +69,13 @@ export class DockerEngine implements Engine {
   readonly #onStarted: DockerOptions["onStarted"];
   readonly networks: DockerNetworks;
   readonly #attached: AttachedContainers;
-  readonly #clock: Clock;
+  readonly #containers: ContainerWatch;
   readonly #lifetime = new AbortController();
   readonly #eventLoop: Promise<void>;
 
   constructor(options: DockerOptions) {
     const { socketPath, owner, memoryDirectory, clock, log } = options;
     this.#owner = owner;
-    this.#clock = clock;
     this.#onStarted = options.onStarted;
     this.#log = log.child("engine");
     this.#http = new DockerHttp({ socketPath, clock });
@@ -86,6 +85,13 @@ export class DockerEngine implements Engine {
       clock,
       log: this.#log,
       onLost: () => options.onDisconnected?.(),
+    });
+    this.#containers = new ContainerWatch({
+      http: this.#http,
+      events: this.#events,
+      owner,
+      clock,
+      shutDown: (task, signal) => this.shutDown(task, signal),
     });
     this.networks = new DockerNetworks(this.#http, owner);
     this.#attached = new AttachedContainers(this.#http, this.networks);
@@ -125,7 +131,8 @@ export class DockerEngine implements Engine {
     }));
     const joined = await this.networks.joinedBy(task, signal);
     const config = containerConfig(task, this.#owner, files, joined);
-    const existing = (await this.#find(task, signal)) ?? (await this.#create(task, config, signal));
+    const existing =
+      (await this.#containers.find(task, signal)) ?? (await this.#create(task, config, signal));
     // Creation connects only the first network, and an earlier attempt may have stopped there.
     if (joined.length > 1) await this.networks.join(existing.id, joined, signal);
   }
@@ -138,9 +145,9 @@ export class DockerEngine implements Engine {
       }
       return;
     }
-    const container = await this.#get(task, signal);
+    const container = await this.#containers.get(task, signal);
     if (container.phase === "created") await this.#startContainer(container, signal);
-    const now = await this.#observe(task, ({ health }) => health !== "starting", signal);
+    const now = await this.#containers.observe(task, ({ health }) => health !== "starting", signal);
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
     if (error !== undefined) throw new OperationalError("failedPrecondition", error);
@@ -149,10 +156,10 @@ export class DockerEngine implements Engine {
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.wait(attachedId, signal);
-    const ended = await this.#observe(task, () => false, signal);
+    const ended = await this.#containers.observe(task, () => false, signal);
     if (ended.phase === "ended") {
       const { exitCode, cause } = mayBeOutOfMemory(task, ended)
-        ? await this.#recheckExit(task, ended, signal)
+        ? await this.#containers.recheckExit(task, ended, signal)
         : ended;
       return exitOf(exitCode, cause);
     }
@@ -165,7 +172,7 @@ export class DockerEngine implements Engine {
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.leave(attachedId, task, signal);
-    const container = await this.#find(task, signal);
+    const container = await this.#containers.find(task, signal);
     // Stop a created container too: a crashed daemon may have left a start request in flight.
     if (container !== undefined && container.phase !== "ended") {
       await this.#stop(container.id, graceSeconds(containerSpecOf(task)), signal);
@@ -176,7 +183,7 @@ export class DockerEngine implements Engine {
     const { wake, release } = this.#events.watch(taskId);
     try {
       for (;;) {
-        const containers = await this.#listOwn([`${TASK_ID_LABEL}=${taskId}`], signal);
+        const containers = await this.#containers.listOwn([`${TASK_ID_LABEL}=${taskId}`], signal);
         let allGone = true;
         for (const { id, running } of containers) {
           if (running) await this.#stop(id, undefined, signal);
@@ -195,11 +202,11 @@ export class DockerEngine implements Engine {
   }
 
   async inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
-    return (await this.#find(task, signal))?.status;
+    return (await this.#containers.find(task, signal))?.status;
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineTask[]> {
-    const containers = await this.#listOwn([], signal);
+    const containers = await this.#containers.listOwn([], signal);
     return containers.map(({ taskId, running }) => ({ taskId, running }));
   }
 
@@ -210,8 +217,8 @@ export class DockerEngine implements Engine {
   ): AsyncGenerator<LogLine> {
     const query = logsQuery(options);
     const id = options.follow
-      ? await this.#awaitStart(task, signal)
-      : (await this.#find(task, signal))?.id;
+      ? await this.#containers.awaitStart(task, signal)
+      : (await this.#containers.find(task, signal))?.id;
     if (id === undefined) {
       // A task that has not started has no output.
       if ((task.status?.state ?? TaskState.NEW) < TaskState.STARTING) return;
@@ -228,103 +235,6 @@ export class DockerEngine implements Engine {
     await this.#eventLoop;
   }
 
-  /** Waits until the container has started, and returns its id. */
-  async #awaitStart(task: Task, signal: AbortSignal): Promise<string> {
-    const { wake, release } = this.#events.watch(task.id);
-    try {
-      for (;;) {
-        const container = await this.#find(task, signal);
-        if (container !== undefined && container.phase !== "created") return container.id;
-        await wake.wait(signal);
-        signal.throwIfAborted();
-      }
-    } finally {
-      release();
-    }
-  }
-
-  /**
-   * Waits until `isSatisfied` returns true or the container is not running. Stops an unhealthy
-   * container.
-   */
-  async #observe(
-    task: Task,
-    isSatisfied: (container: ContainerView) => boolean,
-    signal: AbortSignal,
-  ): Promise<ContainerView> {
-    const { wake, release } = this.#events.watch(task.id);
-    try {
-      for (;;) {
-        const container = await this.#tryGet(task, signal);
-        if (container?.health === "unhealthy" && container.phase === "running") {
-          await this.shutDown(task, signal);
-          continue;
-        }
-        const isDone =
-          container !== undefined && (container.phase !== "running" || isSatisfied(container));
-        if (isDone) return container;
-        await wake.wait(signal);
-        signal.throwIfAborted();
-      }
-    } finally {
-      release();
-    }
-  }
-
-  /** The engine often receives the OOM event only after the exit event. */
-  async #recheckExit(
-    task: Task,
-    ended: ContainerView,
-    signal: AbortSignal,
-  ): Promise<ContainerView> {
-    await this.#clock.sleep(OOM_RECHECK_MS, signal);
-    signal.throwIfAborted();
-    // Fall back to the first result if the container or the engine is gone.
-    return (await this.#find(task, signal).catch(() => undefined)) ?? ended;
-  }
-
-  /** Returns undefined while the engine is unreachable. A reconnect wakes all watchers. */
-  async #tryGet(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
-    try {
-      return await this.#get(task, signal);
-    } catch (error) {
-      if (signal.aborted || !isTemporary(error)) throw error;
-      return undefined;
-    }
-  }
-
-  async #get(task: Task, signal: AbortSignal): Promise<ContainerView> {
-    const container = await this.#find(task, signal);
-    if (container !== undefined) return container;
-    throw new OperationalError("notFound", `No such container: ${taskName(task)}`);
-  }
-
-  async #find(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
-    try {
-      const path = `/containers/${encodeURIComponent(taskName(task))}/json`;
-      const container = containerView(await this.#http.call({ path }, signal), TASK_ID_LABEL);
-      return container.taskId === task.id ? container : undefined;
-    } catch (error) {
-      if (errorCodeOf(error) === "notFound") return undefined;
-      throw error;
-    }
-  }
-
-  /** Lists this daemon's containers that have all of `labels`. */
-  async #listOwn(
-    labels: readonly string[],
-    signal: AbortSignal,
-  ): Promise<(EngineTask & { id: string })[]> {
-    const filters = JSON.stringify({ label: [`${OWNER_LABEL}=${this.#owner}`, ...labels] });
-    const path = pathOf("/containers/json", { all: "true", filters });
-    const containers = await this.#http.call({ path }, signal);
-    return containers.items().map((container) => ({
-      id: container.at("Id").text(),
-      taskId: container.at("Labels", TASK_ID_LABEL).text(),
-      running: ["running", "paused", "restarting"].includes(container.at("State").text()),
-    }));
-  }
-
   async #create(
     task: Task,
     config: Readonly<Record<string, unknown>>,
@@ -338,7 +248,7 @@ export class DockerEngine implements Engine {
     } catch (error) {
       // An earlier attempt may have created the container although its response was lost.
       const isTaken = errorCodeOf(error) === "alreadyExists";
-      const existing = isTaken ? await this.#find(task, signal) : undefined;
+      const existing = isTaken ? await this.#containers.find(task, signal) : undefined;
       if (existing !== undefined) return existing;
       if (pullFailure !== undefined && errorCodeOf(error) === "notFound") {
         const text = `${messageOf(error)} (it could not be pulled: ${pullFailure})`;

@@ -1,0 +1,123 @@
+import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import type { Task } from "../../../model/generated/types.ts";
+import { taskName } from "../../../model/task/task-name.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { OWNER_LABEL } from "./container-config.ts";
+import { type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
+import { type DockerHttp, pathOf } from "./docker-http.ts";
+import { containerView, type ContainerView } from "./docker-views.ts";
+import { isTemporary, type EngineTask } from "../engine.ts";
+
+export interface ContainerWatchDeps {
+  readonly http: DockerHttp;
+  readonly events: DockerEvents;
+  readonly owner: string;
+  readonly clock: Clock;
+  /** Stops a task whose container has become unhealthy. */
+  readonly shutDown: (task: Task, signal: AbortSignal) => Promise<void>;
+}
+
+/** Delay before a killed container is inspected again for the OOM flag. */
+const OOM_RECHECK_MS = 500;
+
+/** Finds the containers of tasks and waits for their state to change. */
+export class ContainerWatch {
+  readonly #deps: ContainerWatchDeps;
+
+  constructor(deps: ContainerWatchDeps) {
+    this.#deps = deps;
+  }
+
+  async find(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
+    try {
+      const path = `/containers/${encodeURIComponent(taskName(task))}/json`;
+      const container = containerView(await this.#deps.http.call({ path }, signal), TASK_ID_LABEL);
+      return container.taskId === task.id ? container : undefined;
+    } catch (error) {
+      if (errorCodeOf(error) === "notFound") return undefined;
+      throw error;
+    }
+  }
+
+  async get(task: Task, signal: AbortSignal): Promise<ContainerView> {
+    const container = await this.find(task, signal);
+    if (container !== undefined) return container;
+    throw new OperationalError("notFound", `No such container: ${taskName(task)}`);
+  }
+
+  /** Lists this daemon's containers that have all of `labels`. */
+  async listOwn(
+    labels: readonly string[],
+    signal: AbortSignal,
+  ): Promise<(EngineTask & { id: string })[]> {
+    const filters = JSON.stringify({ label: [`${OWNER_LABEL}=${this.#deps.owner}`, ...labels] });
+    const path = pathOf("/containers/json", { all: "true", filters });
+    const containers = await this.#deps.http.call({ path }, signal);
+    return containers.items().map((container) => ({
+      id: container.at("Id").text(),
+      taskId: container.at("Labels", TASK_ID_LABEL).text(),
+      running: ["running", "paused", "restarting"].includes(container.at("State").text()),
+    }));
+  }
+
+  /** Waits until the container has started, and returns its id. */
+  async awaitStart(task: Task, signal: AbortSignal): Promise<string> {
+    const { wake, release } = this.#deps.events.watch(task.id);
+    try {
+      for (;;) {
+        const container = await this.find(task, signal);
+        if (container !== undefined && container.phase !== "created") return container.id;
+        await wake.wait(signal);
+        signal.throwIfAborted();
+      }
+    } finally {
+      release();
+    }
+  }
+
+  /**
+   * Waits until `isSatisfied` returns true or the container is not running. Stops an unhealthy
+   * container.
+   */
+  async observe(
+    task: Task,
+    isSatisfied: (container: ContainerView) => boolean,
+    signal: AbortSignal,
+  ): Promise<ContainerView> {
+    const { wake, release } = this.#deps.events.watch(task.id);
+    try {
+      for (;;) {
+        const container = await this.#tryGet(task, signal);
+        if (container?.health === "unhealthy" && container.phase === "running") {
+          await this.#deps.shutDown(task, signal);
+          continue;
+        }
+        const isDone =
+          container !== undefined && (container.phase !== "running" || isSatisfied(container));
+        if (isDone) return container;
+        await wake.wait(signal);
+        signal.throwIfAborted();
+      }
+    } finally {
+      release();
+    }
+  }
+
+  /** The engine often receives the OOM event only after the exit event. */
+  async recheckExit(task: Task, ended: ContainerView, signal: AbortSignal): Promise<ContainerView> {
+    await this.#deps.clock.sleep(OOM_RECHECK_MS, signal);
+    signal.throwIfAborted();
+    // Fall back to the first result if the container or the engine is gone.
+    return (await this.find(task, signal).catch(() => undefined)) ?? ended;
+  }
+
+  /** Returns undefined while the engine is unreachable. A reconnect wakes all watchers. */
+  async #tryGet(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
+    try {
+      return await this.get(task, signal);
+    } catch (error) {
+      if (signal.aborted || !isTemporary(error)) throw error;
+      return undefined;
+    }
+  }
+}
