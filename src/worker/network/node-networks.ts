@@ -1,5 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import { messageOf } from "../../base/errors.ts";
 import type { NetworkFinding, OverlayChange } from "../../model/generated/types.ts";
 import type { Log } from "../../system/log.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
@@ -7,16 +7,13 @@ import { Wake } from "../../system/async/wake.ts";
 import type { StandaloneContainers, AttachedContainer } from "../engine/engine-networks.ts";
 import { isIpv6 } from "../overlay/addresses.ts";
 import { proxiedPorts } from "../overlay/balancers.ts";
-import { TUNNEL_PREFIX, type NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayNames } from "../overlay/dns/overlay-names.ts";
 import { OverlayPlan, type PlanChange } from "../overlay/overlay-plan.ts";
-import { wireGuardDevice } from "../overlay/wireguard-plan.ts";
 import { ConntrackCleaner } from "./sync/conntrack-cleaner.ts";
 import { ContainerFinder } from "./sync/container-finder.ts";
 import { MeshSync } from "./sync/mesh-sync.ts";
 import { PendingNames } from "./dns/pending-names.ts";
 import { checkNetwork } from "./network-check.ts";
-import { dropNetwork, syncNetwork, type SyncDeps, type HostState } from "./sync/network-sync.ts";
 import type { DnsClient } from "./dns/name-server.ts";
 import type { NodeNetworksDeps } from "./node-networks-deps.ts";
 import { PendingChanges } from "./sync/pending-changes.ts";
@@ -25,6 +22,7 @@ import { RulesSync } from "./sync/rules-sync.ts";
 import { SubnetGuard } from "./sync/subnet-guard.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { WireGuardSync, type Encryption } from "./sync/wireguard-sync.ts";
+import { LinkSync } from "./sync/link-sync.ts";
 
 /** The latest network version applied on this node. */
 export interface AppliedState {
@@ -51,7 +49,7 @@ const MAX_WAIT_MS = 1_500;
 export class NodeNetworks {
   readonly #deps: NodeNetworksDeps;
   readonly #log: Log;
-  readonly #syncDeps: SyncDeps;
+  readonly #links: LinkSync;
   readonly #plan: OverlayPlan;
   readonly #repairs: Repairs;
   readonly #rules: RulesSync;
@@ -67,8 +65,6 @@ export class NodeNetworks {
   /** Planned changes that are not applied yet. A failed pass leaves them for the next pass. */
   #pending = new PendingChanges();
   readonly #finder: ContainerFinder;
-  readonly #up = new Map<string, NetworkPlan>();
-  readonly #failed = new Map<string, string>();
   #hasPlan = false;
   #isUnsupported = false;
   #resyncAtMs = 0;
@@ -84,14 +80,24 @@ export class NodeNetworks {
     this.#log = deps.log.child("networks");
     this.#repairs = new Repairs(this.#log);
     const { kernel, engine, nodeId } = deps;
-    this.#syncDeps = { kernel, engine, repairs: this.#repairs, alias: `skein ${nodeId}` };
+    const syncDeps = { kernel, engine, repairs: this.#repairs, alias: `skein ${nodeId}` };
     const { entropy } = deps;
-    this.#wireGuard = new WireGuardSync({ ...this.#syncDeps, entropy, log: this.#log, nodeId });
+    this.#wireGuard = new WireGuardSync({ ...syncDeps, entropy, log: this.#log, nodeId });
     this.#plan = new OverlayPlan(nodeId);
     this.#rules = new RulesSync(kernel, this.#repairs);
     this.#conntrack = new ConntrackCleaner(kernel, this.#log);
     const managers = (): readonly string[] => this.#managers();
     this.#guard = new SubnetGuard({ kernel, engine, log: this.#log, managers });
+    this.#links = new LinkSync({
+      ...syncDeps,
+      log: this.#log,
+      nodeId,
+      nodeAddress: deps.nodeAddress,
+      plan: this.#plan,
+      guard: this.#guard,
+      wireGuard: this.#wireGuard,
+      onConflictsChanged: () => this.#wake.set(),
+    });
     this.#mesh = new MeshSync(kernel, this.#repairs, this.#log, nodeId);
     const { clock } = deps;
     const onFound = (): void => this.#wake.set();
@@ -110,7 +116,7 @@ export class NodeNetworks {
   check(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]> {
     const { kernel, probe } = this.#deps;
     const failure = (id: string): string | undefined =>
-      this.#applied?.failed[id] ?? (this.#up.has(id) ? undefined : "it is not up yet");
+      this.#applied?.failed[id] ?? (this.#links.up.has(id) ? undefined : "it is not up yet");
     const [plan, rules, guard] = [this.#plan, this.#rules, this.#guard];
     return checkNetwork({ kernel, probe, plan, rules, guard, failure }, networkId, signal);
   }
@@ -168,7 +174,11 @@ export class NodeNetworks {
    * them would cut this node off.
    */
   async ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
-    while (!this.#isUnsupported && !networkIds.every((id) => this.#up.has(id)) && !signal.aborted) {
+    while (
+      !this.#isUnsupported &&
+      !networkIds.every((id) => this.#links.up.has(id)) &&
+      !signal.aborted
+    ) {
       this.#guard.refuseBlocked(networkIds);
       await this.#condition.wait(signal);
     }
@@ -222,15 +232,9 @@ export class NodeNetworks {
 
   /** Removes all networks, interfaces and rules after this node has left the swarm. */
   async clear(signal: AbortSignal): Promise<void> {
-    for (const { networkId, bridge } of await this.#syncDeps.engine.list(signal)) {
-      const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
-      await dropNetwork(this.#syncDeps, networkId, tunnel, bridge, signal);
-    }
-    const emptyPlan = new OverlayPlan(this.#deps.nodeId);
-    await this.#syncDeps.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
-    await this.#syncWireGuard(emptyPlan, signal);
+    await this.#links.clear(signal);
     this.#mesh.invalidate();
-    await this.#mesh.apply(emptyPlan, [], signal);
+    await this.#mesh.apply(new OverlayPlan(this.#deps.nodeId), [], signal);
   }
 
   async #waitBriefly(done: () => boolean, signal: AbortSignal): Promise<void> {
@@ -277,15 +281,15 @@ export class NodeNetworks {
     const pending = this.#pending;
     this.#finder.drainInto(this.#rules);
     if (!this.#hasPlan) {
-      await this.#undoCutOff(signal);
+      await this.#links.undoCutOff(signal);
       return true; // Keep existing networks until a manager sends the state.
     }
-    await this.#syncNetworks(pending, false, signal);
+    await this.#links.sync(pending, false, signal);
     await this.#applyMesh(pending.mesh, signal);
     await this.#rules.apply(this.#plan, pending.balancers, signal);
     this.#pending = new PendingChanges();
     await this.#deps.onMeshPorts?.(this.#portsWithoutIpv6());
-    const unserved = await this.#deps.onNetworks([...this.#up.values()]);
+    const unserved = await this.#deps.onNetworks([...this.#links.up.values()]);
     this.#pendingNames.allApplied();
     // Acknowledge only once all containers are known: rules from before a restart may still route
     // to stopping tasks.
@@ -321,7 +325,7 @@ export class NodeNetworks {
     if (isIdle()) await this.#mesh.recordFingerprint(signal);
     await this.#rules.recordFingerprints(isIdle, signal);
     if (clock.monotonicMs() < this.#resyncAtMs || !isIdle()) return;
-    await this.#syncNetworks(new PendingChanges(), true, signal);
+    await this.#links.sync(new PendingChanges(), true, signal);
     if (isIdle()) await this.#mesh.check(this.#guard.meshOf(this.#plan), signal);
     if (!(await this.#rules.check(this.#plan, isIdle, signal))) return;
     this.#resyncAtMs = clock.monotonicMs() + RESYNC_INTERVAL_MS;
@@ -350,138 +354,12 @@ export class NodeNetworks {
     this.#condition.changed();
   }
 
-  /**
-   * Fully syncs the changed networks, or all networks on a resync. For the others, applies only the
-   * changed tunnel entries.
-   */
-  async #syncNetworks(
-    pending: PendingChanges,
-    isResync: boolean,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const isDue = ({ id }: NetworkPlan): boolean =>
-      isResync || pending.networks.has(id) || this.#up.has(id) === this.#guard.isBlocked(id);
-    let due = [...this.#plan.networks.values()].filter(isDue);
-    const gone = [...this.#up.keys()].filter((id) => !this.#plan.networks.has(id));
-    for (const id of gone) this.#up.delete(id);
-    const hasChanges = due.length > 0 || gone.length > 0 || pending.wireGuard;
-    const isFailed = [...this.#failed.keys()].some((id) => !this.#guard.isBlocked(id));
-    if (isResync || hasChanges || isFailed) {
-      const { seen: host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
-      // The mesh also depends on subnet conflicts, so request another pass.
-      if (await this.#guard.check(this.#plan, host, signal)) this.#wake.set();
-      await this.#dropStrays(host, signal);
-      due = [...this.#plan.networks.values()].filter(
-        (each) => (isRecreated && each.encryption !== undefined) || isDue(each),
-      );
-      for (const plan of due)
-        await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
-    }
-    const renewed = new Set(due.map(({ id }) => id));
-    const rest = [...this.#up.values()].filter(({ id }) => !renewed.has(id));
-    const change = pending.entries(new Set(rest.map(({ tunnel }) => tunnel)));
-    if (change.put.length === 0 && change.removed.length === 0) return;
-    try {
-      await this.#syncDeps.kernel.changeEntries(change, signal);
-    } catch {
-      signal.throwIfAborted();
-      // A tunnel was modified externally. Sync all of them.
-      const host = await this.#readHost(signal);
-      for (const plan of rest) await this.#syncNetwork(plan, host, false, signal);
-    }
-  }
-
-  /**
-   * Returns the resulting host state. If the interface was recreated, encrypted tunnels must be
-   * recreated too.
-   */
-  async #syncWireGuard(
-    plan: OverlayPlan,
-    signal: AbortSignal,
-  ): Promise<{ seen: HostState; isRecreated: boolean }> {
-    const host = await this.#readHost(signal);
-    const isRecreated = await this.#wireGuard.sync(plan.wireGuard(), host, signal);
-    const after = isRecreated ? await this.#readHost(signal) : host;
-    return { seen: { ...after, unencrypted: this.#wireGuard.failure }, isRecreated };
-  }
-
-  async #syncNetwork(
-    plan: NetworkPlan,
-    host: HostState,
-    changed: boolean,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const desired = this.#plan.entries().filter(({ device }) => device === plan.tunnel);
-    const wasUp = this.#up.has(plan.id) && !changed;
-    try {
-      this.#guard.refuseBlocked([plan.id]);
-      await syncNetwork(this.#syncDeps, plan, desired, host, wasUp, signal);
-      if (!this.#up.has(plan.id)) this.#log.info("network is up", { network: plan.name });
-      this.#up.set(plan.id, plan);
-      this.#failed.delete(plan.id);
-    } catch (error) {
-      signal.throwIfAborted();
-      const reason = messageOf(error);
-      if (this.#failed.get(plan.id) !== reason) {
-        this.#log.warn("network is not up", { network: plan.name, reason });
-      }
-      this.#up.delete(plan.id);
-      this.#failed.set(plan.id, reason);
-    }
-  }
-
-  /** Removes bridges that cut this node off. They may be the reason why no manager is reachable. */
-  async #undoCutOff(signal: AbortSignal): Promise<void> {
-    try {
-      await this.#guard.check(this.#plan, await this.#readHost(signal), signal);
-    } catch {
-      signal.throwIfAborted(); // The engine may come up later than this daemon.
-    }
-  }
-
-  async #readHost(signal: AbortSignal): Promise<HostState> {
-    const { kernel, engine, nodeAddress } = this.#deps;
-    const local = nodeAddress();
-    return {
-      links: await kernel.links(signal),
-      held: await engine.list(signal),
-      underlayMtu: await kernel.underlayMtu(local, signal),
-      local,
-      unencrypted: this.#wireGuard.failure,
-    };
-  }
-
-  /** Removes the interfaces and bridges of networks that are no longer in the plan. */
-  async #dropStrays({ held, links }: HostState, signal: AbortSignal): Promise<void> {
-    const { networks } = this.#plan;
-    for (const id of [...this.#failed.keys()]) if (!networks.has(id)) this.#failed.delete(id);
-    const desired = new Set(
-      [...networks.values()].flatMap(({ tunnel, encryption }) => [tunnel, encryption?.device]),
-    );
-    for (const { name, alias } of links) {
-      if (alias !== this.#syncDeps.alias || desired.has(name)) continue;
-      await this.#syncDeps.kernel.removeLink(name, signal);
-    }
-    for (const { networkId, bridge } of held) {
-      if (networks.has(networkId)) continue;
-      const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
-      try {
-        await dropNetwork(this.#syncDeps, networkId, tunnel, bridge, signal);
-      } catch (error) {
-        signal.throwIfAborted();
-        // `permissionDenied` is expected while the network's containers are still stopping.
-        const reason = messageOf(error);
-        this.#failed.set(networkId, reason);
-        if (errorCodeOf(error) !== "permissionDenied")
-          this.#log.warn("cannot remove network", { networkId, reason });
-      }
-    }
-  }
-
   #recordApplied(unserved: ReadonlyMap<string, string>): void {
     const { networks, version } = this.#plan;
     const failed = new Map(
-      [...unserved, ...this.#failed, ...this.#rules.failures()].filter(([id]) => networks.has(id)),
+      [...unserved, ...this.#links.failed, ...this.#rules.failures()].filter(([id]) =>
+        networks.has(id),
+      ),
     );
     const mesh = this.#plan.meshNetwork;
     const meshFailure = this.#mesh.failure ?? this.#proxyFailures[0];

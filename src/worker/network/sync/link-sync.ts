@@ -1,0 +1,184 @@
+import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import type { Log } from "../../../system/log.ts";
+import { TUNNEL_PREFIX, type NetworkPlan } from "../../overlay/network-plan.ts";
+import { OverlayPlan } from "../../overlay/overlay-plan.ts";
+import { wireGuardDevice } from "../../overlay/wireguard-plan.ts";
+import { dropNetwork, syncNetwork, type SyncDeps, type HostState } from "./network-sync.ts";
+import type { PendingChanges } from "./pending-changes.ts";
+import type { SubnetGuard } from "./subnet-guard.ts";
+import type { WireGuardSync } from "./wireguard-sync.ts";
+
+export interface LinkSyncDeps extends SyncDeps {
+  readonly log: Log;
+  readonly nodeId: string;
+  readonly nodeAddress: () => string | undefined;
+  readonly plan: OverlayPlan;
+  readonly guard: SubnetGuard;
+  readonly wireGuard: WireGuardSync;
+  /** Called when the set of networks blocked by subnet conflicts changes. */
+  readonly onConflictsChanged: () => void;
+}
+
+/** Keeps the bridges, tunnels and tunnel entries of all networks in sync with the plan. */
+export class LinkSync {
+  readonly #deps: LinkSyncDeps;
+  readonly #log: Log;
+  readonly #plan: OverlayPlan;
+  readonly #guard: SubnetGuard;
+  readonly #wireGuard: WireGuardSync;
+  readonly #up = new Map<string, NetworkPlan>();
+  readonly #failed = new Map<string, string>();
+
+  constructor(deps: LinkSyncDeps) {
+    this.#deps = deps;
+    this.#log = deps.log;
+    this.#plan = deps.plan;
+    this.#guard = deps.guard;
+    this.#wireGuard = deps.wireGuard;
+  }
+
+  /** Networks that are up, by id. */
+  get up(): ReadonlyMap<string, NetworkPlan> {
+    return this.#up;
+  }
+
+  /** Error messages by network id. */
+  get failed(): ReadonlyMap<string, string> {
+    return this.#failed;
+  }
+
+  /**
+   * Fully syncs the changed networks, or all networks on a resync. For the others, applies only the
+   * changed tunnel entries.
+   */
+  async sync(pending: PendingChanges, isResync: boolean, signal: AbortSignal): Promise<void> {
+    const isDue = ({ id }: NetworkPlan): boolean =>
+      isResync || pending.networks.has(id) || this.#up.has(id) === this.#guard.isBlocked(id);
+    let due = [...this.#plan.networks.values()].filter(isDue);
+    const gone = [...this.#up.keys()].filter((id) => !this.#plan.networks.has(id));
+    for (const id of gone) this.#up.delete(id);
+    const hasChanges = due.length > 0 || gone.length > 0 || pending.wireGuard;
+    const isFailed = [...this.#failed.keys()].some((id) => !this.#guard.isBlocked(id));
+    if (isResync || hasChanges || isFailed) {
+      const { host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
+      // The mesh also depends on subnet conflicts, so request another pass.
+      if (await this.#guard.check(this.#plan, host, signal)) this.#deps.onConflictsChanged();
+      await this.#dropStrays(host, signal);
+      due = [...this.#plan.networks.values()].filter(
+        (each) => (isRecreated && each.encryption !== undefined) || isDue(each),
+      );
+      for (const plan of due)
+        await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
+    }
+    const renewed = new Set(due.map(({ id }) => id));
+    const rest = [...this.#up.values()].filter(({ id }) => !renewed.has(id));
+    const change = pending.entries(new Set(rest.map(({ tunnel }) => tunnel)));
+    if (change.put.length === 0 && change.removed.length === 0) return;
+    try {
+      await this.#deps.kernel.changeEntries(change, signal);
+    } catch {
+      signal.throwIfAborted();
+      // A tunnel was modified externally. Sync all of them.
+      const host = await this.#readHost(signal);
+      for (const plan of rest) await this.#syncNetwork(plan, host, false, signal);
+    }
+  }
+
+  /** Removes bridges that cut this node off. They may be the reason why no manager is reachable. */
+  async undoCutOff(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#guard.check(this.#plan, await this.#readHost(signal), signal);
+    } catch {
+      signal.throwIfAborted(); // The engine may come up later than this daemon.
+    }
+  }
+
+  /** Removes all bridges and tunnels, and the WireGuard interface with its rules. */
+  async clear(signal: AbortSignal): Promise<void> {
+    for (const { networkId, bridge } of await this.#deps.engine.list(signal)) {
+      const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
+      await dropNetwork(this.#deps, networkId, tunnel, bridge, signal);
+    }
+    const emptyPlan = new OverlayPlan(this.#deps.nodeId);
+    await this.#deps.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
+    await this.#syncWireGuard(emptyPlan, signal);
+  }
+
+  /**
+   * Returns the resulting host state. If the interface was recreated, encrypted tunnels must be
+   * recreated too.
+   */
+  async #syncWireGuard(
+    plan: OverlayPlan,
+    signal: AbortSignal,
+  ): Promise<{ host: HostState; isRecreated: boolean }> {
+    const host = await this.#readHost(signal);
+    const isRecreated = await this.#wireGuard.sync(plan.wireGuard(), host, signal);
+    const after = isRecreated ? await this.#readHost(signal) : host;
+    return { host: { ...after, unencrypted: this.#wireGuard.failure }, isRecreated };
+  }
+
+  async #syncNetwork(
+    plan: NetworkPlan,
+    host: HostState,
+    changed: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const desired = this.#plan.entries().filter(({ device }) => device === plan.tunnel);
+    const wasUp = this.#up.has(plan.id) && !changed;
+    try {
+      this.#guard.refuseBlocked([plan.id]);
+      await syncNetwork(this.#deps, plan, desired, host, wasUp, signal);
+      if (!this.#up.has(plan.id)) this.#log.info("network is up", { network: plan.name });
+      this.#up.set(plan.id, plan);
+      this.#failed.delete(plan.id);
+    } catch (error) {
+      signal.throwIfAborted();
+      const reason = messageOf(error);
+      if (this.#failed.get(plan.id) !== reason) {
+        this.#log.warn("network is not up", { network: plan.name, reason });
+      }
+      this.#up.delete(plan.id);
+      this.#failed.set(plan.id, reason);
+    }
+  }
+
+  async #readHost(signal: AbortSignal): Promise<HostState> {
+    const { kernel, engine, nodeAddress } = this.#deps;
+    const local = nodeAddress();
+    return {
+      links: await kernel.links(signal),
+      held: await engine.list(signal),
+      underlayMtu: await kernel.underlayMtu(local, signal),
+      local,
+      unencrypted: this.#wireGuard.failure,
+    };
+  }
+
+  /** Removes the interfaces and bridges of networks that are no longer in the plan. */
+  async #dropStrays({ held, links }: HostState, signal: AbortSignal): Promise<void> {
+    const { networks } = this.#plan;
+    for (const id of [...this.#failed.keys()]) if (!networks.has(id)) this.#failed.delete(id);
+    const desired = new Set(
+      [...networks.values()].flatMap(({ tunnel, encryption }) => [tunnel, encryption?.device]),
+    );
+    for (const { name, alias } of links) {
+      if (alias !== this.#deps.alias || desired.has(name)) continue;
+      await this.#deps.kernel.removeLink(name, signal);
+    }
+    for (const { networkId, bridge } of held) {
+      if (networks.has(networkId)) continue;
+      const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
+      try {
+        await dropNetwork(this.#deps, networkId, tunnel, bridge, signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        // `permissionDenied` is expected while the network's containers are still stopping.
+        const reason = messageOf(error);
+        this.#failed.set(networkId, reason);
+        if (errorCodeOf(error) !== "permissionDenied")
+          this.#log.warn("cannot remove network", { networkId, reason });
+      }
+    }
+  }
+}
