@@ -1,22 +1,9 @@
 import test from "ava";
 import { makeOverlayPort } from "../../../src/model/generated/types.ts";
-import { NodeNetworks } from "../../../src/worker/network/node-networks.ts";
 import { CONTAINER_TABLE } from "../../../src/worker/overlay/container-rules.ts";
 import { meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
-import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../sim/kernel.ts";
-import { forSeeds } from "../../support/seeds.ts";
-import {
-  ME,
-  Machine,
-  container,
-  encrypted,
-  endpoint,
-  keyOf,
-  network,
-  peer,
-  service,
-} from "./machine.ts";
+import { ME, Machine, container, encrypted, endpoint, network, service } from "./machine.ts";
 
 test("NodeNetworks: applies the plan to the kernel, the engine and containers", async (t) => {
   const machine = new Machine();
@@ -178,84 +165,6 @@ test("NodeNetworks: delays DNS answers for pending names but not for known names
   await machine.stop();
 });
 
-test("NodeNetworks: a restart rewrites only the rules", async (t) => {
-  const machine = new Machine();
-  await machine.say({
-    complete: true,
-    networks: [network(1)],
-    services: [service(1)],
-    endpoints: [endpoint(1, 1)],
-  });
-  await machine.sim.advance(500);
-  const links = [...machine.host.links.values()];
-  const before = machine.host.changeCount;
-
-  await machine.restart();
-  await machine.sim.advance(500);
-
-  t.deepEqual([...machine.host.links.values()], links);
-  t.is(machine.host.changeCount - before, 1, "the mesh's empty table alone");
-  t.deepEqual(machine.networks.repaired, {});
-  await machine.stop();
-});
-
-test("NodeNetworks: restores deleted tunnels, entries and rules, and counts the repairs", async (t) => {
-  const machine = new Machine();
-  await machine.say({
-    complete: true,
-    networks: [network(1), network(2, true)],
-    services: [service(1), service(2)],
-    endpoints: [endpoint(1, 1), endpoint(2, 1)],
-  });
-  machine.host.startContainer(container("c1", 20, 1));
-  await machine.sim.advance(500);
-
-  machine.host.links.delete("skv4098");
-  machine.host.entries.delete("skv4098");
-  machine.host.entries.get("skv4099")?.clear();
-  machine.host.host.drop(meshTable(ME));
-  machine.host.containers.get("c1")?.rules.drop(CONTAINER_TABLE);
-  await machine.sim.advance(20_000);
-
-  const { actual, wanted } = machine.compare();
-  t.deepEqual(actual, wanted);
-  t.deepEqual(machine.networks.repaired, { tunnels: 1, entries: 2, mesh: 1, containers: 1 });
-  await machine.stop();
-});
-
-test("NodeNetworks: restores a modified bridge and counts the repair", async (t) => {
-  const machine = new Machine();
-  await machine.say({ complete: true, networks: [network(1)] });
-  await machine.sim.advance(500);
-  const intact = machine.host.links.get("skb4098")!;
-  const changes: Partial<typeof intact>[] = [
-    ...[{ up: false }, { mac: "02:00:00:00:00:01" }, { mtu: 576 }],
-    ...[{ addresses: [] }, { admitsMesh: false }],
-  ];
-  for (const [at, change] of changes.entries()) {
-    machine.host.links.set("skb4098", { ...intact, ...change });
-    await machine.sim.advance(20_000);
-    t.deepEqual(machine.host.links.get("skb4098"), intact, JSON.stringify(change));
-    t.deepEqual(machine.networks.repaired, { bridges: at + 1 });
-  }
-  await machine.stop();
-});
-
-test("NodeNetworks: incoming changes do not postpone the resync", async (t) => {
-  const machine = new Machine();
-  await machine.say({ complete: true, networks: [network(1)] });
-  await machine.sim.advance(14_500);
-  await machine.say({ endpoints: [endpoint(1, 1)] });
-  await machine.sim.advance(100);
-
-  machine.host.links.delete("skv4098");
-  machine.host.entries.delete("skv4098");
-  await machine.sim.advance(1_500);
-
-  t.deepEqual(machine.networks.repaired, { tunnels: 1 });
-  await machine.stop();
-});
-
 test("NodeNetworks: cleans up the last network once its containers have stopped", async (t) => {
   const machine = new Machine();
   await machine.say({
@@ -329,76 +238,3 @@ test("NodeNetworks: a slow container inspect does not delay the removal of a dea
   t.deepEqual(actual, wanted, "and the container gets its rules in the end");
   await machine.stop();
 });
-
-test("NodeNetworks: changes nothing before the first message from a manager", async (t) => {
-  const machine = new Machine();
-  await machine.say({ complete: true, networks: [network(1)] });
-  await machine.sim.advance(500);
-  await machine.stop();
-  const silent = new SimHostNetworks(machine.sim.fork("other"));
-  for (const [key, link] of machine.host.links) silent.links.set(key, link);
-  const process = machine.sim.process("w2");
-  const life = new AbortController();
-  const networks = new NodeNetworks({
-    kernel: new SimKernel(silent, process),
-    engine: new SimEngineNetworks(silent, process),
-    clock: process.clock,
-    entropy: process.entropy,
-    log: process.log,
-    nodeId: ME,
-    nodeAddress: () => undefined,
-    onNetworks: async () => new Map(),
-  });
-  const running = networks.run(life.signal);
-  await machine.sim.advance(60_000);
-
-  t.is(silent.changeCount, 0);
-  t.is(silent.links.size, 2);
-  life.abort();
-  await machine.sim.advance(1_000);
-  await running;
-});
-
-test("NodeNetworks: converges on the latest plan under random changes and faults", (t) =>
-  forSeeds(t, 30, async (seed) => {
-    const machine = new Machine(seed);
-    const { prng } = machine.sim;
-    machine.host.failureRate = 0.05;
-    await machine.say({ complete: true, networks: [network(0, true)] });
-    for (let step = 0; step < 40; step++) {
-      const at = prng.below(3);
-      const task = prng.below(6);
-      const happenings: readonly (() => Promise<void> | void)[] = [
-        () => machine.say({ networks: [at === 2 ? encrypted(2) : network(at, at === 0)] }),
-        () =>
-          machine.say({ peers: [peer(at, `n${2 + prng.below(2)}`, keyOf(prng.pick(["B", "C"])))] }),
-        () => machine.say({ removedPeers: [`net${at}/n${2 + prng.below(2)}`] }),
-        () => machine.host.removeLink("skwn1"),
-        () => machine.host.host.drop(wireGuardTable(ME)),
-        () => machine.say({ removedNetworks: [`net${at}`] }),
-        () =>
-          machine.say({
-            endpoints: [endpoint(at, task, `n${1 + prng.below(3)}`, prng.chance(0.7))],
-          }),
-        () => machine.say({ removedEndpoints: [`net${at}/task${task}`] }),
-        () => machine.say({ services: [service(at)] }),
-        () => machine.say({ removedServices: [`net${at}/svc`] }),
-        () => machine.host.startContainer(container(`c${task}`, 20 + task + 10 * at, at)),
-        () => machine.host.stopContainer(`c${task}`),
-        () => void machine.host.links.delete(`skv${4097 + at}`),
-        () => machine.host.host.drop(meshTable(ME)),
-        () => machine.host.entries.get(`skv${4097 + at}`)?.clear(),
-        () => machine.restart(),
-      ];
-      await prng.pick(happenings)();
-      await machine.sim.advance(prng.below(300));
-    }
-    machine.host.failureRate = 0;
-    // Connected containers would block the removal of deleted networks.
-    for (const id of [...machine.host.containers.keys()]) machine.host.stopContainer(id);
-    await machine.sim.advance(40_000);
-
-    const { actual, wanted } = machine.compare();
-    t.deepEqual(actual, wanted);
-    await machine.stop();
-  }));
