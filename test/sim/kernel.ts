@@ -105,7 +105,7 @@ export class SimKernel implements Kernel {
     this.wireGuard = new SimWireGuard(host, process);
   }
 
-  lack(): Promise<string | undefined> {
+  unsupportedReason(): Promise<string | undefined> {
     return this.#call(() => undefined);
   }
 

@@ -30,7 +30,7 @@ export async function checkOverlaySupport(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   if (kind === "process") return PROCESS_ENGINE_REASON;
-  return new HostKernel(realPrograms(clock)).lack(signal);
+  return new HostKernel(realPrograms(clock)).unsupportedReason(signal);
 }
 
 /** Returns undefined if the engine does not support networks. */

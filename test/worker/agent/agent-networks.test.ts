@@ -17,17 +17,17 @@ import {
 import { Simulation } from "../../sim/simulation.ts";
 
 /** Streams `changes`, then keeps the stream open. */
-function managerSaying(changes: readonly OverlayChange[] | OperationalError): {
+function fakeManager(changes: readonly OverlayChange[] | OperationalError): {
   channel: Channel;
-  told: OverlaysAppliedRequest[];
+  acks: OverlaysAppliedRequest[];
 } {
-  const told: OverlaysAppliedRequest[] = [];
+  const acks: OverlaysAppliedRequest[] = [];
   const refuse = (): never => {
-    throw new Error("not asked for here");
+    throw new Error("unexpected call");
   };
   const channel: Channel = {
     unary: async (_method, request) => {
-      told.push(request as OverlaysAppliedRequest);
+      acks.push(request as OverlaysAppliedRequest);
       return makeOverlaysAppliedResponse() as never;
     },
     serverStream: async function* (_method, _request, { signal }) {
@@ -38,14 +38,14 @@ function managerSaying(changes: readonly OverlayChange[] | OperationalError): {
     clientStream: refuse,
     close: () => undefined,
   };
-  return { channel, told };
+  return { channel, acks };
 }
 
 /** Applies every change immediately. */
-class QuickNetworks implements AgentNetworks {
+class InstantNetworks implements AgentNetworks {
   readonly containers = { asking: async () => [], followAsking: async () => undefined };
-  inForce: AppliedVersion | undefined;
-  isUnheard = false;
+  applied: AppliedVersion | undefined;
+  isUnsupported = false;
   #stream = 0;
   #wake: () => void = () => undefined;
 
@@ -58,23 +58,26 @@ class QuickNetworks implements AgentNetworks {
   }
 
   async accept({ version }: OverlayChange): Promise<void> {
-    this.inForce = { stream: this.#stream, version, failed: {} };
+    this.applied = { stream: this.#stream, version, failed: {} };
     this.#wake();
   }
 
-  async news(told: AppliedVersion | undefined, signal: AbortSignal): Promise<AppliedVersion> {
-    while (this.inForce === undefined || this.inForce === told) {
+  async news(
+    lastReported: AppliedVersion | undefined,
+    signal: AbortSignal,
+  ): Promise<AppliedVersion> {
+    while (this.applied === undefined || this.applied === lastReported) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
         signal.addEventListener("abort", () => resolve(), { once: true });
       });
       signal.throwIfAborted();
     }
-    return this.inForce;
+    return this.applied;
   }
 
   unheard(): void {
-    this.isUnheard = true;
+    this.isUnsupported = true;
   }
 
   async ready(): Promise<void> {}
@@ -82,45 +85,45 @@ class QuickNetworks implements AgentNetworks {
   async run(): Promise<void> {}
 }
 
-async function followed(
-  networks: QuickNetworks,
-  changes: Parameters<typeof managerSaying>[0],
+async function collectAcks(
+  networks: InstantNetworks,
+  changes: Parameters<typeof fakeManager>[0],
 ): Promise<readonly OverlaysAppliedRequest[]> {
   const sim = new Simulation(1);
   const { clock, log } = sim.process("w1");
-  const { channel, told } = managerSaying(changes);
-  const life = new AbortController();
+  const { channel, acks } = fakeManager(changes);
+  const controller = new AbortController();
   const call = { channel, networks, sessionId: "session", clock, log, rpcTimeoutMs: 1000 };
-  const following = followOverlays(call, life.signal);
+  const following = followOverlays(call, controller.signal);
   await sim.advance(1_000);
-  life.abort();
+  controller.abort();
   await sim.advance(100);
   await following;
-  return told;
+  return acks;
 }
 
 test("followOverlays: acknowledges the applied version with the session id", async (t) => {
-  const told = await followed(new QuickNetworks(), [
+  const acks = await collectAcks(new InstantNetworks(), [
     makeOverlayChange({ version: 7, complete: true }),
     makeOverlayChange({ version: 8 }),
   ]);
 
-  t.deepEqual(told.map(({ sessionId, version }) => [sessionId, version]).at(-1), ["session", 8]);
+  t.deepEqual(acks.map(({ sessionId, version }) => [sessionId, version]).at(-1), ["session", 8]);
 });
 
 test("followOverlays: does not acknowledge a version from an earlier stream", async (t) => {
-  const networks = new QuickNetworks();
+  const networks = new InstantNetworks();
   await networks.accept(makeOverlayChange({ version: 900 }));
 
-  const told = await followed(networks, []);
+  const acks = await collectAcks(networks, []);
 
-  t.deepEqual(told, []);
+  t.deepEqual(acks, []);
 });
 
 test("followOverlays: reports a manager without the Overlays service", async (t) => {
-  const networks = new QuickNetworks();
+  const networks = new InstantNetworks();
 
-  await followed(networks, new OperationalError("unimplemented", "Unknown method"));
+  await collectAcks(networks, new OperationalError("unimplemented", "Unknown method"));
 
-  t.true(networks.isUnheard);
+  t.true(networks.isUnsupported);
 });

@@ -214,10 +214,10 @@ test.serial("agent: tasks converge despite packet loss and connection resets", a
       scene.store
         .view((tx) => tx.tasks.all())
         .every(({ desiredState, status }) => status?.state === Math.min(desiredState, 640));
-    await scene.sim.runUntil(settled, 60_000, "everything as wanted");
+    await scene.sim.runUntil(settled, 60_000, "all tasks to reach their desired state");
 
-    const wanted = scene.store.view((tx) => tx.tasks.all());
-    const running = wanted.filter(({ desiredState }) => desiredState === TaskState.RUNNING);
+    const tasks = scene.store.view((tx) => tx.tasks.all());
+    const running = tasks.filter(({ desiredState }) => desiredState === TaskState.RUNNING);
     t.deepEqual(worker.running, running.map(({ id }) => id).toSorted());
   }
 });

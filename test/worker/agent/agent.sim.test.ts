@@ -17,11 +17,11 @@ const NODES = ["n1", "n2", "n3"];
 const MANAGERS = ["m1", "m2"];
 
 /** A cluster under random task changes and faults. */
-class Turmoil {
+class ChaosCluster {
   readonly #scene: Scene;
   readonly #prng: Prng;
   readonly #workers: readonly WorkerHost[];
-  readonly #seen = new Map<string, TaskState>();
+  readonly #lastStates = new Map<string, TaskState>();
   #taskCount = 0;
 
   private constructor(scene: Scene) {
@@ -35,29 +35,30 @@ class Turmoil {
     });
   }
 
-  static async begin(seed: number): Promise<Turmoil> {
+  static async begin(seed: number): Promise<ChaosCluster> {
     const scene = await Scene.begin({}, seed);
     scene.addManager("m2");
     for (const id of NODES) await scene.addNode(id);
     scene.lead("m1");
-    const turmoil = new Turmoil(scene);
-    for (const worker of turmoil.#workers) await worker.start();
-    return turmoil;
+    const cluster = new ChaosCluster(scene);
+    for (const worker of cluster.#workers) await worker.start();
+    return cluster;
   }
 
   /** Asserts that a task's observed state never moves backwards. */
   #check({ id, status }: Task): void {
     const state = status?.state ?? TaskState.NEW;
-    if (state < (this.#seen.get(id) ?? 0)) throw new Error(`Task ${id} went back to ${state}`);
-    this.#seen.set(id, state);
+    if (state < (this.#lastStates.get(id) ?? 0))
+      throw new Error(`Task ${id} went back to ${state}`);
+    this.#lastStates.set(id, state);
   }
 
   async step(): Promise<void> {
     const worker = this.#prng.pick(this.#workers);
-    const happenings: readonly (() => Promise<void> | void)[] = [
+    const actions: readonly (() => Promise<void> | void)[] = [
       () => this.#assign(),
       () => this.#assign(),
-      () => this.#want(TaskState.SHUTDOWN),
+      () => this.#setDesiredState(TaskState.SHUTDOWN),
       () => this.#removeOne(),
       () => this.#crash(worker),
       () => this.#togglePause(worker),
@@ -68,12 +69,12 @@ class Turmoil {
       () => this.#changeLeader(),
       () => this.#endOne(worker),
     ];
-    await this.#prng.pick(happenings)();
+    await this.#prng.pick(actions)();
     await this.#scene.sim.advance(this.#prng.below(1_500));
   }
 
   /** Clears all faults. */
-  async calm(): Promise<void> {
+  async heal(): Promise<void> {
     this.#scene.network.links.heal();
     for (const worker of this.#workers) {
       worker.engine.setDown(false);
@@ -85,16 +86,21 @@ class Turmoil {
 
   async settle(): Promise<void> {
     const { sim } = this.#scene;
-    await sim.runUntil(() => this.#tasks.every(isAsWanted), 120_000, "everything as wanted");
-    const tidy = (): boolean => this.#workers.every((worker) => this.#isTidy(worker));
-    await sim.runUntil(tidy, 60_000, "the workers to hold what is theirs and no more");
+    await sim.runUntil(
+      () => this.#tasks.every(hasConverged),
+      120_000,
+      "all tasks to reach their desired state",
+    );
+    const allMatch = (): boolean =>
+      this.#workers.every((worker) => this.#matchesAssignments(worker));
+    await sim.runUntil(allMatch, 60_000, "the workers to remove unassigned containers");
   }
 
   get #tasks(): readonly Task[] {
     return this.#scene.store.view((tx) => tx.tasks.all());
   }
 
-  #isTidy(worker: WorkerHost): boolean {
+  #matchesAssignments(worker: WorkerHost): boolean {
     const own = this.#tasks.filter(({ nodeId }) => nodeId === worker.nodeId);
     const running = own.filter(({ status }) => status?.state === TaskState.RUNNING);
     const known = new Set(own.map(({ id }) => id));
@@ -119,7 +125,7 @@ class Turmoil {
     await this.#scene.store.write((tx) => tx.create("task", task));
   }
 
-  async #want(desiredState: TaskState): Promise<void> {
+  async #setDesiredState(desiredState: TaskState): Promise<void> {
     if (this.#tasks.length === 0) return;
     const { id } = this.#prng.pick(this.#tasks);
     await this.#scene.store.write((tx) => {
@@ -154,7 +160,7 @@ class Turmoil {
   }
 }
 
-function isAsWanted({ desiredState, status }: Task): boolean {
+function hasConverged({ desiredState, status }: Task): boolean {
   const state = status?.state ?? TaskState.NEW;
   return state === desiredState || isTerminal(state);
 }
@@ -163,10 +169,10 @@ test.serial(
   "agent: under random faults, task states never regress and converge afterwards",
   async (t) => {
     await forSeeds(t, 20, async (seed) => {
-      const turmoil = await Turmoil.begin(seed);
-      for (let steps = 0; steps < 60; steps++) await turmoil.step();
-      await turmoil.calm();
-      await turmoil.settle();
+      const cluster = await ChaosCluster.begin(seed);
+      for (let steps = 0; steps < 60; steps++) await cluster.step();
+      await cluster.heal();
+      await cluster.settle();
     });
   },
 );

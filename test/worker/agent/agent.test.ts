@@ -112,13 +112,13 @@ test.serial("agent: a secret is present while its task runs and removed afterwar
   await scene.store.write((tx) => tx.create("secret", makeSecret({ id: "s1" })));
   await assign(scene, "t1", "n1", { secretId: "s1" });
   await untilState(scene, "t1", TaskState.RUNNING);
-  t.truthy(worker.held.secret("s1"));
+  t.truthy(worker.dependencies.secret("s1"));
   t.is(worker.engine.files.get("t1")?.length, 1);
 
   await setDesiredState(scene, "t1", TaskState.SHUTDOWN);
   await untilState(scene, "t1", TaskState.SHUTDOWN);
   await scene.sim.advance(100);
-  t.is(worker.held.secret("s1"), undefined);
+  t.is(worker.dependencies.secret("s1"), undefined);
   t.is(worker.engine.files.size, 0);
 });
 
@@ -129,9 +129,11 @@ test.serial("agent: removes the containers of unknown tasks", async (t) => {
   worker.process.kill();
   const fresh = new WorkerHost(scene, "n1");
   const stale = worker.engine.connect(scene.sim.process("n1"));
-  const forgotten = makeTask({ id: "forgotten", spec: makeTaskSpec() });
+  const unknownTask = makeTask({ id: "forgotten", spec: makeTaskSpec() });
   const never = new AbortController().signal;
-  await scene.sim.finish(stale.prepare(forgotten, never).then(() => stale.start(forgotten, never)));
+  await scene.sim.finish(
+    stale.prepare(unknownTask, never).then(() => stale.start(unknownTask, never)),
+  );
   t.deepEqual(worker.running, ["forgotten", "t1"]);
 
   // Same engine, but an empty disk and therefore no journal.

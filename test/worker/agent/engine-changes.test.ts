@@ -26,7 +26,7 @@ test.serial(
   "agent: a node is marked down, with the reason, while its engine stays unreachable",
   async (t) => {
     const { scene, worker } = await begin();
-    worker.more = { describeWithoutEngine };
+    worker.extraDeps = { describeWithoutEngine };
     await worker.start();
     await scene.sim.runUntil(() => scene.stateOf("n1") === "READY", 5_000, "a session");
 
@@ -47,7 +47,7 @@ test.serial(
 
 test.serial("agent: a daemon that starts before its engine keeps its node's state", async (t) => {
   const { scene, worker } = await begin();
-  worker.more = { describeWithoutEngine };
+  worker.extraDeps = { describeWithoutEngine };
   worker.isEngineUp = false;
 
   await worker.start();
@@ -67,7 +67,7 @@ test.serial("agent: rejects tasks that were assigned before the engine type chan
   const { scene, worker } = await begin();
   await scene.addTask("before", "n1");
   let isSettled = false;
-  worker.more = { onEarlierTasksRejected: () => (isSettled = true) };
+  worker.extraDeps = { onEarlierTasksRejected: () => (isSettled = true) };
   await worker.start();
   const stateOf = (id: string): TaskState | undefined => scene.task(id).status?.state;
   await scene.sim.runUntil(() => stateOf("before") === TaskState.REJECTED, 5_000, "rejection");

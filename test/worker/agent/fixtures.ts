@@ -56,8 +56,8 @@ export async function untilState(
   state: TaskState,
   limitMs = 5_000,
 ): Promise<Task> {
-  const what = `${id} to be in state ${state}`;
-  await scene.sim.runUntil(() => stateOf(scene, id) === state, limitMs, what);
+  const label = `${id} to be in state ${state}`;
+  await scene.sim.runUntil(() => stateOf(scene, id) === state, limitMs, label);
   return scene.task(id);
 }
 

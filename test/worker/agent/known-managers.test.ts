@@ -68,7 +68,7 @@ test("KnownManagers: weights stay finite for any sequence of observations", (t) 
     t,
     fc.property(observations, (history) => {
       const managers = new KnownManagers(["a", "b"]);
-      for (const went of history) managers.observe("a", went);
+      for (const outcome of history) managers.observe("a", outcome);
       return managers.order(new Prng(1), undefined).length === 2;
     }),
   );

@@ -20,7 +20,11 @@ async function begin(seed: number): Promise<{ scene: Scene; worker: WorkerHost }
 }
 
 /** Makes `leader` the leader and returns the time until the worker has a new session. */
-async function returnMs(scene: Scene, worker: WorkerHost, leader: string): Promise<number> {
+async function measureReconnectMs(
+  scene: Scene,
+  worker: WorkerHost,
+  leader: string,
+): Promise<number> {
   const before = worker.sessionCount;
   const electedAtMs = scene.sim.nowMs;
   scene.lead(leader);
@@ -34,7 +38,7 @@ test.serial("findLeader: a worker reconnects within 2.1 s after a long outage", 
     await scene.stepDown();
     await scene.sim.advance(120_000);
 
-    const tookMs = await returnMs(scene, worker, "m2");
+    const tookMs = await measureReconnectMs(scene, worker, "m2");
     if (tookMs > 2_100) throw new Error(`${tookMs} ms`);
   });
 });
@@ -46,7 +50,7 @@ test.serial("findLeader: dead managers do not delay the reconnect", async (t) =>
     for (const dead of ["m1", "m3"]) scene.network.links.setUp(dead, false);
     await scene.sim.advance(120_000);
 
-    const tookMs = await returnMs(scene, worker, "m2");
+    const tookMs = await measureReconnectMs(scene, worker, "m2");
     if (tookMs > 2_100) throw new Error(`${tookMs} ms`);
   });
 });
@@ -58,7 +62,7 @@ test.serial("findLeader: skips a manager that is partitioned from the leader", a
     scene.network.links.partition(["m2"], ["m1", "m3"]);
     await scene.sim.advance(1_000);
 
-    const tookMs = await returnMs(scene, worker, "m3");
+    const tookMs = await measureReconnectMs(scene, worker, "m3");
     if (tookMs > 1_000) throw new Error(`${tookMs} ms`);
   });
 });

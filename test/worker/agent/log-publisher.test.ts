@@ -20,7 +20,7 @@ class Worker {
   readonly #listeners = new Set<(task: Task) => void>();
   readonly #scene: LogScene;
   readonly #nodeId: string;
-  #life = new AbortController();
+  #controller = new AbortController();
 
   constructor(scene: LogScene, nodeId: string) {
     this.#scene = scene;
@@ -30,9 +30,9 @@ class Worker {
   }
 
   connect(): void {
-    this.#life = new AbortController();
+    this.#controller = new AbortController();
     const process = this.#scene.sim.process(this.#nodeId);
-    const answers = new LogPublisher({
+    const publisher = new LogPublisher({
       engine: this.host.connect(process),
       clock: process.clock,
       log: process.log,
@@ -45,11 +45,11 @@ class Worker {
       },
     });
     const channel = this.#scene.dial(this.#nodeId, NodeRole.WORKER);
-    void answers.run(channel, this.#life.signal).catch(() => undefined);
+    void publisher.run(channel, this.#controller.signal).catch(() => undefined);
   }
 
   disconnect(): void {
-    this.#life.abort();
+    this.#controller.abort();
   }
 
   async run(id: string, ...command: string[]): Promise<void> {

@@ -15,16 +15,16 @@ export class WorkerHost {
   readonly disk: SimDisk;
   readonly #scene: Scene;
   process: SimProcess;
-  held = new DependencyStore();
+  dependencies = new DependencyStore();
   #controller = new AbortController();
-  #life: Promise<void> = Promise.resolve();
+  #agentDone: Promise<void> = Promise.resolve();
   /** Incremented whenever the agent receives a new session id. */
   sessionCount = 0;
   managers: readonly string[] = ["m1:2377"];
   options: Partial<AgentOptions> = {};
   /** If false, `describe` fails. */
   isEngineUp = true;
-  more: Pick<AgentDeps, "describeWithoutEngine" | "onEarlierTasksRejected"> = {};
+  extraDeps: Pick<AgentDeps, "describeWithoutEngine" | "onEarlierTasksRejected"> = {};
 
   constructor(scene: Scene, nodeId: string) {
     this.#scene = scene;
@@ -40,17 +40,17 @@ export class WorkerHost {
     const { process } = this;
     const { clock, entropy, log } = process;
     this.#controller = new AbortController();
-    this.held = new DependencyStore();
+    this.dependencies = new DependencyStore();
     const engine = this.engine.connect(process);
     const storage = await this.#scene.sim.finish(Promise.resolve(this.disk.open(process)));
     let lastSession = "";
-    this.#life = runAgent(
+    this.#agentDone = runAgent(
       {
         dialer: this.#scene.network.dialer(process, () => identity(this.nodeId)),
         managers: this.managers,
         engine,
         storage,
-        held: this.held,
+        held: this.dependencies,
         clock,
         entropy,
         log,
@@ -58,7 +58,7 @@ export class WorkerHost {
           if (this.isEngineUp) return engine.describe(signal);
           return Promise.reject(new OperationalError("unavailable", "connection refused"));
         },
-        ...this.more,
+        ...this.extraDeps,
         onSession: ({ sessionId }) => {
           if (sessionId !== lastSession) this.sessionCount++;
           lastSession = sessionId;
@@ -67,13 +67,13 @@ export class WorkerHost {
       },
       this.#controller.signal,
     );
-    this.#life.catch((error: unknown) => this.#scene.sim.fail(error));
+    this.#agentDone.catch((error: unknown) => this.#scene.sim.fail(error));
   }
 
   /** Stops the agent cleanly. Its containers keep running. */
   async stop(): Promise<void> {
     this.#controller.abort();
-    await this.#scene.sim.finish(this.#life);
+    await this.#scene.sim.finish(this.#agentDone);
   }
 
   /** Ids of the tasks whose containers run. */

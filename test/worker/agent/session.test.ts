@@ -28,7 +28,7 @@ const INCREMENTAL = AssignmentsMessage_Type.INCREMENTAL;
 const message = (type: AssignmentsMessage_Type, appliesTo: string, resultsIn: string) =>
   makeAssignmentsMessage({ type, appliesTo, resultsIn });
 
-function silence(signal: AbortSignal): Promise<void> {
+function hangUntilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
 }
 
@@ -41,24 +41,24 @@ class Manager {
   /** Messages to send for each successive Assignments call. */
   assignments: AssignmentsMessage[][] = [[message(COMPLETE, "", "0")]];
   assignmentCalls = 0;
-  beat: () => Promise<void> = () => Promise.resolve();
+  onHeartbeat: () => Promise<void> = () => Promise.resolve();
   /** If undefined, the log broker is unimplemented, as on older managers. */
-  logs: ((signal: AbortSignal) => Promise<void>) | undefined = silence;
+  logs: ((signal: AbortSignal) => Promise<void>) | undefined = hangUntilAborted;
   readonly received: string[] = [];
   /** Overrides the initial node description. */
-  described: NodeDescription | undefined;
+  newDescription: NodeDescription | undefined;
   readonly redescribe = new Wake();
   readonly controller = new AbortController();
 
-  hold(): Promise<void> {
+  open(): Promise<void> {
     const { logs } = this;
     const routes: Route[] = [
       serve(DispatcherService.Session, async function* (_request, { signal }) {
         yield makeSessionMessage({ sessionId: "s1" });
-        await silence(signal);
+        await hangUntilAborted(signal);
       }),
       serve(DispatcherService.Heartbeat, async () => {
-        await this.beat();
+        await this.onHeartbeat();
         return makeHeartbeatResponse({ period: durationOf(1_000) });
       }),
       serve(DispatcherService.Assignments, (_request, { signal }) => this.#answer(signal)),
@@ -78,7 +78,7 @@ class Manager {
     const description = makeNodeDescription();
     const engine = new SimEngineHost(this.sim, "n1").connect(this.worker);
     const tasks = { tasks: [], onAssigned: () => () => undefined };
-    const answers = new LogPublisher({ engine, clock, log, tasks });
+    const publisher = new LogPublisher({ engine, clock, log, tasks });
     const channel = this.network.dialer(this.worker, () => identity("n1")).certified("m1:2377");
     return runSession(
       {
@@ -88,15 +88,15 @@ class Manager {
         options: AGENT_DEFAULTS,
         sessionId: "",
         description,
-        describe: async () => this.described ?? description,
+        describe: async () => this.newDescription ?? description,
         described: this.redescribe,
         openTimeoutMs: 1_500,
         onMessage: () => undefined,
         onAssignments: ({ resultsIn }) => this.received.push(resultsIn),
         followNetworks: async () => undefined,
         answerPassages: async () => undefined,
-        answerLogs: (signal) => answers.run(channel, signal),
-        report: (_sessionId, signal) => silence(signal),
+        answerLogs: (signal) => publisher.run(channel, signal),
+        report: (_sessionId, signal) => hangUntilAborted(signal),
       },
       this.controller.signal,
     );
@@ -104,13 +104,13 @@ class Manager {
 
   async *#answer(signal: AbortSignal): AsyncGenerator<AssignmentsMessage> {
     yield* this.assignments[this.assignmentCalls++] ?? [];
-    await silence(signal);
+    await hangUntilAborted(signal);
   }
 
   /** Waits for the session to end and returns its error code. */
-  async outcome(holding: Promise<void>, limitMs = 10_000): Promise<string> {
+  async outcome(session: Promise<void>, limitMs = 10_000): Promise<string> {
     const error = await this.sim.finish(
-      holding.then(
+      session.then(
         () => undefined,
         (thrown: unknown) => thrown,
       ),
@@ -126,73 +126,74 @@ test.serial("session: a gap in the assignments reopens the stream", async (t) =>
     [message(COMPLETE, "", "0"), message(INCREMENTAL, "0", "1"), message(INCREMENTAL, "5", "6")],
     [message(COMPLETE, "", "7"), message(INCREMENTAL, "7", "8")],
   ];
-  const holding = manager.hold();
+  const session = manager.open();
   await manager.sim.advance(1_000);
 
   t.deepEqual(manager.received, ["0", "1", "7", "8"]);
   manager.controller.abort();
-  await manager.outcome(holding);
+  await manager.outcome(session);
 });
 
 test.serial("session: ends when a heartbeat times out", async (t) => {
   const manager = new Manager();
   const never = new AbortController().signal;
-  const holding = manager.hold();
+  const session = manager.open();
   await manager.sim.advance(3_000);
-  manager.beat = () => manager.process.clock.sleep(1e9, never);
+  manager.onHeartbeat = () => manager.process.clock.sleep(1e9, never);
 
-  t.is(await manager.outcome(holding, 3_000), "deadlineExceeded");
+  t.is(await manager.outcome(session, 3_000), "deadlineExceeded");
 });
 
 test.serial("session: ends when the manager rejects the session id", async (t) => {
   const manager = new Manager();
-  const holding = manager.hold();
+  const session = manager.open();
   await manager.sim.advance(1_000);
-  manager.beat = () => Promise.reject(new OperationalError("invalidArgument", "session invalid"));
+  manager.onHeartbeat = () =>
+    Promise.reject(new OperationalError("invalidArgument", "session invalid"));
 
-  t.is(await manager.outcome(holding, 3_000), "invalidArgument");
+  t.is(await manager.outcome(session, 3_000), "invalidArgument");
 });
 
 test.serial("session: opening times out if the manager hangs", async (t) => {
   const manager = new Manager();
   manager.process.pause();
 
-  t.is(await manager.outcome(manager.hold(), 2_000), "deadlineExceeded");
+  t.is(await manager.outcome(manager.open(), 2_000), "deadlineExceeded");
   t.true(manager.sim.nowMs < 1_600);
 });
 
 test.serial("session: a new node description ends it with DescriptionChanged", async (t) => {
   const manager = new Manager();
-  const holding = manager.hold();
+  const session = manager.open();
   await manager.sim.advance(1_000);
   manager.redescribe.set(); // The description is unchanged.
   await manager.sim.advance(1_000);
-  manager.described = makeNodeDescription({ hostname: "another" });
+  manager.newDescription = makeNodeDescription({ hostname: "another" });
   manager.redescribe.set();
 
-  const ended = await t.throwsAsync(manager.sim.finish(holding), {
+  const error = await t.throwsAsync(manager.sim.finish(session), {
     instanceOf: DescriptionChanged,
   });
-  t.is(ended.description?.hostname, "another");
-  t.true(manager.sim.nowMs < 3_000, "not only when the time to look has come");
+  t.is(error.description?.hostname, "another");
+  t.true(manager.sim.nowMs < 3_000, "sooner than the next poll");
 });
 
 test.serial("session: stays open if the manager has no log broker", async (t) => {
   const manager = new Manager();
   manager.logs = undefined;
-  const holding = manager.hold();
+  const session = manager.open();
   await manager.sim.advance(60_000);
   t.deepEqual(manager.received, ["0"]);
 
   manager.controller.abort();
-  await manager.outcome(holding);
+  await manager.outcome(session);
 });
 
 test.serial("session: ends when the log stream ends, and leaves no timers", async (t) => {
   const manager = new Manager();
   manager.logs = () => manager.process.clock.sleep(2_500, new AbortController().signal);
 
-  t.is(await manager.outcome(manager.hold()), "unavailable");
+  t.is(await manager.outcome(manager.open()), "unavailable");
   await manager.sim.advance(50);
   t.is(manager.sim.pendingCount, 0);
 });

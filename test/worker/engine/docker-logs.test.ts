@@ -15,7 +15,7 @@ function frame(stream: number, text: string): Uint8Array {
   return Buffer.concat([header, payload]);
 }
 
-async function* inPieces(bytes: Uint8Array, cuts: readonly number[]): AsyncGenerator<Uint8Array> {
+async function* inChunks(bytes: Uint8Array, cuts: readonly number[]): AsyncGenerator<Uint8Array> {
   let from = 0;
   for (const cut of [...cuts].sort((a, b) => a - b)) {
     const to = Math.min(cut, bytes.length);
@@ -54,7 +54,7 @@ test("docker logs: parses both streams with timestamps and attributes at any chu
   await holdsLater(
     t,
     fc.asyncProperty(fc.array(fc.nat(bytes.length), { maxLength: 20 }), async (cuts) => {
-      t.deepEqual(await read(inPieces(bytes, cuts), false), expected);
+      t.deepEqual(await read(inChunks(bytes, cuts), false), expected);
     }),
     50,
   );
@@ -63,7 +63,7 @@ test("docker logs: parses both streams with timestamps and attributes at any chu
 test("docker logs: parses the unframed stream of a TTY", async (t) => {
   const bytes = Buffer.from("2026-01-02T03:04:05Z  a\r\n2026-01-02T03:04:06Z  b\r\n");
 
-  t.deepEqual(await read(inPieces(bytes, [3, 30]), true), [
+  t.deepEqual(await read(inChunks(bytes, [3, 30]), true), [
     [LogStream.LOG_STREAM_STDOUT, 1767323045, 0, "a\r\n", []],
     [LogStream.LOG_STREAM_STDOUT, 1767323046, 0, "b\r\n", []],
   ]);
@@ -72,13 +72,13 @@ test("docker logs: parses the unframed stream of a TTY", async (t) => {
 test("docker logs: times may be in the engine's time zone", async (t) => {
   const line = frame(OUT, "2026-01-02T04:04:05.000000007+01:00  hello\n");
 
-  t.deepEqual(await read(inPieces(line, []), false), [
+  t.deepEqual(await read(inChunks(line, []), false), [
     [LogStream.LOG_STREAM_STDOUT, 1767323045, 7, "hello\n", []],
   ]);
 });
 
 test("docker logs: throws an error that the engine sends in the stream", async (t) => {
-  const bytes = inPieces(frame(3, "Error grabbing logs: unexpected EOF"), []);
+  const bytes = inChunks(frame(3, "Error grabbing logs: unexpected EOF"), []);
 
   await t.throwsAsync(read(bytes, false), { message: /Error grabbing logs: unexpected EOF/ });
 });

@@ -13,7 +13,7 @@ const EXITS: readonly [exitCode: number, cause: string | undefined, error: strin
 ];
 
 for (const [exitCode, cause, error] of EXITS) {
-  test(`exitOf: code ${exitCode}, cause ${cause ?? "unknown"}`, (t) => {
+  test(`exitOf: describes code ${exitCode}, cause ${cause ?? "unknown"}`, (t) => {
     t.is(exitOf(exitCode, cause).error, error);
   });
 }
@@ -35,30 +35,30 @@ const IMAGES: readonly [image: string, expected: object][] = [
 ];
 
 for (const [image, expected] of IMAGES) {
-  test(`referenceQuery: ${image}`, (t) => {
+  test(`referenceQuery: parses ${image}`, (t) => {
     t.deepEqual(referenceQuery(image), expected);
   });
 }
 
-const STATES: readonly [what: string, state: object, expected: object][] = [
-  ["before its start", { StartedAt: "0001-01-01T00:00:00Z" }, { phase: "created", health: "none" }],
+const STATES: readonly [label: string, state: object, expected: object][] = [
+  ["has not started", { StartedAt: "0001-01-01T00:00:00Z" }, { phase: "created", health: "none" }],
   [
-    "running",
+    "is running",
     { StartedAt: "2026-01-01T00:00:00Z", Running: true, Health: { Status: "starting" } },
     { phase: "running", health: "starting" },
   ],
   [
-    "ended",
+    "has exited",
     { StartedAt: "2026-01-01T00:00:00Z", ExitCode: 3, Error: "broken" },
     { phase: "ended", exitCode: 3, cause: "broken" },
   ],
   [
-    "killed for memory",
+    "was OOM-killed",
     { StartedAt: "2026-01-01T00:00:00Z", ExitCode: 137, OOMKilled: true },
     { phase: "ended", cause: "out of memory" },
   ],
   [
-    "stopped for its health",
+    "was stopped as unhealthy",
     {
       StartedAt: "2026-01-01T00:00:00Z",
       ExitCode: 137,
@@ -77,8 +77,8 @@ const STATES: readonly [what: string, state: object, expected: object][] = [
   ],
 ];
 
-for (const [what, State, expected] of STATES) {
-  test(`containerView: a container ${what}`, (t) => {
+for (const [label, State, expected] of STATES) {
+  test(`containerView: parses a container that ${label}`, (t) => {
     t.like(containerView(new JsonView({ State }), "label"), expected);
   });
 }

@@ -8,7 +8,7 @@ import { FROZEN_CLOCK } from "../../manager/support/test-store.ts";
 import { runWithFewDescriptors } from "../../support/exhausted-process.ts";
 
 const NEVER = new AbortController().signal;
-const OVER = (): Promise<boolean> => Promise.resolve(true);
+const HAS_ENDED = (): Promise<boolean> => Promise.resolve(true);
 
 async function inDirectory(body: (directory: string) => Promise<void>): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), "skein-logs-"));
@@ -21,7 +21,7 @@ async function inDirectory(body: (directory: string) => Promise<void>): Promise<
 
 async function textsOf(logs: ProcessLogs): Promise<string[]> {
   const texts: string[] = [];
-  for await (const { data } of logs.read(makeLogSubscriptionOptions(), OVER, NEVER)) {
+  for await (const { data } of logs.read(makeLogSubscriptionOptions(), HAS_ENDED, NEVER)) {
     texts.push(new TextDecoder().decode(data));
   }
   return texts;
@@ -39,7 +39,7 @@ test("process logs: a line keeps the timestamp of the scan that first found it",
     await appendFile(join(directory, "stderr.log"), "e\n");
     const later = new ProcessLogs(directory, clock);
     const lines = [];
-    for await (const line of later.read(makeLogSubscriptionOptions(), OVER, NEVER)) {
+    for await (const line of later.read(makeLogSubscriptionOptions(), HAS_ENDED, NEVER)) {
       lines.push([line.timestamp.seconds, new TextDecoder().decode(line.data)]);
     }
 
@@ -90,7 +90,7 @@ test("process logs: without file descriptors, reading fails with a temporary err
         }
         return texts;
       };
-      await logs.note();
+      await logs.scan();
       exhaust();
       const { code } = await read().catch((error) => error);
       recover();

@@ -71,18 +71,18 @@ test("process engine: rejects a task without a command and suggests a fix", asyn
   });
 });
 
-const UNSUPPORTED: readonly [what: string, spec: Partial<ContainerSpec>][] = [
+const UNSUPPORTED: readonly [label: string, spec: Partial<ContainerSpec>][] = [
   ["mounts", { mounts: [makeMount({ target: "/x" })] }],
   ["health checks", { healthcheck: makeHealthConfig({ test: ["CMD", "true"] }) }],
 ];
 
-for (const [what, spec] of UNSUPPORTED) {
-  test(`process engine: ${what} are refused rather than left out`, async (t) => {
+for (const [label, spec] of UNSUPPORTED) {
+  test(`process engine: rejects ${label} as unsupported`, async (t) => {
     await withEngine(async (engine) => {
       const prepared = engine.prepare(engineTask(shell("true", spec)));
 
       await t.throwsAsync(prepared, {
-        message: new RegExp(`${what} need skeind --engine docker$`),
+        message: new RegExp(`${label} need skeind --engine docker$`),
       });
     });
   });
@@ -108,9 +108,9 @@ test("process engine: secrets are readable on tmpfs until they are removed", asy
     const file = makeFileTarget({ name: "db/key", mode: 0o400 });
     const secrets = [makeSecretReference({ secretId: "x", secretName: "key", file })];
     const task = engineTask(shell('cat "$SKEIN_SECRETS/db/key"', { secrets }));
-    const [place] = fileMounts(task.spec!.container!);
+    const [mount] = fileMounts(task.spec!.container!);
     const memory = join("/dev/shm", basename(directory));
-    await engine.provide(task, [{ ...place!, data: new TextEncoder().encode("sesame") }]);
+    await engine.provide(task, [{ ...mount!, data: new TextEncoder().encode("sesame") }]);
     t.deepEqual(await engine.provided(), [task.id]);
     t.is((await lstat(join(memory, task.id))).mode & 0o777, 0o700);
     await engine.prepare(task);
@@ -179,10 +179,7 @@ test("process engine: a task does not inherit the daemon's environment", async (
 
 /** Declares a test that needs root. It passes trivially for other users. */
 const asRoot = (title: string, body: (t: ExecutionContext) => Promise<void>): void => {
-  test(
-    title,
-    process.getuid?.() === 0 ? body : (t) => t.pass("only root can become somebody else"),
-  );
+  test(title, process.getuid?.() === 0 ? body : (t) => t.pass("only root can switch users"));
 };
 
 asRoot(
@@ -356,7 +353,7 @@ async function isRunning(pid: string): Promise<boolean> {
 
 /** Polls for up to 2 s, because a killed process stays visible briefly. */
 async function hasEnded(pid: string): Promise<boolean> {
-  for (let look = 0; look < 100 && (await isRunning(pid)); look++) {
+  for (let attempt = 0; attempt < 100 && (await isRunning(pid)); attempt++) {
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
   return !(await isRunning(pid));

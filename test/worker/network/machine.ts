@@ -17,7 +17,7 @@ import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../sim/kernel.
 import { NftModel } from "../../sim/nft-model.ts";
 import { Simulation } from "../../sim/simulation.ts";
 
-export const ME = "n1";
+export const LOCAL_NODE = "n1";
 
 /** A simulated host with a restartable `NodeNetworks`. */
 export class Machine {
@@ -29,7 +29,7 @@ export class Machine {
   readonly proxyLog: string[] = [];
   proxyFailures: readonly string[] = [];
   managers: readonly string[] = ["192.0.2.9:2377"];
-  #life = new AbortController();
+  #controller = new AbortController();
   #running: Promise<void>;
   #sent: OverlayChange[] = [];
 
@@ -47,70 +47,70 @@ export class Machine {
       clock: process.clock,
       entropy: process.entropy,
       log: process.log,
-      nodeId: ME,
+      nodeId: LOCAL_NODE,
       nodeAddress: () => "192.0.2.1",
       onNetworks: async () => new Map(),
       proxied: {
         open: async (ports) => {
           for (const port of ports) {
             this.proxied.set(port.published, port);
-            this.proxyLog.push(`open ${port.published} ${this.#isLedByRules(port)}`);
+            this.proxyLog.push(`open ${port.published} ${this.#describeRouting(port)}`);
           }
           return this.proxyFailures;
         },
         closeOthers: (ports) => {
-          const wanted = new Set(ports.map(({ published }) => published));
+          const expected = new Set(ports.map(({ published }) => published));
           for (const [published, port] of this.proxied) {
-            if (wanted.has(published)) continue;
+            if (expected.has(published)) continue;
             this.proxied.delete(published);
-            this.proxyLog.push(`close ${published} ${this.#isLedByRules(port)}`);
+            this.proxyLog.push(`close ${published} ${this.#describeRouting(port)}`);
           }
         },
       },
     });
-    return [networks, networks.run(this.#life.signal, () => this.managers)];
+    return [networks, networks.run(this.#controller.signal, () => this.managers)];
   }
 
-  #isLedByRules({ published }: ProxiedPort): string {
-    const rules = JSON.stringify(this.host.host.listing(meshTable(ME)) ?? "");
-    return rules.includes(`port_tcp_${published}`) ? "led by rules" : "not led by rules";
+  #describeRouting({ published }: ProxiedPort): string {
+    const rules = JSON.stringify(this.host.host.listing(meshTable(LOCAL_NODE)) ?? "");
+    return rules.includes(`port_tcp_${published}`) ? "routed by rules" : "not routed by rules";
   }
 
-  async say(change: Partial<OverlayChange>): Promise<void> {
+  async send(change: Partial<OverlayChange>): Promise<void> {
     const message = makeOverlayChange({ version: this.#sent.length + 1, ...change });
     this.#sent.push(message);
-    await this.networks.accept(message, this.#life.signal);
+    await this.networks.accept(message, this.#controller.signal);
   }
 
   /** Restarts the daemon and sends it the complete state. */
   async restart(): Promise<void> {
     await this.stop();
     this.start();
-    const { networks, peers, endpoints, services } = wholeOf(this.#sent);
-    await this.say({ complete: true, networks, peers, endpoints, services });
+    const { networks, peers, endpoints, services } = mergeChanges(this.#sent);
+    await this.send({ complete: true, networks, peers, endpoints, services });
   }
 
   start(): void {
-    this.#life = new AbortController();
+    this.#controller = new AbortController();
     [this.networks, this.#running] = this.#start();
   }
 
   async stop(): Promise<void> {
-    this.#life.abort();
+    this.#controller.abort();
     await this.sim.advance(1_000);
     await this.#running;
   }
 
   /** Returns the host's actual state and the state expected from all messages sent. */
-  compare(): { actual: unknown; wanted: unknown } {
-    const plan = new OverlayPlan(ME);
-    plan.apply(wholeOf(this.#sent));
+  compare(): { actual: unknown; expected: unknown } {
+    const plan = new OverlayPlan(LOCAL_NODE);
+    plan.apply(mergeChanges(this.#sent));
     const mesh = new NftModel();
     const brief = this.host.forgetsSoon;
-    mesh.run(meshScript(meshTable(ME), plan.meshNetwork, plan.meshServices(), { brief }));
+    mesh.run(meshScript(meshTable(LOCAL_NODE), plan.meshNetwork, plan.meshServices(), { brief }));
     const guard = new NftModel();
     const wireGuard = plan.wireGuard();
-    guard.run(wireGuardScript(wireGuardTable(ME), wireGuard));
+    guard.run(wireGuardScript(wireGuardTable(LOCAL_NODE), wireGuard));
     const { links, entries, networks, host, containers, wireGuards } = this.host;
     return {
       actual: {
@@ -120,15 +120,15 @@ export class Machine {
         wireGuards: [...wireGuards].map(([name, { port, addresses, peers }]) => {
           return { name, port, addresses, peers: [...peers].sort() };
         }),
-        guard: host.listing(wireGuardTable(ME)),
+        guard: host.listing(wireGuardTable(LOCAL_NODE)),
         entries: [...entries.values()]
           .flatMap((each) => [...each.values()].map((entry) => JSON.stringify(entry)))
           .sort(),
         networks: [...networks.keys()].sort(),
-        mesh: host.listing(meshTable(ME)),
+        mesh: host.listing(meshTable(LOCAL_NODE)),
         containers: [...containers.values()].map(({ rules }) => rules.listing(CONTAINER_TABLE)),
       },
-      wanted: {
+      expected: {
         links: [
           ...(wireGuard ? [[wireGuard.device, "", undefined, undefined]] : []),
           ...[...plan.networks.values()].flatMap(({ bridge, tunnel, bridgeMac, encryption }) => [
@@ -142,13 +142,13 @@ export class Machine {
           addresses: [`${inside}/64`],
           peers: peers.map((each) => [each.publicKey, `${each.inside}/128`]).sort(),
         })),
-        guard: guard.listing(wireGuardTable(ME)),
+        guard: guard.listing(wireGuardTable(LOCAL_NODE)),
         entries: plan
           .entries()
           .map((entry) => JSON.stringify(entry))
           .sort(),
         networks: [...plan.networks.keys()].sort(),
-        mesh: mesh.listing(meshTable(ME)),
+        mesh: mesh.listing(meshTable(LOCAL_NODE)),
         containers: [...containers.values()].map(({ container }) => {
           const rules = new NftModel();
           rules.run(
@@ -161,14 +161,16 @@ export class Machine {
   }
 }
 
-function wholeOf(changes: readonly OverlayChange[]): OverlayChange {
-  const networks = new Map(NOTHING.networks.map((each) => [each.id, each]));
-  const peers = new Map(NOTHING.peers.map((each) => [`${each.networkId}/${each.nodeId}`, each]));
+function mergeChanges(changes: readonly OverlayChange[]): OverlayChange {
+  const networks = new Map(EMPTY_CHANGE.networks.map((each) => [each.id, each]));
+  const peers = new Map(
+    EMPTY_CHANGE.peers.map((each) => [`${each.networkId}/${each.nodeId}`, each]),
+  );
   const endpoints = new Map(
-    NOTHING.endpoints.map((each) => [`${each.networkId}/${each.taskId}`, each]),
+    EMPTY_CHANGE.endpoints.map((each) => [`${each.networkId}/${each.taskId}`, each]),
   );
   const services = new Map(
-    NOTHING.services.map((each) => [`${each.networkId}/${each.serviceId}`, each]),
+    EMPTY_CHANGE.services.map((each) => [`${each.networkId}/${each.serviceId}`, each]),
   );
   for (const change of changes) {
     if (change.complete) for (const table of [networks, peers, endpoints, services]) table.clear();
@@ -190,7 +192,7 @@ function wholeOf(changes: readonly OverlayChange[]): OverlayChange {
   });
 }
 
-const NOTHING = makeOverlayChange();
+const EMPTY_CHANGE = makeOverlayChange();
 export const network = (at: number, ingress = false): ReturnType<typeof makeOverlayNetwork> =>
   makeOverlayNetwork({
     id: `net${at}`,

@@ -8,9 +8,9 @@ const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => sile
 
 test("MeshProxy: relays an IPv6 connection to IPv4 in both directions without losing data", async (t) => {
   const task = createServer({ allowHalfOpen: true }, (socket) => {
-    let heard = 0;
-    socket.on("data", (bytes) => (heard += bytes.length));
-    socket.on("end", () => socket.end(`heard ${heard}`));
+    let byteCount = 0;
+    socket.on("data", (bytes) => (byteCount += bytes.length));
+    socket.on("end", () => socket.end(`heard ${byteCount}`));
   });
   task.listen(0, "127.0.0.1");
   await once(task, "listening");

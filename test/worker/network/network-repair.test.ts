@@ -6,7 +6,7 @@ import { wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
 import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../sim/kernel.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import {
-  ME,
+  LOCAL_NODE,
   Machine,
   container,
   encrypted,
@@ -19,7 +19,7 @@ import {
 
 test("NodeNetworks: a restart rewrites only the rules", async (t) => {
   const machine = new Machine();
-  await machine.say({
+  await machine.send({
     complete: true,
     networks: [network(1)],
     services: [service(1)],
@@ -40,7 +40,7 @@ test("NodeNetworks: a restart rewrites only the rules", async (t) => {
 
 test("NodeNetworks: restores deleted tunnels, entries and rules, and counts the repairs", async (t) => {
   const machine = new Machine();
-  await machine.say({
+  await machine.send({
     complete: true,
     networks: [network(1), network(2, true)],
     services: [service(1), service(2)],
@@ -52,19 +52,19 @@ test("NodeNetworks: restores deleted tunnels, entries and rules, and counts the 
   machine.host.links.delete("skv4098");
   machine.host.entries.delete("skv4098");
   machine.host.entries.get("skv4099")?.clear();
-  machine.host.host.drop(meshTable(ME));
+  machine.host.host.drop(meshTable(LOCAL_NODE));
   machine.host.containers.get("c1")?.rules.drop(CONTAINER_TABLE);
   await machine.sim.advance(20_000);
 
-  const { actual, wanted } = machine.compare();
-  t.deepEqual(actual, wanted);
+  const { actual, expected } = machine.compare();
+  t.deepEqual(actual, expected);
   t.deepEqual(machine.networks.repaired, { tunnels: 1, entries: 2, mesh: 1, containers: 1 });
   await machine.stop();
 });
 
 test("NodeNetworks: restores a modified bridge and counts the repair", async (t) => {
   const machine = new Machine();
-  await machine.say({ complete: true, networks: [network(1)] });
+  await machine.send({ complete: true, networks: [network(1)] });
   await machine.sim.advance(500);
   const intact = machine.host.links.get("skb4098")!;
   const changes: Partial<typeof intact>[] = [
@@ -82,9 +82,9 @@ test("NodeNetworks: restores a modified bridge and counts the repair", async (t)
 
 test("NodeNetworks: incoming changes do not postpone the resync", async (t) => {
   const machine = new Machine();
-  await machine.say({ complete: true, networks: [network(1)] });
+  await machine.send({ complete: true, networks: [network(1)] });
   await machine.sim.advance(14_500);
-  await machine.say({ endpoints: [endpoint(1, 1)] });
+  await machine.send({ endpoints: [endpoint(1, 1)] });
   await machine.sim.advance(100);
 
   machine.host.links.delete("skv4098");
@@ -97,29 +97,29 @@ test("NodeNetworks: incoming changes do not postpone the resync", async (t) => {
 
 test("NodeNetworks: changes nothing before the first message from a manager", async (t) => {
   const machine = new Machine();
-  await machine.say({ complete: true, networks: [network(1)] });
+  await machine.send({ complete: true, networks: [network(1)] });
   await machine.sim.advance(500);
   await machine.stop();
-  const silent = new SimHostNetworks(machine.sim.fork("other"));
-  for (const [key, link] of machine.host.links) silent.links.set(key, link);
+  const otherHost = new SimHostNetworks(machine.sim.fork("other"));
+  for (const [key, link] of machine.host.links) otherHost.links.set(key, link);
   const process = machine.sim.process("w2");
-  const life = new AbortController();
+  const controller = new AbortController();
   const networks = new NodeNetworks({
-    kernel: new SimKernel(silent, process),
-    engine: new SimEngineNetworks(silent, process),
+    kernel: new SimKernel(otherHost, process),
+    engine: new SimEngineNetworks(otherHost, process),
     clock: process.clock,
     entropy: process.entropy,
     log: process.log,
-    nodeId: ME,
+    nodeId: LOCAL_NODE,
     nodeAddress: () => undefined,
     onNetworks: async () => new Map(),
   });
-  const running = networks.run(life.signal);
+  const running = networks.run(controller.signal);
   await machine.sim.advance(60_000);
 
-  t.is(silent.changeCount, 0);
-  t.is(silent.links.size, 2);
-  life.abort();
+  t.is(otherHost.changeCount, 0);
+  t.is(otherHost.links.size, 2);
+  controller.abort();
   await machine.sim.advance(1_000);
   await running;
 });
@@ -129,33 +129,35 @@ test("NodeNetworks: converges on the latest plan under random changes and faults
     const machine = new Machine(seed);
     const { prng } = machine.sim;
     machine.host.failureRate = 0.05;
-    await machine.say({ complete: true, networks: [network(0, true)] });
+    await machine.send({ complete: true, networks: [network(0, true)] });
     for (let step = 0; step < 40; step++) {
       const at = prng.below(3);
       const task = prng.below(6);
-      const happenings: readonly (() => Promise<void> | void)[] = [
-        () => machine.say({ networks: [at === 2 ? encrypted(2) : network(at, at === 0)] }),
+      const actions: readonly (() => Promise<void> | void)[] = [
+        () => machine.send({ networks: [at === 2 ? encrypted(2) : network(at, at === 0)] }),
         () =>
-          machine.say({ peers: [peer(at, `n${2 + prng.below(2)}`, keyOf(prng.pick(["B", "C"])))] }),
-        () => machine.say({ removedPeers: [`net${at}/n${2 + prng.below(2)}`] }),
+          machine.send({
+            peers: [peer(at, `n${2 + prng.below(2)}`, keyOf(prng.pick(["B", "C"])))],
+          }),
+        () => machine.send({ removedPeers: [`net${at}/n${2 + prng.below(2)}`] }),
         () => machine.host.removeLink("skwn1"),
-        () => machine.host.host.drop(wireGuardTable(ME)),
-        () => machine.say({ removedNetworks: [`net${at}`] }),
+        () => machine.host.host.drop(wireGuardTable(LOCAL_NODE)),
+        () => machine.send({ removedNetworks: [`net${at}`] }),
         () =>
-          machine.say({
+          machine.send({
             endpoints: [endpoint(at, task, `n${1 + prng.below(3)}`, prng.chance(0.7))],
           }),
-        () => machine.say({ removedEndpoints: [`net${at}/task${task}`] }),
-        () => machine.say({ services: [service(at)] }),
-        () => machine.say({ removedServices: [`net${at}/svc`] }),
+        () => machine.send({ removedEndpoints: [`net${at}/task${task}`] }),
+        () => machine.send({ services: [service(at)] }),
+        () => machine.send({ removedServices: [`net${at}/svc`] }),
         () => machine.host.startContainer(container(`c${task}`, 20 + task + 10 * at, at)),
         () => machine.host.stopContainer(`c${task}`),
         () => void machine.host.links.delete(`skv${4097 + at}`),
-        () => machine.host.host.drop(meshTable(ME)),
+        () => machine.host.host.drop(meshTable(LOCAL_NODE)),
         () => machine.host.entries.get(`skv${4097 + at}`)?.clear(),
         () => machine.restart(),
       ];
-      await prng.pick(happenings)();
+      await prng.pick(actions)();
       await machine.sim.advance(prng.below(300));
     }
     machine.host.failureRate = 0;
@@ -163,7 +165,7 @@ test("NodeNetworks: converges on the latest plan under random changes and faults
     for (const id of [...machine.host.containers.keys()]) machine.host.stopContainer(id);
     await machine.sim.advance(40_000);
 
-    const { actual, wanted } = machine.compare();
-    t.deepEqual(actual, wanted);
+    const { actual, expected } = machine.compare();
+    t.deepEqual(actual, expected);
     await machine.stop();
   }));

@@ -11,9 +11,9 @@ const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => sile
 /** Starts a backend that echoes its input after the client half-closes. */
 async function newTask(host = "127.0.0.1", port = 0): Promise<{ server: Server; port: number }> {
   const server = createServer({ allowHalfOpen: true }, (socket) => {
-    let said = "";
-    socket.setEncoding("latin1").on("data", (more: string) => (said += more));
-    socket.on("end", () => socket.end(`${host} was told ${said}`));
+    let reply = "";
+    socket.setEncoding("latin1").on("data", (more: string) => (reply += more));
+    socket.on("end", () => socket.end(`${host} received ${reply}`));
     socket.on("error", () => undefined);
   });
   server.listen(port, host);
@@ -31,13 +31,13 @@ async function freePort(): Promise<number> {
 async function ask(
   host: string,
   port: number,
-  words: string,
-): Promise<{ said: string; by: number }> {
+  payload: string,
+): Promise<{ reply: string; by: number }> {
   const caller = connect({ host, port, allowHalfOpen: true });
   await once(caller, "connect");
   const by = caller.localPort ?? 0;
-  caller.end(words);
-  return { said: await text(caller), by };
+  caller.end(payload);
+  return { reply: await text(caller), by };
 }
 
 const refusal = async (port: number): Promise<string | undefined> => {
@@ -68,17 +68,17 @@ test.serial(
     const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
     t.deepEqual(await mesh.open([portOf(published, task.port)]), []);
 
-    const words = "x".repeat(500_000);
-    const four = await ask("127.0.0.1", published, words);
+    const payload = "x".repeat(500_000);
+    const ipv4 = await ask("127.0.0.1", published, payload);
     t.is(
-      four.said,
-      `127.0.0.1 was told PROXY TCP4 127.0.0.1 127.0.0.1 ${four.by} ${published}\r\n${words}`,
+      ipv4.reply,
+      `127.0.0.1 received PROXY TCP4 127.0.0.1 127.0.0.1 ${ipv4.by} ${published}\r\n${payload}`,
     );
-    const six = await ask("::1", published, "hello");
-    t.is(six.said, `127.0.0.1 was told PROXY TCP6 ::1 ::1 ${six.by} ${published}\r\nhello`);
+    const ipv6 = await ask("::1", published, "hello");
+    t.is(ipv6.reply, `127.0.0.1 received PROXY TCP6 ::1 ::1 ${ipv6.by} ${published}\r\nhello`);
     await mesh.open([portOf(published, task.port, { version: 2 })]);
     t.regex(
-      (await ask("127.0.0.1", published, "bye")).said,
+      (await ask("127.0.0.1", published, "bye")).reply,
       /\r\n\r\n\0\r\nQUIT\n!\x11\0\f.*bye$/s,
     );
 
@@ -97,18 +97,18 @@ test.serial(
     const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
     const both = portOf(published, target, { backends: ["127.0.0.1", "127.0.0.2"] });
     await mesh.open([both]);
-    const heard = async (count: number): Promise<string[]> => {
-      const said = [];
-      for (let at = 0; at < count; at++) said.push((await ask("127.0.0.1", published, "")).said);
-      return [...new Set(said.map((each) => each.split(" ")[0] ?? ""))].sort();
+    const respondingBackends = async (count: number): Promise<string[]> => {
+      const reply = [];
+      for (let at = 0; at < count; at++) reply.push((await ask("127.0.0.1", published, "")).reply);
+      return [...new Set(reply.map((each) => each.split(" ")[0] ?? ""))].sort();
     };
-    t.deepEqual(await heard(4), ["127.0.0.1", "127.0.0.2"]);
+    t.deepEqual(await respondingBackends(4), ["127.0.0.1", "127.0.0.2"]);
 
     const open = connect({ host: "127.0.0.1", port: published, allowHalfOpen: true });
     open.write("begun");
     await once(open, "connect");
     await mesh.open([portOf(published, target, { backends: ["127.0.0.2"] })]);
-    t.deepEqual(await heard(4), ["127.0.0.2"]);
+    t.deepEqual(await respondingBackends(4), ["127.0.0.2"]);
     mesh.closeOthers([]);
     t.is(await refusal(published), "ECONNREFUSED");
     open.end(" and ended");
@@ -127,7 +127,7 @@ test.serial(
     const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
     await mesh.open([portOf(published, task.port, { backends: ["127.0.0.1", "127.0.0.2"] })]);
     for (let count = 0; count < 3; count++)
-      t.regex((await ask("127.0.0.1", published, "")).said, /^127\.0\.0\.2/);
+      t.regex((await ask("127.0.0.1", published, "")).reply, /^127\.0\.0\.2/);
 
     await mesh.open([portOf(published, task.port, { backends: ["127.0.0.1"] })]);
     t.is(await refusal(published), "ECONNRESET");

@@ -3,11 +3,11 @@ import { Prng } from "../../../src/base/prng.ts";
 import { configurationOf } from "../../../src/worker/network/kernel/host-wireguard.ts";
 import { newPrivateKey, publicKeyOf } from "../../../src/worker/network/kernel/wireguard-key.ts";
 import { insideAddress, wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
-import { ME, Machine, encrypted, endpoint, keyOf, network, peer } from "./machine.ts";
+import { LOCAL_NODE, Machine, encrypted, endpoint, keyOf, network, peer } from "./machine.ts";
 
 test("NodeNetworks: an encrypted tunnel runs over WireGuard, only to peers with a valid key", async (t) => {
   const machine = new Machine();
-  await machine.say({
+  await machine.send({
     complete: true,
     networks: [network(1), encrypted(2)],
     peers: [
@@ -20,13 +20,13 @@ test("NodeNetworks: an encrypted tunnel runs over WireGuard, only to peers with 
   });
   await machine.sim.advance(500);
 
-  const { actual, wanted } = machine.compare();
-  t.deepEqual(actual, wanted);
+  const { actual, expected } = machine.compare();
+  t.deepEqual(actual, expected);
   const device = "skwn1";
   const state = machine.host.wireGuards.get(device);
   t.deepEqual([...(state?.peers ?? [])], [[keyOf("C"), `${insideAddress("n3")}/128`]]);
   const { local, over, port, mtu } = machine.host.links.get("skv4099") ?? {};
-  t.deepEqual([local, over, port, mtu], [insideAddress(ME), device, 4788, 1370]);
+  t.deepEqual([local, over, port, mtu], [insideAddress(LOCAL_NODE), device, 4788, 1370]);
   t.is(machine.host.links.get(device)?.mtu, 1440);
   const encryption = await machine.networks.encryption(new AbortController().signal);
   t.deepEqual(encryption, { publicKey: publicKeyOf(state?.privateKey ?? "") });
@@ -36,7 +36,7 @@ test("NodeNetworks: an encrypted tunnel runs over WireGuard, only to peers with 
 test("NodeNetworks: a restart keeps the WireGuard key unless the interface is gone", async (t) => {
   const machine = new Machine();
   const { signal } = new AbortController();
-  await machine.say({
+  await machine.send({
     complete: true,
     networks: [encrypted(1)],
     peers: [peer(1, "n2", keyOf("B"))],
@@ -54,14 +54,14 @@ test("NodeNetworks: a restart keeps the WireGuard key unless the interface is go
   await machine.restart();
   await machine.sim.advance(500);
   t.notDeepEqual(await machine.networks.encryption(signal), first);
-  const { actual, wanted } = machine.compare();
-  t.deepEqual(actual, wanted);
+  const { actual, expected } = machine.compare();
+  t.deepEqual(actual, expected);
   await machine.stop();
 });
 
 test("NodeNetworks: restores a deleted or modified WireGuard interface and counts the repairs", async (t) => {
   const machine = new Machine();
-  await machine.say({
+  await machine.send({
     complete: true,
     networks: [encrypted(1), encrypted(2)],
     peers: [peer(1, "n2", keyOf("B")), peer(2, "n3", keyOf("C"))],
@@ -73,26 +73,26 @@ test("NodeNetworks: restores a deleted or modified WireGuard interface and count
 
   machine.host.removeLink("skwn1");
   await machine.sim.advance(20_000);
-  t.deepEqual(machine.compare().actual, machine.compare().wanted);
+  t.deepEqual(machine.compare().actual, machine.compare().expected);
   t.deepEqual(await machine.networks.encryption(signal), key);
   t.deepEqual(machine.networks.repaired, { encryption: 1, tunnels: 2 });
 
   const state = machine.host.wireGuards.get("skwn1");
   machine.host.wireGuards.set("skwn1", { ...state!, peers: new Map([[keyOf("X"), "::/0"]]) });
   await machine.sim.advance(20_000);
-  t.deepEqual(machine.compare().actual, machine.compare().wanted);
+  t.deepEqual(machine.compare().actual, machine.compare().expected);
   t.deepEqual(machine.networks.repaired, { encryption: 2, tunnels: 2 });
 
-  machine.host.host.drop(wireGuardTable(ME));
+  machine.host.host.drop(wireGuardTable(LOCAL_NODE));
   await machine.sim.advance(20_000);
-  t.deepEqual(machine.compare().actual, machine.compare().wanted);
+  t.deepEqual(machine.compare().actual, machine.compare().expected);
   t.deepEqual(machine.networks.repaired, { encryption: 3, tunnels: 2 });
 
   const cleared = machine.networks.clear(signal);
   await machine.sim.advance(1_000);
   await cleared;
   t.deepEqual([...machine.host.wireGuards], []);
-  t.is(machine.host.host.listing(wireGuardTable(ME)), undefined);
+  t.is(machine.host.host.listing(wireGuardTable(LOCAL_NODE)), undefined);
   await machine.stop();
 });
 

@@ -79,7 +79,7 @@ test("names: a service resolves to its virtual address, or else to its serving t
   t.deepEqual(ask("www"), ["10.0.1.100"]);
   t.deepEqual(ask("WEB.backend".toLowerCase()), ["10.0.1.100"]);
   t.deepEqual(ask("db"), ["10.0.1.21", "10.0.1.22"]);
-  t.deepEqual(ask("db", RecordType.A, 1), ["10.0.1.22", "10.0.1.21"], "each first in its turn");
+  t.deepEqual(ask("db", RecordType.A, 1), ["10.0.1.22", "10.0.1.21"], "records rotate");
 });
 
 test("names: task names, host names and aliases resolve to serving tasks only", (t) => {
@@ -94,7 +94,7 @@ test("names: task names, host names and aliases resolve to serving tasks only", 
 test("names: a known name returns only records of the requested type", (t) => {
   t.deepEqual(ask("db", RecordType.AAAA), ["fd00::21", "fd00::22"]);
   t.deepEqual(ask("web", RecordType.AAAA), []);
-  t.deepEqual(ask("db", 15), [], "no mail there, and nobody else to ask");
+  t.deepEqual(ask("db", 15), [], "no MX record, and no forwarding");
 });
 
 test("names: queries for names outside the client's networks are forwarded", (t) => {

@@ -27,12 +27,12 @@ import { arbitraryChange } from "./arbitraries.ts";
 import { NftModel } from "../../sim/nft-model.ts";
 import { holds } from "../../support/properties.ts";
 
-const ME = "n1";
-const MESH = meshTable(ME);
+const LOCAL_NODE = "n1";
+const MESH = meshTable(LOCAL_NODE);
 const ALL = ["net0", "net1", "net2"];
 
 /** Merges a sequence of changes into one complete message. */
-function wholeOf(changes: readonly OverlayChange[]): OverlayChange {
+function mergeChanges(changes: readonly OverlayChange[]): OverlayChange {
   const tables = new OverlayTables();
   for (const change of changes) tables.apply(change);
   return makeOverlayChange({
@@ -52,7 +52,7 @@ test("overlay plan: incremental changes produce the same state as one complete m
   holds(
     t,
     fc.property(fc.array(arbitraryChange, { minLength: 1, maxLength: 12 }), (changes) => {
-      const step = new OverlayPlan(ME);
+      const step = new OverlayPlan(LOCAL_NODE);
       const kernel = new Map<string, TunnelEntry>();
       const rules = new NftModel();
       rules.run(containerScript([]));
@@ -81,8 +81,8 @@ test("overlay plan: incremental changes produce the same state as one complete m
         }
       }
 
-      const scratch = new OverlayPlan(ME);
-      scratch.apply(wholeOf(changes));
+      const scratch = new OverlayPlan(LOCAL_NODE);
+      scratch.apply(mergeChanges(changes));
       const fresh = new NftModel();
       fresh.run(containerScript(scratch.balancers(ALL)));
       fresh.run(meshScript(MESH, scratch.meshNetwork, scratch.meshServices()));
@@ -111,7 +111,7 @@ test("overlay plan: removing all networks leaves no state behind", (t) => {
   holds(
     t,
     fc.property(fc.array(arbitraryChange, { maxLength: 10 }), (changes) => {
-      const plan = new OverlayPlan(ME);
+      const plan = new OverlayPlan(LOCAL_NODE);
       const kernel = new Map<string, TunnelEntry>();
       const rules = new NftModel();
       rules.run(containerScript([]));
@@ -173,7 +173,7 @@ const WEB = makeOverlayService({
 });
 
 function planWith(...changes: Partial<OverlayChange>[]): { plan: OverlayPlan; last: PlanChange } {
-  const plan = new OverlayPlan(ME);
+  const plan = new OverlayPlan(LOCAL_NODE);
   let last = plan.apply(
     makeOverlayChange({ complete: true, networks: [NETWORK], services: [WEB] }),
   );
@@ -300,7 +300,7 @@ test("overlay plan: with the PROXY protocol, TCP ports use the proxy and UDP por
   const networks = [{ ...NETWORK, ingress: true }];
   const services = [{ ...WEB, ports, proxyProtocol: 2, affinitySeconds: 60 }];
   const { plan } = planWith({ networks, services });
-  t.deepEqual(proxiedPorts(plan.meshServices()), [], "nobody serves");
+  t.deepEqual(proxiedPorts(plan.meshServices()), [], "no serving task");
   plan.apply(makeOverlayChange({ endpoints: [endpointAt(5, "n2"), endpointAt(6, "n3", false)] }));
 
   t.deepEqual(proxiedPorts(plan.meshServices()), [

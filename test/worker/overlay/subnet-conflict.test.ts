@@ -8,9 +8,14 @@ const dns = (address: string): { address: string; role: string } => ({ address, 
 const route = (subnet: string): { subnet: string; device: string } => ({ subnet, device: "eth1" });
 
 for (const [title, subnets, surroundings, expected] of [
-  ["an address outside", ["10.0.1.0/24"], { vital: ["10.0.2.1", "::1"].map(dns) }, undefined],
   [
-    "an address inside",
+    "an address outside the subnet",
+    ["10.0.1.0/24"],
+    { vital: ["10.0.2.1", "::1"].map(dns) },
+    undefined,
+  ],
+  [
+    "an address inside the subnet",
     ["10.0.0.0/24"],
     { vital: [dns("10.0.0.7")], nodes: ["10.0.0.1"], routes: [route("10.0.0.0/24")] },
     { cutsOff: true, reason: "subnet 10.0.0.0/24 contains 10.0.0.7, a DNS" },
@@ -58,13 +63,13 @@ for (const [title, subnets, surroundings, expected] of [
     { cutsOff: false, reason: "subnet 10.0.0.0/24 contains the route 10.0.0.0/24 of eth1" },
   ],
   [
-    "text that is no address",
+    "invalid addresses as no conflict",
     ["10.0.0.0/24", "x"],
     { vital: [dns("")], managers: ["host"], nodes: [""], routes: [route("x/8")] },
     undefined,
   ],
 ] as const) {
-  test(`SubnetComparison: ${title}`, (t) => {
+  test(`SubnetComparison: classifies ${title}`, (t) => {
     const comparison = new SubnetComparison({ ...NOTHING, ...surroundings });
     t.deepEqual(comparison.conflictOf(subnets), expected);
   });

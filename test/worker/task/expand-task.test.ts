@@ -32,8 +32,8 @@ function task(spec: Partial<ContainerSpec>, fields: Partial<Task> = {}): Task {
   });
 }
 
-function containerOf(given: Task): ContainerSpec | undefined {
-  const result = expandTask(given, NODE);
+function containerOf(input: Task): ContainerSpec | undefined {
+  const result = expandTask(input, NODE);
   return result.ok ? result.value.spec?.container : undefined;
 }
 
@@ -51,14 +51,14 @@ const VALUES: readonly [template: string, expected: string][] = [
 ];
 
 for (const [template, expected] of VALUES) {
-  test(`expandTask: ${template}`, (t) => {
+  test(`expandTask: expands ${template}`, (t) => {
     t.like(containerOf(task({ env: [`A=${template}`] })), { env: [`A=${expected}`] });
   });
 }
 
 test("expandTask: expands only the host name, environment values and mounts", (t) => {
   const template = "{{.Task.Slot}}";
-  const given = task({
+  const input = task({
     image: template,
     args: [template],
     hostname: `web-${template}`,
@@ -76,7 +76,7 @@ test("expandTask: expands only the host name, environment values and mounts", (t
     ],
   });
 
-  t.like(containerOf(given), {
+  t.like(containerOf(input), {
     image: template,
     args: [template],
     hostname: "web-2",
@@ -102,21 +102,21 @@ test("expandTask: returns the same object for a task without templates", (t) => 
   const plain = task({ env: ["A=1"] });
   const none = makeTask({ id: "t1" });
 
-  for (const given of [plain, none]) {
-    const result = expandTask(given, NODE);
-    t.true(result.ok && result.value === given);
+  for (const input of [plain, none]) {
+    const result = expandTask(input, NODE);
+    t.true(result.ok && result.value === input);
   }
 });
 
-const MISTAKES: readonly [template: string, message: RegExp][] = [
+const INVALID_TEMPLATES: readonly [template: string, message: RegExp][] = [
   ["password{{.Task.Nonsense}}", /^Cannot expand variable A: (?!.*password).*\.Nonsense/],
   ["{{.Service.Labels.missing}}", /\.missing/],
   ["{{.Task.ID", /unclosed action/],
   ["{{nothing .Task.ID}}", /"nothing" not defined/],
 ];
 
-for (const [template, message] of MISTAKES) {
-  test(`expandTask: refuses ${template} and says why`, (t) => {
+for (const [template, message] of INVALID_TEMPLATES) {
+  test(`expandTask: rejects ${template} with a specific error`, (t) => {
     const result = expandTask(task({ env: [`A=${template}`] }), NODE);
 
     t.regex(result.ok ? "" : result.error, message);

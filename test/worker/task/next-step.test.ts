@@ -10,7 +10,7 @@ import { holds } from "../../support/properties.ts";
 type StateName = keyof typeof TaskState;
 type DesiredName = "READY" | "RUNNING" | "COMPLETE" | "SHUTDOWN" | "REMOVE";
 
-const OVER: Record<DesiredName, string> = {
+const TERMINAL: Record<DesiredName, string> = {
   READY: "nothing",
   RUNNING: "nothing",
   COMPLETE: "nothing",
@@ -28,7 +28,7 @@ const EXPECTED: Record<StateName, Record<DesiredName, string>> = {
   READY:     { READY: "nothing",         RUNNING: "enter STARTING",  COMPLETE: "enter STARTING",  SHUTDOWN: "shutDown", REMOVE: "shutDown" },
   STARTING:  { READY: "nothing",         RUNNING: "start",           COMPLETE: "start",           SHUTDOWN: "shutDown", REMOVE: "shutDown" },
   RUNNING:   { READY: "nothing",         RUNNING: "wait",            COMPLETE: "wait",            SHUTDOWN: "shutDown", REMOVE: "shutDown" },
-  COMPLETE: OVER, SHUTDOWN: OVER, FAILED: OVER, REJECTED: OVER, REMOVE: OVER, ORPHANED: OVER,
+  COMPLETE: TERMINAL, SHUTDOWN: TERMINAL, FAILED: TERMINAL, REJECTED: TERMINAL, REMOVE: TERMINAL, ORPHANED: TERMINAL,
 };
 
 function describe(step: Step): string {
@@ -39,7 +39,7 @@ function describe(step: Step): string {
 
 for (const [stateName, goals] of Object.entries(EXPECTED)) {
   for (const [desiredName, expected] of Object.entries(goals)) {
-    test(`nextStep: ${stateName}, wanted ${desiredName} → ${expected}`, (t) => {
+    test(`nextStep: ${stateName}, desired ${desiredName} → ${expected}`, (t) => {
       const state = TaskState[stateName as StateName];
       const desiredState = TaskState[desiredName as DesiredName];
 

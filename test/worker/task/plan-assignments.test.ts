@@ -12,7 +12,7 @@ import {
 import type { Assignment, AssignmentsMessage } from "../../../src/model/generated/types.ts";
 import { planAssignments } from "../../../src/worker/task/plan-assignments.ts";
 
-const NOTHING_HELD = { tasks: [], secrets: [], configs: [] };
+const NO_ASSIGNMENTS = { tasks: [], secrets: [], configs: [] };
 
 type Item = Partial<Assignment>;
 
@@ -77,7 +77,7 @@ test("planAssignments: the last change to an object wins", (t) => {
 
   const plan = planAssignments(
     makeAssignmentsMessage({ type: Type.INCREMENTAL, changes }),
-    NOTHING_HELD,
+    NO_ASSIGNMENTS,
   );
 
   t.deepEqual(
@@ -88,13 +88,13 @@ test("planAssignments: the last change to an object wins", (t) => {
 });
 
 test("planAssignments: a complete message without changes removes everything", (t) => {
-  const plan = planAssignments(message(Type.COMPLETE, []), { ...NOTHING_HELD, tasks: ["a"] });
+  const plan = planAssignments(message(Type.COMPLETE, []), { ...NO_ASSIGNMENTS, tasks: ["a"] });
 
   t.deepEqual(plan.removedTasks, ["a"]);
 });
 
 test("planAssignments: ignores an assignment of an unknown kind", (t) => {
-  const plan = planAssignments(message(Type.COMPLETE, [{}, task("a")]), NOTHING_HELD);
+  const plan = planAssignments(message(Type.COMPLETE, [{}, task("a")]), NO_ASSIGNMENTS);
 
   t.deepEqual(
     plan.tasks.map(({ id }) => id),

@@ -33,7 +33,7 @@ const DONE: Record<keyof typeof STEP, readonly [StateName, string]> = {
   RUNNING:   ["COMPLETE", "finished"],
 };
 for (const [from, [to, message]] of Object.entries(DONE)) {
-  test(`statusAfter: a step that succeeds in ${from} gives ${to}, with its message and no error`, (t) => {
+  test(`statusAfter: a step that succeeds in ${from} results in ${to}, with its message and no error`, (t) => {
     const name = from as keyof typeof STEP;
     const status = statusAfter(inState(TaskState[name], "old"), STEP[name], { kind: "done" }, 5000);
 
@@ -52,7 +52,7 @@ const FAILED: Record<keyof typeof STEP, StateName> = {
   RUNNING: "FAILED",
 };
 for (const [from, to] of Object.entries(FAILED)) {
-  test(`statusAfter: a fatal error in ${from} gives ${to} and keeps the message`, (t) => {
+  test(`statusAfter: a fatal error in ${from} results in ${to} and keeps the message`, (t) => {
     const name = from as keyof typeof STEP;
     const outcome = { kind: "failed", error: "no such image" } as const;
 

@@ -32,7 +32,7 @@ export interface TaskSetDeps {
  * Limits concurrent engine calls. A permit expires after `holdMs`, so that a slow pull does not
  * block other tasks.
  */
-const PERMITS = { count: 8, holdMs: 2_000 };
+const ENGINE_CALL_LIMIT = { count: 8, holdMs: 2_000 };
 
 const SWEEP_RETRY_MS = 1_000;
 
@@ -55,7 +55,7 @@ export class TaskSet {
       engine,
       clock,
       log,
-      permits: new Semaphore(PERMITS.count, { clock, holdMs: PERMITS.holdMs }),
+      permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
       checkStart: (task) => deps.earlier.check(task),
       isProvided: (task) =>
         (this.#hasFullAssignments || held.has(task)) && !awaitsCredentials(task),

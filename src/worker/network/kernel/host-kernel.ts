@@ -46,7 +46,7 @@ export class HostKernel implements Kernel {
     this.wireGuard = new HostWireGuard(run);
   }
 
-  async lack(signal: AbortSignal): Promise<string | undefined> {
+  async unsupportedReason(signal: AbortSignal): Promise<string | undefined> {
     if (getuid?.() !== 0) return "skeind does not run as root";
     for (const program of ["ip", "bridge", "nft", "nsenter"]) {
       try {

@@ -97,7 +97,7 @@ export interface WireGuard {
 export interface Kernel {
   readonly wireGuard: WireGuard;
   /** Returns undefined if this host supports overlay networks. */
-  lack(signal: AbortSignal): Promise<string | undefined>;
+  unsupportedReason(signal: AbortSignal): Promise<string | undefined>;
   links(signal: AbortSignal): Promise<readonly Link[]>;
   routes(signal: AbortSignal): Promise<readonly Route[]>;
   /** Returns the host's own nameservers. */

@@ -23,7 +23,7 @@ function task(hostname: string): Task {
   return makeTask({ id: "t1", slot: 3, spec: makeTaskSpec({ container }) });
 }
 
-function scene(held = new DependencyStore()): {
+function setUp(store = new DependencyStore()): {
   sim: Simulation;
   host: SimEngineHost;
   engine: ExpandingEngine;
@@ -31,12 +31,12 @@ function scene(held = new DependencyStore()): {
   const sim = new Simulation(1);
   const host = new SimEngineHost(sim, "w1");
   const node = makeNodeDescription({ hostname: "as-managers-know-it" });
-  const engine = new ExpandingEngine(host.connect(sim.process("w1")), async () => node, held);
+  const engine = new ExpandingEngine(host.connect(sim.process("w1")), async () => node, store);
   return { sim, host, engine };
 }
 
 test.serial("ExpandingEngine: expands templates before calling the engine", async (t) => {
-  const { sim, host, engine } = scene();
+  const { sim, host, engine } = setUp();
 
   await sim.finish(engine.prepare(task("{{.Node.Hostname}}-{{.Task.Slot}}"), NEVER));
 
@@ -44,7 +44,7 @@ test.serial("ExpandingEngine: expands templates before calling the engine", asyn
 });
 
 test.serial("ExpandingEngine: an invalid template is a permanent error", async (t) => {
-  const { sim, host, engine } = scene();
+  const { sim, host, engine } = setUp();
 
   const error = await t.throwsAsync(
     () => sim.finish(engine.prepare(task("{{.Nonsense}}"), NEVER)),
@@ -64,31 +64,31 @@ function withSecret(command: string): Task {
   return makeTask({ id: "t1", spec: makeTaskSpec({ container }) });
 }
 
-function holding(text: string): DependencyStore {
-  const held = new DependencyStore();
+function storeWithSecret(text: string): DependencyStore {
+  const store = new DependencyStore();
   const spec = makeSecretSpec({ data: new TextEncoder().encode(text) });
-  held.putSecret(makeSecret({ id: "s1", spec }));
-  return held;
+  store.putSecret(makeSecret({ id: "s1", spec }));
+  return store;
 }
 
 const ENDS: readonly [
   how: string,
   end: (engine: ExpandingEngine, task: Task) => Promise<unknown>,
 ][] = [
-  ["it is shut down", (engine, given) => engine.shutDown(given, NEVER)],
-  ["it is removed", (engine, given) => engine.remove(given.id, NEVER)],
+  ["it is shut down", (engine, secretTask) => engine.shutDown(secretTask, NEVER)],
+  ["it is removed", (engine, secretTask) => engine.remove(secretTask.id, NEVER)],
 ];
 
-for (const [how, end] of ENDS) {
-  test.serial(`ExpandingEngine: a task's files are there until ${how}`, async (t) => {
-    const { sim, host, engine } = scene(holding("sesame"));
-    const given = withSecret("serve");
-    await sim.finish(engine.prepare(given, NEVER));
-    await sim.finish(engine.start(given, NEVER));
+for (const [condition, end] of ENDS) {
+  test.serial(`ExpandingEngine: a task's files exist until ${condition}`, async (t) => {
+    const { sim, host, engine } = setUp(storeWithSecret("sesame"));
+    const secretTask = withSecret("serve");
+    await sim.finish(engine.prepare(secretTask, NEVER));
+    await sim.finish(engine.start(secretTask, NEVER));
     const [file] = host.files.get("t1") ?? [];
     t.like(file, { target: "/run/secrets/key", data: new TextEncoder().encode("sesame") });
 
-    await sim.finish(end(engine, given));
+    await sim.finish(end(engine, secretTask));
 
     t.deepEqual([...host.files.keys()], []);
   });
@@ -96,21 +96,21 @@ for (const [how, end] of ENDS) {
 
 test.serial("ExpandingEngine: a task that ends or cannot start leaves no files", async (t) => {
   for (const command of ["unpullable", "unstartable", "exit"]) {
-    const { sim, host, engine } = scene(holding("sesame"));
-    const given = withSecret(command);
-    const life = async (): Promise<void> => {
-      await engine.prepare(given, NEVER);
-      await engine.start(given, NEVER);
-      await engine.wait(given, NEVER);
+    const { sim, host, engine } = setUp(storeWithSecret("sesame"));
+    const secretTask = withSecret(command);
+    const runTask = async (): Promise<void> => {
+      await engine.prepare(secretTask, NEVER);
+      await engine.start(secretTask, NEVER);
+      await engine.wait(secretTask, NEVER);
     };
-    await sim.finish(life().catch(() => undefined));
+    await sim.finish(runTask().catch(() => undefined));
 
     t.deepEqual([...host.files.keys()], [], command);
   }
 });
 
 test.serial("ExpandingEngine: the error for a missing secret names the secret", async (t) => {
-  const { sim, engine } = scene();
+  const { sim, engine } = setUp();
 
   await t.throwsAsync(() => sim.finish(engine.prepare(withSecret("serve"), NEVER)), {
     message: 'secret "key" (s1) is not on this node: was it removed?',

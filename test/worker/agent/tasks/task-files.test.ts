@@ -56,7 +56,7 @@ function files(
   );
 }
 
-const PLACES: readonly [what: string, spec: Partial<ContainerSpec>, expected: string[]][] = [
+const TARGETS: readonly [label: string, spec: Partial<ContainerSpec>, expected: string[]][] = [
   [
     "a secret by name",
     { secrets: [secretRef({ name: "p", mode: 0o444 })] },
@@ -70,14 +70,14 @@ const PLACES: readonly [what: string, spec: Partial<ContainerSpec>, expected: st
   ["a config by name", { configs: [configRef({ name: "c", mode: 0o400 })] }, ["/c 0:0 400 a=b"]],
   ["a config by path", { configs: [configRef({ name: "/etc/c" })] }, ["/etc/c 0:0 0 a=b"]],
   [
-    "a config that something else reads",
+    "a runtime config, which has no file",
     { configs: [makeConfigReference({ configId: "c1", runtime: {} })] },
     [],
   ],
 ];
 
-for (const [what, spec, expected] of PLACES) {
-  test(`taskFiles: ${what}`, (t) => {
+for (const [label, spec, expected] of TARGETS) {
+  test(`taskFiles: handles ${label}`, (t) => {
     t.deepEqual(files(spec), expected);
   });
 }
@@ -103,19 +103,19 @@ test("taskFiles: leaves braces unchanged without a template driver", (t) => {
 });
 
 const REFUSALS: readonly [
-  what: string,
+  label: string,
   spec: Partial<ContainerSpec>,
   content: Parameters<typeof files>[1],
   message: string,
 ][] = [
   [
-    "what was removed",
+    "a missing secret",
     { secrets: [secretRef({ name: "p" }, "gone")] },
     {},
     'secret "pass" (gone) is not on this node: was it removed?',
   ],
   [
-    "an owner by name",
+    "a non-numeric owner",
     { secrets: [secretRef({ name: "p", uid: "www" })] },
     {},
     'Cannot mount secret "pass": its uid and gid must be numeric',
@@ -133,21 +133,21 @@ const REFUSALS: readonly [
     'Cannot expand config "conf": unrecognized template type "jinja": only "golang" is known',
   ],
   [
-    "a file that is not there",
+    "a template that refers to an unknown secret",
     { configs: both.configs },
     { templating: "golang", config: '{{secret "q"}}' },
     'Cannot expand config "conf": secret target q not found',
   ],
   [
-    "a function that Swarm has not",
+    "an unknown template function",
     { configs: both.configs },
     { templating: "golang", config: '{{upper "q"}}' },
     'Cannot expand config "conf": function "upper" not defined: use one of and, eq, ge, gt, html, index, join, js, le, len, lt, ne, not, or, print, printf, println, slice, urlquery',
   ],
 ];
 
-for (const [what, spec, content, message] of REFUSALS) {
-  test(`taskFiles: refuses ${what}`, (t) => {
+for (const [label, spec, content, message] of REFUSALS) {
+  test(`taskFiles: refuses ${label}`, (t) => {
     t.is(files(spec, content), message);
   });
 }
@@ -176,11 +176,11 @@ test("taskFiles: all templates of a task share one budget", (t) => {
       serviceAnnotations: makeAnnotations({ labels }),
       spec: makeTaskSpec({ container: makeContainerSpec({ configs }) }),
     });
-    const given = {
+    const dependencies = {
       secret: () => undefined,
       config: (id: string) => makeConfig({ id, spec: config }),
     };
-    const result = taskFiles(task, NODE, given, new TemplateBudget(10_000));
+    const result = taskFiles(task, NODE, dependencies, new TemplateBudget(10_000));
     return result.ok ? "" : result.error;
   };
 

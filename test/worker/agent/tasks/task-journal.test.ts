@@ -46,10 +46,10 @@ test("task journal: one compaction removes the values of all deleted tasks from 
     });
   const run = async (work: (journal: TaskJournal) => Promise<void>): Promise<void> => {
     const journal = new TaskJournal({ ...level, purge }, { ...realClock, sleep });
-    const life = new AbortController();
-    const running = journal.run(life.signal);
+    const controller = new AbortController();
+    const running = journal.run(controller.signal);
     await work(journal);
-    life.abort();
+    controller.abort();
     await running;
   };
   const compacted = (count: number): Promise<void> =>

@@ -23,11 +23,11 @@ import {
   makeTaskSpec,
 } from "../../../../src/model/generated/types.ts";
 import type { Task } from "../../../../src/model/generated/types.ts";
-import { BARE, ofContainer, ofHost, task } from "./fixtures.ts";
+import { BASE_CONFIG, withConfig, withHostConfig, task } from "./fixtures.ts";
 
-const TASKS: readonly [what: string, fields: Partial<Task>, expected: object][] = [
+const TASKS: readonly [label: string, fields: Partial<Task>, expected: object][] = [
   [
-    "limits, and not reservations, which are the scheduler's",
+    "limits and ignores reservations",
     {
       spec: makeTaskSpec({
         container: makeContainerSpec({ image: "busybox:1" }),
@@ -39,10 +39,10 @@ const TASKS: readonly [what: string, fields: Partial<Task>, expected: object][] 
         }),
       }),
     },
-    ofHost({ NanoCpus: 5, Memory: 100, MemorySwap: 150, MemorySwappiness: 0 }),
+    withHostConfig({ NanoCpus: 5, Memory: 100, MemorySwap: 150, MemorySwappiness: 0 }),
   ],
   [
-    "assigned generic resources as environment",
+    "assigned generic resources to environment variables",
     {
       assignedGenericResources: [
         { namedResourceSpec: { kind: "gpu", value: "a" } },
@@ -50,15 +50,15 @@ const TASKS: readonly [what: string, fields: Partial<Task>, expected: object][] 
         { discreteResourceSpec: { kind: "ssd", value: 3 } },
       ],
     },
-    ofContainer({ Env: ["DOCKER_RESOURCE_GPU=a,b", "DOCKER_RESOURCE_SSD=3"] }),
+    withConfig({ Env: ["DOCKER_RESOURCE_GPU=a,b", "DOCKER_RESOURCE_SSD=3"] }),
   ],
   [
-    "the log driver that the cluster or the service chose",
+    "the task's log driver",
     { logDriver: makeDriver({ name: "syslog", options: { tag: "x" } }) },
-    ofHost({ LogConfig: { Type: "syslog", Config: { tag: "x" } } }),
+    withHostConfig({ LogConfig: { Type: "syslog", Config: { tag: "x" } } }),
   ],
   [
-    "host ports, chosen or left to the engine, and none of the routing mesh",
+    "fixed and dynamic host ports and ignores ingress ports",
     {
       endpoint: makeEndpoint({
         ports: [
@@ -77,16 +77,16 @@ const TASKS: readonly [what: string, fields: Partial<Task>, expected: object][] 
       }),
     },
     {
-      ...BARE,
+      ...BASE_CONFIG,
       ExposedPorts: { "80/tcp": {}, "53/udp": {} },
       HostConfig: {
-        ...BARE.HostConfig,
+        ...BASE_CONFIG.HostConfig,
         PortBindings: { "80/tcp": [{ HostPort: "8080" }], "53/udp": [{}] },
       },
     },
   ],
   [
-    "the host's own network by its name",
+    "the host network to NetworkMode",
     {
       networks: [
         makeNetworkAttachment({
@@ -101,12 +101,12 @@ const TASKS: readonly [what: string, fields: Partial<Task>, expected: object][] 
         }),
       ],
     },
-    ofHost({ NetworkMode: "host" }),
+    withHostConfig({ NetworkMode: "host" }),
   ],
 ];
 
-for (const [what, fields, expected] of TASKS) {
-  test(`containerConfig: ${what}`, (t) => {
+for (const [label, fields, expected] of TASKS) {
+  test(`containerConfig: converts ${label}`, (t) => {
     t.deepEqual(containerConfig(task({}, fields), "daemon"), expected);
   });
 }
@@ -132,7 +132,7 @@ test("containerConfig: secrets and configs become read-only bind mounts", (t) =>
 
   t.deepEqual(
     containerConfig(task({}), "daemon", files),
-    ofHost({
+    withHostConfig({
       Mounts: [
         { Type: "bind", Source: "/memory/t1/0", Target: "/run/secrets/key", ReadOnly: true },
       ],
@@ -140,7 +140,7 @@ test("containerConfig: secrets and configs become read-only bind mounts", (t) =>
   );
 });
 
-const UNSUPPORTED: readonly [what: string, task: Task, message: RegExp][] = [
+const UNSUPPORTED: readonly [label: string, task: Task, message: RegExp][] = [
   [
     "isolation",
     task({ isolation: ContainerSpec_Isolation.ISOLATION_HYPERV }),
@@ -163,14 +163,17 @@ const UNSUPPORTED: readonly [what: string, task: Task, message: RegExp][] = [
   ["an overlay network", task({}, { networks: [overlay("ov", false)] }), /overlay network "ov"/],
 ];
 
-for (const [what, refused, message] of UNSUPPORTED) {
-  test(`containerConfig: refuses ${what} rather than leave it out`, (t) => {
+for (const [label, refused, message] of UNSUPPORTED) {
+  test(`containerConfig: rejects ${label} as unsupported`, (t) => {
     t.throws(() => containerConfig(refused, "daemon"), { message });
   });
 }
 
 test("containerConfig: ignores an ingress network that the node has not joined", (t) => {
-  t.deepEqual(containerConfig(task({}, { networks: [overlay("ingress", true)] }), "daemon"), BARE);
+  t.deepEqual(
+    containerConfig(task({}, { networks: [overlay("ingress", true)] }), "daemon"),
+    BASE_CONFIG,
+  );
 });
 
 function overlay(name: string, ingress: boolean): Task["networks"][number] {

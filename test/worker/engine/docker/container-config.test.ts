@@ -19,42 +19,42 @@ import {
 } from "../../../../src/model/generated/types.ts";
 import type { ContainerSpec } from "../../../../src/model/generated/types.ts";
 import { durationOf } from "../../../../src/model/time.ts";
-import { BARE, LABELS, ofContainer, ofHost, task } from "./fixtures.ts";
+import { BASE_CONFIG, LABELS, withConfig, withHostConfig, task } from "./fixtures.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: object][] = [
-  ["nothing but an image", {}, BARE],
-  ["a command as the entrypoint", { command: ["a", "b"] }, ofContainer({ Entrypoint: ["a", "b"] })],
-  ["arguments as the command", { args: ["a", "b"] }, ofContainer({ Cmd: ["a", "b"] })],
+const SPECS: readonly [label: string, spec: Partial<ContainerSpec>, expected: object][] = [
+  ["a spec with only an image", {}, BASE_CONFIG],
+  ["the command to Entrypoint", { command: ["a", "b"] }, withConfig({ Entrypoint: ["a", "b"] })],
+  ["arguments to Cmd", { args: ["a", "b"] }, withConfig({ Cmd: ["a", "b"] })],
   [
     "a command and arguments",
     { command: ["a"], args: ["b"] },
-    ofContainer({ Entrypoint: ["a"], Cmd: ["b"] }),
+    withConfig({ Entrypoint: ["a"], Cmd: ["b"] }),
   ],
-  ["environment", { env: ["A=1", "B="] }, ofContainer({ Env: ["A=1", "B="] })],
+  ["environment variables", { env: ["A=1", "B="] }, withConfig({ Env: ["A=1", "B="] })],
   [
-    "who, where and under which name it runs",
+    "host name, user, groups and working directory",
     { hostname: "h", user: "u:g", dir: "/d", groups: ["g1"] },
     {
-      ...BARE,
+      ...BASE_CONFIG,
       Hostname: "h",
       User: "u:g",
       WorkingDir: "/d",
-      HostConfig: { ...BARE.HostConfig, GroupAdd: ["g1"] },
+      HostConfig: { ...BASE_CONFIG.HostConfig, GroupAdd: ["g1"] },
     },
   ],
-  ["a terminal", { tty: true, openStdin: true }, ofContainer({ Tty: true, OpenStdin: true })],
+  ["TTY settings", { tty: true, openStdin: true }, withConfig({ Tty: true, OpenStdin: true })],
   [
-    "how it stops, in whole seconds upwards",
+    "the stop signal and grace period, rounded up to seconds",
     { stopSignal: "SIGUSR1", stopGracePeriod: durationOf(1500) },
-    ofContainer({ StopSignal: "SIGUSR1", StopTimeout: 2 }),
+    withConfig({ StopSignal: "SIGUSR1", StopTimeout: 2 }),
   ],
-  ["no grace at all", { stopGracePeriod: durationOf(0) }, ofContainer({ StopTimeout: 0 })],
+  ["a grace period of zero", { stopGracePeriod: durationOf(0) }, withConfig({ StopTimeout: 0 })],
   [
-    "labels, of which the system's own win",
+    "labels, without overriding system labels",
     { labels: { mine: "1", "com.docker.swarm.task.id": "forged" } },
-    ofContainer({ Labels: { ...LABELS, mine: "1" } }),
+    withConfig({ Labels: { ...LABELS, mine: "1" } }),
   ],
   [
     "a health check, in nanoseconds",
@@ -67,7 +67,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         retries: 3,
       }),
     },
-    ofContainer({
+    withConfig({
       Healthcheck: {
         Test: ["CMD", "true"],
         Interval: 1_500_000_000,
@@ -77,13 +77,13 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
       },
     }),
   ],
-  ["an init process wanted", { init: true }, ofHost({ Init: true })],
-  ["an init process refused", { init: false }, ofHost({ Init: false })],
-  ["a read-only root", { readOnly: true }, ofHost({ ReadonlyRootfs: true })],
+  ["init: true", { init: true }, withHostConfig({ Init: true })],
+  ["init: false", { init: false }, withHostConfig({ Init: false })],
+  ["a read-only root", { readOnly: true }, withHostConfig({ ReadonlyRootfs: true })],
   [
     "capabilities",
     { capabilityAdd: ["CAP_NET_ADMIN"], capabilityDrop: ["ALL"] },
-    ofHost({ CapAdd: ["CAP_NET_ADMIN"], CapDrop: ["ALL"] }),
+    withHostConfig({ CapAdd: ["CAP_NET_ADMIN"], CapDrop: ["ALL"] }),
   ],
   [
     "kernel settings and limits",
@@ -93,7 +93,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
       pidsLimit: 100,
       oomScoreAdj: -5,
     },
-    ofHost({
+    withHostConfig({
       Sysctls: { "net.core.somaxconn": "10" },
       Ulimits: [{ Name: "nofile", Soft: 10, Hard: 20 }],
       PidsLimit: 100,
@@ -101,9 +101,9 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     }),
   ],
   [
-    "hosts, each name by itself",
+    "hosts to one entry per name",
     { hosts: ["10.0.0.1 a b", " 10.0.0.2   c "] },
-    ofHost({ ExtraHosts: ["a:10.0.0.1", "b:10.0.0.1", "c:10.0.0.2"] }),
+    withHostConfig({ ExtraHosts: ["a:10.0.0.1", "b:10.0.0.1", "c:10.0.0.2"] }),
   ],
   [
     "name servers",
@@ -114,7 +114,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         options: ["ndots:1"],
       }),
     },
-    ofHost({ Dns: ["10.0.0.1"], DnsSearch: ["x"], DnsOptions: ["ndots:1"] }),
+    withHostConfig({ Dns: ["10.0.0.1"], DnsSearch: ["x"], DnsOptions: ["ndots:1"] }),
   ],
   [
     "a bind mount",
@@ -132,7 +132,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "bind",
@@ -145,7 +145,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     }),
   ],
   [
-    "a volume of a driver",
+    "a volume with a driver",
     {
       mounts: [
         makeMount({
@@ -161,7 +161,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "volume",
@@ -180,10 +180,10 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
   [
     "an anonymous volume",
     { mounts: [makeMount({ type: Mount_Type.VOLUME, target: "/b" })] },
-    ofHost({ Mounts: [{ Type: "volume", Target: "/b" }] }),
+    withHostConfig({ Mounts: [{ Type: "volume", Target: "/b" }] }),
   ],
   [
-    "a file system in memory",
+    "a tmpfs mount",
     {
       mounts: [
         makeMount({
@@ -197,7 +197,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "tmpfs",
@@ -208,7 +208,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     }),
   ],
   [
-    "options of a file system in memory as Docker's managers store them",
+    "tmpfs options in Docker's JSON format",
     {
       mounts: [
         makeMount({
@@ -218,7 +218,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "tmpfs",
@@ -243,7 +243,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       }),
     },
-    ofHost({
+    withHostConfig({
       SecurityOpt: [
         "no-new-privileges=true",
         "label=user:u",
@@ -255,8 +255,8 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
   ],
 ];
 
-for (const [what, spec, expected] of SPECS) {
-  test(`containerConfig: ${what}`, (t) => {
+for (const [label, spec, expected] of SPECS) {
+  test(`containerConfig: converts ${label}`, (t) => {
     t.deepEqual(containerConfig(task(spec), "daemon"), expected);
   });
 }

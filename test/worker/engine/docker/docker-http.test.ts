@@ -46,16 +46,16 @@ const VERSIONS: readonly [offered: string, used: string][] = [
 ];
 
 for (const [apiVersion, used] of VERSIONS) {
-  test(`DockerHttp: an engine of API ${apiVersion} is asked for ${used}`, async (t) => {
-    const asked: (string | undefined)[] = [];
+  test(`DockerHttp: requests ${used} from an engine with API ${apiVersion}`, async (t) => {
+    const requests: (string | undefined)[] = [];
     const answer: Answer = ({ url }, response) => {
-      asked.push(url);
+      requests.push(url);
       response.end("{}");
     };
     await withServer({ apiVersion, answer }, async (http) => {
       await http.call({ path: "/info" }, NEVER);
 
-      t.deepEqual(asked, [used]);
+      t.deepEqual(requests, [used]);
     });
   });
 }
@@ -109,16 +109,16 @@ test("DockerHttp: a missing socket is a temporary error", async (t) => {
 
 test("DockerHttp: a mutation completes even if the caller aborts", async (t) => {
   let completed = false;
-  const patience = new AbortController();
+  const controller = new AbortController();
   const answer: Answer = (request, response) => {
-    patience.abort(new OperationalError("cancelled", "Enough"));
+    controller.abort(new OperationalError("cancelled", "Enough"));
     request.resume().once("end", () => {
       completed = true;
       response.end("{}");
     });
   };
   await withServer({ answer }, async (http) => {
-    await t.throwsAsync(http.change({ method: "POST", path: "/x", body: {} }, patience.signal), {
+    await t.throwsAsync(http.change({ method: "POST", path: "/x", body: {} }, controller.signal), {
       message: "Enough",
     });
 
@@ -129,19 +129,19 @@ test("DockerHttp: a mutation completes even if the caller aborts", async (t) => 
 /** Keeps each pull open until `finish` is called. */
 function registry(): {
   answer: Answer;
-  asked: string[];
+  requests: string[];
   finish: (line: object) => void;
   aborted: Promise<void>;
 } {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const open: ServerResponse[] = [];
   let abort = (): void => undefined;
   const aborted = new Promise<void>((resolve) => (abort = resolve));
   return {
-    asked,
+    requests,
     aborted,
     answer: ({ url, headers }, response) => {
-      asked.push(`${url ?? ""} ${String(headers["x-registry-auth"] ?? "")}`);
+      requests.push(`${url ?? ""} ${String(headers["x-registry-auth"] ?? "")}`);
       response.write('{"status":"Pulling"}\n');
       response.once("close", abort);
       open.push(response);
@@ -152,12 +152,12 @@ function registry(): {
   };
 }
 
-async function arrived(asked: readonly string[], count: number): Promise<void> {
-  while (asked.length < count) await new Promise((resolve) => setTimeout(resolve, 5));
+async function waitForRequests(requests: readonly string[], count: number): Promise<void> {
+  while (requests.length < count) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
 /** Skips retry delays. */
-const HASTY: Clock = { ...realClock, sleep: () => Promise.resolve() };
+const INSTANT_CLOCK: Clock = { ...realClock, sleep: () => Promise.resolve() };
 
 test("ImagePulls: retries transient failures and rate limits, but not permanent errors", async (t) => {
   const attempts = async (error: string): Promise<number> => {
@@ -167,7 +167,7 @@ test("ImagePulls: retries transient failures and rate limits, but not permanent 
       response.end(JSON.stringify({ error }));
     };
     await withServer({ answer }, async (http) => {
-      const pulling = new ImagePulls(http, HASTY).pull("web:1", "", "patiently", NEVER);
+      const pulling = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", "patiently", NEVER);
       await t.throwsAsync(pulling, { message: error });
     });
     return count;
@@ -182,24 +182,24 @@ test("ImagePulls: retries transient failures and rate limits, but not permanent 
 });
 
 test("ImagePulls: concurrent callers share one pull", async (t) => {
-  const { answer, asked, finish } = registry();
+  const { answer, requests, finish } = registry();
   await withServer({ answer }, async (http) => {
-    const pulls = new ImagePulls(http, HASTY);
+    const pulls = new ImagePulls(http, INSTANT_CLOCK);
 
     const waiting = [1, 2, 3].map(() => pulls.pull("web:1", "secret", "patiently", NEVER));
-    await arrived(asked, 1);
+    await waitForRequests(requests, 1);
     finish({ status: "Done" });
     await Promise.all(waiting);
 
-    t.deepEqual(asked, ["/v1.45/images/create?fromImage=web&tag=1 secret=="]);
+    t.deepEqual(requests, ["/v1.45/images/create?fromImage=web&tag=1 secret=="]);
   });
 });
 
 test("ImagePulls: an error in the progress stream fails the pull", async (t) => {
-  const { answer, asked, finish } = registry();
+  const { answer, requests, finish } = registry();
   await withServer({ answer }, async (http) => {
-    const waiting = new ImagePulls(http, HASTY).pull("web:1", "", "patiently", NEVER);
-    await arrived(asked, 1);
+    const waiting = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", "patiently", NEVER);
+    await waitForRequests(requests, 1);
     finish({ error: "manifest unknown" });
 
     await t.throwsAsync(waiting, { message: "manifest unknown" });
@@ -207,10 +207,10 @@ test("ImagePulls: an error in the progress stream fails the pull", async (t) => 
 });
 
 test("ImagePulls: a line with only errorDetail fails the pull", async (t) => {
-  const { answer, asked, finish } = registry();
+  const { answer, requests, finish } = registry();
   await withServer({ answer }, async (http) => {
-    const waiting = new ImagePulls(http, HASTY).pull("web:1", "", "patiently", NEVER);
-    await arrived(asked, 1);
+    const waiting = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", "patiently", NEVER);
+    await waitForRequests(requests, 1);
     finish({ errorDetail: { message: "manifest unknown" } });
 
     await t.throwsAsync(waiting, { message: "manifest unknown" });
@@ -218,18 +218,18 @@ test("ImagePulls: a line with only errorDetail fails the pull", async (t) => {
 });
 
 test("ImagePulls: a pull is cancelled only when its last caller aborts", async (t) => {
-  const { answer, asked, aborted } = registry();
+  const { answer, requests, aborted } = registry();
   await withServer({ answer }, async (http) => {
-    const pulls = new ImagePulls(http, HASTY);
+    const pulls = new ImagePulls(http, INSTANT_CLOCK);
     const [first, second] = [new AbortController(), new AbortController()];
     const waiting = [first, second].map(({ signal }) =>
       pulls.pull("web:1", "", "patiently", signal),
     );
-    await arrived(asked, 1);
+    await waitForRequests(requests, 1);
 
     first.abort(new Error("enough"));
     await t.throwsAsync(waiting[0]!, { message: "enough" });
-    t.is(asked.length, 1);
+    t.is(requests.length, 1);
     second.abort(new Error("enough too"));
     await t.throwsAsync(waiting[1]!, { message: "enough too" });
 

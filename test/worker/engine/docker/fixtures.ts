@@ -17,7 +17,7 @@ export const LABELS = {
 };
 
 /** Expected config for a spec with only an image. */
-export const BARE = {
+export const BASE_CONFIG = {
   Image: "busybox:1",
   Labels: LABELS,
   HostConfig: { RestartPolicy: { Name: "no" } },
@@ -35,8 +35,8 @@ export function task(spec: Partial<ContainerSpec>, fields: Partial<Task> = {}): 
   });
 }
 
-export const ofContainer = (fields: object): object => ({ ...BARE, ...fields });
-export const ofHost = (fields: object): object => ({
-  ...BARE,
-  HostConfig: { ...BARE.HostConfig, ...fields },
+export const withConfig = (fields: object): object => ({ ...BASE_CONFIG, ...fields });
+export const withHostConfig = (fields: object): object => ({
+  ...BASE_CONFIG,
+  HostConfig: { ...BASE_CONFIG.HostConfig, ...fields },
 });

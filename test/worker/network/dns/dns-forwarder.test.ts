@@ -23,7 +23,7 @@ test("DnsForwarder: an unroutable nameserver fails the query without crashing", 
 test("DnsForwarder: reads resolv.conf again after running out of file descriptors", async (t) => {
   const printed = await runWithFewDescriptors(`
     import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-    const { DnsForwarder } = await load("worker/network/dns-forwarder");
+    const { DnsForwarder } = await load("worker/network/dns/dns-forwarder");
     const { realClock: clock } = await load("system/real/clock");
     const directory = mkdtempSync("/tmp/skein-dns-");
     const resolvConf = directory + "/resolv.conf";

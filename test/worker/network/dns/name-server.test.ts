@@ -17,7 +17,7 @@ import { SimEntropy } from "../../../sim/entropy.ts";
 import { parseAnswer, queryFor, type ParsedAnswer } from "../../../support/dns.ts";
 
 /** No query times out. */
-const stopped = { ...realClock, after: () => () => undefined };
+const clockWithoutTimers = { ...realClock, after: () => () => undefined };
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
 const plan = new OverlayPlan("n1");
@@ -45,18 +45,18 @@ plan.apply(
 );
 
 /** Starts a DNS server on loopback. Each call of `release` lets one response through. */
-async function served(): Promise<{
+async function startServer(): Promise<{
   server: NameServer;
   port: number;
   waiting: () => number;
-  tell: () => void;
+  release: () => void;
 }> {
-  const held: (() => void)[] = [];
+  const resolvers: (() => void)[] = [];
   const port = await freePort();
   const server = new NameServer({
     names: () => plan.names,
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: [] }),
-    mayTell: () => new Promise((resolve) => void held.push(resolve)),
+    mayTell: () => new Promise((resolve) => void resolvers.push(resolve)),
     forwarder: new DnsForwarder({
       clock: realClock,
       entropy: new SimEntropy(new Prng(1)),
@@ -68,29 +68,29 @@ async function served(): Promise<{
   });
   const failed = await server.serve([...plan.networks.values()]);
   if (failed.size > 0) throw new Error([...failed.values()].join());
-  return { server, port, waiting: () => held.length, tell: () => held.shift()?.() };
+  return { server, port, waiting: () => resolvers.length, release: () => resolvers.shift()?.() };
 }
 
 const framed = (message: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from([message.length >> 8, message.length & 0xff]), message]);
 
 test("NameServer: answers TCP queries in order, across chunk boundaries", async (t) => {
-  const { server, port, waiting, tell } = await served();
+  const { server, port, waiting, release } = await startServer();
   const socket = connect({ host: "127.0.0.1", port });
   const questions = ["one", "two", "three"].map((name, id) => framed(queryFor(name, 1, { id })));
   const bytes = Buffer.concat(questions);
-  let heard = Buffer.alloc(0);
-  socket.on("data", (chunk) => (heard = Buffer.concat([heard, chunk])));
+  let responses = Buffer.alloc(0);
+  socket.on("data", (chunk) => (responses = Buffer.concat([responses, chunk])));
   socket.write(bytes.subarray(0, 1));
   await setImmediate();
   socket.write(bytes.subarray(1));
   for (const turn of [1, 2, 3]) {
     await until(() => waiting() === 1);
     t.is(waiting(), 1, `question ${turn} alone`);
-    tell();
+    release();
   }
-  await until(() => heard.length >= 2 && answersIn(heard).length === 3);
-  t.deepEqual(answersIn(heard), [
+  await until(() => responses.length >= 2 && answersIn(responses).length === 3);
+  t.deepEqual(answersIn(responses), [
     { id: 0, addresses: ["10.0.1.1"] },
     { id: 1, addresses: ["10.0.1.2"] },
     { id: 2, addresses: ["10.0.1.3"] },
@@ -101,7 +101,7 @@ test("NameServer: answers TCP queries in order, across chunk boundaries", async 
 });
 
 test("NameServer: closes a TCP connection after an invalid query", async (t) => {
-  const { server, port } = await served();
+  const { server, port } = await startServer();
   const socket = connect({ host: "127.0.0.1", port });
   socket.write(framed(Uint8Array.from([0])));
   await once(socket, "close");
@@ -110,19 +110,19 @@ test("NameServer: closes a TCP connection after an invalid query", async (t) => 
 });
 
 test("NameServer: handles UDP queries concurrently", async (t) => {
-  const { server, port, waiting, tell } = await served();
+  const { server, port, waiting, release } = await startServer();
   const socket = createSocket("udp4");
-  const heard: number[] = [];
-  socket.on("message", (message) => heard.push(parseAnswer(message).id));
+  const responses: number[] = [];
+  socket.on("message", (message) => responses.push(parseAnswer(message).id));
   for (const id of [1, 2]) {
     socket.send(queryFor("one", 1, { id }), port, "127.0.0.1");
     await until(() => waiting() === id);
   }
-  t.deepEqual(heard, []);
-  tell();
-  tell();
-  await until(() => heard.length === 2);
-  t.deepEqual(heard.toSorted(), [1, 2]);
+  t.deepEqual(responses, []);
+  release();
+  release();
+  await until(() => responses.length === 2);
+  t.deepEqual(responses.toSorted(), [1, 2]);
   socket.close();
   await server.close();
 });
@@ -143,7 +143,7 @@ test("NameServer: a flood of external queries from one container does not block 
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: ["127.0.0.1"] }),
     mayTell: () => Promise.resolve(),
     forwarder: new DnsForwarder({
-      clock: stopped,
+      clock: clockWithoutTimers,
       entropy: new SimEntropy(new Prng(1)),
       resolvConf: "/dev/null",
       port: upstream.address().port,
@@ -176,12 +176,12 @@ test("NameServer: a flood of external queries from one container does not block 
   await server.close();
 });
 
-function answersIn(heard: Buffer): { id: number; addresses: readonly string[] }[] {
+function answersIn(responses: Buffer): { id: number; addresses: readonly string[] }[] {
   const found: { id: number; addresses: readonly string[] }[] = [];
-  for (let at = 0; at + 2 <= heard.length;) {
-    const end = at + 2 + heard.readUInt16BE(at);
-    if (end > heard.length) break;
-    const { id, addresses } = parseAnswer(heard.subarray(at + 2, end));
+  for (let at = 0; at + 2 <= responses.length;) {
+    const end = at + 2 + responses.readUInt16BE(at);
+    if (end > responses.length) break;
+    const { id, addresses } = parseAnswer(responses.subarray(at + 2, end));
     found.push({ id, addresses });
     at = end;
   }

@@ -28,7 +28,7 @@ test("programs: an aborted signal kills the program", async (t) => {
 const WITHOUT_DESCRIPTORS = (module: (path: string) => string): string => `
 import { closeSync, openSync } from "node:fs";
 import { realClock } from ${module("system/real/clock.js")};
-import { realPrograms } from ${module("worker/network/programs.js")};
+import { realPrograms } from ${module("worker/network/kernel/programs.js")};
 const run = realPrograms(realClock);
 const signal = new AbortController().signal;
 const taken = [];
