@@ -32,7 +32,7 @@ export interface TaskSetDeps {
  * Limits concurrent engine calls. A permit expires after `holdMs`, so that a slow pull does not
  * block other tasks.
  */
-const PERMITS = { count: 8, holdMs: 2_000 };
+const ENGINE_CALL_LIMIT = { count: 8, holdMs: 2_000 };
 
 const SWEEP_RETRY_MS = 1_000;
 
@@ -55,7 +55,7 @@ export class TaskSet {
       engine,
       clock,
       log,
-      permits: new Semaphore(PERMITS.count, { clock, holdMs: PERMITS.holdMs }),
+      permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
       checkStart: (task) => deps.earlier.check(task),
       isProvided: (task) =>
         (this.#hasFullAssignments || held.has(task)) && !awaitsCredentials(task),
@@ -170,7 +170,7 @@ export class TaskSet {
   /** After each complete assignment list, removes the containers and files of unlisted tasks. */
   async #sweepAll(signal: AbortSignal): Promise<void> {
     const { engine, clock, log } = this.#deps;
-    const warning = new RepeatedWarning(log, "the engine does not list its tasks");
+    const warning = new RepeatedWarning(log, "cannot list the engine's tasks");
     for (;;) {
       await this.#sweepWake.wait(signal);
       if (signal.aborted) return;

@@ -1,110 +1,60 @@
 import test from "ava";
-import { isTemporary } from "../../../../src/worker/engine/engine.ts";
 import { containerConfig } from "../../../../src/worker/engine/docker/container-config.ts";
 import {
-  ContainerSpec_Isolation,
   Mount_BindOptions_Propagation,
   Mount_Type,
-  PortConfig_Protocol,
-  PortConfig_PublishMode,
   Privileges_AppArmorOpts_AppArmorMode,
   Privileges_SeccompOpts_SeccompMode,
-  makeAnnotations,
-  makeContainerSpec,
   makeContainerSpec_DNSConfig,
   makeDriver,
-  makeEndpoint,
   makeHealthConfig,
   makeMount,
   makeMount_BindOptions,
   makeMount_TmpfsOptions,
   makeMount_VolumeOptions,
-  makeNetwork,
-  makeNetworkAttachment,
-  makeNetworkSpec,
-  makePortConfig,
   makePrivileges,
   makePrivileges_AppArmorOpts,
-  makePrivileges_CredentialSpec,
   makePrivileges_SELinuxContext,
   makePrivileges_SeccompOpts,
-  makeResourceRequirements,
-  makeResources,
-  makeTask,
-  makeTaskSpec,
 } from "../../../../src/model/generated/types.ts";
-import type { ContainerSpec, Task } from "../../../../src/model/generated/types.ts";
+import type { ContainerSpec } from "../../../../src/model/generated/types.ts";
 import { durationOf } from "../../../../src/model/time.ts";
-
-const LABELS = {
-  "com.docker.swarm.task": "",
-  "com.docker.swarm.task.id": "t1",
-  "com.docker.swarm.task.name": "web.2.t1",
-  "com.docker.swarm.node.id": "n1",
-  "com.docker.swarm.service.id": "s1",
-  "com.docker.swarm.service.name": "web",
-  "io.skein.owner": "daemon",
-};
-
-/** Expected config for a spec with only an image. */
-const BARE = {
-  Image: "busybox:1",
-  Labels: LABELS,
-  HostConfig: { RestartPolicy: { Name: "no" } },
-};
-
-function task(spec: Partial<ContainerSpec>, fields: Partial<Task> = {}): Task {
-  return makeTask({
-    id: "t1",
-    serviceId: "s1",
-    nodeId: "n1",
-    slot: 2,
-    serviceAnnotations: makeAnnotations({ name: "web" }),
-    spec: makeTaskSpec({ container: makeContainerSpec({ image: "busybox:1", ...spec }) }),
-    ...fields,
-  });
-}
-
-const ofContainer = (fields: object): object => ({ ...BARE, ...fields });
-const ofHost = (fields: object): object => ({
-  ...BARE,
-  HostConfig: { ...BARE.HostConfig, ...fields },
-});
+import { BASE_CONFIG, LABELS, withConfig, withHostConfig, task } from "./fixtures.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: object][] = [
-  ["nothing but an image", {}, BARE],
-  ["a command as the entrypoint", { command: ["a", "b"] }, ofContainer({ Entrypoint: ["a", "b"] })],
-  ["arguments as the command", { args: ["a", "b"] }, ofContainer({ Cmd: ["a", "b"] })],
+const SPECS: readonly [label: string, spec: Partial<ContainerSpec>, expected: object][] = [
+  ["a spec with only an image", {}, BASE_CONFIG],
+  ["the command to Entrypoint", { command: ["a", "b"] }, withConfig({ Entrypoint: ["a", "b"] })],
+  ["arguments to Cmd", { args: ["a", "b"] }, withConfig({ Cmd: ["a", "b"] })],
   [
     "a command and arguments",
     { command: ["a"], args: ["b"] },
-    ofContainer({ Entrypoint: ["a"], Cmd: ["b"] }),
+    withConfig({ Entrypoint: ["a"], Cmd: ["b"] }),
   ],
-  ["environment", { env: ["A=1", "B="] }, ofContainer({ Env: ["A=1", "B="] })],
+  ["environment variables", { env: ["A=1", "B="] }, withConfig({ Env: ["A=1", "B="] })],
   [
-    "who, where and under which name it runs",
+    "host name, user, groups and working directory",
     { hostname: "h", user: "u:g", dir: "/d", groups: ["g1"] },
     {
-      ...BARE,
+      ...BASE_CONFIG,
       Hostname: "h",
       User: "u:g",
       WorkingDir: "/d",
-      HostConfig: { ...BARE.HostConfig, GroupAdd: ["g1"] },
+      HostConfig: { ...BASE_CONFIG.HostConfig, GroupAdd: ["g1"] },
     },
   ],
-  ["a terminal", { tty: true, openStdin: true }, ofContainer({ Tty: true, OpenStdin: true })],
+  ["TTY settings", { tty: true, openStdin: true }, withConfig({ Tty: true, OpenStdin: true })],
   [
-    "how it stops, in whole seconds upwards",
+    "the stop signal and grace period, rounded up to seconds",
     { stopSignal: "SIGUSR1", stopGracePeriod: durationOf(1500) },
-    ofContainer({ StopSignal: "SIGUSR1", StopTimeout: 2 }),
+    withConfig({ StopSignal: "SIGUSR1", StopTimeout: 2 }),
   ],
-  ["no grace at all", { stopGracePeriod: durationOf(0) }, ofContainer({ StopTimeout: 0 })],
+  ["a grace period of zero", { stopGracePeriod: durationOf(0) }, withConfig({ StopTimeout: 0 })],
   [
-    "labels, of which the system's own win",
+    "labels, without overriding system labels",
     { labels: { mine: "1", "com.docker.swarm.task.id": "forged" } },
-    ofContainer({ Labels: { ...LABELS, mine: "1" } }),
+    withConfig({ Labels: { ...LABELS, mine: "1" } }),
   ],
   [
     "a health check, in nanoseconds",
@@ -117,7 +67,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         retries: 3,
       }),
     },
-    ofContainer({
+    withConfig({
       Healthcheck: {
         Test: ["CMD", "true"],
         Interval: 1_500_000_000,
@@ -127,13 +77,13 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
       },
     }),
   ],
-  ["an init process wanted", { init: true }, ofHost({ Init: true })],
-  ["an init process refused", { init: false }, ofHost({ Init: false })],
-  ["a read-only root", { readOnly: true }, ofHost({ ReadonlyRootfs: true })],
+  ["init: true", { init: true }, withHostConfig({ Init: true })],
+  ["init: false", { init: false }, withHostConfig({ Init: false })],
+  ["a read-only root", { readOnly: true }, withHostConfig({ ReadonlyRootfs: true })],
   [
     "capabilities",
     { capabilityAdd: ["CAP_NET_ADMIN"], capabilityDrop: ["ALL"] },
-    ofHost({ CapAdd: ["CAP_NET_ADMIN"], CapDrop: ["ALL"] }),
+    withHostConfig({ CapAdd: ["CAP_NET_ADMIN"], CapDrop: ["ALL"] }),
   ],
   [
     "kernel settings and limits",
@@ -143,7 +93,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
       pidsLimit: 100,
       oomScoreAdj: -5,
     },
-    ofHost({
+    withHostConfig({
       Sysctls: { "net.core.somaxconn": "10" },
       Ulimits: [{ Name: "nofile", Soft: 10, Hard: 20 }],
       PidsLimit: 100,
@@ -151,9 +101,9 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     }),
   ],
   [
-    "hosts, each name by itself",
+    "hosts to one entry per name",
     { hosts: ["10.0.0.1 a b", " 10.0.0.2   c "] },
-    ofHost({ ExtraHosts: ["a:10.0.0.1", "b:10.0.0.1", "c:10.0.0.2"] }),
+    withHostConfig({ ExtraHosts: ["a:10.0.0.1", "b:10.0.0.1", "c:10.0.0.2"] }),
   ],
   [
     "name servers",
@@ -164,7 +114,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         options: ["ndots:1"],
       }),
     },
-    ofHost({ Dns: ["10.0.0.1"], DnsSearch: ["x"], DnsOptions: ["ndots:1"] }),
+    withHostConfig({ Dns: ["10.0.0.1"], DnsSearch: ["x"], DnsOptions: ["ndots:1"] }),
   ],
   [
     "a bind mount",
@@ -182,7 +132,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "bind",
@@ -195,7 +145,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     }),
   ],
   [
-    "a volume of a driver",
+    "a volume with a driver",
     {
       mounts: [
         makeMount({
@@ -211,7 +161,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "volume",
@@ -230,10 +180,10 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
   [
     "an anonymous volume",
     { mounts: [makeMount({ type: Mount_Type.VOLUME, target: "/b" })] },
-    ofHost({ Mounts: [{ Type: "volume", Target: "/b" }] }),
+    withHostConfig({ Mounts: [{ Type: "volume", Target: "/b" }] }),
   ],
   [
-    "a file system in memory",
+    "a tmpfs mount",
     {
       mounts: [
         makeMount({
@@ -247,7 +197,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "tmpfs",
@@ -258,7 +208,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
     }),
   ],
   [
-    "options of a file system in memory as Docker's managers store them",
+    "tmpfs options in Docker's JSON format",
     {
       mounts: [
         makeMount({
@@ -268,7 +218,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       ],
     },
-    ofHost({
+    withHostConfig({
       Mounts: [
         {
           Type: "tmpfs",
@@ -293,7 +243,7 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
         }),
       }),
     },
-    ofHost({
+    withHostConfig({
       SecurityOpt: [
         "no-new-privileges=true",
         "label=user:u",
@@ -305,165 +255,8 @@ const SPECS: readonly [what: string, spec: Partial<ContainerSpec>, expected: obj
   ],
 ];
 
-for (const [what, spec, expected] of SPECS) {
-  test(`containerConfig: ${what}`, (t) => {
+for (const [label, spec, expected] of SPECS) {
+  test(`containerConfig: converts ${label}`, (t) => {
     t.deepEqual(containerConfig(task(spec), "daemon"), expected);
   });
-}
-
-const TASKS: readonly [what: string, fields: Partial<Task>, expected: object][] = [
-  [
-    "limits, and not reservations, which are the scheduler's",
-    {
-      spec: makeTaskSpec({
-        container: makeContainerSpec({ image: "busybox:1" }),
-        resources: makeResourceRequirements({
-          limits: makeResources({ nanoCpus: 5, memoryBytes: 100 }),
-          reservations: makeResources({ nanoCpus: 7, memoryBytes: 8 }),
-          swapBytes: 50,
-          memorySwappiness: 0,
-        }),
-      }),
-    },
-    ofHost({ NanoCpus: 5, Memory: 100, MemorySwap: 150, MemorySwappiness: 0 }),
-  ],
-  [
-    "assigned generic resources as environment",
-    {
-      assignedGenericResources: [
-        { namedResourceSpec: { kind: "gpu", value: "a" } },
-        { namedResourceSpec: { kind: "gpu", value: "b" } },
-        { discreteResourceSpec: { kind: "ssd", value: 3 } },
-      ],
-    },
-    ofContainer({ Env: ["DOCKER_RESOURCE_GPU=a,b", "DOCKER_RESOURCE_SSD=3"] }),
-  ],
-  [
-    "the log driver that the cluster or the service chose",
-    { logDriver: makeDriver({ name: "syslog", options: { tag: "x" } }) },
-    ofHost({ LogConfig: { Type: "syslog", Config: { tag: "x" } } }),
-  ],
-  [
-    "host ports, chosen or left to the engine, and none of the routing mesh",
-    {
-      endpoint: makeEndpoint({
-        ports: [
-          makePortConfig({
-            targetPort: 80,
-            publishedPort: 8080,
-            publishMode: PortConfig_PublishMode.HOST,
-          }),
-          makePortConfig({
-            targetPort: 53,
-            protocol: PortConfig_Protocol.UDP,
-            publishMode: PortConfig_PublishMode.HOST,
-          }),
-          makePortConfig({ targetPort: 81, publishedPort: 8081 }),
-        ],
-      }),
-    },
-    {
-      ...BARE,
-      ExposedPorts: { "80/tcp": {}, "53/udp": {} },
-      HostConfig: {
-        ...BARE.HostConfig,
-        PortBindings: { "80/tcp": [{ HostPort: "8080" }], "53/udp": [{}] },
-      },
-    },
-  ],
-  [
-    "the host's own network by its name",
-    {
-      networks: [
-        makeNetworkAttachment({
-          network: makeNetwork({
-            spec: makeNetworkSpec({
-              annotations: makeAnnotations({
-                name: "host",
-                labels: { "com.docker.swarm.predefined": "true" },
-              }),
-            }),
-          }),
-        }),
-      ],
-    },
-    ofHost({ NetworkMode: "host" }),
-  ],
-];
-
-for (const [what, fields, expected] of TASKS) {
-  test(`containerConfig: ${what}`, (t) => {
-    t.deepEqual(containerConfig(task({}, fields), "daemon"), expected);
-  });
-}
-
-test("containerConfig: a task without a container spec is a permanent error", (t) => {
-  const error = t.throws(() => containerConfig(makeTask({ id: "t1" }), "daemon"), {
-    message: 'Cannot run task "t1": its spec has no container',
-  });
-
-  t.false(isTemporary(error));
-});
-
-test("containerConfig: rejects a cluster volume", (t) => {
-  const mounts = [makeMount({ type: Mount_Type.CLUSTER, source: "v", target: "/v" })];
-
-  t.throws(() => containerConfig(task({ mounts }), "daemon"), {
-    message: /^Cannot mount cluster volume "v" at "\/v"/,
-  });
-});
-
-test("containerConfig: secrets and configs become read-only bind mounts", (t) => {
-  const files = [{ source: "/memory/t1/0", target: "/run/secrets/key" }];
-
-  t.deepEqual(
-    containerConfig(task({}), "daemon", files),
-    ofHost({
-      Mounts: [
-        { Type: "bind", Source: "/memory/t1/0", Target: "/run/secrets/key", ReadOnly: true },
-      ],
-    }),
-  );
-});
-
-const UNSUPPORTED: readonly [what: string, task: Task, message: RegExp][] = [
-  [
-    "isolation",
-    task({ isolation: ContainerSpec_Isolation.ISOLATION_HYPERV }),
-    /^Cannot run task "t1": isolation .* is for Windows/,
-  ],
-  [
-    "a credential spec",
-    task({
-      privileges: makePrivileges({
-        credentialSpec: makePrivileges_CredentialSpec({ file: "x" }),
-      }),
-    }),
-    /^Cannot run task "t1": credential specs are for Windows/,
-  ],
-  [
-    "a named pipe",
-    task({ mounts: [makeMount({ type: Mount_Type.NPIPE, source: "p", target: "/p" })] }),
-    /^Cannot mount named pipe "p" at "\/p": they are for Windows/,
-  ],
-  ["an overlay network", task({}, { networks: [overlay("ov", false)] }), /overlay network "ov"/],
-];
-
-for (const [what, refused, message] of UNSUPPORTED) {
-  test(`containerConfig: refuses ${what} rather than leave it out`, (t) => {
-    t.throws(() => containerConfig(refused, "daemon"), { message });
-  });
-}
-
-test("containerConfig: ignores an ingress network that the node has not joined", (t) => {
-  t.deepEqual(containerConfig(task({}, { networks: [overlay("ingress", true)] }), "daemon"), BARE);
-});
-
-function overlay(name: string, ingress: boolean): Task["networks"][number] {
-  const spec = makeNetworkSpec({
-    annotations: makeAnnotations({ name }),
-    driverConfig: makeDriver({ name: "overlay" }),
-    ingress,
-  });
-  return makeNetworkAttachment({ network: makeNetwork({ spec }) });
 }
