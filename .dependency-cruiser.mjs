@@ -1,4 +1,4 @@
-import { CODEC, EDGE, PURE, SEAMS, SHELL } from "./layers.mjs";
+import { CODEC, EDGE, MEMBERS, PURE, SEAMS, SHELL } from "./layers.mjs";
 
 const LAYERS = { ...PURE, ...SEAMS, ...CODEC, ...SHELL };
 const PACKAGES = ["npm", "npm-dev", "npm-peer", "npm-optional", "npm-no-pkg"];
@@ -7,7 +7,9 @@ const PACKAGES = ["npm", "npm-dev", "npm-peer", "npm-optional", "npm-no-pkg"];
 const filesOf = (layer) => {
   const nested = Object.keys(LAYERS).filter((other) => other.startsWith(`${layer}/`));
   const except = nested.map((other) => `(?!${other.slice(layer.length + 1)}/)`).join("");
-  return `^src/${layer}/${except}`;
+  const members = (MEMBERS[layer] ?? []).map((module) => `|^src/${module}[.]ts$`).join("");
+  const others = Object.values(MEMBERS).flat().join("|");
+  return `^src/(?!(?:${others})[.]ts$)${layer}/${except}${members}`;
 };
 
 const layering = Object.entries(LAYERS)

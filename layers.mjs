@@ -23,8 +23,11 @@ export const PURE = {
 /** Seams: interfaces to the outside world, and utilities that depend only on them. */
 export const SEAMS = { system: ["base", "model"] };
 
-/** Codecs: pure except for the protobuf runtime. */
-export const CODEC = { wire: ["base", "model", "system"] };
+/** Codecs: pure except for the protobuf runtime and `Buffer`. */
+export const CODEC = { wire: ["base", "model", "system"], "api/json": ["base", "model"] };
+
+/** Modules that belong to a layer although they are outside its folder. */
+export const MEMBERS = { "api/json": ["api/api-error", "api/tls-info"] };
 
 /** Shells: own the sockets, disks, timers and loops; the pure layers make the decisions. */
 export const SHELL = {
@@ -71,8 +74,8 @@ export const SHELL = {
   ],
   gossip: ["base", "model", "system", "wire", "gossip/core"],
   node: ["*"],
-  api: ["base", "model", "system", "wire"],
-  cli: ["base", "model", "cli/notation", "cli/compose"],
+  api: ["base", "model", "system", "wire", "api/json"],
+  cli: ["base", "model", "api/json", "manager/validation", "cli/notation", "cli/compose"],
 };
 
 /** The only layers that may import Node.js built-ins and npm packages. */

@@ -14,6 +14,8 @@ import {
   type Service,
   type ServiceSpec,
 } from "../../model/generated/types.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { isEquivalentContainer } from "../../model/task/equivalent-container.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../http/api-version.ts";
@@ -178,12 +180,21 @@ async function updateService(control: ControlCall, request: ApiRequest): Promise
     makeUpdateServiceRequest({
       serviceId: current.id,
       serviceVersion,
-      spec: preserveRegistryAuth(spec, current, request),
+      spec: preserveRegistryAuth(withStoredSpelling(spec, current), current, request),
       rollback: rollbackOf(request),
     }),
     request.signal,
   );
   return json({ Warnings: null });
+}
+
+/** Keeps the tasks running when another tool deploys the same stack. */
+function withStoredSpelling(spec: ServiceSpec, current: Service): ServiceSpec {
+  const { task, annotations } = spec;
+  const stored = current.spec?.task?.container;
+  if (annotations?.labels[STACK_LABEL] === undefined || !task?.container || !stored) return spec;
+  if (!isEquivalentContainer(task.container, stored)) return spec;
+  return { ...spec, task: { ...task, container: { ...stored, pullOptions: undefined } } };
 }
 
 function rollbackOf(request: ApiRequest): UpdateServiceRequest_Rollback {

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { familiarImage } from "../../model/task/equivalent-container.ts";
 import type { ComposeModel } from "../compose/model.ts";
 import { scopedName } from "../compose/names.ts";
 import { isExternal } from "../compose/read-resources.ts";
@@ -53,7 +54,7 @@ export function containerSpec(
   });
   const mounts = [...(service.volumes ?? []), ...(service.tmpfs ?? [])];
   return {
-    Image: withDefaultTag(service.image ?? ""),
+    Image: withDefaultTag(familiarImage(service.image ?? "")),
     Labels: stackLabels(context.stack, service.labels),
     ...nonEmpty({
       Command: service.entrypoint ?? [],
@@ -158,7 +159,8 @@ function privilegesOf(
   { credential_spec: credentials }: ComposeService,
   context: StackContext,
 ): ContainerSpec["Privileges"] {
-  if (credentials === undefined) return undefined;
+  // Docker always sends this object, and its managers restart tasks when it appears.
+  if (credentials === undefined) return {};
   const { config, file, registry } = credentials;
   return {
     CredentialSpec: omitUndefined({

@@ -15,7 +15,7 @@ import { readStackData } from "./stack-data.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { IMAGE_LABEL, listStackObjects } from "./stack-labels.ts";
 import { createNetworks, missingExternalNetworks, networkNames } from "./stack-networks.ts";
-import { isSameSpec } from "./same-spec.ts";
+import { hasSameContainer, isSameSpec } from "./same-spec.ts";
 import { applyVersions, removeUnused, type AppliedVersions } from "./stored-versions.ts";
 
 export interface DeployOptions {
@@ -165,7 +165,7 @@ async function deployService(
     for (const warning of created.Warnings ?? []) stderr.write(`${warning}\n`);
     return;
   }
-  const nextSpec = keepForceUpdate(pinned.spec, current.Spec);
+  const nextSpec = keepTasks(pinned.spec, current.Spec);
   const isSame = isSameSpec(nextSpec, current.Spec, options.namesOfNetworks);
   if (!options.withRegistryAuth && isSame) {
     stdout.write(`Service ${spec.Name ?? ""} is up to date\n`);
@@ -199,10 +199,11 @@ function withImageOf(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   };
 }
 
-/** Resetting the ForceUpdate counter would restart the tasks after every forced update. */
-function keepForceUpdate(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
-  const { ForceUpdate: force = 0 } = current.TaskTemplate;
-  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: force } };
+/** Avoids restarts: keeps the ForceUpdate counter, and the stored spelling of an unchanged container. */
+function keepTasks(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+  const { ForceUpdate: force = 0, ContainerSpec: container } = current.TaskTemplate;
+  const kept = container && hasSameContainer(spec, current) && { ContainerSpec: container };
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...kept, ForceUpdate: force } };
 }
 
 async function removeOld(

@@ -1,4 +1,8 @@
+import { ApiError } from "../../api/api-error.ts";
+import { containerSpec } from "../../api/json/service-spec/container-json.ts";
 import { stringifyJson } from "../../base/json.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { isEquivalentContainer } from "../../model/task/equivalent-container.ts";
 import type { PortConfig } from "../engine-api/network.ts";
 import type { ServiceSpec, UpdateConfig } from "../engine-api/service.ts";
 import { isRecord } from "../../base/object/is-record.ts";
@@ -12,12 +16,33 @@ export function isSameSpec(
   const [first, second] = [one, other].map((spec) =>
     stringifyJson(withoutEmpty(withDefaults(spec, namesOfNetworks))),
   );
-  return first === second;
+  return (
+    first === second &&
+    deepEqual(one.Labels ?? {}, other.Labels ?? {}) &&
+    hasSameContainer(one, other)
+  );
+}
+
+export function hasSameContainer(one: ServiceSpec, other: ServiceSpec): boolean {
+  try {
+    return isEquivalentContainer(
+      containerSpec.read(one.TaskTemplate.ContainerSpec ?? {}, ""),
+      containerSpec.read(other.TaskTemplate.ContainerSpec ?? {}, ""),
+    );
+  } catch (error) {
+    if (error instanceof ApiError) return false; // A newer daemon can store values unknown here.
+    throw error;
+  }
 }
 
 function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, string>): unknown {
   const { TaskTemplate: task, Mode: mode, EndpointSpec: endpoint, ...rest } = spec;
-  const { Runtime: _runtime, ContainerSpec: container, RestartPolicy: restart, ...template } = task;
+  const {
+    Runtime: _runtime,
+    ContainerSpec: _container,
+    RestartPolicy: restart,
+    ...template
+  } = task;
   const networks = (task.Networks ?? []).map((network) => ({
     ...network,
     Target: namesOfNetworks.get(network.Target) ?? network.Target,
@@ -30,8 +55,12 @@ function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, st
     TaskTemplate: {
       ...template,
       Networks: networks,
-      RestartPolicy: restart && { ...restart, Condition: restart.Condition ?? "any" },
-      ContainerSpec: { ...container, Isolation: container?.Isolation ?? "default" },
+      RestartPolicy: restart && {
+        ...restart,
+        Condition: restart.Condition ?? "any",
+        // Zero differs from the default delay.
+        Delay: restart.Delay?.toString(),
+      },
     },
     // Compare as a string, because empty objects such as `Global: {}` are significant.
     Mode: stringifyJson(replicated ?? mode),

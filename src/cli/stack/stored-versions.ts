@@ -1,4 +1,5 @@
 import { createHash, scryptSync } from "node:crypto";
+import { reasonOf } from "../../base/errors.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { Service } from "../engine-api/service.ts";
 import type { Config, Secret } from "../engine-api/stored-data.ts";
@@ -43,10 +44,10 @@ export async function applyVersions(
   const existing = await listStackObjects<SecretOrConfig>(client, kind, stack);
   const byKey = new Map<string, StoredId>();
   for (const desired of options.wishes) {
-    const versions = existing.filter(({ Spec: { Name: name, Labels: labels } }) =>
-      [name, labels?.[BASE_LABEL]].includes(desired.base),
-    );
-    const same = versions.find((version) => hasSameContent(kind, version, desired));
+    const versions = versionsOf(existing, desired);
+    const same =
+      versions.find((version) => hasSameContent(kind, version, desired)) ??
+      (kind === "secrets" ? await compareOnDaemon(client, stack, versions[0], desired) : undefined);
     const applied = same
       ? await updateLabels(client, kind, stack, same, desired)
       : await create(client, kind, stack, {
@@ -67,6 +68,62 @@ export async function applyVersions(
   return { byKey, old };
 }
 
+/** Returns the versions of a secret or config, newest first. */
+function versionsOf(
+  existing: readonly SecretOrConfig[],
+  { base }: DataSpec,
+): readonly SecretOrConfig[] {
+  return existing
+    .filter(({ Spec: spec }) => [spec.Name, spec.Labels?.[BASE_LABEL]].includes(base))
+    .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt));
+}
+
+/** Predicts the name that `applyVersions` will use. Returns the ID too if that version exists. */
+export function planVersion(
+  kind: Kind,
+  existing: readonly SecretOrConfig[],
+  desired: DataSpec,
+): { readonly name: string; readonly id?: string } {
+  const versions = versionsOf(existing, desired);
+  if (versions.length === 0) return { name: desired.base };
+  const same =
+    versions.find((version) => hasSameContent(kind, version, desired)) ??
+    (kind === "secrets" && lacksDigest(versions[0], desired) ? versions[0] : undefined);
+  if (same) return { name: same.Spec.Name, id: same.ID };
+  return { name: stackVersionName(desired.base, digestOf(kind, desired)) };
+}
+
+function lacksDigest(secret: Secret | undefined, desired: DataSpec): secret is Secret {
+  if (!secret || secret.Spec.Templating?.Name !== desired.templateDriver) return false;
+  return secret.Spec.Labels?.[DIGEST_LABEL] === undefined;
+}
+
+/**
+ * Returns the version with the desired data if `secret` came from Docker's CLI, which adds no digest.
+ * An update with the same data succeeds. With other data, Docker rejects it and Skein creates a version.
+ */
+async function compareOnDaemon(
+  client: EngineClient,
+  stack: string,
+  secret: Secret | undefined,
+  desired: DataSpec,
+): Promise<Secret | undefined> {
+  if (!desired.data || !lacksDigest(secret, desired)) return undefined;
+  const { ID: id, Version: version, Spec: spec } = secret;
+  try {
+    const update = { ...spec, Data: Buffer.from(desired.data).toString("base64") };
+    await client.post(`/secrets/${id}/update`, update, { query: { version: version.Index } });
+  } catch (error) {
+    if (reasonOf(error) === "labelsOnly") return undefined;
+    throw error;
+  }
+  const versions = versionsOf(await listStackObjects<Secret>(client, "secrets", stack), desired);
+  return (
+    versions.find((each) => hasSameContent("secrets", each, desired)) ??
+    versions.find((each) => each.ID === id && each.Version.Index !== version.Index)
+  );
+}
+
 async function create(
   client: EngineClient,
   kind: Kind,
@@ -83,10 +140,17 @@ async function create(
       ...(!isFirst && { [BASE_LABEL]: desired.base }),
     },
     ...(desired.data && { Data: Buffer.from(desired.data).toString("base64") }),
-    ...(desired.driver && { Driver: desired.driver }),
-    ...(desired.templateDriver !== undefined && { Templating: { Name: desired.templateDriver } }),
+    ...driversOf(desired),
   });
   return { id, name };
+}
+
+/** Returns the `Driver` and `Templating` fields of a create request. */
+export function driversOf({ driver, templateDriver }: DataSpec): object {
+  return {
+    ...(driver && { Driver: driver }),
+    ...(templateDriver !== undefined && { Templating: { Name: templateDriver } }),
+  };
 }
 
 function labelsOf(
@@ -113,7 +177,7 @@ async function updateLabels(
   const { Labels: labels = {}, Name: name } = spec;
   const base = labels[BASE_LABEL];
   const desiredLabels = {
-    ...labelsOf(kind, stack, desired, labels[DIGEST_LABEL] ?? ""),
+    ...labelsOf(kind, stack, desired, labels[DIGEST_LABEL] ?? digestOf(kind, desired)),
     ...(base !== undefined && { [BASE_LABEL]: base }),
   };
   if (sortedText(desiredLabels) !== sortedText(labels)) {
@@ -136,11 +200,20 @@ function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: Dat
   return (spec.Data ?? "") === Buffer.from(desired.data ?? []).toString("base64");
 }
 
+/** Cached because scrypt is slow, and each digest is compared with every version. */
+const DIGESTS = new WeakMap<DataSpec, string>();
+
+function digestOf(kind: Kind, desired: DataSpec): string {
+  const digest = DIGESTS.get(desired) ?? computeDigest(kind, desired);
+  DIGESTS.set(desired, digest);
+  return digest;
+}
+
 /**
  * A secret's digest is stored in a label, which users without access to the data can read. It uses
  * scrypt, salted with the name, to slow down the guessing of weak passwords.
  */
-function digestOf(kind: Kind, { base, data, driver }: DataSpec): string {
+function computeDigest(kind: Kind, { base, data, driver }: DataSpec): string {
   const bytes = data ?? new TextEncoder().encode(JSON.stringify(driver ?? {}));
   if (kind === "secrets") {
     return scryptSync(bytes, stackDigestSalt(base), STACK_DIGEST_BYTES).toString("hex");
