@@ -8,6 +8,7 @@ import type { LocalEngine } from "./engine/local-engine.ts";
 import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
+import { checkStackRoute } from "./swarm/check-stack.ts";
 import { explainRoutes } from "./swarm/explain.ts";
 import { logRoutes } from "./objects/logs.ts";
 import { networkRoutes } from "./networks/networks.ts";
@@ -49,6 +50,7 @@ export function apiRoutes(
     ...networkRoutes({ control, engine }),
     ...secretRoutes(control),
     ...configRoutes(control),
+    checkStackRoute(control),
     ...explainRoutes(control),
     ...logRoutes({ node, clock, control }),
     { method: "GET", path: "/skein/openapi.json", handle: async () => json(apiDocument()) },

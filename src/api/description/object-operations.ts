@@ -3,6 +3,7 @@ import { NETWORK_FILTERS } from "../networks/network-filter.ts";
 import type { SchemaBuilder, JsonSchema } from "../json/codec/schema.ts";
 import { serviceView } from "../json/service-json.ts";
 import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
+import { stackChanges, stackProblem } from "../json/stack-check-json.ts";
 import { config, configSpec, secret, secretSpec } from "../json/stored-data-json.ts";
 import { CONFIG_FILTERS } from "../objects/configs.ts";
 import { SECRET_FILTERS } from "../objects/secrets.ts";
@@ -109,6 +110,17 @@ export const OBJECT_OPERATIONS: Operations = {
       insertDefaults: booleanParameter("Accepted but ignored."),
     },
     answers: { 200: { description: "The services.", json: arrayOf(serviceView.schema) } },
+  },
+  "POST /swarm/check-stack": {
+    summary:
+      "Check the changes of a stack deployment without applying them. Not part of Docker's API.",
+    body: stackChanges.schema,
+    answers: {
+      200: {
+        description: "The changes that would be rejected.",
+        json: arrayOf(stackProblem.schema),
+      },
+    },
   },
   "POST /services/create": {
     summary: "Create a service.",

@@ -270,7 +270,12 @@ function checkDriverName(name: string): void {
 /** An image reference, or the name of a file that describes a plugin. */
 const PLUGIN_NAME = /^[a-z0-9](?:[\w.:/@-]{0,253}\w)?$/i;
 
-function isSwarmScoped({ driver, scope, configFrom, configOnly }: NetworkCreateRequest): boolean {
+export function isSwarmScoped({
+  driver,
+  scope,
+  configFrom,
+  configOnly,
+}: NetworkCreateRequest): boolean {
   if (configOnly) return false;
   return driver === "overlay" || scope === "swarm" || (configFrom?.network ?? "") !== "";
 }

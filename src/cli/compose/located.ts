@@ -57,6 +57,18 @@ export function valueOf(node: Located | undefined, key: string): Located | undef
   return node?.kind === "map" ? node.entries.get(key)?.value : undefined;
 }
 
+/** Returns the position of a field, or of its nearest ancestor that exists. */
+export function positionOf(
+  node: Located,
+  [key, ...rest]: readonly string[],
+  at = node.at,
+): Position {
+  if (key === undefined || node.kind === "scalar") return at;
+  if (node.kind === "list") return node.items[Number(key)]?.at ?? at;
+  const entry = node.entries.get(key);
+  return entry ? positionOf(entry.value, rest, entry.keyAt) : at;
+}
+
 /** Converts a document to plain values without positions. */
 export function plainOf(node: Located): unknown {
   switch (node.kind) {

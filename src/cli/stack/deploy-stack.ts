@@ -1,7 +1,7 @@
 import type { CommandContext } from "../command.ts";
 import { scopedName } from "../compose/names.ts";
 import { isExternal, type ComposeSecretOrConfig } from "../compose/read-resources.ts";
-import { findingText, Report } from "../compose/report.ts";
+import { findingText, Report, type Finding } from "../compose/report.ts";
 import type { Service, ServiceSpec } from "../engine-api/service.ts";
 import type { Config, Secret } from "../engine-api/stored-data.ts";
 import { ExitError } from "../exit.ts";
@@ -9,6 +9,8 @@ import { filterQuery } from "../flags/filter-flag.ts";
 import { pinImage } from "../client/image-digest.ts";
 import { registryAuthHeader } from "../spec/registry-auth.ts";
 import { servicePath, updateService } from "../client/services.ts";
+import { dryRun } from "./check/dry-run.ts";
+import { validateStack } from "./check/validate-stack.ts";
 import type { StackContext, StoredId } from "./container-spec.ts";
 import { stackServiceSpec } from "./service-spec.ts";
 import { readStackData } from "./stack-data.ts";
@@ -24,6 +26,8 @@ export interface DeployOptions {
   readonly resolveImage: "always" | "changed" | "never";
   readonly withRegistryAuth: boolean;
 }
+
+type Headers = Readonly<Record<string, string>>;
 
 /** Service names become part of hostnames. Source: swarmkit, api/validation. */
 const MAX_NAME = 63;
@@ -43,20 +47,35 @@ export async function deployStack(
   const warn = (line: string): void => stderr.write(`${line}\n`);
   checkNames(stack, files);
   const data = await readStackData(context, stack, files);
+  throwErrors(validateStack(stack, files, data));
   const existing = await listStackObjects<Service>(client, "services", stack);
   const externals = await findExternals(context, stack, files);
+  const { model, merged, folder } = files;
+  const names = new Set([...model.services.keys()].map((name) => `${stack}_${name}`));
+  const pruned = existing.filter(({ Spec: spec }) => options.prune && !names.has(spec.Name ?? ""));
+  const planned: StackContext = {
+    stack,
+    model,
+    folder,
+    world: context,
+    environments: data.environments,
+    ...externals,
+    missingNetworks: new Set(),
+  };
+  const removedServiceIds = pruned.map(({ ID: id }) => id);
+  throwErrors(await dryRun(context, { context: planned, merged, data, removedServiceIds }));
+  // Credential helpers can fail, so they also run before the first write.
+  const logins = new Map<string, Headers>();
+  for (const [name, { image = "" }] of options.withRegistryAuth ? model.services : []) {
+    logins.set(name, await registryAuthHeader(image, context));
+  }
 
-  const names = new Set([...files.model.services.keys()].map((name) => `${stack}_${name}`));
-  if (options.prune) await pruneServices(context, existing, names);
+  await pruneServices(context, pruned);
   const missingNetworks = await createNetworks(client, stack, files.model, { say, warn });
   const secrets = await applyVersions(client, "secrets", stack, { wishes: data.secrets, say });
   const configs = await applyVersions(client, "configs", stack, { wishes: data.configs, say });
   const stackContext: StackContext = {
-    stack,
-    model: files.model,
-    folder: files.folder,
-    world: context,
-    environments: data.environments,
+    ...planned,
     secrets: new Map([...externals.secrets, ...secrets.byKey]),
     configs: new Map([...externals.configs, ...configs.byKey]),
     missingNetworks,
@@ -65,9 +84,14 @@ export async function deployStack(
   for (const [name, service] of files.model.services) {
     const spec = stackServiceSpec(name, service, stackContext);
     const current = existing.find((each) => each.Spec.Name === spec.Name);
-    await deployService(context, spec, current, { ...options, namesOfNetworks });
+    const headers = logins.get(name) ?? {};
+    await deployService(context, spec, current, { ...options, headers, namesOfNetworks });
   }
   await removeOld(context, data, { secrets, configs, prune: options.prune });
+}
+
+function throwErrors(errors: readonly Finding[]): void {
+  if (errors.length > 0) throw new ExitError(errors.map(findingText).join("\n"));
 }
 
 function checkNames(stack: string, { model }: StackFiles): void {
@@ -77,7 +101,7 @@ function checkNames(stack: string, { model }: StackFiles): void {
     const message = `${stack}_${name} has ${length} characters, ${MAX_NAME} are allowed: shorten it`;
     if (length > MAX_NAME) report.error(at, `services.${name}`, message);
   }
-  if (report.errors.length > 0) throw new ExitError(report.errors.map(findingText).join("\n"));
+  throwErrors(report.errors);
 }
 
 interface Externals {
@@ -111,10 +135,10 @@ async function findExternals(
   for (const name of await missingExternalNetworks(client, stack, model)) {
     const [key = "", network] =
       [...model.networks].find(([each, one]) => scopedName(stack, each, one) === name) ?? [];
-    const message = `network ${name} does not exist: create it with docker network create -d overlay`;
+    const message = `network ${name} does not exist: create it with skein network create -d overlay`;
     if (network) report.error(network.at, `networks.${key}`, message);
   }
-  if (report.errors.length > 0) throw new ExitError(report.errors.map(findingText).join("\n"));
+  throwErrors(report.errors);
   return found;
 }
 
@@ -131,12 +155,10 @@ function reportMissing(
 
 async function pruneServices(
   { client, stdout }: CommandContext,
-  existing: readonly Service[],
-  desiredNames: ReadonlySet<string>,
+  services: readonly Service[],
 ): Promise<void> {
-  for (const { ID: id, Spec: spec } of existing) {
+  for (const { ID: id, Spec: spec } of services) {
     const { Name: name = id } = spec;
-    if (desiredNames.has(name)) continue;
     stdout.write(`Removing service ${name}\n`);
     await client.delete(servicePath(id));
   }
@@ -147,11 +169,13 @@ async function deployService(
   context: CommandContext,
   spec: ServiceSpec,
   current: Service | undefined,
-  options: DeployOptions & { readonly namesOfNetworks: ReadonlyMap<string, string> },
+  options: DeployOptions & {
+    readonly headers: Headers;
+    readonly namesOfNetworks: ReadonlyMap<string, string>;
+  },
 ): Promise<void> {
   const { client, stdout, stderr } = context;
-  const image = spec.TaskTemplate.ContainerSpec?.Image ?? "";
-  const headers = options.withRegistryAuth ? await registryAuthHeader(image, context) : {};
+  const { headers } = options;
   const isImageUnchanged = current?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
   const shouldResolve =
     options.resolveImage === "always" || (options.resolveImage === "changed" && !isImageUnchanged);

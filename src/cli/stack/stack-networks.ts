@@ -59,15 +59,10 @@ export async function createNetworks(
   model: ComposeModel,
   { say, warn }: { readonly say: (line: string) => void; readonly warn: (line: string) => void },
 ): Promise<ReadonlySet<string>> {
-  const desired = [...usedNetworks(stack, model)].filter(
-    ([, network]) => !network || !isExternal(network),
-  );
   const missing = new Set<string>();
-  const existing = await existingNetworks(client, stack);
-  for (const [name, network] of desired) {
-    if (existing.has(name)) continue;
+  for (const [name, request] of await networksToCreate(client, stack, model)) {
     try {
-      await client.post("/networks/create", networkRequest(stack, name, network));
+      await client.post("/networks/create", request);
       say(`Creating network ${name}`);
     } catch (error) {
       if (!isNetworkApiMissing(error)) throw error;
@@ -81,6 +76,20 @@ export async function createNetworks(
     );
   }
   return missing;
+}
+
+/** Returns the create requests for the stack's missing networks, by name. */
+export async function networksToCreate(
+  client: EngineClient,
+  stack: string,
+  model: ComposeModel,
+): Promise<ReadonlyMap<string, object>> {
+  const existing = await existingNetworks(client, stack);
+  return new Map(
+    [...usedNetworks(stack, model)]
+      .filter(([name, network]) => !existing.has(name) && !(network && isExternal(network)))
+      .map(([name, network]) => [name, networkRequest(stack, name, network)]),
+  );
 }
 
 /** Maps network IDs to names. A stored spec may contain either. */

@@ -6,7 +6,6 @@ import {
   makeRemoveConfigResponse,
   makeUpdateConfigResponse,
   type Config,
-  type ConfigSpec,
 } from "../../model/generated/types.ts";
 import { newId } from "../../system/entropy.ts";
 import { serve, type Route } from "../../system/rpc.ts";
@@ -14,19 +13,8 @@ import { ControlService } from "../../wire/generated/services.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { labelsOf, nameOf } from "../store/filters.ts";
 import { checkVersion, invalid, notFound } from "../validation/refuse.ts";
-import {
-  checkOnlyLabels,
-  checkUnused,
-  nameTaken,
-  withLabels,
-  selectData,
-  validateData,
-  validateDataName,
-  validateTemplating,
-} from "./stored-data.ts";
-
-/** 1000 KiB. Source: swarmkit manager/controlapi/config.go MaxConfigSize. */
-const MAX_CONFIG_BYTES = 1000 * 1024;
+import { validateConfigSpec } from "../validation/validate-data.ts";
+import { checkOnlyLabels, checkUnused, nameTaken, withLabels, selectData } from "./stored-data.ts";
 
 /** Routes for configs. Unlike secrets, configs are returned with their data. */
 export function configRoutes({ store, entropy }: ControlDeps): readonly Route[] {
@@ -73,11 +61,4 @@ export function configRoutes({ store, entropy }: ControlDeps): readonly Route[] 
       return makeRemoveConfigResponse();
     }),
   ];
-}
-
-function validateConfigSpec(spec: ConfigSpec | undefined): asserts spec is ConfigSpec {
-  if (!spec) invalid("spec: a config spec must be provided");
-  validateDataName(spec.annotations);
-  validateData("config", spec.data, MAX_CONFIG_BYTES);
-  validateTemplating(spec.templating);
 }

@@ -8,6 +8,7 @@ import { networkRoutes } from "./networks.ts";
 import { nodeRoutes } from "./nodes.ts";
 import { secretRoutes } from "./secrets.ts";
 import { serviceRoutes } from "./services/services.ts";
+import { stackRoutes } from "./services/stacks.ts";
 import { taskRoutes } from "./services/tasks.ts";
 
 /**
@@ -23,6 +24,7 @@ export function controlRoutes(deps: ControlDeps): readonly Route[] {
     ...networkRoutes(deps),
     ...secretRoutes(deps),
     ...configRoutes(deps),
+    ...stackRoutes(deps),
     ...explanationRoutes(deps),
     ...readOnlyObjectRoutes(deps),
   ];

@@ -18,7 +18,7 @@ import { serve, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { allocateNetwork } from "../allocator/allocate-network.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
-import type { ReadTx } from "../store/store.ts";
+import type { ReadTx, WriteTx } from "../store/store.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound, precondition, unimplemented } from "../validation/refuse.ts";
@@ -37,15 +37,7 @@ export function networkRoutes({ store, entropy }: ControlDeps): readonly Route[]
       validateNetworkSpec(spec);
       const id = newId(entropy);
       const network = await store.update((tx) => {
-        checkCreation(tx, spec);
-        const allocation = allocateNetwork(
-          makeNetwork({ id, spec }),
-          tx.networks.all(),
-          tx.clusters.all()[0],
-          tx.nodes.all(),
-        );
-        if (!allocation.ok) invalid(allocation.error);
-        tx.create("network", allocation.value);
+        createNetwork(tx, id, spec);
         return tx.networks.get(id);
       });
       return makeCreateNetworkResponse({ network });
@@ -101,7 +93,19 @@ export function changesNetworks(old: ServiceSpec | undefined, spec: ServiceSpec)
   return !same || (needsIngress(spec.endpoint) && !needsIngress(old?.endpoint));
 }
 
-function validateNetworkSpec(spec: NetworkSpec | undefined): asserts spec is NetworkSpec {
+export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec): void {
+  checkCreation(tx, spec);
+  const allocation = allocateNetwork(
+    makeNetwork({ id, spec }),
+    tx.networks.all(),
+    tx.clusters.all()[0],
+    tx.nodes.all(),
+  );
+  if (!allocation.ok) invalid(allocation.error);
+  tx.create("network", allocation.value);
+}
+
+export function validateNetworkSpec(spec: NetworkSpec | undefined): asserts spec is NetworkSpec {
   if (!spec) invalid("spec: a network spec must be provided");
   const driver = spec.driverConfig;
   if (spec.ingress && driver && driver.name !== "" && driver.name !== "overlay") {

@@ -6,27 +6,16 @@ import {
   makeSecret,
   makeUpdateSecretResponse,
   type Secret,
-  type SecretSpec,
 } from "../../model/generated/types.ts";
 import { newId } from "../../system/entropy.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { labelsOf, nameOf } from "../store/filters.ts";
-import { checkVersion, invalid, notFound, unimplemented } from "../validation/refuse.ts";
-import {
-  checkOnlyLabels,
-  checkUnused,
-  nameTaken,
-  withLabels,
-  selectData,
-  validateData,
-  validateDataName,
-  validateTemplating,
-} from "./stored-data.ts";
+import { checkVersion, invalid, notFound } from "../validation/refuse.ts";
+import { validateSecretSpec } from "../validation/validate-data.ts";
+import { checkOnlyLabels, checkUnused, nameTaken, withLabels, selectData } from "./stored-data.ts";
 
-/** 500 KiB, as every node of a swarm expects. Source: swarmkit api/validation MaxSecretSize. */
-const MAX_SECRET_BYTES = 500 * 1024;
 const NO_DATA = new Uint8Array(0);
 
 /**
@@ -76,19 +65,6 @@ export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] 
       return makeRemoveSecretResponse();
     }),
   ];
-}
-
-function validateSecretSpec(spec: SecretSpec | undefined): asserts spec is SecretSpec {
-  if (!spec) invalid("spec: a secret spec must be provided");
-  validateDataName(spec.annotations);
-  if (spec.driver) {
-    if (spec.driver.name === "") invalid("secret driver must have a name");
-    unimplemented(
-      "secret drivers are not supported: create the secret from its data instead of with --driver",
-    );
-  }
-  validateData("secret", spec.data, MAX_SECRET_BYTES);
-  validateTemplating(spec.templating);
 }
 
 function withoutData(secret: Secret): Secret {

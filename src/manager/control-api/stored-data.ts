@@ -12,12 +12,10 @@ import {
 } from "../store/filters.ts";
 import { invalid, precondition } from "../validation/refuse.ts";
 
+export { validateData, validateDataName, validateTemplating } from "../validation/validate-data.ts";
+
 // Helpers shared by secrets and configs. The error texts are Swarm's: clients match on them.
 // Source: swarmkit manager/controlapi/secret.go, config.go, common.go; api/validation.
-
-const NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$/;
-const MAX_NAME_LENGTH = 64;
-const TEMPLATING = "golang";
 
 /** The spec of a secret or of a config. */
 export interface DataSpec {
@@ -29,29 +27,6 @@ export interface DataSpec {
 interface DataObject {
   readonly id: string;
   readonly spec?: DataSpec | undefined;
-}
-
-export function validateDataName(annotations: Annotations | undefined): void {
-  const name = nameOf(annotations);
-  if (name === "") invalid("name must be provided");
-  if (name.length > MAX_NAME_LENGTH || !NAME.test(name)) {
-    invalid(
-      "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]",
-    );
-  }
-}
-
-export function validateData(kind: ReferenceKind, data: Uint8Array, limitBytes: number): void {
-  if (data.length >= 1 && data.length < limitBytes) return;
-  invalid(`${kind} data must be larger than 0 and less than ${limitBytes} bytes`);
-}
-
-/** Nodes can expand only Go templates. */
-export function validateTemplating(templating: Driver | undefined): void {
-  if (!templating || templating.name === "" || templating.name === TEMPLATING) return;
-  invalid(
-    `template driver "${templating.name}" is not known: use "${TEMPLATING}", or leave it out`,
-  );
 }
 
 export function nameTaken(kind: ReferenceKind, name: string): never {

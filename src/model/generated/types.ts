@@ -510,6 +510,62 @@ export function makePassageEnd(fields: Partial<PassageEnd> = {}): PassageEnd {
   };
 }
 
+export interface CheckStackRequest {
+  readonly removedServiceIds: readonly string[];
+  readonly networks: readonly NetworkSpec[];
+  readonly secrets: readonly SecretSpec[];
+  readonly configs: readonly ConfigSpec[];
+  readonly services: readonly ServiceSpec[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CheckStackRequest. Omitted fields are absent or zero. */
+export function makeCheckStackRequest(fields: Partial<CheckStackRequest> = {}): CheckStackRequest {
+  return {
+    removedServiceIds: NOTHING,
+    networks: NOTHING,
+    secrets: NOTHING,
+    configs: NOTHING,
+    services: NOTHING,
+    ...fields,
+  };
+}
+
+export interface CheckStackResponse {
+  readonly problems: readonly StackProblem[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CheckStackResponse. Omitted fields are absent or zero. */
+export function makeCheckStackResponse(fields: Partial<CheckStackResponse> = {}): CheckStackResponse {
+  return {
+    problems: NOTHING,
+    ...fields,
+  };
+}
+
+export interface StackProblem {
+  readonly kind: string;
+  readonly name: string;
+  readonly field: string;
+  readonly message: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StackProblem. Omitted fields are absent or zero. */
+export function makeStackProblem(fields: Partial<StackProblem> = {}): StackProblem {
+  return {
+    kind: "",
+    name: "",
+    field: "",
+    message: "",
+    ...fields,
+  };
+}
+
 export interface RaftFrame {
   readonly messages: readonly RaftpbMessage[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */

@@ -1674,6 +1674,191 @@ export function readPassageEnd(r: Reader, end: number, depth: number): model.Pas
 
 export const PassageEndCodec: Codec<model.PassageEnd> = rt.codec("PassageEnd", writePassageEnd, readPassageEnd);
 
+export function writeCheckStackRequest(w: Writer, m: model.CheckStackRequest): Writer {
+  for (const item of m.removedServiceIds) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const item of m.networks) {
+    w.uint32(18);
+    writeNetworkSpec(w.fork(), item).ldelim();
+  }
+  for (const item of m.secrets) {
+    w.uint32(26);
+    writeSecretSpec(w.fork(), item).ldelim();
+  }
+  for (const item of m.configs) {
+    w.uint32(34);
+    writeConfigSpec(w.fork(), item).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(42);
+    writeServiceSpec(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCheckStackRequest(r: Reader, end: number, depth: number): model.CheckStackRequest {
+  rt.checkDepth(depth);
+  let removedServiceIds: model.CheckStackRequest["removedServiceIds"] = rt.NOTHING;
+  let networks: model.CheckStackRequest["networks"] = rt.NOTHING;
+  let secrets: model.CheckStackRequest["secrets"] = rt.NOTHING;
+  let configs: model.CheckStackRequest["configs"] = rt.NOTHING;
+  let services: model.CheckStackRequest["services"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (removedServiceIds = rt.grown(removedServiceIds)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (networks = rt.grown(networks)).push(readNetworkSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (secrets = rt.grown(secrets)).push(readSecretSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (configs = rt.grown(configs)).push(readConfigSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(readServiceSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    removedServiceIds,
+    networks,
+    secrets,
+    configs,
+    services,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CheckStackRequestCodec: Codec<model.CheckStackRequest> = rt.codec("CheckStackRequest", writeCheckStackRequest, readCheckStackRequest);
+
+export function writeCheckStackResponse(w: Writer, m: model.CheckStackResponse): Writer {
+  for (const item of m.problems) {
+    w.uint32(10);
+    writeStackProblem(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCheckStackResponse(r: Reader, end: number, depth: number): model.CheckStackResponse {
+  rt.checkDepth(depth);
+  let problems: model.CheckStackResponse["problems"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (problems = rt.grown(problems)).push(readStackProblem(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    problems,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CheckStackResponseCodec: Codec<model.CheckStackResponse> = rt.codec("CheckStackResponse", writeCheckStackResponse, readCheckStackResponse);
+
+export function writeStackProblem(w: Writer, m: model.StackProblem): Writer {
+  if (m.kind !== "") {
+    w.uint32(10);
+    w.string(m.kind);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.field !== "") {
+    w.uint32(26);
+    w.string(m.field);
+  }
+  if (m.message !== "") {
+    w.uint32(34);
+    w.string(m.message);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStackProblem(r: Reader, end: number, depth: number): model.StackProblem {
+  rt.checkDepth(depth);
+  let kind: model.StackProblem["kind"] = "";
+  let name: model.StackProblem["name"] = "";
+  let field: model.StackProblem["field"] = "";
+  let message: model.StackProblem["message"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        field = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        message = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    kind,
+    name,
+    field,
+    message,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StackProblemCodec: Codec<model.StackProblem> = rt.codec("StackProblem", writeStackProblem, readStackProblem);
+
 export function writeRaftFrame(w: Writer, m: model.RaftFrame): Writer {
   for (const item of m.messages) {
     w.uint32(10);

@@ -93,6 +93,16 @@ export const PassagesService = {
   } satisfies ClientStreamMethod<model.PassageBytes, model.PassageEnd>,
 } as const;
 
+export const StacksService = {
+  Check: {
+    path: "/skein.v1.Stacks/Check",
+    kind: "unary",
+    request: codecs.CheckStackRequestCodec,
+    response: codecs.CheckStackResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CheckStackRequest, model.CheckStackResponse>,
+} as const;
+
 export const RaftTransportService = {
   Carry: {
     path: "/skein.v1.RaftTransport/Carry",

@@ -1,6 +1,8 @@
 import { stringify } from "yaml";
 import { defineCommand } from "../../command.ts";
 import { choiceFlag, switchFlag } from "../../flags/flag.ts";
+import { findingText } from "../../compose/report.ts";
+import { validateStack } from "../../stack/check/validate-stack.ts";
 import { readStackFiles } from "../../stack/stack-files.ts";
 import { printedConfig } from "./printed-config.ts";
 import { STACK_FILE_FLAGS } from "./stack-flags.ts";
@@ -9,7 +11,8 @@ export const config = defineCommand({
   name: "config",
   usage: "[OPTIONS]",
   summary: "Print the merged and interpolated Compose files",
-  details: "Validates the files like 'stack deploy' and prints the result as one document.",
+  details:
+    "Validates the files and prints them as one document. Warns about values that a manager would reject.",
   examples: [
     ["skein stack config -c compose.yaml -c production.yaml", "Merge two files"],
     [
@@ -26,6 +29,15 @@ export const config = defineCommand({
   },
   run: async (context, flags) => {
     const files = await readStackFiles(context, flags);
+    if (flags.skipInterpolation !== true) {
+      // Only warn: the output helps to find the cause.
+      const findings = validateStack("stack", files, {
+        secrets: [],
+        configs: [],
+        environments: new Map(),
+      });
+      for (const finding of findings) context.stderr.write(`${findingText(finding)}\n`);
+    }
     const plain = printedConfig(files, {
       isInterpolated: flags.skipInterpolation !== true,
       folder: context.folder,

@@ -15,6 +15,7 @@ import {
   makeVersion,
   type Service,
   type ServiceSpec,
+  type UpdateServiceRequest,
 } from "../../../model/generated/types.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { newId } from "../../../system/entropy.ts";
@@ -47,20 +48,7 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
       const { serviceId, spec } = request;
       validateServiceSpec(spec);
       await store.update((tx) => {
-        const service = tx.services.get(serviceId) ?? notFound("service", serviceId);
-        checkImmutableFields(service, spec);
-        const next = nextService(service, { ...request, spec }, deps.clock.wallMs());
-        if (!deepEqual(next.spec?.endpoint, service.spec?.endpoint)) {
-          checkPorts(tx, serviceId, next.spec?.endpoint);
-        }
-        checkReferences(tx, next.spec?.task);
-        if (next.spec) checkTaskCount(tx, next.spec, service.spec);
-        if (next.spec && changesNetworks(service.spec, next.spec)) checkNetworks(tx, next.spec);
-        if (!hasSeenCurrentSpec(service, request.serviceVersion)) {
-          checkVersion(request.serviceVersion, service.meta);
-        }
-        checkSize(next);
-        tx.update("service", next);
+        updateService(tx, { ...request, spec }, deps.clock.wallMs());
       });
       return makeUpdateServiceResponse({ service: getService(deps, serviceId) });
     }),
@@ -107,23 +95,49 @@ function createRoutes(deps: ControlDeps): readonly Route[] {
       });
       checkSize(service);
       const created = await store.update((tx) => {
-        checkPorts(tx, service.id, spec.endpoint);
-        checkReferences(tx, spec.task);
-        checkNetworks(tx, spec);
-        checkTaskCount(tx, spec, undefined);
-        const name = nameOf(spec.annotations);
-        if (tx.services.byName(name)) {
-          throw new OperationalError(
-            "alreadyExists",
-            `name conflicts with an existing object: service ${name} already exists`,
-          );
-        }
-        tx.create("service", service);
+        createService(tx, service, spec);
         return service.id;
       });
       return makeCreateServiceResponse({ service: getService(deps, created) });
     }),
   ];
+}
+
+export function createService(tx: WriteTx, service: Service, spec: ServiceSpec): void {
+  checkPorts(tx, service.id, spec.endpoint);
+  checkReferences(tx, spec.task);
+  checkNetworks(tx, spec);
+  checkTaskCount(tx, spec, undefined);
+  const name = nameOf(spec.annotations);
+  if (tx.services.byName(name)) {
+    throw new OperationalError(
+      "alreadyExists",
+      `name conflicts with an existing object: service ${name} already exists`,
+    );
+  }
+  tx.create("service", service);
+}
+
+export function updateService(
+  tx: WriteTx,
+  request: UpdateServiceRequest & { readonly spec: ServiceSpec },
+  nowMs: number,
+): void {
+  const { serviceId, spec } = request;
+  const service = tx.services.get(serviceId) ?? notFound("service", serviceId);
+  checkImmutableFields(service, spec);
+  const next = nextService(service, request, nowMs);
+  if (!deepEqual(next.spec?.endpoint, service.spec?.endpoint)) {
+    checkPorts(tx, serviceId, next.spec?.endpoint);
+  }
+  checkReferences(tx, next.spec?.task);
+  if (next.spec) checkTaskCount(tx, next.spec, service.spec);
+  if (next.spec && changesNetworks(service.spec, next.spec)) checkNetworks(tx, next.spec);
+  if (!hasSeenCurrentSpec(service, request.serviceVersion)) {
+    checkVersion(request.serviceVersion, service.meta);
+  }
+  checkSize(next);
+  tx.update("service", next);
 }
 
 function getService({ store }: ControlDeps, id: string): Service {
@@ -164,7 +178,7 @@ function removeService(tx: WriteTx, id: string): void {
   tx.remove("service", id);
 }
 
-function checkImmutableFields({ spec: old }: Service, spec: ServiceSpec): void {
+export function checkImmutableFields({ spec: old }: Service, spec: ServiceSpec): void {
   if (!old) return;
   // Migrating networks from the service spec to the task spec changes both fields.
   const moved = !deepEqual(old.task?.networks ?? [], spec.task?.networks ?? []);

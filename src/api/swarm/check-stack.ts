@@ -1,0 +1,58 @@
+import { errorCodeOf } from "../../base/errors.ts";
+import type { StackProblem } from "../../model/generated/types.ts";
+import { StacksService } from "../../wire/generated/services.ts";
+import { ApiError } from "../api-error.ts";
+import type { ControlCall } from "../control-client.ts";
+import { SPECS } from "../http/body-limits.ts";
+import { list, type ApiRoute } from "../http/request.ts";
+import { specOf, type NetworkCreateRequest } from "../json/network-resource-json.ts";
+import { stackChanges, stackProblem } from "../json/stack-check-json.ts";
+import { checkAddresses } from "../networks/ipam-check.ts";
+import { isSwarmScoped } from "../networks/networks.ts";
+
+/** Dry run of a stack deployment. Not part of Docker's API. */
+export function checkStackRoute(control: ControlCall): ApiRoute {
+  return {
+    method: "POST",
+    path: "/swarm/check-stack",
+    body: SPECS,
+    handle: async (request) => {
+      const changes = stackChanges.read(await request.json(), "");
+      const early = changes.networks.flatMap(networkProblems);
+      if (early.length > 0) return list(stackProblem, early);
+      try {
+        const check = { ...changes, networks: changes.networks.map(specOf) };
+        const { problems } = await control(StacksService.Check, check, request.signal);
+        return list(stackProblem, problems);
+      } catch (cause) {
+        if (!(cause instanceof ApiError) || errorCodeOf(cause.cause) !== "unimplemented")
+          throw cause;
+        throw new ApiError(404, "the leader cannot check stacks: upgrade it", {
+          reason: "unknownRoute",
+          cause,
+        });
+      }
+    },
+  };
+}
+
+/** Runs the checks that precede the call to the leader when a network is created. */
+function networkProblems(network: NetworkCreateRequest): readonly StackProblem[] {
+  const problem = { kind: "networks", name: network.name };
+  if (!isSwarmScoped(network)) {
+    return [
+      {
+        ...problem,
+        field: "driver",
+        message: `services cannot use a local ${network.driver} network`,
+      },
+    ];
+  }
+  try {
+    checkAddresses(network.ipam?.configs ?? []);
+    return [];
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return [{ ...problem, field: "ipam", message: error.message.replaceAll("\n", " ") }];
+  }
+}

@@ -1,0 +1,107 @@
+import { stackProblem } from "../../../api/json/stack-check-json.ts";
+import { errorCodeOf, reasonOf } from "../../../base/errors.ts";
+import { ownValue } from "../../../base/object/own-value.ts";
+import type { StackProblem } from "../../../model/generated/types.ts";
+import type { EngineClient } from "../../client/client.ts";
+import type { CommandContext } from "../../command.ts";
+import { positionOf, type Located } from "../../compose/located.ts";
+import { scopedName } from "../../compose/names.ts";
+import type { Finding } from "../../compose/report.ts";
+import type { Config, Secret } from "../../engine-api/stored-data.ts";
+import type { StackContext } from "../container-spec.ts";
+import { stackServiceSpec } from "../service-spec.ts";
+import type { StackData } from "../stack-data.ts";
+import { listStackObjects } from "../stack-labels.ts";
+import { networksToCreate } from "../stack-networks.ts";
+import { driversOf, planVersion } from "../stored-versions.ts";
+
+interface Deployment {
+  /** Holds only the external secrets and configs. */
+  readonly context: StackContext;
+  readonly merged: Located;
+  readonly data: StackData;
+  readonly removedServiceIds: readonly string[];
+}
+
+/** Compose keys and remedy for each field that the daemon reports. */
+const FIELDS: Readonly<Record<string, readonly [keys: readonly string[], remedy: string]>> = {
+  name: [["name"], "rename it, or remove the existing one"],
+  ports: [["ports"], "publish another port, or free this one first"],
+  mode: [["deploy", "mode"], "remove the service first with skein service rm"],
+  replicas: [["deploy", "replicas"], "use fewer replicas"],
+  networks: [["networks"], "check the networks with skein network ls"],
+  driver: [["driver"], "use driver: overlay"],
+  ipam: [["ipam"], "correct the addresses, or remove ipam"],
+};
+
+/** Asks the leader which changes it would reject. The data of secrets and configs is not sent. */
+export async function dryRun(
+  { client, stderr }: CommandContext,
+  { context, merged, data, removedServiceIds }: Deployment,
+): Promise<readonly Finding[]> {
+  if (!(await isSkein(client))) return [];
+  const { stack, model } = context;
+  /** Compose keys by `kind/name`. */
+  const keys = new Map([[`networks/${stack}_default`, "default"]]);
+  for (const kind of ["networks", "services"] as const) {
+    for (const [key, each] of model[kind]) keys.set(`${kind}/${scopedName(stack, key, each)}`, key);
+  }
+  const ids = { secrets: new Map(context.secrets), configs: new Map(context.configs) };
+  const plan = async (kind: "secrets" | "configs"): Promise<readonly object[]> => {
+    const existing = await listStackObjects<Secret | Config>(client, kind, stack);
+    return data[kind].flatMap((desired) => {
+      const { id, name } = planVersion(kind, existing, desired);
+      ids[kind].set(desired.key, { id: id ?? name, name });
+      keys.set(`${kind}/${name}`, desired.key);
+      return id === undefined ? [{ Name: name, ...driversOf(desired) }] : [];
+    });
+  };
+  const changes = {
+    RemovedServiceIDs: removedServiceIds,
+    Networks: [...(await networksToCreate(client, stack, model)).values()],
+    Secrets: await plan("secrets"),
+    Configs: await plan("configs"),
+    Services: [...model.services].map(([name, each]) =>
+      stackServiceSpec(name, each, { ...context, ...ids }),
+    ),
+  };
+  try {
+    const problems = await client.post<readonly unknown[]>("/swarm/check-stack", changes);
+    return problems.map((each) => findingOf(stackProblem.read(each, ""), merged, keys));
+  } catch (error) {
+    const isTooLarge = reasonOf(error) === "tooLarge";
+    if (!isTooLarge && !isUnavailableRoute(error)) throw error;
+    const cause = isTooLarge ? "the stack is too large" : "the manager does not offer it";
+    stderr.write(`Skipping the check for conflicts with existing objects: ${cause}\n`);
+    return [];
+  }
+}
+
+function findingOf(
+  { kind, name, field, message }: StackProblem,
+  merged: Located,
+  keys: ReadonlyMap<string, string>,
+): Finding {
+  const [fieldKeys = [], remedy = "change its definition"] = ownValue(FIELDS, field) ?? [];
+  const path = [kind, keys.get(`${kind}/${name}`) ?? name, ...fieldKeys];
+  const advice =
+    field === "name" && kind !== "services" ? "rename it, or set external: true" : remedy;
+  return { at: positionOf(merged, path), path: path.join("."), message: `${message}: ${advice}` };
+}
+
+async function isSkein(client: EngineClient): Promise<boolean> {
+  try {
+    const version = await client.get<{
+      readonly Components?: readonly { readonly Name: string }[];
+    }>("/version");
+    return version.Components?.some(({ Name: name }) => name === "Skein") ?? false;
+  } catch (error) {
+    if (isUnavailableRoute(error)) return false;
+    throw error;
+  }
+}
+
+/** True for an older daemon or leader, and for a proxy that allows only some routes. */
+function isUnavailableRoute(error: unknown): boolean {
+  return ["notFound", "permissionDenied"].includes(errorCodeOf(error));
+}
