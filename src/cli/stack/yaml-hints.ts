@@ -27,6 +27,7 @@ export function explainYamlError({ code, message }: YAMLError, text: string, lin
     .split("\n")
     .slice(Math.max(0, line - 2), line + 1)
     .join("\n");
+  if (/^```/m.test(nearby)) return "found a Markdown code fence: remove the lines with ```";
   if (new RegExp(ODD_SPACE).test(nearby)) return `${message}: ${NO_BREAK_SPACE}`;
   return `${message}: ${REMEDIES[code] ?? `check the indentation, or ${QUOTE}`}`;
 }

@@ -180,6 +180,7 @@ const CASES: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
     "a leading !": { web: "user: !me", stderr: /:4:.*put the text in quotes/ },
     "a template": { web: "hostname: {{.Node.ID}}", stderr: /:4:.*put the text in quotes/ },
     "a backslash": { web: 'user: "a\\d"', stderr: /use single quotes/ },
+    "a code fence": { web: "\n```", stderr: /Markdown code fence/ },
     "a tab": { web: "\n\tuser: a", stderr: /indent with spaces/ },
     "a no-break space after a colon": {
       web: "labels:\n      a:\u00A0b",
