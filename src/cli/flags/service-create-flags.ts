@@ -46,7 +46,7 @@ export const WAIT_FLAGS = {
   quiet: switchFlag("quiet", "Do not show progress", { short: "q", ...WAIT }),
   timeout: durationFlag(
     "timeout",
-    "Stop waiting after this time and exit with 1; the operation continues",
+    "Stop waiting after this time and exit with 1; the operation continues (default: wait while there is progress)",
     WAIT,
   ),
 } as const;

@@ -18,12 +18,13 @@ export interface ProgressNotes {
 
 /**
  * Shows a service's progress. On a terminal, redraws one bar per replica in place. Otherwise,
- * prints one line per change.
+ * prints each line and each error once, so that a crash loop does not flood the log.
  */
 export class ProgressDisplay {
   readonly #output: TextOutput;
   /** Line number by slot key. A slot keeps its line when other slots are added or removed. */
   readonly #positions = new Map<string, number>();
+  readonly #printed = new Set<string>();
   #displayedLines: readonly Line[] = [];
 
   constructor(output: TextOutput) {
@@ -78,7 +79,9 @@ export class ProgressDisplay {
     for (const line of lines) {
       const before = this.#displayedLines.find(({ id }) => id === line.id);
       const isCountdown = line.isCountdown === true && before?.isCountdown === true;
-      if (line.text === "" || before?.text === line.text || isCountdown) continue;
+      const key = line.error ?? `${line.id}: ${line.text}`;
+      if (line.text === "" || this.#printed.has(key) || isCountdown) continue;
+      this.#printed.add(key);
       this.#output.write(`${line.id}: ${line.text}\n`);
     }
     this.#displayedLines = lines;
@@ -88,6 +91,7 @@ export class ProgressDisplay {
 interface Line {
   readonly id: string;
   readonly text: string;
+  readonly error?: string | undefined;
   /** Filled fraction of the bar, from 0 to 1. */
   readonly share?: number;
   /** Countdown updates are printed only on a terminal. */
@@ -106,10 +110,13 @@ function verifyLines({ verify }: ProgressNotes): readonly Line[] {
   return [{ id: "verify", text: verify, isCountdown: verify.startsWith("Waiting") }];
 }
 
-function barOf(slot: SlotView): Pick<Line, "text" | "share"> {
+function barOf(slot: SlotView): Pick<Line, "text" | "share" | "error"> {
   const problem = slotProblem(slot);
   if (problem === undefined) return { text: slot.state, share: slot.share };
-  return { text: truncate(problem.replace(/\s+/g, " "), MAX_ERROR_LENGTH) };
+  return {
+    text: truncate(problem.replace(/\s+/g, " "), MAX_ERROR_LENGTH),
+    error: slot.error ?? slot.earlierError,
+  };
 }
 
 function drawLine({ id, text, share }: Line, width: number): string {

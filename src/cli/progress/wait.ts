@@ -10,6 +10,8 @@ import { formatDuration } from "../format/quantity.ts";
 import type { TextOutput } from "../cli-environment.ts";
 import { assess, slotProblem, type Assessment } from "./assess.ts";
 import { ProgressDisplay } from "./progress-display.ts";
+import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
+import { pausedError, stalledError } from "./wait-errors.ts";
 
 /** Source: docker, cli/command/service/progress/progress.go. */
 const POLL_MS = 200;
@@ -22,15 +24,17 @@ const NS_PER_MS = 1e6;
 
 export interface WaitOptions {
   readonly quiet: boolean;
-  /** In nanoseconds. Undefined means no timeout. */
+  /** In nanoseconds. If undefined, the wait ends when the service stalls. */
   readonly timeout: number | undefined;
   /** True if the user requested the rollback, so that it is not a failure. */
   readonly rollbackAsked?: boolean;
+  /** Shared by services that are deployed together. */
+  readonly stalls?: StallDetector;
 }
 
 /**
  * Shows progress until a service has converged and stayed stable for its monitor period. Rejects if
- * the update is paused or rolled back, on timeout and on Ctrl-C.
+ * the update is paused or rolled back, on a stall, on timeout and on Ctrl-C.
  */
 export async function waitForService(
   context: CommandContext,
@@ -51,16 +55,12 @@ export async function waitForService(
   }
 }
 
-interface Observation {
-  readonly service: Service;
-  readonly assessment: Assessment;
-}
-
 class ServiceWatcher {
   readonly #context: CommandContext;
   readonly #reference: string;
   readonly #options: WaitOptions;
   readonly #display: ProgressDisplay;
+  readonly #stalls: StallDetector;
   readonly #startMs: number;
   #lastResponseMs: number;
   #convergedMs: number | undefined;
@@ -77,6 +77,7 @@ class ServiceWatcher {
     this.#name = reference;
     this.#options = options;
     this.#display = new ProgressDisplay(options.quiet ? NULL_OUTPUT : context.stdout);
+    this.#stalls = options.stalls ?? new StallDetector(SERVICE_STALL_MS);
     this.#startMs = context.clock.monotonicMs();
     this.#lastResponseMs = this.#startMs;
   }
@@ -97,12 +98,19 @@ class ServiceWatcher {
     this.#name = service.Spec.Name ?? this.#reference;
     const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
     if (state.startsWith("rollback")) this.#rollbackReason ||= message;
-    if (state === "paused") throw new ExitError(`service update paused: ${message}`);
-    if (state === "rollback_paused") throw new ExitError(`service rollback paused: ${message}`);
+    if (state === "paused" || state === "rollback_paused") throw pausedError(observation);
     if (state === "completed" && this.#convergedMs === undefined && !assessment.converged) {
       return true; // Trust the orchestrator: it also counts tasks that our filter hides.
     }
+    this.#checkStalled(observation);
     return this.#checkConverged(observation, state);
+  }
+
+  #checkStalled(observation: Observation): void {
+    if (this.#options.timeout !== undefined) return;
+    if (this.#stalls.observe(observation, this.#context.clock.monotonicMs())) {
+      throw stalledError(observation, this.#stalls.limitMs);
+    }
   }
 
   #checkConverged({ service, assessment }: Observation, state: string): boolean {
@@ -184,7 +192,7 @@ async function observe(client: EngineClient, reference: string): Promise<Observa
   ]);
   const tasks = await client.get<Task[]>("/tasks", { filters });
   const nodes = await client.get<Node[]>("/nodes");
-  return { service, assessment: assess(service, tasks, nodes) };
+  return { service, tasks, assessment: assess(service, tasks, nodes) };
 }
 
 function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {

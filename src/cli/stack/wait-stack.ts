@@ -3,6 +3,7 @@ import type { CommandContext } from "../command.ts";
 import { EXIT, ExitError, exitCodeOf } from "../exit.ts";
 import { waitForService } from "../progress/wait.ts";
 import type { TextOutput } from "../cli-environment.ts";
+import { STACK_STALL_MS, StallDetector } from "../progress/stall-detector.ts";
 
 /**
  * Waits for all services concurrently, prefixing progress lines with the service name. Rejects with
@@ -15,10 +16,11 @@ export async function waitForStack(
   options: { readonly quiet: boolean; readonly timeout: number | undefined },
 ): Promise<void> {
   const failures: unknown[] = [];
+  const shared = { ...options, stalls: new StallDetector(STACK_STALL_MS) };
   await Promise.all(
     services.map(async (service) => {
       const stdout = prefixed(context.stdout, service);
-      await waitForService({ ...context, stdout }, service, options).catch((error: unknown) => {
+      await waitForService({ ...context, stdout }, service, shared).catch((error: unknown) => {
         failures.push(error);
       });
     }),

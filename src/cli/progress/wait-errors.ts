@@ -1,0 +1,45 @@
+import { ExitError } from "../exit.ts";
+import type { Observation } from "./stall-detector.ts";
+import { describeCauses, lastFailure } from "./task-failure.ts";
+
+export function stalledError(
+  { service, tasks, assessment: { done, wanted, isJob } }: Observation,
+  limitMs: number,
+): ExitError {
+  const name = service.Spec.Name ?? service.ID;
+  const count =
+    wanted === undefined
+      ? "no tasks were created: does a node meet the constraints?"
+      : `${done} out of ${wanted} tasks ${isJob ? "complete" : "running"}`;
+  const failure = lastFailure(tasks);
+  const hasOutput = failure !== undefined && failure.Status.State !== "rejected";
+  return new ExitError(
+    [
+      `service ${name} has made no progress for ${limitMs / 1000}s: ${count}`,
+      ...describeCauses(tasks),
+      "The change stays in effect. Use --timeout to wait longer.",
+      "Find the cause, then correct the service:",
+      `  skein explain ${name}`,
+      ...(hasOutput ? [`  skein service logs ${name}`] : []),
+      `  skein service update [OPTIONS] ${name}`,
+    ].join("\n"),
+  );
+}
+
+export function pausedError({ service, tasks }: Observation): ExitError {
+  const name = service.Spec.Name ?? service.ID;
+  const { State: state, Message: message = "" } = service.UpdateStatus ?? {};
+  const isUpdate = state === "paused";
+  const headline = `service ${isUpdate ? "update" : "rollback"} paused: ${message}`;
+  const causes = describeCauses(tasks);
+  if (causes.length === 0) return new ExitError(headline);
+  return new ExitError(
+    [
+      headline,
+      ...causes,
+      `Read the output, then ${isUpdate ? "return to the previous version" : "correct the service"}:`,
+      `  skein service logs ${name}`,
+      `  skein service ${isUpdate ? "rollback" : "update [OPTIONS]"} ${name}`,
+    ].join("\n"),
+  );
+}
