@@ -157,3 +157,27 @@ test.serial("stacks: a failed deployment exits with 1 and prints the reason", as
   t.is(late.code, 1);
   t.regex(late.stderr, /update paused|has not converged/);
 });
+
+test.serial("explain: a crashed service shows its exit code and last output", async (t) => {
+  await using fixture = await StackFixture.up();
+  await fixture.skein(
+    ...[
+      "service",
+      "create",
+      "-d",
+      "--no-resolve-image",
+      "--name",
+      "crash",
+      "--restart-delay",
+      "1h",
+    ],
+    ...["busybox:1", "sh", "-c", "echo no database; exit 3"],
+  );
+  let text = "";
+  await until("the explanation has the restart and the output", async () => {
+    text = (await fixture.skein("explain", "crash")).stdout;
+    return text.includes("restarted") && text.includes("Last output");
+  });
+
+  t.regex(text, /at least once[^]*exited with code 3[^]*\n {4}no database\n$/);
+});

@@ -26,6 +26,7 @@ interface ApiRequest {
   readonly query?: Query;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface ApiResponse {
@@ -88,9 +89,9 @@ export class EngineClient {
     await this.#sendVersioned({ method: "DELETE", path, query });
   }
 
-  /** Sends a GET and streams the response body. */
-  async *stream(path: string, query: Query = {}): AsyncGenerator<Uint8Array> {
-    const call: ApiRequest = { method: "GET", path, query };
+  /** Sends a GET and streams the response body. `signal` aborts only this request. */
+  async *stream(path: string, query: Query = {}, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
+    const call: ApiRequest = { method: "GET", path, query, signal };
     const version = await this.version();
     const incoming = await this.#open({ ...call, path: `/v${version}${path}` });
     try {
@@ -187,6 +188,7 @@ export class EngineClient {
         const isStale = outgoing.reusedSocket && isReset(cause) && !this.#signal.aborted;
         reject(isStale ? new StaleConnection() : this.#connectionError(cause));
       });
+      call.signal?.addEventListener("abort", () => outgoing.destroy(new Error("aborted")));
       outgoing.on("response", resolve);
       outgoing.end(json);
     });

@@ -4,6 +4,7 @@ import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { ExitError, gather } from "../exit.ts";
 import { textFlag } from "../flags/flag.ts";
 import { renderInspection } from "../format/inspect.ts";
+import { lastOutput, type LastOutput } from "./service/last-output.ts";
 
 /** Response of `GET /skein/explain/{name}`. */
 interface Explanation {
@@ -11,6 +12,8 @@ interface Explanation {
   readonly ID: string;
   readonly Name: string;
   readonly Sentences: readonly string[];
+  /** Added by this command. */
+  readonly LastOutput?: LastOutput;
 }
 
 export const explain = defineCommand({
@@ -19,7 +22,8 @@ export const explain = defineCommand({
   summary: "Explain the current state of a service or task",
   details:
     "Shows the current state and its age, why tasks were created, moved or stopped, and what " +
-    "happens next. For a pending task, shows how many nodes each filter ruled out. Specify a " +
+    "happens next. For a pending task, shows how many nodes each filter ruled out. After a " +
+    "crash, shows the restart count, the exit code and the last lines of output. Specify a " +
     "task by ID or as SERVICE.SLOT, as printed by 'service ps'.",
   examples: [
     ["skein explain web", "Explain a service and its tasks that are not running"],
@@ -35,7 +39,9 @@ export const explain = defineCommand({
   run: async ({ client, stdout }, { format }, names) => {
     const { found, failure } = await gather(names, async (name) => {
       try {
-        return await client.get<Explanation>(`/skein/explain/${encodeURIComponent(name)}`);
+        const object = await client.get<Explanation>(`/skein/explain/${encodeURIComponent(name)}`);
+        const output = await lastOutput(client, object.Kind, object.ID);
+        return { ...object, ...(output && { LastOutput: output }) };
       } catch (cause) {
         if (reasonOf(cause) !== "unknownRoute" || errorCodeOf(cause) !== "notFound") {
           throw cause;
@@ -56,7 +62,12 @@ export const explain = defineCommand({
   },
 });
 
-function paragraph({ Kind: kind, Name: name, ID: id, Sentences: sentences }: Explanation): string {
+function paragraph(explanation: Explanation): string {
+  const { Kind: kind, Name: name, ID: id, Sentences: sentences, LastOutput: output } = explanation;
   const lines = sentences.map((sentence) => `  ${sentence}\n`);
+  if (output) {
+    lines.push(`  Last output of task ${output.TaskID}:\n`);
+    lines.push(...output.Lines.map((line) => `    ${line}\n`));
+  }
   return `${kind} ${name} (${id})\n${lines.join("")}`;
 }

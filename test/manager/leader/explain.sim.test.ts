@@ -126,3 +126,17 @@ test("explain: returns no sentences for an unknown id", (t) => {
     t.deepEqual(explainService(tx, "nope", 0), []);
   });
 });
+
+test.serial("explain: a running service shows its restarts until it is updated", async (t) => {
+  const cluster = new TestCluster(1, [node("n1")]);
+  const { exitState } = cluster.agents;
+  cluster.agents.exitState = () => TaskState.FAILED;
+  await cluster.createService(webService(1, { spec: spec({}) }));
+  await cluster.sim.advance(13_000);
+  cluster.agents.exitState = exitState;
+  await cluster.waitForRunning("web", 1);
+  t.regex(serviceExplanation(cluster), /1 of 1 replicas\.\nIts tasks restarted at least 3 times/);
+
+  await cluster.updateService("web", withImage("app:2"));
+  t.notRegex(serviceExplanation(cluster), /restarted/);
+});

@@ -11,6 +11,7 @@ import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { isDirty } from "../dirty.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { hasSpecVersion, isOfIteration, isUnassigned, isWanted, stateOf } from "../task-order.ts";
+import { explainRestarts } from "./explain-restarts.ts";
 
 /** Summarizes a service's task counts, update progress and blocked tasks. */
 export function explainProgress(
@@ -22,6 +23,7 @@ export function explainProgress(
   const isJob = service.jobStatus !== undefined;
   return [
     isJob ? jobText(service, tasks) : runningText(service, tasks),
+    ...explainRestarts(view, service, tasks, nowMs),
     ...updateText(view, service, tasks, nowMs),
     ...waitingText(tasks),
     ...drainText(view, tasks),
