@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "../base/result.ts";
 import { isOlderApi, type EngineClient } from "./client/client.ts";
 import { EXIT, ExitError } from "./exit.ts";
-import type { Flag } from "./flags/flag.ts";
+import { choiceFlag, switchFlag, type Flag } from "./flags/flag.ts";
 import { parseFlags, type FlagTable, type FlagValues } from "./flags/parse-flags.ts";
 import type { CliEnvironment } from "./cli-environment.ts";
 
@@ -77,11 +77,20 @@ export function entryOf(definition: CommandDefinition): CommandEntry {
   return { name, summary, load, ...(aliases && { aliases }) };
 }
 
+/** A command that declares this flag as `watch` is run repeatedly. It must only read. */
+export const WATCH_FLAG = switchFlag("watch", "Refresh the output until Ctrl-C", { short: "w" });
+
+/** Added to every command that has `--format`. */
+const OUTPUT_FLAG = choiceFlag("output", "Print one document with all fields", ["json", "yaml"], {
+  short: "o",
+});
+
 /** Defines a command. The compiler checks that `run` reads only declared flags. */
 export function defineCommand<const Table extends FlagTable>(
   spec: CommandSpec<Table>,
 ): CommandDefinition {
-  const { flags, run, interspersed = true, ...rest } = spec;
+  const { run, interspersed = true, ...rest } = spec;
+  const flags: Table = "format" in spec.flags ? { ...spec.flags, output: OUTPUT_FLAG } : spec.flags;
   return {
     ...rest,
     interspersed,
@@ -90,7 +99,16 @@ export function defineCommand<const Table extends FlagTable>(
       const parsed = parseFlags(flags, line, { interspersed });
       if (!parsed.ok) return err({ message: () => parsed.error, exitCode: EXIT.usage });
       if (parsed.value.helpAsked) return ok(undefined);
-      const { flags: values, operands } = parsed.value;
+      const { flags: given, operands } = parsed.value;
+      const { format, output, watch }: FlagValues<FlagTable> = given;
+      if (format !== undefined && output !== undefined) {
+        return err({
+          message: () => "use only one of --format and --output",
+          exitCode: EXIT.usage,
+        });
+      }
+      const selected = output === "json" ? (flags["format"]?.jsonFormat ?? output) : output;
+      const values = output === undefined ? given : { ...given, format: selected };
       const problem = arityProblem(spec.arity, operands.length);
       if (problem !== undefined) {
         const message = (path: string): string => `skein: '${path}' ${problem}`;
@@ -99,7 +117,12 @@ export function defineCommand<const Table extends FlagTable>(
       const usedFlags = Object.keys(values).flatMap((key) => flags[key] ?? []);
       return ok(async (context) => {
         await checkApiVersion(context.client, usedFlags);
-        await run(context, values, operands);
+        if (watch !== true) return run(context, values, operands);
+        const { watchOutput } = await import("./progress/watch-output.ts");
+        const separator = (format ?? output) === "yaml" ? "---\n" : "\n";
+        return watchOutput(context, separator, (stdout) =>
+          run({ ...context, stdout }, values, operands),
+        );
       });
     },
   };

@@ -23,6 +23,8 @@ export interface RunOptions {
   /** Contents of stdin. */
   readonly input?: string;
   readonly isTerminal?: boolean;
+  /** Makes both stdout and stderr terminals of this width. */
+  readonly columns?: number;
   readonly clock?: InstantClock;
   /** Simulates Ctrl-C before the first request. */
   readonly isInterrupted?: boolean;
@@ -63,8 +65,8 @@ export class InstantClock implements CliClock {
 /** Runs a command line in-process against a `RecordedDaemon`. */
 export async function skein(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
   await using daemon = await new RecordedDaemon(options.routes ?? {}, options.apiVersion).listen();
-  const stdout = new CapturedOutput(options.isTerminal ?? false);
-  const stderr = new CapturedOutput(false);
+  const stderr = new CapturedOutput(options.columns !== undefined, options.columns);
+  const stdout = new CapturedOutput(options.isTerminal ?? stderr.isTerminal, options.columns);
   const clock = options.clock ?? new InstantClock();
   const interrupt = new AbortController();
   if (options.isInterrupted === true) interrupt.abort();
@@ -95,10 +97,11 @@ export async function skein(args: readonly string[], options: RunOptions = {}): 
 
 class CapturedOutput implements TextOutput {
   readonly isTerminal: boolean;
-  readonly columns = 80;
+  readonly columns: number;
   text = "";
 
-  constructor(isTerminal: boolean) {
+  constructor(isTerminal: boolean, columns = 80) {
+    this.columns = columns;
     this.isTerminal = isTerminal;
   }
 

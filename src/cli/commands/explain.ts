@@ -1,5 +1,5 @@
 import { escapeForTerminal } from "../format/terminal-text.ts";
-import { defineCommand, orRefuse } from "../command.ts";
+import { defineCommand, orRefuse, WATCH_FLAG } from "../command.ts";
 import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { ExitError, gather } from "../exit.ts";
 import { textFlag } from "../flags/flag.ts";
@@ -35,7 +35,10 @@ export const explain = defineCommand({
     "skein service logs   show the containers' output",
   ],
   arity: { least: 1, most: Infinity },
-  flags: { format: textFlag("format", "Print with a Go template, or json", { short: "f" }) },
+  flags: {
+    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
+    watch: WATCH_FLAG,
+  },
   run: async ({ client, stdout }, { format }, names) => {
     const { found, failure } = await gather(names, async (name) => {
       try {

@@ -15,7 +15,7 @@ export const info = defineCommand({
   ],
   seeAlso: ["skein node ls   list the nodes of the swarm, on a manager"],
   arity: { least: 0, most: 0 },
-  flags: { format: textFlag("format", "Print with a Go template, or json", { short: "f" }) },
+  flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
   run: async ({ client, stdout, stderr }, { format }) => {
     const response = await client.get<Info>("/info");
     if (format !== undefined) {

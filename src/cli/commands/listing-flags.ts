@@ -1,6 +1,6 @@
-import { type CommandContext } from "../command.ts";
+import { WATCH_FLAG, type CommandContext } from "../command.ts";
 import { switchFlag, textFlag } from "../flags/flag.ts";
-import { printListing } from "../format/listing.ts";
+import { JSON_ARRAY, printListing } from "../format/listing.ts";
 import type { NamedTask } from "../format/objects/task-rows.ts";
 import { sortTasks, taskRows, TASK_STYLE } from "../format/objects/task-rows.ts";
 
@@ -8,8 +8,10 @@ export const LISTING_FLAGS = {
   quiet: switchFlag("quiet", "Print only IDs", { short: "q" }),
   format: textFlag(
     "format",
-    "'json', 'table', 'table TEMPLATE' or a Go template such as '{{.ID}} {{.Name}}'",
+    "'json', 'yaml', 'table', 'table TEMPLATE' or a Go template such as '{{.ID}} {{.Name}}'",
+    { jsonFormat: JSON_ARRAY },
   ),
+  watch: WATCH_FLAG,
 } as const;
 
 export const TASK_LISTING_FLAGS = {

@@ -15,7 +15,7 @@ export const version = defineCommand({
   ],
   seeAlso: ["skein info   describe the node and its swarm"],
   arity: { least: 0, most: 0 },
-  flags: { format: textFlag("format", "Print with a Go template, or json", { short: "f" }) },
+  flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
   run: async ({ client, stdout }, { format }) => {
     const api = await client.version().catch(() => undefined);
     const clientInfo = { Version: SKEIN_VERSION, ApiVersion: api ?? "", Host: client.host };

@@ -21,6 +21,8 @@ export interface Flag<T> {
   readonly heading?: string;
   /** Minimum API version. Older daemons would ignore the flag. */
   readonly since?: string;
+  /** On a `--format` flag: the format that `--output json` selects, if it is not "json". */
+  readonly jsonFormat?: string;
   /**
    * Parses one occurrence. Repeatable flags append to `before`. Declared as a method, whose
    * parameters are bivariant, so that any flag is assignable to `Flag<unknown>`.
@@ -33,6 +35,7 @@ export interface FlagOptions {
   readonly takes?: string;
   readonly heading?: string;
   readonly since?: string;
+  readonly jsonFormat?: string;
 }
 
 /** Defines a boolean flag: `--force`, `--force=false`. */

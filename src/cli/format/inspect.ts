@@ -2,8 +2,9 @@ import { stringifyJson } from "../../base/json.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { executeTemplate } from "../../base/template/execute.ts";
 import { parseTemplate } from "../../base/template/parse.ts";
+import { renderYaml } from "./yaml.ts";
 
-/** Renders an indented JSON array, a compact one (`json`), or a template for each object. */
+/** Renders an indented JSON array, a compact one (`json`), `yaml`, or a template for each object. */
 export function renderInspection(
   objects: readonly unknown[],
   format: string | undefined,
@@ -12,6 +13,7 @@ export function renderInspection(
     return ok(objects.length === 0 ? "[]\n" : `${stringifyJson(objects, 4)}\n`);
   }
   if (format === "json") return ok(`${stringifyJson(objects)}\n`);
+  if (format === "yaml") return ok(renderYaml(objects));
   let text = "";
   for (const object of objects) {
     const rendered = renderValue(object, format);
@@ -21,9 +23,10 @@ export function renderInspection(
   return ok(text);
 }
 
-/** Renders one value with a template or as `json`, followed by a newline. */
+/** Renders one value with a template or as `json` or `yaml`, followed by a newline. */
 export function renderValue(value: unknown, format: string): Result<string, string> {
   if (format === "json") return ok(`${stringifyJson(value)}\n`);
+  if (format === "yaml") return ok(renderYaml(value));
   const template = parseTemplate(format);
   if (!template.ok) return err(`template parsing error: ${template.error}`);
   const rendered = executeTemplate(template.value, value, { strict: false });

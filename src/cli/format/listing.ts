@@ -1,10 +1,11 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import { orRefuse } from "../command.ts";
 import type { TextOutput } from "../cli-environment.ts";
-import { alignColumns } from "./table.ts";
+import { fitColumns } from "./table.ts";
 import { escapeForTerminal } from "./terminal-text.ts";
 import { executeTemplate, type TemplateMethod } from "../../base/template/execute.ts";
 import { parseTemplate } from "../../base/template/parse.ts";
+import { renderYaml } from "./yaml.ts";
 
 /** One row of a listing. Field names match Docker's templates and JSON output. */
 export type Row = Readonly<Record<string, string | boolean | TemplateMethod>>;
@@ -16,15 +17,25 @@ export interface ListingStyle {
   readonly headings: Readonly<Record<string, string | TemplateMethod>>;
 }
 
+/** The format of `--output json`. Docker's `json` has one object per line. */
+export const JSON_ARRAY = "json-array";
+/** Fields that Docker's `json` does not have. */
+const TIMESTAMPS = ["CreatedTime", "UpdatedTime", "StateTime"];
 const TABLE = "table";
+/** From this width on, tables have the same layout as Docker's. */
+const STANDARD_WIDTH = 80;
 
-/** `format` is empty (default table), `json`, `table TEMPLATE` or a template for each row. */
+/** `format` is empty (default table), `json`, `yaml`, `table TEMPLATE` or a template for each row. */
 export function renderListing(
   rows: readonly Row[],
   style: ListingStyle,
   format = "",
+  width = Infinity,
 ): Result<string, string> {
-  if (format === "json") return ok(rows.map((row) => `${sortedJson(row)}\n`).join(""));
+  if (format === "json")
+    return ok(rows.map((row) => `${JSON.stringify(dataOf(row, TIMESTAMPS))}\n`).join(""));
+  if (format === JSON_ARRAY) return ok(`${JSON.stringify(rows.map((row) => dataOf(row)))}\n`);
+  if (format === "yaml") return ok(renderYaml(rows.map((row) => dataOf(row))));
 
   const isTable = format === "" || format.startsWith(TABLE);
   const custom = format.startsWith(TABLE) ? format.slice(TABLE.length).trim() : format;
@@ -39,7 +50,7 @@ export function renderListing(
     lines.push(line.value);
   }
   const text = lines.map((line) => `${line}\n`).join("");
-  return ok(isTable ? alignColumns(text) : text);
+  return ok(isTable ? fitColumns(text, custom === "" ? width : Infinity) : text);
 }
 
 /** On a terminal, escapes values so that they cannot break out of their cells. */
@@ -49,8 +60,11 @@ export function printListing(
   style: ListingStyle,
   format?: string,
 ): void {
-  const escapedRows = format === "json" ? rows : escapeForTerminal(output, rows);
-  output.write(orRefuse(renderListing(escapedRows, style, format)));
+  const escapedRows = ["json", JSON_ARRAY, "yaml"].includes(format ?? "")
+    ? rows
+    : escapeForTerminal(output, rows);
+  const width = output.isTerminal && output.columns < STANDARD_WIDTH ? output.columns : Infinity;
+  output.write(orRefuse(renderListing(escapedRows, style, format, width)));
 }
 
 /** Expands `\t` and `\n`, which shells pass on literally inside quotes. */
@@ -58,8 +72,11 @@ function unescapeWhitespace(template: string): string {
   return template.replaceAll("\\t", "\t").replaceAll("\\n", "\n");
 }
 
-function sortedJson(row: Row): string {
-  return JSON.stringify(
-    Object.fromEntries(Object.entries(row).sort(([a], [b]) => (a < b ? -1 : 1))),
+/** Returns the fields in alphabetical order, without template methods. */
+function dataOf(row: Row, omitted: readonly string[] = []): Row {
+  return Object.fromEntries(
+    Object.entries(row)
+      .filter(([key, value]) => typeof value !== "function" && !omitted.includes(key))
+      .sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 }

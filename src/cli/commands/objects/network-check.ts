@@ -3,7 +3,7 @@ import type { NetworkResource, NodeFindings } from "../../engine-api/network.ts"
 import type { Node } from "../../engine-api/node.ts";
 import { ExitError, gather, throwFailures } from "../../exit.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
-import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";
+import { JSON_ARRAY, printListing, type ListingStyle, type Row } from "../../format/listing.ts";
 import { naturalOrder } from "../../format/natural-order.ts";
 
 const STYLE: ListingStyle = {
@@ -36,7 +36,9 @@ export const check = defineCommand({
   arity: { least: 0, most: Infinity },
   flags: {
     quiet: switchFlag("quiet", "Show only problems", { short: "q" }),
-    format: textFlag("format", "Print with a Go template, or json"),
+    format: textFlag("format", "Print with a Go template, json or yaml", {
+      jsonFormat: JSON_ARRAY,
+    }),
   },
   run: async ({ client, stdout }, { quiet = false, format }, names) => {
     const networks = names.length > 0 ? names : await allNames(() => client.get("/networks"));

@@ -102,7 +102,7 @@ const inspect = defineCommand({
   ],
   seeAlso: ["skein network ls   list all networks"],
   arity: { least: 1, most: Infinity },
-  flags: { format: textFlag("format", "Print with a Go template, or json", { short: "f" }) },
+  flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
   run: async ({ client, stdout }, { format }, names) => {
     const { found, failure } = await gather(names, async (each) =>
       client.get<NetworkResource>(pathOf(each)),

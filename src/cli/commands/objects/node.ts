@@ -73,7 +73,7 @@ const inspect = defineCommand({
   seeAlso: ["skein node update   change labels, role or availability"],
   arity: { least: 1, most: ANY_NUMBER },
   flags: {
-    format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
+    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
     pretty: switchFlag("pretty", "Print in a human-readable format"),
   },
   run: async ({ client, stdout }, { format, pretty = false }, names) => {

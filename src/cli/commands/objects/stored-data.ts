@@ -68,7 +68,7 @@ export function inspectCommand<T extends HasId>(kind: DataKind<T>): CommandDefin
     seeAlso: [`skein ${name} ls   list all ${name}s`],
     arity: { least: 1, most: Infinity },
     flags: {
-      format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
+      format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
       pretty: switchFlag("pretty", "Print in a human-readable format"),
     },
     run: async ({ client, stdout }, { format, pretty = false }, names) => {

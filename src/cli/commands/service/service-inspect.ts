@@ -28,7 +28,7 @@ export const inspect = defineCommand({
   ],
   arity: { least: 1, most: Infinity },
   flags: {
-    format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
+    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
     pretty: switchFlag("pretty", "Print in a human-readable format"),
   },
   run: async ({ client, stdout, clock }, { format, pretty = false }, names) => {

@@ -33,7 +33,7 @@ export const list = defineCommand({
   ],
   seeAlso: ["skein stack services   list the services of a stack"],
   arity: { least: 0, most: 0 },
-  flags: { format: LISTING_FLAGS.format },
+  flags: { format: LISTING_FLAGS.format, watch: LISTING_FLAGS.watch },
   run: async ({ client, stdout }, { format }) => {
     const filters = filterQuery([["label", STACK_LABEL]]);
     const services = await client.get<Service[]>("/services", { filters });

@@ -23,7 +23,7 @@ export const inspect = defineCommand({
   ],
   arity: { least: 0, most: 0 },
   flags: {
-    format: textFlag("format", "Print with a Go template, or json", { short: "f" }),
+    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
     pretty: switchFlag("pretty", "Print in a human-readable format"),
   },
   run: async ({ client, stdout }, { format, pretty = false }) => {

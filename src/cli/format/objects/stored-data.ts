@@ -10,6 +10,8 @@ const HEADINGS = {
   Name: "NAME",
   CreatedAt: "CREATED",
   UpdatedAt: "UPDATED",
+  CreatedTime: "CREATED",
+  UpdatedTime: "UPDATED",
   Labels: "LABELS",
   ...LABEL_HEADING,
 };
@@ -36,6 +38,8 @@ export function configRow({ ID, Spec, CreatedAt, UpdatedAt }: Config, nowMs: num
     Name: Spec.Name,
     CreatedAt: capitalise(ago(CreatedAt, nowMs)),
     UpdatedAt: capitalise(ago(UpdatedAt, nowMs)),
+    CreatedTime: CreatedAt,
+    UpdatedTime: UpdatedAt,
     Labels: sortedLabels(Spec)
       .map(([key, value]) => `${key}=${value}`)
       .join(","),

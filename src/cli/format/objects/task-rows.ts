@@ -20,6 +20,8 @@ export const TASK_STYLE: ListingStyle = {
     Node: "NODE",
     DesiredState: "DESIRED STATE",
     CurrentState: "CURRENT STATE",
+    CreatedTime: "CREATED",
+    StateTime: "SINCE",
     Error: "ERROR",
     Ports: "PORTS",
   },
@@ -65,6 +67,8 @@ function taskRow({ task, name, node }: NamedTask, { nowMs, truncate }: TaskRowOp
     Node: node,
     DesiredState: capitalise(task.DesiredState),
     CurrentState: `${capitalise(status.State)} ${ago(status.Timestamp, nowMs)}`,
+    CreatedTime: task.CreatedAt,
+    StateTime: status.Timestamp ?? "",
     Error: errorText(status.Err ?? "", truncate),
     Ports: hostPortsText(status.PortStatus?.Ports ?? []),
   };
