@@ -1,12 +1,11 @@
 #!/usr/bin/env node
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { decodeText } from "../src/cli/decode-text.ts";
 import { runSkein } from "../src/cli/program.ts";
-import { runProgram } from "../src/cli/client/run-program.ts";
 import type { TextOutput, CliEnvironment } from "../src/cli/cli-environment.ts";
 import { realClock } from "../src/system/real/clock.ts";
 
@@ -40,9 +39,11 @@ const environment: CliEnvironment = {
   interrupt: interrupt.signal,
   readTextFile: async (path) => decodeText(await readFile(path), path),
   readFile: (path) => readFile(path),
+  exists: existsSync,
   readInput: () => buffer(process.stdin),
   readSecret: async (prompt) => {
     if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";
+    const { createInterface } = await import("node:readline/promises");
     const mutedOutput = new Writable({ write: (_chunk, _encoding, done) => done() });
     const lines = createInterface({ input: process.stdin, output: mutedOutput, terminal: true });
     process.stderr.write(prompt);
@@ -53,8 +54,10 @@ const environment: CliEnvironment = {
       process.stderr.write("\n");
     }
   },
-  runProgram: (program, args, input) =>
-    runProgram(program, args, input, { env: process.env, signal: interrupt.signal }),
+  runProgram: async (program, args, input) => {
+    const { runProgram } = await import("../src/cli/client/run-program.ts");
+    return runProgram(program, args, input, { env: process.env, signal: interrupt.signal });
+  },
 };
 
 process.exitCode = await runSkein(process.argv.slice(2), environment);

@@ -37,6 +37,8 @@ export interface CliEnvironment {
   readonly interrupt: AbortSignal;
   readTextFile(path: string): Promise<string>;
   readFile(path: string): Promise<Uint8Array>;
+  /** Without this method, Docker contexts are not read. */
+  exists?(path: string): boolean;
   /** Reads stdin to the end. */
   readInput(): Promise<Uint8Array>;
   /** Reads one line from stdin. On a terminal, shows `prompt` and disables echo. */

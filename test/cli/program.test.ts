@@ -75,10 +75,10 @@ test("skein: a connection error names the host and suggests checking skeind", as
 });
 
 test("skein: rejects an invalid host", async (t) => {
-  const { code, stderr } = await skein(["node", "ls"], { env: { SKEIN_HOST: "ssh://a" } });
+  const { code, stderr } = await skein(["node", "ls"], { env: { SKEIN_HOST: "ftp://a" } });
 
   t.is(code, 1);
-  t.regex(stderr, /^invalid host "ssh:\/\/a": use "unix:/);
+  t.regex(stderr, /^invalid host "ftp:\/\/a": use "unix:/);
 });
 
 test("skein: negotiates the newest API version that both sides support", async (t) => {

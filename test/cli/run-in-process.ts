@@ -86,6 +86,7 @@ export async function skein(args: readonly string[], options: RunOptions = {}): 
       return Promise.resolve(text);
     },
     readFile: async (path) => new TextEncoder().encode(await cli.readTextFile(path)),
+    exists: (path) => options.files?.[path] !== undefined,
     readInput: async () => Promise.resolve(new TextEncoder().encode(options.input ?? "")),
     readSecret: async () => Promise.resolve((options.input ?? "").trim()),
     runProgram: (program, args, input) =>

@@ -1,5 +1,5 @@
 import { request as httpRequest, Agent, type IncomingMessage } from "node:http";
-import { request as httpsRequest, Agent as TlsAgent } from "node:https";
+import type * as Https from "node:https";
 import {
   OperationalError,
   messageOf,
@@ -19,6 +19,8 @@ const FALLBACK_API = "1.24";
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
+
+type AgentFactory = (keepAlive: boolean) => Agent;
 
 interface ApiRequest {
   readonly method: "GET" | "POST" | "DELETE" | "HEAD";
@@ -47,17 +49,21 @@ export class EngineClient {
   readonly #signal: AbortSignal;
   readonly #tls: ClientTls | undefined;
   readonly #agent: Agent;
+  readonly #newAgent: AgentFactory;
   #version: Promise<string> | undefined;
 
   /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. */
-  constructor(address: DaemonAddress, signal: AbortSignal, tls?: ClientTls) {
+  constructor(
+    address: DaemonAddress,
+    signal: AbortSignal,
+    tls?: ClientTls,
+    newAgent?: AgentFactory,
+  ) {
     this.#address = address;
     this.#signal = signal;
     this.#tls = address.kind === "tcp" ? tls : undefined;
-    const options = { keepAlive: true, maxSockets: 8 };
-    this.#agent = this.#tls
-      ? new TlsAgent({ ...options, ...tlsOptions(this.#tls) })
-      : new Agent(options);
+    this.#newAgent = newAgent ?? ((keepAlive) => socketAgent(keepAlive, this.#tls));
+    this.#agent = this.#newAgent(true);
   }
 
   /** The address as the user wrote it. */
@@ -150,22 +156,22 @@ export class EngineClient {
    * connection.
    */
   async #open(call: ApiRequest): Promise<IncomingMessage> {
-    if (call.method !== "GET" && call.method !== "HEAD") return this.#openOn(false, call);
+    if (call.method !== "GET" && call.method !== "HEAD")
+      return this.#openOn(this.#newAgent(false), call);
     try {
       return await this.#openOn(this.#agent, call);
     } catch (error) {
       if (!(error instanceof StaleConnection)) throw error;
-      return this.#openOn(false, call);
+      return this.#openOn(this.#newAgent(false), call);
     }
   }
 
-  #openOn(agent: Agent | false, call: ApiRequest): Promise<IncomingMessage> {
+  #openOn(agent: Agent, call: ApiRequest): Promise<IncomingMessage> {
     const { method, body } = call;
     const json = body === undefined ? undefined : stringifyJson(body);
     const address = this.#address;
     return new Promise((resolve, reject) => {
-      const tls = this.#tls;
-      const outgoing = (tls ? httpsRequest : httpRequest)({
+      const outgoing = (this.#tls ? https().request : httpRequest)({
         method,
         path: call.path + queryText(call.query),
         headers: {
@@ -179,7 +185,6 @@ export class EngineClient {
         },
         agent,
         signal: this.#signal,
-        ...(tls && tlsOptions(tls)),
         ...(address.kind === "unix"
           ? { socketPath: address.path }
           : { host: address.hostname, port: address.port }),
@@ -229,6 +234,16 @@ class StaleConnection extends Error {
 
 function systemCode(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
+}
+
+/** Loaded on demand, because most commands use a Unix socket. */
+function https(): typeof Https {
+  return process.getBuiltinModule("node:https");
+}
+
+function socketAgent(keepAlive: boolean, tls: ClientTls | undefined): Agent {
+  const options = { keepAlive, maxSockets: 8 };
+  return tls ? new (https().Agent)({ ...options, ...tlsOptions(tls) }) : new Agent(options);
 }
 
 function tlsOptions({ ca, cert, key }: ClientTls): { ca: Buffer; cert: Buffer; key: Buffer } {

@@ -15,7 +15,7 @@ export const DEFAULT_HOST = "unix:///run/skein/skein.sock";
 const DEFAULT_TCP_PORT = 2375;
 const DEFAULT_TLS_PORT = 2376;
 const REMEDY =
-  'use "unix:///path/to/socket" or "tcp://HOST:PORT" in --host, SKEIN_HOST or DOCKER_HOST';
+  'use "unix:///path/to/socket", "tcp://HOST:PORT" or "ssh://USER@HOST" in --host, SKEIN_HOST or DOCKER_HOST';
 
 /** Parses a daemon address in Docker's syntax. `overTls` selects the default port. */
 export function parseHost(text: string, overTls = false): Result<DaemonAddress, string> {

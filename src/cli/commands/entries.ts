@@ -103,3 +103,24 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./version.ts")).version,
   },
 ];
+
+export interface FoundCommand {
+  /** Such as "service ls". */
+  readonly path: string;
+  readonly definition: CommandDefinition;
+  /** Arguments after the command's name. */
+  readonly line: readonly string[];
+}
+
+/** Loads the command that `args` begins with. */
+export async function findCommand(args: readonly string[]): Promise<FoundCommand | undefined> {
+  const [first = "", second = ""] = args;
+  const loaded = await ENTRIES.find(({ name }) => name === first)?.load();
+  if (loaded === undefined) return undefined;
+  if (!("commands" in loaded)) return { path: first, definition: loaded, line: args.slice(1) };
+  const entry = loaded.commands.find(({ name, aliases = [] }) =>
+    [name, ...aliases].includes(second),
+  );
+  if (entry === undefined) return undefined;
+  return { path: `${first} ${entry.name}`, definition: await entry.load(), line: args.slice(2) };
+}

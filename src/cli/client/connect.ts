@@ -1,0 +1,48 @@
+import type { Agent } from "node:http";
+import type { CliEnvironment } from "../cli-environment.ts";
+import { orRefuse, refuse } from "../command.ts";
+import { EngineClient } from "./client.ts";
+import type { ContextEnvironment } from "./context.ts";
+import { chooseHost, DEFAULT_HOST, parseHost } from "./host.ts";
+import { clientTls, type TlsFlags } from "./tls.ts";
+
+export interface ConnectFlags extends TlsFlags {
+  readonly host?: string;
+  readonly context?: string;
+}
+
+/** The default socket and state directory. One of them exists on a node, even if skeind is down. */
+const NODE_PATHS = [DEFAULT_HOST.slice("unix://".length), "/var/lib/skein"];
+
+/** Creates the client for the daemon that the flags, the environment or a Docker context select. */
+export async function connect(
+  flags: ConnectFlags,
+  cli: CliEnvironment,
+  { mayPrompt = true } = {},
+): Promise<EngineClient> {
+  if (flags.host && flags.context) refuse("use only one of --host and --context");
+  const name = await contextName(flags, cli);
+  const context =
+    name === "default" ? undefined : await (await import("./context.ts")).readContext(name, cli);
+  const host = context?.host ?? chooseHost(flags.host, cli.env);
+  if (host.startsWith("ssh://")) {
+    const { parseSshHost, SshAgent } = await import("./ssh.ts");
+    const { path, args } = orRefuse(parseSshHost(host));
+    const line = mayPrompt ? args : ["-o", "BatchMode=yes", ...args];
+    const newAgent = (keepAlive: boolean): Agent => new SshAgent(host, line, cli.env, keepAlive);
+    return new EngineClient({ kind: "unix", path, text: host }, cli.interrupt, undefined, newAgent);
+  }
+  const tls = orRefuse(await clientTls({ ...context?.tls, ...flags }, cli));
+  return new EngineClient(orRefuse(parseHost(host, tls !== undefined)), cli.interrupt, tls);
+}
+
+/** Returns "default" if no Docker context applies. */
+export async function contextName(flags: ConnectFlags, cli: ContextEnvironment): Promise<string> {
+  const { env } = cli;
+  if (flags.context) return flags.context;
+  if ([flags.host, env["SKEIN_HOST"], env["DOCKER_HOST"]].some(Boolean)) return "default";
+  if (env["DOCKER_CONTEXT"]) return env["DOCKER_CONTEXT"];
+  // On a node, `docker context use` must not redirect `skein leave` to another machine.
+  if (NODE_PATHS.some((path) => cli.exists?.(path) ?? true)) return "default";
+  return (await import("./context.ts")).currentContext(cli);
+}

@@ -1,0 +1,61 @@
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import type { CliEnvironment } from "../cli-environment.ts";
+import { refuse } from "../command.ts";
+import { configFolder } from "./docker-config.ts";
+import type { TlsFlags } from "./tls.ts";
+
+export type ContextEnvironment = Pick<CliEnvironment, "env" | "exists" | "readTextFile">;
+
+export interface DockerContext {
+  readonly host: string;
+  readonly tls: TlsFlags;
+}
+
+interface ContextFile {
+  readonly Endpoints?: {
+    readonly docker?: { readonly Host?: unknown; readonly SkipTLSVerify?: unknown };
+  };
+}
+
+/** Returns the name that `docker context use` has stored. */
+export async function currentContext(cli: ContextEnvironment): Promise<string> {
+  const path = join(configFolder(cli.env), "config.json");
+  const config = (await readJson(path, cli)) as { readonly currentContext?: unknown } | undefined;
+  const name = config?.currentContext;
+  return typeof name === "string" && name !== "" ? name : "default";
+}
+
+/** Reads the files of `docker context create`. Their directory is the SHA-256 of the name. */
+export async function readContext(name: string, cli: ContextEnvironment): Promise<DockerContext> {
+  const store = join(configFolder(cli.env), "contexts");
+  const id = createHash("sha256").update(name).digest("hex");
+  const path = join(store, "meta", id, "meta.json");
+  const file = (await readJson(path, cli)) as ContextFile | null | undefined;
+  if (file === undefined)
+    refuse(`context "${name}" not found in ${store}: run 'docker context ls'`);
+  const { Host: host, SkipTLSVerify: skipsVerify } = file?.Endpoints?.docker ?? {};
+  if (typeof host !== "string" || host === "") {
+    refuse(`context "${name}" has no host: set one with 'docker context update'`);
+  }
+  if (skipsVerify === true) {
+    refuse(
+      `context "${name}" uses skip-tls-verify, which is not supported: set ca, cert and key with 'docker context update'`,
+    );
+  }
+  const pem = (base: string): string => join(store, "tls", id, "docker", `${base}.pem`);
+  const tls = { tlscacert: pem("ca"), tlscert: pem("cert"), tlskey: pem("key") };
+  return { host, tls: Object.values(tls).some((each) => cli.exists?.(each)) ? tls : {} };
+}
+
+/** Returns undefined for a missing or empty file. */
+async function readJson(path: string, cli: ContextEnvironment): Promise<unknown> {
+  if (cli.exists?.(path) !== true) return undefined;
+  const text = await cli.readTextFile(path);
+  try {
+    return text.trim() === "" ? undefined : JSON.parse(text);
+  } catch {
+    // The parser's message quotes the file, which may contain registry passwords.
+    return refuse(`${path} is not valid JSON: correct it, or select the daemon with --host`);
+  }
+}

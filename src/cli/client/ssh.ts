@@ -1,0 +1,98 @@
+import { spawn } from "node:child_process";
+import { Agent, type ClientRequest } from "node:http";
+import { Duplex } from "node:stream";
+import { OperationalError } from "../../base/errors.ts";
+import { err, ok, type Result } from "../../base/result.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
+import { DEFAULT_HOST } from "./host.ts";
+
+/** No part may look like an option of ssh, or mean anything to the remote shell. */
+const SSH_HOST =
+  /^ssh:\/\/(?:(\w[\w.@-]*)@)?(?:\[([\da-fA-F:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?(?:(\/[\w./-]+)|\/)?$/;
+const MAX_STDERR_LENGTH = 2000;
+
+export interface SshTarget {
+  /** Socket on the remote machine. */
+  readonly path: string;
+  readonly args: readonly string[];
+}
+
+/** The remote `docker` relays the connection to the socket, so any version of skeind works. */
+export function parseSshHost(text: string): Result<SshTarget, string> {
+  const [, user, ipv6, name, port, path = DEFAULT_HOST.slice("unix://".length)] =
+    SSH_HOST.exec(text) ?? [];
+  const hostname = ipv6 ?? name;
+  if (hostname === undefined || Number(port ?? 1) > 65535) {
+    // The address is not quoted, because it may contain a password.
+    return err('invalid SSH host: use "ssh://[USER@]HOST[:PORT][/SOCKET]", without a password');
+  }
+  const args = [
+    ...["-T", "-o", "ConnectTimeout=30"],
+    ...(user === undefined ? [] : ["-l", user]),
+    ...(port === undefined ? [] : ["-p", port]),
+    ...["--", hostname, `docker --host unix://${path} system dial-stdio`],
+  ];
+  return ok({ path, args });
+}
+
+/** HTTP agent that runs one `ssh` process for each connection. */
+export class SshAgent extends Agent {
+  readonly #host: string;
+  readonly #args: readonly string[];
+  readonly #env: CliEnvironment["env"];
+
+  constructor(
+    host: string,
+    args: readonly string[],
+    env: CliEnvironment["env"],
+    keepAlive: boolean,
+  ) {
+    super({ keepAlive, maxSockets: 4 });
+    this.#host = host;
+    this.#args = args;
+    this.#env = env;
+  }
+
+  override createConnection(): Duplex {
+    const child = spawn("ssh", this.#args, { env: this.#env, stdio: "pipe" });
+    const connection = new Duplex({
+      allowHalfOpen: false,
+      read: () => void child.stdout.resume(),
+      write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, () => done()),
+      final: (done) => void child.stdin.end(() => done()),
+      destroy: (error, done) => {
+        child.kill();
+        for (const pipe of child.stdio) pipe?.destroy();
+        done(error);
+      },
+    });
+    const fail = (cause: string): void => {
+      const message = `Cannot connect to the Skein daemon at ${this.#host}: ${cause}`;
+      connection.destroy(new OperationalError("unavailable", message));
+    };
+    let stderr = "";
+    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+      stderr = (stderr + text).slice(-MAX_STDERR_LENGTH);
+    });
+    child.stdin.on("error", () => undefined); // The exit status reports the failure.
+    child.stdout.on("data", (chunk: Buffer) => {
+      if (!connection.push(chunk)) child.stdout.pause();
+    });
+    child.on("error", ({ message }) => fail(`${message}. Is an SSH client installed?`));
+    child.on("close", (code) => {
+      if (code === 0) connection.push(null);
+      else fail(stderr.trim() || "ssh ended without a message");
+    });
+    return connection;
+  }
+
+  // The inherited versions of these two methods need a TCP socket.
+  override keepSocketAlive(): boolean {
+    return true;
+  }
+
+  override reuseSocket(connection: Duplex, request: ClientRequest): void {
+    connection.removeAllListeners("error"); // The pool adds a listener whenever it is idle.
+    request.reusedSocket = true;
+  }
+}

@@ -1,0 +1,32 @@
+import type { CliEnvironment } from "./cli-environment.ts";
+import { connect } from "./client/connect.ts";
+import type { CommandDefinition } from "./command.ts";
+import type { GlobalOptions } from "./commands/command-tree.ts";
+import { ExitError } from "./exit.ts";
+
+export const PROGRAM = "skein";
+
+export async function runCommand(
+  path: string,
+  definition: CommandDefinition,
+  line: readonly string[],
+  { cli, options }: { readonly cli: CliEnvironment; readonly options: GlobalOptions },
+): Promise<void> {
+  const prepared = definition.prepare(line);
+  if (!prepared.ok) {
+    const { usageHint } = await import("./commands/command-tree.ts");
+    const { message, exitCode } = prepared.error;
+    throw new ExitError(`${message(path)}\n\n${usageHint(path, definition)}`, exitCode);
+  }
+  if (prepared.value === undefined) {
+    const { commandHelp } = await import("./commands/command-tree.ts");
+    cli.stdout.write(commandHelp(path, definition, cli.stdout));
+    return;
+  }
+  const client = await connect(options, cli);
+  try {
+    await prepared.value({ ...cli, program: PROGRAM, client });
+  } finally {
+    client.close();
+  }
+}
