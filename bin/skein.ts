@@ -30,6 +30,18 @@ function textOutput(stream: NodeJS.WriteStream): TextOutput {
   };
 }
 
+/** Returns "" on Ctrl-C and at the end of the input. */
+async function ask(prompt: string): Promise<string> {
+  const { createInterface } = await import("node:readline");
+  process.stderr.write(prompt);
+  const lines = createInterface({ input: process.stdin, signal: interrupt.signal });
+  const answer = await new Promise<string>((resolve) => {
+    lines.once("line", resolve).once("close", () => resolve(""));
+  });
+  lines.close();
+  return answer;
+}
+
 const environment: CliEnvironment = {
   stdout: textOutput(process.stdout),
   stderr: textOutput(process.stderr),
@@ -41,6 +53,7 @@ const environment: CliEnvironment = {
   readFile: (path) => readFile(path),
   exists: existsSync,
   readInput: () => buffer(process.stdin),
+  ...(process.stderr.isTTY && process.stdin.isTTY && { ask }),
   readSecret: async (prompt) => {
     if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";
     const { createInterface } = await import("node:readline/promises");

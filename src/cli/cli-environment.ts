@@ -43,6 +43,8 @@ export interface CliEnvironment {
   readInput(): Promise<Uint8Array>;
   /** Reads one line from stdin. On a terminal, shows `prompt` and disables echo. */
   readSecret(prompt: string): Promise<string>;
+  /** Shows `prompt` and reads one line. Present only if stdin and stderr are terminals. */
+  ask?(prompt: string): Promise<string>;
   /** Runs a program from PATH with `input` on stdin. Rejects if it cannot be started. */
   runProgram(program: string, args: readonly string[], input: string): Promise<ProgramResult>;
 }

@@ -57,5 +57,6 @@ export async function forEachItem(
 /** Throws one combined error if there are any failures. */
 export function throwFailures(...failures: readonly (ExitError | undefined)[]): void {
   const messages = failures.flatMap((failure) => (failure ? [failure.message] : []));
-  if (messages.length > 0) throw new ExitError(messages.join("\n"));
+  const cause = failures.find((failure) => failure !== undefined);
+  if (cause) throw new ExitError(messages.join("\n"), EXIT.failed, { cause });
 }

@@ -2,7 +2,7 @@ import { messageOf } from "../base/errors.ts";
 import type { CliEnvironment } from "./cli-environment.ts";
 import { findCommand } from "./commands/entries.ts";
 import { EXIT, exitCodeOf } from "./exit.ts";
-import { safeOutput } from "./format/terminal-text.ts";
+import { safeOutput, wrapForTerminal } from "./format/terminal-text.ts";
 import { PROGRAM, runCommand } from "./run-command.ts";
 
 /** Runs one command line and returns the exit code. */
@@ -17,7 +17,7 @@ export async function runSkein(
     return EXIT.ok;
   } catch (error) {
     const message = messageOf(error);
-    if (message !== "") cli.stderr.write(`${message}\n`);
+    if (message !== "") cli.stderr.write(`${wrapForTerminal(stderr, message)}\n`);
     return exitCodeOf(error);
   }
 }

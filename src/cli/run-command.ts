@@ -26,6 +26,10 @@ export async function runCommand(
   const client = await connect(options, cli);
   try {
     await prepared.value({ ...cli, program: PROGRAM, client });
+  } catch (error) {
+    if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
+    const { withNextCommand } = await import("./advice/next-command.ts");
+    throw withNextCommand(error, path, client.host);
   } finally {
     client.close();
   }

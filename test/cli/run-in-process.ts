@@ -88,6 +88,12 @@ export async function skein(args: readonly string[], options: RunOptions = {}): 
     readFile: async (path) => new TextEncoder().encode(await cli.readTextFile(path)),
     exists: (path) => options.files?.[path] !== undefined,
     readInput: async () => Promise.resolve(new TextEncoder().encode(options.input ?? "")),
+    ...(stderr.isTerminal && {
+      ask: (prompt: string) => {
+        stderr.write(`${prompt}${options.input ?? ""}\n`);
+        return Promise.resolve(options.input ?? "");
+      },
+    }),
     readSecret: async () => Promise.resolve((options.input ?? "").trim()),
     runProgram: (program, args, input) =>
       runProgram(program, args, input, { env: { ...cli.env }, signal: interrupt.signal }),

@@ -6,6 +6,7 @@ import {
   type ErrorCode,
   REASON_HEADER,
   parseReason,
+  reasonOf,
   type Reason,
 } from "../../base/errors.ts";
 import { parseJson, stringifyJson } from "../../base/json.ts";
@@ -222,7 +223,7 @@ export class EngineClient {
       isReset(cause)
         ? `The connection to the Skein daemon at ${this.host} was lost. Did skeind stop?`
         : `Cannot connect to the Skein daemon at ${this.host}. Is skeind running?`,
-      { cause },
+      { cause, reason: "unreachable" },
     );
   }
 }
@@ -295,11 +296,20 @@ async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
 function responseError({ status, reason, text }: ApiResponse, call: ApiRequest): OperationalError {
   const message =
     messageIn(text) ?? (text.trim() || `${call.method} ${call.path} returned status ${status}`);
-  return new OperationalError(
+  const cause = new OperationalError(
     codeOfStatus(status),
     `Error response from daemon: ${message.trim()}`,
     { reason },
   );
+  // Older daemons send no reason, so it must be inferred from the original text.
+  return new OperationalError(cause.code, reword(cause.message), { reason: reasonOf(cause) });
+}
+
+/** The API uses Docker's texts, because other clients match on them. */
+function reword(message: string): string {
+  return message
+    .replace(/rpc error: code = \w+ desc = /g, "")
+    .replace(/(?<=["'`])docker (?=(swarm|service|node|stack|secret|config) )/g, "skein ");
 }
 
 function messageIn(text: string): string | undefined {

@@ -4,6 +4,7 @@ import { EXIT, ExitError } from "../exit.ts";
 import type { Flag } from "../flags/flag.ts";
 import { nearest } from "../notation/nearest.ts";
 import type { TextOutput } from "../cli-environment.ts";
+import { equivalentOf } from "../advice/equivalents.ts";
 
 export interface Subcommand {
   readonly name: string;
@@ -41,6 +42,7 @@ export async function runSubcommand(
     .usage(parent.options ? "[OPTIONS] COMMAND" : "COMMAND")
     .description(parent.summary)
     .enablePositionalOptions()
+    .passThroughOptions() // An unknown command is reported before its flags.
     .helpCommand(false)
     .addHelpText("after", `\n${parent.footer}`)
     .allowExcessArguments();
@@ -117,10 +119,13 @@ function passThroughCommand(subcommand: Subcommand, globalOptions: () => GlobalO
 }
 
 function unknownCommand(parent: ParentCommand, word: string): string {
+  const problem = `skein: unknown command: ${parent.path} ${word}`;
+  const equivalent = equivalentOf(parent.path, word);
+  if (equivalent !== undefined) return `${problem}\n\n${equivalent}`;
   const names = parent.branches.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
   const closest = nearest(word, names);
   const suggestion = closest === undefined ? "" : `\nDid you mean '${parent.path} ${closest}'?`;
-  return `skein: unknown command: ${parent.path} ${word}${suggestion}\n\n${commandListHint(parent)}`;
+  return `${problem}${suggestion}\n\n${commandListHint(parent)}`;
 }
 
 function commandListHint(parent: ParentCommand): string {

@@ -104,6 +104,9 @@ export const ENTRIES: readonly Entry[] = [
   },
 ];
 
+/** Subcommands of `service` that work without that word. Not `rm`: Docker's removes a container. */
+export const SERVICE_SHORTCUTS: readonly string[] = ["ps", "logs", "scale"];
+
 export interface FoundCommand {
   /** Such as "service ls". */
   readonly path: string;
@@ -115,6 +118,7 @@ export interface FoundCommand {
 /** Loads the command that `args` begins with. */
 export async function findCommand(args: readonly string[]): Promise<FoundCommand | undefined> {
   const [first = "", second = ""] = args;
+  if (SERVICE_SHORTCUTS.includes(first)) return findCommand(["service", ...args]);
   const loaded = await ENTRIES.find(({ name }) => name === first)?.load();
   if (loaded === undefined) return undefined;
   if (!("commands" in loaded)) return { path: first, definition: loaded, line: args.slice(1) };

@@ -5,7 +5,8 @@ import { DEFAULT_HOST } from "../client/host.ts";
 import type { CommandGroup } from "../command.ts";
 import { PROGRAM, runCommand } from "../run-command.ts";
 import { runSubcommand, type GlobalOptions, type ParentCommand } from "./command-tree.ts";
-import { ENTRIES, type Entry } from "./entries.ts";
+import { ENTRIES, SERVICE_SHORTCUTS, type Entry } from "./entries.ts";
+import { service } from "./service/service.ts";
 
 const HOST_HELP =
   "Daemon address: unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST " +
@@ -43,9 +44,21 @@ export function rootCommand(cli: CliEnvironment): ParentCommand {
       new Option("--tlscert <file>", `Client certificate ${TLS_FOLDER}`),
       new Option("--tlskey <file>", `Client private key ${TLS_FOLDER}`),
       new Option("-v, --version", "Print the version of this program"),
+      new Option("-V").hideHelp().implies({ version: true }),
     ],
     branches: [
       ...ENTRIES.map((entry) => ({ ...entry, enter: enter(entry) })),
+      ...SERVICE_SHORTCUTS.map((name) => ({
+        name,
+        summary: `Same as '${PROGRAM} service ${name}'`,
+        heading: "Shortcuts:",
+        enter: (line: readonly string[], options: GlobalOptions) =>
+          runSubcommand(
+            groupCommand(`${PROGRAM} service`, service, cli, options),
+            [name, ...line],
+            cli.stdout,
+          ),
+      })),
       {
         name: "help",
         summary: "Print the help of a command",

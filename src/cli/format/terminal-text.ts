@@ -65,3 +65,23 @@ export function safeOutput(output: TextOutput): TextOutput {
     },
   };
 }
+
+/** A word with its leading spaces. A quoted command counts as one word, so that it can be copied. */
+const WORD = / *(?:(["'])(?:skein|docker) [^"']*\1)?[^ ]*/g;
+
+/** On a terminal, breaks lines between words. Indented lines, such as commands, stay whole. */
+export function wrapForTerminal({ isTerminal, columns }: TextOutput, text: string): string {
+  if (!isTerminal) return text;
+  return text.replace(/^\S.*/gm, (paragraph) => {
+    const lines: string[] = [];
+    let line = "";
+    for (const [word] of paragraph.matchAll(WORD)) {
+      if (line === "" || word === "" || line.length + word.length <= columns) line += word;
+      else {
+        lines.push(line);
+        line = word.trimStart();
+      }
+    }
+    return [...lines, line].join("\n");
+  });
+}

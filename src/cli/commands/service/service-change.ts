@@ -1,12 +1,16 @@
-import { defineCommand, orRefuse } from "../../command.ts";
+import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
 import type { Service } from "../../engine-api/service.ts";
-import { ExitError, forEachItem, gather, throwFailures } from "../../exit.ts";
+import { EXIT, ExitError, forEachItem, gather, throwFailures } from "../../exit.ts";
 import { parseScale } from "../../notation/key-value.ts";
 import { parseCount } from "../../notation/numbers.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { servicePath, updateService } from "../../client/services.ts";
 import { scaledMode } from "../../spec/mode.ts";
+import { switchFlag } from "../../flags/flag.ts";
+
+/** Adding this many tasks is often a typing mistake, and can overload the nodes. */
+const CONFIRMED_GROWTH = 1000;
 
 export const scale = defineCommand({
   name: "scale",
@@ -22,10 +26,16 @@ export const scale = defineCommand({
     "skein service update   change anything else",
   ],
   arity: { least: 1, most: Infinity },
-  flags: WAIT_FLAGS,
+  flags: {
+    yes: switchFlag("yes", `Do not ask before adding ${CONFIRMED_GROWTH} or more tasks`, {
+      short: "y",
+    }),
+    ...WAIT_FLAGS,
+  },
   run: async (context, flags, operands) => {
     const { client, stdout } = context;
     const replicaCounts = parseReplicaCounts(operands);
+    if (flags.yes !== true) await confirmGrowth(context, replicaCounts);
     const scaled = await gather([...replicaCounts.keys()], async (name) => {
       const current = await client.get<Service>(servicePath(name));
       const replicas = replicaCounts.get(name) ?? 0;
@@ -46,6 +56,29 @@ export const scale = defineCommand({
     throwFailures(scaled.failure, waitResults.failure);
   },
 });
+
+/** Asks before the first change, so that declining leaves all services as they are. */
+async function confirmGrowth(
+  context: CommandContext,
+  replicaCounts: ReadonlyMap<string, number>,
+): Promise<void> {
+  if (context.ask === undefined) return;
+  for (const [name, replicas] of replicaCounts) {
+    if (replicas < CONFIRMED_GROWTH) continue;
+    const { Spec: spec } = await context.client.get<Service>(servicePath(name));
+    const current = spec.Mode?.Replicated?.Replicas;
+    if (current === undefined || replicas - Number(current) < CONFIRMED_GROWTH) continue;
+    const answer = await context.ask(
+      `Scale ${name} from ${current} to ${replicas} replicas? [y/N] `,
+    );
+    if (context.interrupt.aborted) throw new ExitError("", EXIT.interrupted);
+    if (!/^y(es)?$/i.test(answer.trim())) {
+      refuse(
+        `Nothing was scaled. To skip the question:\n  skein service scale --yes ${name}=${replicas}`,
+      );
+    }
+  }
+}
 
 /** If a service is listed twice, the last count wins. */
 function parseReplicaCounts(operands: readonly string[]): ReadonlyMap<string, number> {

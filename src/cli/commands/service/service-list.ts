@@ -1,10 +1,10 @@
 import { isOlderApi } from "../../client/client.ts";
 import type { EngineClient } from "../../client/client.ts";
-import { defineCommand, refuse } from "../../command.ts";
+import { defineCommand } from "../../command.ts";
 import { withTaskCounts } from "../../client/services.ts";
 import type { Service } from "../../engine-api/service.ts";
 import type { Task } from "../../engine-api/task.ts";
-import { ExitError } from "../../exit.ts";
+import { OperationalError } from "../../../base/errors.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { printListing } from "../../format/listing.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
@@ -68,7 +68,7 @@ export const ps = defineCommand({
   run: async (context, flags, names) => {
     const { client } = context;
     const { ids, missing } = await findServices(client, names);
-    if (ids.length === 0) refuse(missing.join("\n"));
+    if (ids.length === 0) throw new OperationalError("notFound", missing.join("\n"));
     const filters = filterQuery([
       ...(flags.filter ?? []),
       ...ids.map((id) => ["service", id] as const),
@@ -79,7 +79,7 @@ export const ps = defineCommand({
     // ps`.
     const noTrunc = flags.quiet === true || flags.noTrunc === true;
     printTasks(context, await nameTasks(client, tasks, { resolve }), { ...flags, noTrunc });
-    if (missing.length > 0) throw new ExitError(missing.join("\n"));
+    if (missing.length > 0) throw new OperationalError("notFound", missing.join("\n"));
   },
 });
 

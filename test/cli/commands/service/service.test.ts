@@ -236,7 +236,7 @@ test("service update: prints the daemon's error on a version conflict", async (t
   });
 
   t.is(code, 1);
-  t.is(stderr, `Error response from daemon: ${message}\n`);
+  t.is(stderr, "Error response from daemon: update out of sequence\n");
 });
 
 test("service create: retries the digest lookup after a registry rate limit", async (t) => {
