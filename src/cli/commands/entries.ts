@@ -102,6 +102,12 @@ export const ENTRIES: readonly Entry[] = [
     heading: OTHER,
     load: async () => (await import("./version.ts")).version,
   },
+  {
+    name: "completion",
+    summary: "Print a shell completion script",
+    heading: OTHER,
+    load: async () => (await import("../completion/scripts.ts")).completion,
+  },
 ];
 
 /** Subcommands of `service` that work without that word. Not `rm`: Docker's removes a container. */

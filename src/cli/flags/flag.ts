@@ -17,6 +17,8 @@ export interface Flag<T> {
   /** Value placeholder in the help. Absent for boolean flags. */
   readonly takes?: string;
   readonly describe: string;
+  /** Values for shell completion. */
+  readonly choices?: readonly string[];
   /** Section heading in the help. */
   readonly heading?: string;
   /** Minimum API version. Older daemons would ignore the flag. */
@@ -123,10 +125,11 @@ export function choiceFlag<const T extends string>(
     const choice = choices.find((candidate) => candidate === text.toLowerCase());
     return choice === undefined ? err(`it must be ${formatChoices(choices)}`) : ok(choice);
   };
-  return valueFlag(name, `${describe} (${choices.join("|")})`, parse, {
+  const flag = valueFlag(name, `${describe} (${choices.join("|")})`, parse, {
     takes: "string",
     ...options,
   });
+  return { ...flag, choices };
 }
 
 /** Formats choices as `"a", "b" or "c"`. */
