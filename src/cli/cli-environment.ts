@@ -14,6 +14,8 @@ export interface CliClock {
   monotonicMs(): number;
   wallMs(): number;
   sleep(ms: number, signal: AbortSignal): Promise<void>;
+  /** Returns a function that cancels the timer. Without this method, requests never time out. */
+  after?(ms: number, wake: () => void): () => void;
 }
 
 export interface ProgramResult {

@@ -25,7 +25,7 @@ export async function runSkein(
 /** Commander is slow to load. Only global options, help and unknown commands need it. */
 async function dispatch(args: readonly string[], cli: CliEnvironment): Promise<void> {
   if (args[0] === "__complete") {
-    return (await import("./completion/complete.ts")).complete(args.slice(1), cli);
+    return (await import("./commands/completion/complete.ts")).complete(args.slice(1), cli);
   }
   const found = await findCommand(args);
   if (!found) return (await import("./commands/root-command.ts")).runRoot(args, cli);

@@ -28,7 +28,7 @@ export async function runCommand(
     await prepared.value({ ...cli, program: PROGRAM, client });
   } catch (error) {
     if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
-    const { withNextCommand } = await import("./advice/next-command.ts");
+    const { withNextCommand } = await import("./commands/advice/next-command.ts");
     throw withNextCommand(error, path, client.host);
   } finally {
     client.close();

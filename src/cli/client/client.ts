@@ -1,5 +1,6 @@
 import { request as httpRequest, Agent, type IncomingMessage } from "node:http";
 import type * as Https from "node:https";
+import { createRequire } from "node:module";
 import {
   OperationalError,
   messageOf,
@@ -239,7 +240,7 @@ function systemCode(error: unknown): unknown {
 
 /** Loaded on demand, because most commands use a Unix socket. */
 function https(): typeof Https {
-  return process.getBuiltinModule("node:https");
+  return createRequire(import.meta.url)("node:https") as typeof Https;
 }
 
 function socketAgent(keepAlive: boolean, tls: ClientTls | undefined): Agent {

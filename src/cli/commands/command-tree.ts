@@ -4,7 +4,7 @@ import { EXIT, ExitError } from "../exit.ts";
 import type { Flag } from "../flags/flag.ts";
 import { nearest } from "../notation/nearest.ts";
 import type { TextOutput } from "../cli-environment.ts";
-import { equivalentOf } from "../advice/equivalents.ts";
+import { equivalentOf } from "./advice/equivalents.ts";
 
 export interface Subcommand {
   readonly name: string;

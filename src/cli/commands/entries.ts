@@ -106,7 +106,7 @@ export const ENTRIES: readonly Entry[] = [
     name: "completion",
     summary: "Print a shell completion script",
     heading: OTHER,
-    load: async () => (await import("../completion/scripts.ts")).completion,
+    load: async () => (await import("./completion/scripts.ts")).completion,
   },
 ];
 

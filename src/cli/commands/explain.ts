@@ -39,11 +39,12 @@ export const explain = defineCommand({
     format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
     watch: WATCH_FLAG,
   },
-  run: async ({ client, stdout }, { format }, names) => {
+  run: async (context, { format }, names) => {
+    const { client, stdout } = context;
     const { found, failure } = await gather(names, async (name) => {
       try {
         const object = await client.get<Explanation>(`/skein/explain/${encodeURIComponent(name)}`);
-        const output = await lastOutput(client, object.Kind, object.ID);
+        const output = await lastOutput(context, object.Kind, object.ID);
         return { ...object, ...(output && { LastOutput: output }) };
       } catch (cause) {
         if (reasonOf(cause) !== "unknownRoute" || errorCodeOf(cause) !== "notFound") {

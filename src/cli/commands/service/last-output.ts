@@ -4,6 +4,8 @@ import type { Task } from "../../engine-api/task.ts";
 import { filterQuery } from "../../flags/filter-flag.ts";
 import { lastFailure } from "../../progress/task-failure.ts";
 import { framesOf } from "./log-frames.ts";
+import { withRequestTimeout } from "../../client/request-timeout.ts";
+import type { CommandContext } from "../../command.ts";
 
 const LINES = 10;
 /** The task's node may be unreachable. */
@@ -19,7 +21,7 @@ export interface LastOutput {
  * undefined if no task has failed or its logs are unavailable.
  */
 export async function lastOutput(
-  client: EngineClient,
+  { client, clock }: CommandContext,
   kind: "service" | "task",
   id: string,
 ): Promise<LastOutput | undefined> {
@@ -35,7 +37,9 @@ export async function lastOutput(
     const tasks = await client.get<Task[]>("/tasks", { filters });
     const task = lastFailure(tasks.filter(({ Status: status }) => status.State !== "rejected"));
     if (task === undefined) return undefined;
-    const text = (await readTail(client, task)).trimEnd();
+    const text = (
+      await withRequestTimeout(clock, TIMEOUT_MS, (signal) => readTail(client, task, signal))
+    ).trimEnd();
     return text === "" ? undefined : { TaskID: task.ID, Lines: text.split(/\r?\n/).slice(-LINES) };
   } catch (error) {
     if (error instanceof OperationalError && error.code !== "cancelled") return undefined;
@@ -43,9 +47,9 @@ export async function lastOutput(
   }
 }
 
-async function readTail(client: EngineClient, task: Task): Promise<string> {
+async function readTail(client: EngineClient, task: Task, signal: AbortSignal): Promise<string> {
   const query = { stdout: 1, stderr: 1, tail: LINES };
-  const stream = client.stream(`/tasks/${task.ID}/logs`, query, AbortSignal.timeout(TIMEOUT_MS));
+  const stream = client.stream(`/tasks/${task.ID}/logs`, query, signal);
   const chunks: Uint8Array[] = [];
   if (task.Spec.ContainerSpec?.TTY === true) {
     for await (const chunk of stream) chunks.push(chunk);

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import type { CliEnvironment } from "../cli-environment.ts";
-import { ENTRIES, findCommand, type FoundCommand } from "../commands/entries.ts";
-import { rootCommand } from "../commands/root-command.ts";
-import { parseFlags } from "../flags/parse-flags.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
+import { ENTRIES, findCommand, type FoundCommand } from "../entries.ts";
+import { rootCommand } from "../root-command.ts";
+import { parseFlags } from "../../flags/parse-flags.ts";
 import { objectNames } from "./object-names.ts";
 
 /** Shells insert candidates unquoted, and nodes choose their own hostnames. */

@@ -1,4 +1,4 @@
-import { defineCommand, refuse } from "../command.ts";
+import { defineCommand, refuse } from "../../command.ts";
 
 // Each script passes the words up to the cursor to `skein __complete`, and offers file names if
 // there are no candidates.

@@ -1,5 +1,5 @@
-import { errorCodeOf, messageOf, OperationalError, reasonOf } from "../../base/errors.ts";
-import { EXIT, ExitError, exitCodeOf } from "../exit.ts";
+import { errorCodeOf, messageOf, OperationalError, reasonOf } from "../../../base/errors.ts";
+import { EXIT, ExitError, exitCodeOf } from "../../exit.ts";
 
 const LISTED_KINDS = ["service", "node", "stack", "network", "secret", "config"];
 const SUGGESTED_COMMAND = /(^ +|["'`])skein [a-z]/m;

@@ -1,7 +1,8 @@
-import type { CliEnvironment } from "../cli-environment.ts";
-import { connect, type ConnectFlags } from "../client/connect.ts";
-import type { Labels } from "../engine-api/common.ts";
-import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
+import { connect, type ConnectFlags } from "../../client/connect.ts";
+import type { Labels } from "../../engine-api/common.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { withRequestTimeout } from "../../client/request-timeout.ts";
 
 /** The shell accepts no input while it waits for completions. */
 const TIMEOUT_MS = 5000;
@@ -30,11 +31,12 @@ export async function objectNames(
   const source = KINDS.get(kind);
   if (source === undefined) return [];
   const [path, nameOf] = source;
-  const interrupt = AbortSignal.timeout(TIMEOUT_MS);
-  const client = await connect(flags, { ...cli, interrupt }, { mayPrompt: false });
-  try {
-    return (await client.get<Listed[]>(path)).flatMap((object) => nameOf(object) ?? []);
-  } finally {
-    client.close();
-  }
+  return withRequestTimeout(cli.clock, TIMEOUT_MS, async (interrupt) => {
+    const client = await connect(flags, { ...cli, interrupt }, { mayPrompt: false });
+    try {
+      return (await client.get<Listed[]>(path)).flatMap((object) => nameOf(object) ?? []);
+    } finally {
+      client.close();
+    }
+  });
 }

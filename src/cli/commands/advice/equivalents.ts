@@ -1,4 +1,4 @@
-import { DEFAULT_HOST } from "../client/host.ts";
+import { DEFAULT_HOST } from "../../client/host.ts";
 
 const DOCKER = `docker -H ${DEFAULT_HOST}`;
 

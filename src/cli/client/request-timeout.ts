@@ -1,0 +1,16 @@
+import type { CliClock } from "../cli-environment.ts";
+
+/** Runs `request` with a signal that aborts after `ms`. */
+export async function withRequestTimeout<T>(
+  clock: CliClock,
+  ms: number,
+  request: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const timeout = new AbortController();
+  const cancel = clock.after?.(ms, () => timeout.abort());
+  try {
+    return await request(timeout.signal);
+  } finally {
+    cancel?.();
+  }
+}
