@@ -6,6 +6,7 @@ import type {
   Node,
   Secret,
   Service,
+  Task,
 } from "../model/generated/types.ts";
 import type { Channel } from "../system/rpc.ts";
 
@@ -89,6 +90,8 @@ export interface NodeControl {
    * listener must only record them. Returns a function that unsubscribes.
    */
   watch(listener: (change: ClusterChange) => void): () => void;
+  /** Tasks of this node, from its journal. Available without a manager. */
+  assignedTasks?(): readonly Task[];
   /** Socket path of the Docker Engine; undefined if the node has none. */
   engineSocket(): string | undefined;
   /** Fetches `path`, such as `/info`, from the engine. Returns undefined if no engine responds. */

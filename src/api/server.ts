@@ -14,7 +14,7 @@ import { withoutEngine } from "./engine/without-engine.ts";
 import { TooLargeError, controlOf } from "./control-client.ts";
 import { LocalEngine } from "./engine/local-engine.ts";
 import { NetworkedContainers } from "./networks/networked-containers.ts";
-import { passThrough } from "./engine/pass-through.ts";
+import { ContainerNetworkIds } from "./networks/container-network-ids.ts";
 import { passUpgrade } from "./engine/upgrade.ts";
 import { parseContainerRoute, type ContainerRoute } from "./remote/endpoints.ts";
 import { RemoteContainers } from "./remote/remote-containers.ts";
@@ -44,6 +44,7 @@ export class ApiServer {
   readonly #engine: LocalEngine | undefined;
   readonly #containers: RemoteContainers;
   readonly #networked: NetworkedContainers | undefined;
+  readonly #networkIds: ContainerNetworkIds | undefined;
   readonly #events: EventRing;
   readonly #servers: AnyServer[] = [];
   /** Tracked separately, because the HTTP server sees a TLS socket only after the handshake. */
@@ -60,6 +61,7 @@ export class ApiServer {
     const control = controlOf(deps.node, deps.clock);
     this.#networked =
       this.#engine && new NetworkedContainers({ ...deps, engine: this.#engine, control });
+    this.#networkIds = this.#engine && new ContainerNetworkIds(this.#engine);
     this.#events = new EventRing(deps.node, deps.clock);
     this.#router = new Router(routes(deps, this.#engine, this.#events));
   }
@@ -225,7 +227,7 @@ export class ApiServer {
     requestedVersion(versionOf(path));
     this.#streams.add(controller);
     if (await this.#networked?.pass(path, request, response, controller.signal)) return;
-    await passThrough(this.#engine, request, response, controller.signal);
+    await this.#networkIds?.pass(request, response, controller.signal);
   }
 
   /** Returns undefined unless the request may target a container on another node. */

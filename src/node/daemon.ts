@@ -9,7 +9,7 @@ import type {
 } from "../api/node-control.ts";
 import { InvariantError } from "../base/assert.ts";
 import { OperationalError, errorCodeOf, messageOf } from "../base/errors.ts";
-import { NodeRole, type ClusterSpec } from "../model/generated/types.ts";
+import { NodeRole, type ClusterSpec, type Task } from "../model/generated/types.ts";
 import { Condition } from "../system/async/condition.ts";
 import { SerialQueue } from "../system/async/serial-queue.ts";
 import { parseJoinToken } from "../system/join-token.ts";
@@ -148,6 +148,10 @@ export class Daemon implements NodeControl {
 
   watch(listener: (change: ClusterChange) => void): () => void {
     return this.#changes.listen(listener);
+  }
+
+  assignedTasks(): readonly Task[] {
+    return this.#running?.member.assignedTasks() ?? [];
   }
 
   engineSocket(): string | undefined {

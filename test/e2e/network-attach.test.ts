@@ -76,7 +76,7 @@ rigTest("networks: a standalone container can join an attachable network", async
   t.is((await fetchFrom(first.host, "guest", "web")).trim(), name, "as soon as docker run returns");
   t.not(await untilFetched(second.host, "visitor", "helper"), "");
   await t.throwsAsync(dockerViaSkein("run", "--detach", "--network", "closed", ...plain), {
-    message: /not manually attachable: make it with --attachable/,
+    message: /not manually attachable: create it with --attachable/,
   });
   await t.throwsAsync(dockerViaSkein("run", "--detach", "--network", "nowhere", ...plain), {
     message: /network nowhere not found/,

@@ -31,7 +31,7 @@ export async function findNetwork(
 ): Promise<NetworkMatch> {
   const localNetworks = (await local?.list("/networks", signal)) ?? [];
   const localIds = new Map(localNetworks.map(({ id, carries }) => [carries ?? "", id]));
-  const networks = onlyLocal ? [] : await clusterNetworks(control, local, signal);
+  const networks = onlyLocal ? [] : await visibleNetworks(control, local, signal);
   const found: readonly NetworkMatch[] = [
     ...networks
       // Prefer the engine's own predefined networks.
@@ -44,7 +44,20 @@ export async function findNetwork(
       .filter(({ carries }) => carries === undefined)
       .map((each) => ({ id: each.id, name: each.name, local: each })),
   ];
-  return pickOne(found, input);
+  // Engine events carry the id of the backing network, and tasks the stored id of a predefined one.
+  const predefined = networks.find((each) => each.id === input && isPredefined(each));
+  const backed = found.find(({ carrier }) => carrier === input);
+  return backed ?? pickOne(found, predefined ? nameOf(predefined) : input);
+}
+
+/** Lists all swarm networks on a manager. A worker, or a manager without a leader, lists those it uses. */
+export async function visibleNetworks(
+  control: ControlCall,
+  local: LocalNetworks | undefined,
+  signal: AbortSignal,
+): Promise<readonly Network[]> {
+  const networks = await clusterNetworks(control, local, signal);
+  return networks.length === 0 && local ? local.swarmNetworks(signal) : networks;
 }
 
 export async function allNetworks(

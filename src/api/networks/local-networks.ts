@@ -1,9 +1,18 @@
+import { errorCodeOf } from "../../base/errors.ts";
+import type { Network } from "../../model/generated/types.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import { ApiError } from "../api-error.ts";
-import type { LocalEngine } from "../engine/local-engine.ts";
+import type { EngineTransport } from "../engine/engine-transport.ts";
 import { callEngine, type EngineResponse } from "../engine/call-engine.ts";
+import type { NodeControl } from "../node-control.ts";
+import { backedNetwork } from "./backed-network.ts";
 
 /** Marks an engine network that backs a swarm network. The value is the swarm network's id. */
 const SWARM_NETWORK_LABEL = "io.skein.network";
+/** Service requests must not hang with the engine. */
+const ID_LOOKUP_TIMEOUT_MS = 2_000;
+
+export type TaskSource = Pick<NodeControl, "assignedTasks">;
 
 export interface LocalNetwork {
   readonly id: string;
@@ -15,10 +24,12 @@ export interface LocalNetwork {
 
 /** Networks of this node's engine. Hides those of any Docker swarm that the engine belongs to. */
 export class LocalNetworks {
-  readonly #engine: LocalEngine;
+  readonly #engine: EngineTransport;
+  readonly #node: TaskSource;
 
-  constructor(engine: LocalEngine) {
+  constructor(engine: EngineTransport, node: TaskSource = {}) {
     this.#engine = engine;
+    this.#node = node;
   }
 
   /** Returns an empty list if the engine is unreachable. */
@@ -31,6 +42,32 @@ export class LocalNetworks {
       if (error instanceof ApiError && error.status === 503) return [];
       throw error;
     }
+  }
+
+  /** Returns an empty map if the engine fails or does not respond in time. */
+  async idsByName(signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+    try {
+      const networks = await withDeadline(
+        this.#engine.clock,
+        ID_LOOKUP_TIMEOUT_MS,
+        signal,
+        (inner) => this.list("/networks", inner),
+      );
+      return new Map(networks.map(({ name, id }) => [name, id]));
+    } catch (error) {
+      if (error instanceof ApiError || errorCodeOf(error) === "deadlineExceeded") return new Map();
+      throw error;
+    }
+  }
+
+  /** Lists the swarm networks that exist on this node, without contacting a manager. */
+  async swarmNetworks(signal: AbortSignal): Promise<readonly Network[]> {
+    const networks = await this.list("/networks", signal);
+    const attachments = (this.#node.assignedTasks?.() ?? []).flatMap((task) => task.networks);
+    const assigned = new Map(attachments.map(({ network }) => [network?.id, network]));
+    return networks.flatMap(({ carries: id, json }) =>
+      id === undefined ? [] : [assigned.get(id) ?? backedNetwork(id, json)],
+    );
   }
 
   request(

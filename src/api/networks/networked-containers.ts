@@ -4,12 +4,7 @@ import {
   parseRequestedNetworks,
   NETWORK_REQUEST_LABEL,
 } from "../../model/labels/requested-networks.ts";
-import {
-  makeAnnotations,
-  makeNetwork,
-  makeNetworkSpec,
-  type Network,
-} from "../../model/generated/types.ts";
+import type { Network } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ApiError } from "../api-error.ts";
 import { CONTAINERS } from "../http/body-limits.ts";
@@ -18,7 +13,7 @@ import { findNetwork } from "./find-network.ts";
 import { readBody } from "../http/request-body.ts";
 import { callEngine } from "../engine/call-engine.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
-import { LocalNetworks } from "./local-networks.ts";
+import { LocalNetworks, type TaskSource } from "./local-networks.ts";
 import {
   membersOf,
   referencedNetworks,
@@ -32,6 +27,7 @@ export interface NetworkedContainersDeps {
   readonly engine: LocalEngine;
   readonly control: ControlCall;
   readonly clock: Clock;
+  readonly node?: TaskSource;
 }
 
 const CREATE = /^(?:\/v[0-9.]+)?\/containers\/create$/;
@@ -50,7 +46,7 @@ export class NetworkedContainers {
 
   constructor(deps: NetworkedContainersDeps) {
     this.#deps = deps;
-    this.#local = new LocalNetworks(deps.engine);
+    this.#local = new LocalNetworks(deps.engine, deps.node);
   }
 
   /**
@@ -93,22 +89,8 @@ export class NetworkedContainers {
       return (await findNetwork(this.#deps.control, this.#local, reference, signal)).swarm;
     } catch (error) {
       if (!(error instanceof ApiError && error.status === 404)) throw error;
-      return this.#findOnWorker(reference, signal);
+      return undefined;
     }
-  }
-
-  /**
-   * Workers only know the networks that exist locally. The managers check later that the network is
-   * attachable.
-   */
-  async #findOnWorker(reference: string, signal: AbortSignal): Promise<Network | undefined> {
-    const localNetworks = await this.#local.list("/networks", signal);
-    const backingNetwork = localNetworks.find(
-      ({ name, carries }) => carries !== undefined && name === reference,
-    );
-    if (!backingNetwork) return undefined;
-    const annotations = makeAnnotations({ name: reference });
-    return makeNetwork({ spec: makeNetworkSpec({ annotations, attachable: true }) });
   }
 
   async #waitUntilAttached(container: string, signal: AbortSignal): Promise<void> {

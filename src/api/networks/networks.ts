@@ -5,14 +5,13 @@ import {
   makeCreateNetworkRequest,
   makeRemoveNetworkRequest,
   type Network,
-  type NetworkAttachmentConfig,
   type ServiceSpec,
 } from "../../model/generated/types.ts";
 import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest, withoutRpcPrefix } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
-import { LocalNetworks, networkOf } from "./local-networks.ts";
+import { LocalNetworks, networkOf, type TaskSource } from "./local-networks.ts";
 import { parseFilters, readFilters, valuesOf } from "../http/filters.ts";
 import { checkAddresses } from "./ipam-check.ts";
 import {
@@ -27,22 +26,24 @@ import {
   findNetwork,
   isPredefined,
   nameOf,
-  pickNetwork,
+  visibleNetworks,
 } from "./find-network.ts";
 import { NETWORK_FILTERS, isPrunable, matchesListFilters } from "./network-filter.ts";
+import { listedIds, pickSwarmNetwork, targetsOf, withTargets } from "./predefined-ids.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
 
 interface Deps {
   readonly control: ControlCall;
   readonly engine: LocalEngine | undefined;
+  readonly node?: TaskSource;
 }
 
 /**
  * Routes of `docker network`, covering swarm and local networks.
  * Source: moby api/server/router/network, daemon/cluster/networks.go.
  */
-export function networkRoutes({ control, engine }: Deps): readonly ApiRoute[] {
-  const local = engine && new LocalNetworks(engine);
+export function networkRoutes({ control, engine, node }: Deps): readonly ApiRoute[] {
+  const local = engine && new LocalNetworks(engine, node);
   const list = (request: ApiRequest): Promise<ApiResponse> => listNetworks(control, local, request);
   return [
     { method: "GET", path: "/networks", handle: list },
@@ -145,7 +146,7 @@ async function listNetworks(
 ): Promise<ApiResponse> {
   const filters = readFilters(request, NETWORK_FILTERS);
   const [networks, localNetworks = []] = await Promise.all([
-    clusterNetworks(control, local, request.signal),
+    visibleNetworks(control, local, request.signal),
     local?.list(request.url, request.signal),
   ]);
   return json([
@@ -162,9 +163,8 @@ async function inspect(
   const { signal } = request;
   const input = param(request, "id");
   const scope = request.query.get("scope") ?? "";
-  if (scope === "swarm") {
-    return json(networkResource(pickNetwork(await allNetworks(control, signal), input)));
-  }
+  if (scope === "swarm")
+    return json(networkResource(await findInSwarm(control, local, input, signal)));
   const found = await findNetwork(control, local, input, signal, scope === "local");
   if (!local || (scope !== "" && !found.local)) {
     if (scope !== "") throw new ApiError(404, `network ${input} not found`);
@@ -177,6 +177,23 @@ async function inspect(
   // Only the engine knows which local containers are attached.
   const { value } = await local.request("GET", urlOf(request, found.carrier), signal);
   return json({ ...resource, Containers: networkOf(value).json["Containers"] ?? null });
+}
+
+async function findInSwarm(
+  control: ControlCall,
+  local: LocalNetworks | undefined,
+  input: string,
+  signal: AbortSignal,
+): Promise<Network> {
+  const networks = await allNetworks(control, signal).catch(async (error: unknown) => {
+    // A worker cannot tell whether other networks exist, so it reports that it is not a manager.
+    const used = (await local?.swarmNetworks(signal)) ?? [];
+    if (used.some((each) => each.id.startsWith(input) || nameOf(each) === input)) return used;
+    throw error;
+  });
+  const network = await pickSwarmNetwork(networks, local, input, signal);
+  const ids = await listedIds([network], local, signal);
+  return { ...network, id: ids.get(network.id) ?? network.id };
 }
 
 async function create(
@@ -238,27 +255,22 @@ export async function withNetworkIds(
   control: ControlCall,
   spec: ServiceSpec,
   signal: AbortSignal,
+  local?: LocalNetworks,
 ): Promise<ServiceSpec> {
-  const named = [...spec.networks, ...(spec.task?.networks ?? [])];
-  if (named.length === 0) return spec;
+  const targets = new Set(targetsOf(spec));
+  if (targets.size === 0) return spec;
   const networks = await allNetworks(control, signal);
-  const resolve = (attachments: readonly NetworkAttachmentConfig[]): NetworkAttachmentConfig[] =>
-    attachments.map((each) => ({ ...each, target: targetOf(networks, each).id }));
-  return {
-    ...spec,
-    networks: resolve(spec.networks),
-    task: spec.task && { ...spec.task, networks: resolve(spec.task.networks) },
-  };
-}
-
-/** Reports a missing network as 400, because 404 would suggest a missing service. */
-function targetOf(networks: readonly Network[], { target }: NetworkAttachmentConfig): Network {
+  const ids = new Map<string, string>();
   try {
-    return pickNetwork(networks, target);
+    for (const target of targets) {
+      ids.set(target, (await pickSwarmNetwork(networks, local, target, signal)).id);
+    }
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
+    // 404 would suggest a missing service.
     throw new ApiError(400, error.message, { cause: error });
   }
+  return withTargets(spec, ids);
 }
 
 /** Fails early: the engine would search for the plugin for 15 s. */

@@ -25,6 +25,9 @@ import { labelsIn, readFilters, valuesOf } from "../http/filters.ts";
 import { serviceView, type ServiceView } from "../json/service-json.ts";
 import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { findService } from "./lookup.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
+import { LocalNetworks } from "../networks/local-networks.ts";
+import { withListedIds } from "../networks/predefined-ids.ts";
 import { withNetworkIds } from "../networks/networks.ts";
 import { randomName } from "./random-name.ts";
 import {
@@ -43,26 +46,33 @@ import { withoutNewerThan } from "./spec-versions.ts";
 interface Deps {
   readonly control: ControlCall;
   readonly entropy: Entropy;
+  readonly engine?: LocalEngine | undefined;
 }
 
 export const SERVICE_FILTERS = ["name", "id", "label", "mode", "runtime"];
 
 /** Routes of `docker service`. Source: moby daemon/cluster/services.go. */
-export function serviceRoutes({ control, entropy }: Deps): readonly ApiRoute[] {
+export function serviceRoutes({ control, entropy, engine }: Deps): readonly ApiRoute[] {
+  const local = engine && new LocalNetworks(engine);
   return [
-    { method: "GET", path: "/services", handle: (request) => listServices(control, request) },
+    {
+      method: "GET",
+      path: "/services",
+      handle: (request) => listServices(control, local, request),
+    },
     {
       method: "POST",
       path: "/services/create",
       body: SPECS,
-      handle: (request) => createService(control, entropy, request),
+      handle: (request) => createService(control, local, entropy, request),
     },
     {
       method: "GET",
       path: "/services/{id}",
       handle: async (request) => {
         const options = { insertDefaults: strictFlag(request, "insertDefaults") };
-        const service = await findService(control, param(request, "id"), request.signal, options);
+        const stored = await findService(control, param(request, "id"), request.signal, options);
+        const [service = stored] = await withListedIds(control, local, [stored], request.signal);
         return json(serviceView.write({ service }));
       },
     },
@@ -70,7 +80,7 @@ export function serviceRoutes({ control, entropy }: Deps): readonly ApiRoute[] {
       method: "POST",
       path: "/services/{id}/update",
       body: SPECS,
-      handle: (request) => updateService(control, request),
+      handle: (request) => updateService(control, local, request),
     },
     {
       method: "DELETE",
@@ -92,7 +102,11 @@ const MODES: readonly (readonly [string, keyof ServiceSpec])[] = [
   ["global-job", "globalJob"],
 ];
 
-async function listServices(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
+async function listServices(
+  control: ControlCall,
+  local: LocalNetworks | undefined,
+  request: ApiRequest,
+): Promise<ApiResponse> {
   const filters = readFilters(request, SERVICE_FILTERS);
   const wantsStatus = !isOlder(request.version, "1.41") && strictFlag(request, "status");
   const runtimes = valuesOf(filters, "runtime");
@@ -109,9 +123,10 @@ async function listServices(control: ControlCall, request: ApiRequest): Promise<
     request.signal,
   );
   const modes = valuesOf(filters, "mode");
-  const services = response.services.filter(
+  const matching = response.services.filter(
     ({ spec }) => modes.length === 0 || modes.includes(modeOf(spec)),
   );
+  const services = await withListedIds(control, local, matching, request.signal);
   const views = wantsStatus
     ? await withStatus(control, services, request.signal)
     : services.map((service) => ({ service }));
@@ -144,10 +159,11 @@ const MAX_NAME_ATTEMPTS = 10;
 
 async function createService(
   control: ControlCall,
+  local: LocalNetworks | undefined,
   entropy: Entropy,
   request: ApiRequest,
 ): Promise<ApiResponse> {
-  const input = await readSpec(control, request);
+  const input = await readSpec(control, local, request);
   const auth = registryAuth(request);
   const spec = auth === "" ? input : withRegistryAuth(input, auth);
   const unnamed = (spec.annotations?.name ?? "") === "";
@@ -171,8 +187,12 @@ function withName(spec: ServiceSpec, name: string): ServiceSpec {
   return { ...spec, annotations: { labels: {}, indices: [], ...spec.annotations, name } };
 }
 
-async function updateService(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {
-  const spec = await readSpec(control, request);
+async function updateService(
+  control: ControlCall,
+  local: LocalNetworks | undefined,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const spec = await readSpec(control, local, request);
   const serviceVersion = makeVersion({ index: objectVersion(request, "service") });
   const current = await findService(control, param(request, "id"), request.signal);
   await control(
@@ -241,11 +261,15 @@ function registryAuth(request: ApiRequest): string {
   return typeof header === "string" ? header : "";
 }
 
-async function readSpec(control: ControlCall, request: ApiRequest): Promise<ServiceSpec> {
+async function readSpec(
+  control: ControlCall,
+  local: LocalNetworks | undefined,
+  request: ApiRequest,
+): Promise<ServiceSpec> {
   const version: ApiVersion = request.version;
   const spec = withoutNewerThan(version, serviceSpec.read(await request.json(), ""));
   // Validate here to return 400. The managers' error has the code Unknown, which maps to 500.
   const constraints = parseConstraints(spec.task?.placement?.constraints ?? []);
   if (!constraints.ok) badRequest(`rpc error: code = Unknown desc = ${constraints.error}`);
-  return withNetworkIds(control, spec, request.signal);
+  return withNetworkIds(control, spec, request.signal, local);
 }

@@ -6,8 +6,9 @@ import type { Log } from "../../system/log.ts";
 import { ApiError, errorResponseOf } from "../api-error.ts";
 import { callEngine } from "../engine/call-engine.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
-import { forwardResponse, forwardRequest } from "../engine/pass-through.ts";
+import { forwardRequest } from "../engine/pass-through.ts";
 import { passUpgrade, refuseUpgrade } from "../engine/upgrade.ts";
+import { ContainerNetworkIds } from "../networks/container-network-ids.ts";
 import { readBody } from "../http/request-body.ts";
 import { writeError } from "../http/write-response.ts";
 import { parseContainerRoute, pathForAudit, type ContainerRoute } from "./endpoints.ts";
@@ -29,6 +30,7 @@ const MAX_EXEC_BYTES = 1024 * 1024;
  */
 export class ContainerServer {
   readonly #engine: LocalEngine;
+  readonly #networkIds: ContainerNetworkIds;
   readonly #log: Log;
   readonly #audit: Log;
   readonly #server: Server;
@@ -36,6 +38,7 @@ export class ContainerServer {
 
   constructor({ engine, log }: ContainerServerDeps) {
     this.#engine = engine;
+    this.#networkIds = new ContainerNetworkIds(engine);
     this.#log = log;
     this.#audit = log.child("audit");
     // Never listens; `serve` injects the connections.
@@ -82,7 +85,7 @@ export class ContainerServer {
       this.#auditRequest(route, call, command);
       const overrides = body === undefined ? {} : { body };
       const upstream = await forwardRequest(this.#engine, request, signal, overrides);
-      await forwardResponse(upstream, response, signal);
+      await this.#networkIds.forward(request, upstream, response, signal);
     } catch (error) {
       if (controller.signal.aborted) return;
       this.#logFailure(error, request);

@@ -11,6 +11,7 @@ import { forwardResponse, forwardRequest, type RequestOverrides } from "../engin
 import { passUpgrade, refuseUpgrade } from "../engine/upgrade.ts";
 import type { EngineTransport } from "../engine/engine-transport.ts";
 import type { NodeControl } from "../node-control.ts";
+import { ContainerNetworkIds } from "../networks/container-network-ids.ts";
 import { readBody } from "../http/request-body.ts";
 import { clientName } from "./client-name.ts";
 import { pathForAudit, urlFor, type ContainerRoute } from "./endpoints.ts";
@@ -48,9 +49,11 @@ interface ClientRequestInfo {
 export class RemoteContainers {
   readonly #deps: RemoteContainersDeps;
   readonly #audit: Log;
+  readonly #networkIds: ContainerNetworkIds | undefined;
 
   constructor(deps: RemoteContainersDeps) {
     this.#deps = deps;
+    this.#networkIds = deps.engine && new ContainerNetworkIds(deps.engine);
     this.#audit = deps.log.child("audit");
   }
 
@@ -85,7 +88,7 @@ export class RemoteContainers {
     }
     if (engine === undefined) return false;
     const upstream = localResponse ?? (await forwardRequest(engine, incoming, signal, overrides));
-    await forwardResponse(upstream, response, signal);
+    await this.#networkIds?.forward(incoming, upstream, response, signal);
     return true;
   }
 

@@ -1,6 +1,6 @@
 import { OperationalError, errorCodeOf, reasonOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
-import { NodeRole, type SessionMessage } from "../../model/generated/types.ts";
+import { NodeRole, type SessionMessage, type Task } from "../../model/generated/types.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -42,6 +42,8 @@ export class Member implements ManagerHost {
   readonly descriptionChanged = new Wake();
   /** True if the engine did not respond to the latest `describe` call. */
   isEngineMissing = false;
+  /** Replaced each time the agent starts. */
+  assignedTasks: () => readonly Task[] = () => [];
   readonly #deps: MemberDeps;
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
   #initialObjects: InitialObjects | undefined;

@@ -66,6 +66,7 @@ function runMemberAgent(
     ownManager: () => member.manager?.agentChannel() ?? member.dialNewerCluster(),
     storage,
     held: member.dependencies,
+    onTasksLoaded: (tasks) => (member.assignedTasks = tasks),
     describe: (inner) => describe(deps, member, inner),
     describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),
     described: member.descriptionChanged,

@@ -1,4 +1,4 @@
-import type { NodeDescription, SessionMessage } from "../../model/generated/types.ts";
+import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
 import { attemptTimeoutMs } from "../../model/reconnect.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
@@ -68,5 +68,7 @@ export interface AgentDeps {
   readonly onSession: (message: SessionMessage) => void;
   /** Called with the error whenever a session fails or cannot be opened. */
   readonly onNoSession?: (error: unknown) => void;
+  /** Called once the journal is read, with a function that returns the current tasks. */
+  readonly onTasksLoaded?: (tasks: () => readonly Task[]) => void;
   readonly options?: Partial<AgentOptions>;
 }

@@ -47,6 +47,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const journaledTasks = await journal.readTasks();
   await removeLeftoverFiles(engine, journaledTasks, log, signal);
   tasks.adopt(journaledTasks);
+  deps.onTasksLoaded?.(() => tasks.tasks);
   const sessions = new Sessions(
     { ...deps, log, options },
     { journal, reporter, tasks, logs, passages, managers },

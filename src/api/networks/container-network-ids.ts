@@ -1,0 +1,99 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { buffer } from "node:stream/consumers";
+import type { EngineTransport } from "../engine/engine-transport.ts";
+import {
+  forwardRequest,
+  forwardResponse,
+  passThrough,
+  unreachable,
+  withoutHopByHop,
+} from "../engine/pass-through.ts";
+import { parseFilters, valuesOf } from "../http/filters.ts";
+import { LocalNetworks, type LocalNetwork } from "./local-networks.ts";
+
+const LIST_OR_INSPECT = /^(?:\/v[0-9.]+)?\/containers\/(?:[^?]+\/)?json(?:\?|$)/;
+const LIST = /^((?:\/v[0-9.]+)?\/containers\/json\?)(.*network.*)$/;
+const CONNECT = /^((?:\/v[0-9.]+)?\/networks\/)([^/?]+)(\/(?:dis)?connect(?:\?.*)?)$/;
+/** Cannot match inside a JSON string, where quotes are escaped. */
+const NETWORK_ID = /(?<="Network(?:ID|Mode)":\s?")[0-9a-f]+(?=")/g;
+
+/**
+ * Translates network ids in container requests and responses. Clients know a swarm network by its
+ * cluster-wide id, but the engine only knows the id of the local network that backs it.
+ */
+export class ContainerNetworkIds {
+  readonly #engine: EngineTransport;
+  readonly #local: LocalNetworks;
+  /** By engine id. Cached because monitoring tools inspect every container once a second. */
+  #clientIds: ReadonlyMap<string, string> = new Map();
+
+  constructor(engine: EngineTransport) {
+    this.#engine = engine;
+    this.#local = new LocalNetworks(engine);
+  }
+
+  /** Like `passThrough`, with ids translated in both directions. */
+  async pass(
+    incoming: IncomingMessage,
+    response: ServerResponse,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (![LIST_OR_INSPECT, CONNECT].some((route) => route.test(incoming.url ?? ""))) {
+      return passThrough(this.#engine, incoming, response, signal);
+    }
+    const url = await this.#urlForEngine(incoming.url ?? "/", signal);
+    const upstream = await forwardRequest(this.#engine, incoming, signal, { url });
+    await this.forward(incoming, upstream, response, signal);
+  }
+
+  /** Translates the `network` filter of container lists, and the path of connect and disconnect. */
+  async #urlForEngine(url: string, signal: AbortSignal): Promise<string> {
+    const [connect, list] = [CONNECT.exec(url), LIST.exec(url)];
+    if (!connect && !list) return url;
+    const networks = await this.#local.list("/networks", signal);
+    const [, prefix = "", value = "", suffix = ""] = connect ?? list ?? [];
+    if (connect) return prefix + engineReference(networks, value) + suffix;
+    const query = new URLSearchParams(value);
+    const filters = parseFilters(query.get("filters") ?? "");
+    const network = valuesOf(filters, "network").map((each) => engineReference(networks, each));
+    if (network.length === 0) return url;
+    query.set("filters", JSON.stringify({ ...Object.fromEntries(filters), network }));
+    return prefix + query.toString();
+  }
+
+  /** Sends the engine's response to the client. Only network ids change. */
+  async forward(
+    { method, url = "" }: IncomingMessage,
+    upstream: IncomingMessage,
+    response: ServerResponse,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (method !== "GET" || upstream.statusCode !== 200 || !LIST_OR_INSPECT.test(url)) {
+      return forwardResponse(upstream, response, signal);
+    }
+    const bytes = await buffer(upstream).catch((error: unknown) => {
+      throw unreachable(this.#engine, error);
+    });
+    const body = await this.#translate(bytes.toString("utf8"), signal);
+    const headers = withoutHopByHop(upstream.rawHeaders, ["content-length", "transfer-encoding"]);
+    response.writeHead(200, [...headers, "Content-Length", String(Buffer.byteLength(body))]);
+    response.end(body);
+  }
+
+  async #translate(json: string, signal: AbortSignal): Promise<string> {
+    if (json.match(NETWORK_ID)?.some((id) => !this.#clientIds.has(id)) === true) {
+      const networks = await this.#local.list("/networks", signal);
+      this.#clientIds = new Map(networks.map(({ id, carries }) => [id, carries ?? id]));
+    }
+    return json.replace(NETWORK_ID, (id) => this.#clientIds.get(id) ?? id);
+  }
+}
+
+/** Maps a swarm network's id or unique id prefix to the engine's id. Names take precedence. */
+function engineReference(networks: readonly LocalNetwork[], reference: string): string {
+  if (reference === "" || networks.some(({ name }) => name === reference)) return reference;
+  const [only, ...others] = networks.filter(({ id, carries = id }) =>
+    carries.startsWith(reference),
+  );
+  return only && others.length === 0 ? only.id : reference;
+}
