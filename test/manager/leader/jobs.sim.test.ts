@@ -3,6 +3,7 @@ import {
   NodeSpec_Availability,
   RestartPolicy_RestartCondition,
   TaskState,
+  UpdateStatus_UpdateState,
   makeClusterSpec,
   makeContainerSpec,
   makeGlobalJob,
@@ -18,7 +19,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { durationOf } from "../../../src/model/time.ts";
 import { node } from "../../support/build.ts";
-import { TestCluster, webService, withImage } from "../support/cluster.ts";
+import { TestCluster, webService, withImage, withReplicas } from "../support/cluster.ts";
 
 const NODES = [node("n1"), node("n2"), node("n3")];
 const { COMPLETE, FAILED } = TaskState;
@@ -270,4 +271,61 @@ test.serial("jobs: an unassigned task in slot 0 is reaped", async (t) => {
   await runAgain(cluster);
   await cluster.sim.advance(2000);
   t.is(tasksOfIteration(cluster, 0).length, 0);
+});
+
+const { PAUSED, COMPLETED } = UpdateStatus_UpdateState;
+
+for (const mode of ["replicatedJob", "globalJob"] as const) {
+  test.serial(`outcome: a failed ${mode} is paused until it runs again`, async (t) => {
+    const cluster = new TestCluster(1, NODES);
+    cluster.agents.exitState = ({ slot, nodeId }) =>
+      (mode === "globalJob" ? nodeId === "n1" : slot === 0) ? FAILED : COMPLETE;
+    await cluster.createService(job(mode, { total: 3 }, { maxAttempts: 2 }));
+    await cluster.sim.advance(10_000);
+    const status = cluster.service("web").updateStatus;
+    t.is(status?.state, PAUSED);
+    t.regex(status?.message ?? "", /^job web will not complete: 2 out of 3 tasks complete; failed/);
+
+    cluster.agents.exitState = () => COMPLETE;
+    await runAgain(cluster);
+    await cluster.sim.advance(10_000);
+    t.is(completed(cluster.tasks("web")).length, 3);
+    t.is(cluster.service("web").updateStatus, undefined);
+  });
+}
+
+function oneShot(replicas: number): Service {
+  const { spec } = job("globalJob", {}, { condition: RestartPolicy_RestartCondition.NONE });
+  return webService(replicas, { spec: { task: spec?.task } });
+}
+
+for (const [name, exit, state] of [
+  ["paused", FAILED, PAUSED],
+  ["completed", COMPLETE, COMPLETED],
+] as const) {
+  test.serial(`outcome: a one-shot service ends as ${name} and can still be updated`, async (t) => {
+    const cluster = new TestCluster(1, NODES);
+    cluster.agents.exitState = () => exit;
+    await cluster.createService(oneShot(2));
+    await cluster.sim.advance(5_000);
+    t.is(cluster.service("web").updateStatus?.state, state);
+
+    cluster.agents.exitState = () => undefined;
+    await cluster.updateService("web", withImage("app:2"));
+    await cluster.sim.advance(60_000);
+    t.is(cluster.running("web").length, 2);
+    t.is(cluster.service("web").updateStatus?.message, "update completed");
+  });
+}
+
+test.serial("outcome: one failed replica pauses a service until it is scaled away", async (t) => {
+  const cluster = new TestCluster(1, NODES);
+  cluster.agents.exitState = ({ slot }) => (slot === 2 ? FAILED : undefined);
+  await cluster.createService(oneShot(2));
+  await cluster.sim.advance(5_000);
+  t.is(cluster.service("web").updateStatus?.state, PAUSED);
+
+  await cluster.updateService("web", withReplicas(1));
+  await cluster.sim.advance(5_000);
+  t.is(cluster.service("web").updateStatus, undefined);
 });

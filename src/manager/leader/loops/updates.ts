@@ -7,6 +7,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
+import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts";
 import { hasSpecVersion, isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
 import {
   isUpdating,
@@ -45,12 +46,14 @@ export function updates(deps: LoopDeps): Reconciler {
         recordStartTime(change, startTimesMs);
         return [service.id];
       }
+      if (mayHaveOutcome(service) && affectsOutcome(change)) return [service.id];
       const outdated = isWanted(task) && !hasSpecVersion(task, service.specVersion);
       return outdated && change.action === "create" ? [service.id] : [];
     },
 
     reconcile(tx, serviceId) {
       const service = tryAllocateService(tx, deps.allocator, serviceId);
+      if (service && writeOutcome(tx, deps, service)) return 0;
       if (!service || !(service.spec?.replicated ?? service.spec?.global)) return undefined;
       const plan = planUpdate({
         service,
@@ -64,6 +67,21 @@ export function updates(deps: LoopDeps): Reconciler {
       return plan.steps.length > MAX_STEPS ? 0 : plan.lookAgainInMs;
     },
   };
+}
+
+function affectsOutcome({ action, object: task }: ChangeOf<"task">): boolean {
+  return action !== "update" || !isWanted(task) || isTerminal(stateOf(task));
+}
+
+/** Sets or clears the service's outcome. Returns true if it changed. */
+function writeOutcome(tx: WriteTx, { clock }: LoopDeps, service: Service): boolean {
+  if (!mayHaveOutcome(service)) return false;
+  const outcome = outcomeOf(service, tx.tasks.ofService(service.id), tx.nodes.all());
+  if (outcome?.state === service.updateStatus?.state) return false;
+  const completedAt = timestampOf(clock.wallMs());
+  const updateStatus = outcome && makeUpdateStatus({ ...outcome, completedAt });
+  tx.update("service", { ...service, updateStatus });
+  return true;
 }
 
 function recordStartTime(change: ChangeOf<"task">, startTimesMs: Map<string, number>): void {

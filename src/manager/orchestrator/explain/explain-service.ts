@@ -8,6 +8,7 @@ import { isTerminal } from "../../../model/task/task-state.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
+import { mayHaveOutcome } from "./outcome.ts";
 import { isDirty } from "../dirty.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { hasSpecVersion, isOfIteration, isUnassigned, isWanted, stateOf } from "../task-order.ts";
@@ -65,7 +66,8 @@ function updateText(
   nowMs: number,
 ): readonly string[] {
   const { updateStatus: status } = service;
-  if (status === undefined) return [];
+  // An outcome is not an update, and would repeat the explanations of the tasks.
+  if (status === undefined || mayHaveOutcome(service)) return [];
   const { UPDATING, ROLLBACK_STARTED } = UpdateStatus_UpdateState;
   const isInProgress = status.state === UPDATING || status.state === ROLLBACK_STARTED;
   if (!isInProgress) return [`Last update status: ${status.message}.`];
