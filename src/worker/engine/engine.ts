@@ -63,6 +63,11 @@ export interface Engine {
   logs(task: Task, options: LogSubscriptionOptions, signal: AbortSignal): AsyncIterable<LogLine>;
   /** Stops background work. Tasks keep running. */
   close(): Promise<void>;
+  /**
+   * Calls `listener` whenever a task's container starts, also through `docker start`. The id is
+   * undefined if starts may have been missed. Returns a function that unsubscribes.
+   */
+  watchStarts?(listener: StartListener): () => void;
 }
 
 /** One line of output, including its newline. Long lines are split into several. */
@@ -86,6 +91,8 @@ export interface RunStatus {
   /** Bound host ports. */
   readonly ports?: PortStatus | undefined;
 }
+
+export type StartListener = (taskId: string | undefined) => void;
 
 export interface EngineTask {
   readonly taskId: string;

@@ -8,7 +8,14 @@ import type {
 } from "../../../model/generated/types.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
 import { isTemporary } from "../../engine/engine.ts";
-import type { Engine, Exit, EngineTask, LogLine, RunStatus } from "../../engine/engine.ts";
+import type {
+  Engine,
+  Exit,
+  EngineTask,
+  LogLine,
+  RunStatus,
+  StartListener,
+} from "../../engine/engine.ts";
 import { expandTask } from "../../task/expand-task.ts";
 import { networkIdsOf, type AgentNetworks } from "../agent-networks.ts";
 import { taskFiles, type DependencyReader } from "./task-files.ts";
@@ -89,6 +96,10 @@ export class ExpandingEngine implements Engine {
 
   provided(): Promise<readonly string[]> {
     return this.#engine.provided();
+  }
+
+  watchStarts(listener: StartListener): () => void {
+    return this.#engine.watchStarts?.(listener) ?? (() => undefined);
   }
 
   close(): Promise<void> {

@@ -47,7 +47,7 @@ export class TaskRunner {
    */
   #managerFinalStatus: TaskStatus | undefined;
   #dropped = false;
-  /** The task is in a terminal state, but its container is still running. */
+  /** The container may run even after the task has ended, and must then be stopped. */
   #hasLeftoverContainer = false;
   #currentWork:
     { readonly work: Work | "remove"; readonly controller: AbortController } | undefined;
@@ -99,9 +99,13 @@ export class TaskRunner {
    * Called when a sweep finds the container running. Stops it if the task is in a terminal state.
    */
   foundRunning(): void {
-    if (!hasEnded(this.#task?.status)) return;
+    if (hasEnded(this.#task?.status)) this.containerStarted();
+  }
+
+  /** Also recorded for a running task: `docker restart` may start the container before its exit is reported. */
+  containerStarted(): void {
     this.#hasLeftoverContainer = true;
-    this.#wake.set();
+    if (hasEnded(this.#task?.status)) this.#wake.set();
   }
 
   /** Runs until the task is removed or `signal` aborts. An abort leaves the container running. */
@@ -134,7 +138,8 @@ export class TaskRunner {
     const step = this.#step(task);
     switch (step.do) {
       case "nothing":
-        if (this.#hasLeftoverContainer) await this.#stopLeftover(task, signal);
+        if (this.#hasLeftoverContainer && hasEnded(task.status))
+          await this.#stopLeftover(task, signal);
         else await this.#wake.wait(signal);
         return;
       case "enter":
@@ -227,9 +232,11 @@ export class TaskRunner {
   }
 
   async #stopLeftover(task: Task, signal: AbortSignal): Promise<void> {
+    // Cleared first, so that another start during the call is not lost.
+    this.#hasLeftoverContainer = false;
     const outcome = await this.#attempt("shutDown", task, signal);
+    if (outcome === undefined || outcome.kind === "postponed") this.#hasLeftoverContainer = true;
     if (outcome?.kind === "postponed") await this.#backOff(outcome.error, signal);
-    else if (outcome !== undefined) this.#hasLeftoverContainer = false;
   }
 
   /** Returns true on success. */

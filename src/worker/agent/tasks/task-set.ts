@@ -113,10 +113,14 @@ export class TaskSet {
 
   /** Drives all tasks until `signal` aborts. Their containers keep running afterwards. */
   run(signal: AbortSignal): Promise<void> {
+    const unsubscribe = this.#deps.engine.watchStarts?.((taskId) => {
+      if (taskId !== undefined) this.#runners.get(taskId)?.containerStarted();
+      else if (this.#hasFullAssignments) this.#sweepWake.set();
+    });
     return runConcurrently(signal, [
       (inner) => this.#runAll(inner),
       (inner) => this.#sweepAll(inner),
-    ]);
+    ]).finally(unsubscribe);
   }
 
   async #runAll(signal: AbortSignal): Promise<void> {

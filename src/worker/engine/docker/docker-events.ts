@@ -3,6 +3,7 @@ import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import { Wake } from "../../../system/async/wake.ts";
+import type { StartListener } from "../engine.ts";
 import { OWNER_LABEL } from "./container-config.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 
@@ -38,6 +39,7 @@ export class DockerEvents {
   readonly #log: Log;
   readonly #onLost: () => void;
   readonly #watchers = new Map<string, Set<Wake>>();
+  readonly #startListeners = new Set<StartListener>();
 
   constructor({ http, owner, clock, log, onLost }: EventsDeps) {
     this.#http = http;
@@ -62,6 +64,11 @@ export class DockerEvents {
         if (wakes.size === 0 && this.#watchers.get(taskId) === wakes) this.#watchers.delete(taskId);
       },
     };
+  }
+
+  watchStarts(listener: StartListener): () => void {
+    this.#startListeners.add(listener);
+    return () => this.#startListeners.delete(listener);
   }
 
   /** Follows events until `signal` aborts, reconnecting when the engine restarts. */
@@ -96,9 +103,12 @@ export class DockerEvents {
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);
     onConnected();
     this.#wakeAll();
+    for (const listener of this.#startListeners) listener(undefined);
     for await (const event of events) {
       const taskId = event.at("Actor", "Attributes", TASK_ID_LABEL).text();
       for (const wake of this.#watchers.get(taskId) ?? []) wake.set();
+      if (event.at("Action").text() !== "start") continue;
+      for (const listener of this.#startListeners) listener(taskId);
     }
   }
 

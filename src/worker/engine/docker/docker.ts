@@ -25,6 +25,7 @@ import {
   type EngineTask,
   type LogLine,
   type RunStatus,
+  type StartListener,
 } from "../engine.ts";
 import { ImagePulls, isImmutable } from "./image-pulls.ts";
 import { MemoryFiles } from "../memory-files.ts";
@@ -227,6 +228,10 @@ export class DockerEngine implements Engine {
     const path = pathOf(`/containers/${id}/logs`, query);
     const bytes = await this.#http.bytes({ path }, signal);
     yield* logLines(bytes, containerSpecOf(task).tty);
+  }
+
+  watchStarts(listener: StartListener): () => void {
+    return this.#events.watchStarts(listener);
   }
 
   async close(): Promise<void> {
