@@ -68,6 +68,8 @@ export interface Engine {
    * undefined if starts may have been missed. Returns a function that unsubscribes.
    */
   watchStarts?(listener: StartListener): () => void;
+  /** Describes settings of the task that have no effect on this node. */
+  warnings?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
 }
 
 /** One line of output, including its newline. Long lines are split into several. */

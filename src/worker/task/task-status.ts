@@ -9,6 +9,8 @@ import type { Step } from "./next-step.ts";
 export interface Observation {
   readonly container?: ContainerStatus | undefined;
   readonly ports?: PortStatus | undefined;
+  /** Added to the status error, the only free text that `service ps` shows. */
+  readonly warnings?: readonly string[];
 }
 
 export type StepOutcome = Observation &
@@ -50,18 +52,19 @@ export function statusAfter(
 }
 
 function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): TaskStatus {
+  const { warnings = [] } = outcome;
   switch (outcome.kind) {
     case "done": {
       const state = stateAfter(before.state, step);
       if (state === before.state) return before;
-      return { ...before, state, message: MESSAGES.get(state) ?? "", err: "" };
+      return { ...before, state, message: MESSAGES.get(state) ?? "", err: warnings.join("; ") };
     }
     case "postponed":
       return { ...before, err: outcome.error };
     case "failed": {
       const hasStarted = before.state >= TaskState.STARTING;
       const state = hasStarted ? TaskState.FAILED : TaskState.REJECTED;
-      return { ...before, state, err: outcome.error };
+      return { ...before, state, err: [outcome.error, ...warnings].join("; ") };
     }
     default:
       return unreachable(outcome);

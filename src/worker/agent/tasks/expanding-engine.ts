@@ -98,6 +98,12 @@ export class ExpandingEngine implements Engine {
     return this.#engine.provided();
   }
 
+  async warnings(task: Task, signal: AbortSignal): Promise<readonly string[]> {
+    if (this.#engine.warnings === undefined || this.#node === undefined) return [];
+    const expanded = expandTask(task, this.#node, new TemplateBudget());
+    return expanded.ok ? this.#engine.warnings(expanded.value, signal) : [];
+  }
+
   watchStarts(listener: StartListener): () => void {
     return this.#engine.watchStarts?.(listener) ?? (() => undefined);
   }

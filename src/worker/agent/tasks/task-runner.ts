@@ -163,7 +163,11 @@ export class TaskRunner {
   async #perform(step: Step, work: Work, task: Task, signal: AbortSignal): Promise<void> {
     const outcome = await this.#attempt(work, task, signal);
     if (outcome === undefined) return; // Interrupted: choose the next step again.
-    this.#recordOutcome(step, outcome);
+    // An ignored setting may also be the reason why the container cannot be created.
+    const mayWarn = work === "start" || (work === "prepare" && outcome.kind === "failed");
+    const warnings = (mayWarn ? await this.#deps.engine.warnings?.(task, signal) : undefined) ?? [];
+    for (const reason of warnings) this.#log.warn("task setting has no effect", { reason });
+    this.#recordOutcome(step, { ...outcome, warnings });
     if (outcome.kind === "postponed") await this.#backOff(outcome.error, signal);
     else this.#failures = 0;
   }

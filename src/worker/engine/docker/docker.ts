@@ -30,6 +30,7 @@ import {
 import { ImagePulls, isImmutable } from "./image-pulls.ts";
 import { MemoryFiles } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
+import { volumeWarnings } from "./volume-warnings.ts";
 
 export interface DockerOptions {
   readonly socketPath: string;
@@ -228,6 +229,10 @@ export class DockerEngine implements Engine {
     const path = pathOf(`/containers/${id}/logs`, query);
     const bytes = await this.#http.bytes({ path }, signal);
     yield* logLines(bytes, containerSpecOf(task).tty);
+  }
+
+  warnings(task: Task, signal: AbortSignal): Promise<readonly string[]> {
+    return volumeWarnings(this.#http, task, signal);
   }
 
   watchStarts(listener: StartListener): () => void {
