@@ -27,4 +27,4 @@ VOLUME /var/lib/skein
 EXPOSE 2377
 HEALTHCHECK --interval=10s --timeout=3s --start-period=5s CMD ["skein", "version"]
 ENTRYPOINT ["skeind"]
-CMD ["--state-dir", "/var/lib/skein", "--host", "unix:///run/skein/skein.sock"]
+CMD ["--state-dir", "/var/lib/skein", "--host", "unix:///run/skein/skein.sock", "--host", "unix:///run/skein/docker.sock"]

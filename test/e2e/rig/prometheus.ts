@@ -1,0 +1,22 @@
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { attempt, run } from "./shell.ts";
+import { HOME } from "./slots.ts";
+
+/** Returns the path of Debian's Prometheus. Only unpacks it, because installing would start a server. */
+export async function prometheusProgram(): Promise<string> {
+  const program = join(HOME, "cache", "prometheus");
+  if (existsSync(program)) return program;
+  await mkdir(join(HOME, "cache"), { recursive: true });
+  const cwd = await mkdtemp(`${program}-`);
+  const download = ["apt-get", "-qq", "download", "prometheus"];
+  if ((await attempt(download, { cwd })).code !== 0) {
+    await run(["apt-get", "-qq", "update"]); // The package lists may be missing or stale.
+    await run(download, { cwd });
+  }
+  await run(["sh", "-c", "dpkg --extract prometheus_*.deb ."], { cwd });
+  await rename(join(cwd, "usr/bin/prometheus"), program);
+  await rm(cwd, { recursive: true });
+  return program;
+}

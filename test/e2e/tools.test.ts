@@ -1,0 +1,195 @@
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import test from "ava";
+import { IMAGE } from "./rig/engine-image.ts";
+import { rigTests } from "./rig/guard.ts";
+import { prometheusProgram } from "./rig/prometheus.ts";
+import { attempt, run, until, type Outcome } from "./rig/shell.ts";
+import { Cluster } from "./skein/cluster.ts";
+
+const rigTest = await rigTests();
+
+const UNIT = readFileSync("deploy/skeind.service", "utf8");
+const PROGRAM_VOLUMES = [
+  "/usr:/usr:ro",
+  "/usr/lib:/lib:ro",
+  "/usr/lib64:/lib64:ro",
+  `${process.execPath}:/node:ro`,
+  `${resolve("build/test/e2e/skein/tool-requests.js")}:/tool-requests.mjs:ro`,
+];
+
+let started: Promise<Cluster> | undefined;
+
+/** One manager and one worker, listening on the sockets of the systemd unit. */
+function sharedCluster(): Promise<Cluster> {
+  const options = (UNIT.match(/--host \S+/g) ?? []).flatMap((option) => option.split(" "));
+  return (started ??= Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2, options }));
+}
+
+test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
+
+function docker(cluster: Cluster, line: string): Promise<Outcome> {
+  return attempt(["docker", "--host", `unix://${cluster.daemon(1).socket}`, ...line.split(" ")]);
+}
+
+const create = (cluster: Cluster, options: string, command = "sleep 1000"): Promise<Outcome> =>
+  docker(
+    cluster,
+    `service create -q --no-resolve-image --stop-signal KILL --constraint node.role==manager ${options} ${IMAGE} ${command}`,
+  );
+
+/** Deploys the recipes with the test image in place of each tool's. */
+async function deployRecipes(cluster: Cluster): Promise<void> {
+  const { host, socket } = cluster.daemon(1);
+  const idle = { image: IMAGE, command: ["sleep", "1000"], volumes: PROGRAM_VOLUMES };
+  const prometheus = {
+    image: IMAGE,
+    command: "/server --config.file=/etc/prometheus/prometheus.yml --storage.tsdb.path=/tmp/data",
+    volumes: [...PROGRAM_VOLUMES, `${await prometheusProgram()}:/server:ro`],
+  };
+  const override = join(host.directory, "override.yaml");
+  writeFileSync(
+    override,
+    JSON.stringify({ services: { traefik: idle, agent: idle, portainer: idle, prometheus } }),
+  );
+  const recipes = ["traefik", "portainer", "prometheus"].map((name) => `deploy/tools/${name}.yaml`);
+  const files = [...recipes, override].flatMap((file) => ["-c", file]);
+  const env = {
+    SKEIN_HOST: `unix://${socket}`,
+    SOCKET_GID: String(statSync(socket).gid),
+    REFRESH_INTERVAL: "1s",
+  };
+  const deploy = ["stack", "deploy", "--detach", "--resolve-image", "never", ...files, "tools"];
+  await run([process.execPath, "build/bin/skein.js", ...deploy], { env });
+  for (const [name, count] of Object.entries({
+    traefik: 1,
+    agent: 2,
+    portainer: 1,
+    prometheus: 1,
+  })) {
+    await cluster.untilRunning(cluster.daemon(1), `tools_${name}`, count);
+  }
+}
+
+/** Returns a function that runs commands in the service's current container, never in a replacement. */
+async function execIn(
+  cluster: Cluster,
+  node: number,
+  service: string,
+): Promise<(line: string) => Promise<string>> {
+  const daemon = cluster.daemon(node);
+  const [container = ""] = await cluster.containersOn(daemon, service);
+  return (line) => daemon.host.docker("exec", container, ...line.split(" "));
+}
+
+/** Retries like the tools do, because DNS and discovery lag behind the API. */
+async function untilOutput(command: () => Promise<string>, text = ""): Promise<void> {
+  let last = "";
+  const succeeds = async (): Promise<boolean> => {
+    try {
+      last = await command();
+      return last.includes(text);
+    } catch (error) {
+      last = String(error);
+      return false;
+    }
+  };
+  await until("the command succeeds", succeeds, { everyMs: 500, withinMs: 60_000 }).catch(
+    (cause: unknown) => {
+      throw new Error(last, { cause });
+    },
+  );
+}
+
+rigTest("tools: the recipes keep their API access when the daemons restart", async (t) => {
+  t.regex(UNIT, /^RuntimeDirectoryPreserve=yes$/m);
+  const cluster = await sharedCluster();
+  await deployRecipes(cluster);
+  const prometheus = await execIn(cluster, 1, "tools_prometheus");
+  const clients = [
+    [await execIn(cluster, 1, "tools_traefik"), "/run/skein/skein.sock traefik caddy"],
+    [await execIn(cluster, 1, "tools_agent"), "/var/run/docker.sock portainer"],
+    [await execIn(cluster, 2, "tools_agent"), "/var/run/docker.sock portainer cadvisor"],
+  ] as const;
+  const checkTools = async (job: string): Promise<void> => {
+    for (const [exec, args] of clients)
+      await untilOutput(() => exec(`/node /tool-requests.mjs ${args}`));
+    await untilOutput(
+      () => prometheus("wget -Y off -qO- http://127.0.0.1:9090/api/v1/targets"),
+      `"job":"${job}"`,
+    );
+  };
+  await checkTools("tools_prometheus");
+
+  // The worker is back first, so that a slow start cannot get it marked down.
+  for (const daemon of cluster.daemons.toReversed()) await daemon.kill("SIGTERM");
+  for (const daemon of cluster.daemons.toReversed()) await daemon.start();
+  await cluster.untilReady(2);
+  t.like(await create(cluster, "-d --name later --network metrics"), { code: 0 });
+  await checkTools("later");
+
+  const [remote = ""] = await cluster.containersOn(cluster.daemon(2), "tools_agent");
+  const shown = await docker(
+    cluster,
+    `inspect -f {{.NetworkSettings.Networks.tools_agents.NetworkID}} ${remote}`,
+  );
+  t.deepEqual(shown, await docker(cluster, "network inspect -f {{.Id}} tools_agents"));
+});
+
+rigTest("docker service: the host network can be added by id and removed by name", async (t) => {
+  const cluster = await sharedCluster();
+  const id = (await docker(cluster, "network ls -q -f name=host")).stdout.trim();
+  t.like(await create(cluster, `-d --name hosted --replicas 0 --network ${id}`), { code: 0 });
+  t.true((await docker(cluster, "service inspect hosted")).stdout.includes(`"Target": "${id}`));
+  await docker(cluster, "service update -d --network-rm host hosted");
+  t.is(
+    (await docker(cluster, "service inspect -f {{.Spec.TaskTemplate.Networks}} hosted")).stdout,
+    "[]\n",
+  );
+});
+
+rigTest("docker service create: returns when the restart policy gives up", async (t) => {
+  const cluster = await sharedCluster();
+  const once = "--restart-condition none --update-monitor 1m";
+  const [job, failed, completed] = await Promise.all([
+    create(cluster, "--restart-condition none --mode replicated-job", "false"),
+    create(cluster, once, "false"),
+    create(cluster, `${once} --name done`, "true"),
+  ]);
+  t.deepEqual([job.code, failed.code, completed.code], [1, 1, 0]);
+  for (const { stderr } of [job, failed]) t.regex(stderr, /non-zero exit \(1\)/);
+  t.regex((await docker(cluster, "service inspect --pretty done")).stdout, /all tasks completed/);
+});
+
+rigTest("agent: stops the container of an ended task after docker start", async (t) => {
+  const cluster = await sharedCluster();
+  const manager = cluster.daemon(1);
+  const running = (): Promise<readonly string[]> => cluster.containersOn(manager, "revived");
+  await create(cluster, "-d --name revived --restart-delay 1ms");
+  await cluster.untilRunning(manager, "revived", 1);
+  const [old = ""] = await running();
+  await manager.host.docker("kill", old);
+  await until("the task is replaced", async () => (await running()).some((id) => id !== old));
+
+  await manager.host.docker("start", old);
+
+  await until("the old container stops", async () => !(await running()).includes(old));
+  t.is((await running()).length, 1);
+});
+
+rigTest("service ps: names the options that an existing volume ignores", async (t) => {
+  const cluster = await sharedCluster();
+  await docker(cluster, "volume create -o type=tmpfs -o device=tmpfs -o o=size=1m kept-1");
+  await docker(cluster, "volume create -o type=none -o device=/missing -o o=bind broken-1");
+  const options = "volume-opt=type=tmpfs,volume-opt=device=tmpfs,volume-opt=o=size=2m";
+  const mount = `--mount source={{.Service.Name}}-{{.Task.Slot}},target=/data,${options}`;
+  const errorOf = async (name: string): Promise<string> =>
+    (await docker(cluster, `service ps --no-trunc --format {{.Error}} ${name}`)).stdout;
+
+  await create(cluster, `-d --name kept ${mount}`);
+  await create(cluster, `--name broken --restart-condition none ${mount}`);
+  await cluster.untilRunning(cluster.daemon(1), "kept", 1);
+
+  t.regex(await errorOf("kept"), /^"volume kept-1 already exists .*\(option o\)/);
+  t.regex(await errorOf("broken"), /no such file.*; volume broken-1 already exists/);
+});
