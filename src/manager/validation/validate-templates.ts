@@ -40,7 +40,7 @@ export function validateTemplates(
     if (length > MAX_LENGTH) {
       invalid(`expanding ${field} failed: templates may have ${MAX_LENGTH} characters in all`);
     }
-    const parsed = parseTemplate(text);
+    const parsed = parseTemplate(text, budget);
     const expanded = parsed.ok ? executeTemplate(parsed.value, context, options) : parsed;
     return expanded.ok ? expanded.value : invalid(`expanding ${field} failed: ${expanded.error}`);
   };
