@@ -2,7 +2,6 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import {
   EndpointSpec_ResolutionMode,
-  PortConfig_PublishMode,
   TaskState,
   makeEndpoint,
   makeEndpoint_VirtualIP,
@@ -21,7 +20,7 @@ import {
 } from "../../model/generated/types.ts";
 import type { AddressAllocator, OwnerLookup } from "./address-allocator.ts";
 import { isNodeLocal, needsIngress, networksOf } from "./attachments.ts";
-import { allocatePorts, portFor } from "./ports.ts";
+import { allocatePorts, arePortsAllocated, resolvePorts } from "./ports.ts";
 
 /** The subset of a transaction that allocation reads. */
 export interface AllocationView extends OwnerLookup {
@@ -75,13 +74,7 @@ export function isServiceAllocated(service: Service, allocator: AddressAllocator
   const ports = spec?.endpoint?.ports ?? [];
   if (allocated === undefined) return ports.length === 0;
   if (!deepEqual(allocated.spec, spec?.endpoint)) return false;
-  const matchesSpec = ports.every((port) => {
-    const resolved = portFor(port, allocated.ports);
-    const hasNumber =
-      resolved.publishedPort !== 0 || resolved.publishMode === PortConfig_PublishMode.HOST;
-    return hasNumber && allocated.ports.some((one) => deepEqual(one, resolved));
-  });
-  return matchesSpec && allocated.ports.length === ports.length;
+  return arePortsAllocated(ports, allocated.ports);
 }
 
 /**
@@ -105,7 +98,7 @@ export function allocateTask(
     networks: networks.value,
     endpoint: makeEndpoint({
       spec,
-      ports: spec?.ports.map((port) => portFor(port, allocated?.ports ?? [])) ?? [],
+      ports: resolvePorts(spec?.ports ?? [], allocated?.ports ?? []),
       virtualIps: allocated?.virtualIps ?? [],
     }),
     status: makeTaskStatus({ state: TaskState.PENDING, timestamp: at, message: PENDING_MESSAGE }),

@@ -50,33 +50,63 @@ export function allocatePorts(
   isFree: IsPortFree,
 ): Result<readonly PortConfig[], string> {
   const ports: PortConfig[] = [];
-  for (const port of requested) {
-    const resolved = portFor(port, before);
-    if (resolved.publishedPort !== 0 || resolved.publishMode === PortConfig_PublishMode.HOST) {
-      ports.push(resolved);
+  const resolved = resolvePorts(requested, before);
+  const used = new Set(
+    resolved.map(({ protocol, publishedPort }) => `${protocol}/${publishedPort}`),
+  );
+  for (const port of resolved) {
+    if (!needsNumber(port)) {
+      ports.push(port);
       continue;
     }
     const { protocol } = port;
-    const isAlreadyChosen = (number: number): boolean =>
-      ports.some((one) => one.protocol === protocol && one.publishedPort === number);
     const chosen = cursor.take(
       protocol,
-      (number) => !isAlreadyChosen(number) && isFree(protocol, number),
+      (number) => !used.has(`${protocol}/${number}`) && isFree(protocol, number),
     );
     if (!chosen.ok) return chosen;
+    used.add(`${protocol}/${chosen.value}`);
     ports.push({ ...port, publishedPort: chosen.value });
   }
   return ok(ports);
 }
 
-/** A dynamic port keeps its previously allocated number. */
-export function portFor(requested: PortConfig, allocated: readonly PortConfig[]): PortConfig {
-  if (requested.publishedPort !== 0) return requested;
-  const before = allocated.find(
-    (port) =>
-      port.targetPort === requested.targetPort &&
-      port.protocol === requested.protocol &&
-      port.publishMode === requested.publishMode,
+/** True if `allocated` has exactly the requested ports, in any order. */
+export function arePortsAllocated(
+  requested: readonly PortConfig[],
+  allocated: readonly PortConfig[],
+): boolean {
+  if (requested.length !== allocated.length) return false;
+  const keyOf = (port: PortConfig): string =>
+    `${targetKey(port)}/${port.publishedPort}/${port.name}`;
+  const keys = new Set(allocated.map(keyOf));
+  return resolvePorts(requested, allocated).every(
+    (port) => !needsNumber(port) && keys.has(keyOf(port)),
   );
-  return before ?? requested;
+}
+
+/** Gives dynamic ports their previous numbers. Takes linear time: a range can have thousands. */
+export function resolvePorts(
+  requested: readonly PortConfig[],
+  allocated: readonly PortConfig[],
+): readonly PortConfig[] {
+  if (requested.every(({ publishedPort }) => publishedPort !== 0)) return requested;
+  // Reversed, so that the first port with a target wins.
+  const byTarget = new Map(allocated.toReversed().map((port) => [targetKey(port), port]));
+  return requested.map((port) =>
+    port.publishedPort === 0 ? (byTarget.get(targetKey(port)) ?? port) : port,
+  );
+}
+
+/** Like `resolvePorts`, for one port. */
+export function portFor(requested: PortConfig, allocated: readonly PortConfig[]): PortConfig {
+  return resolvePorts([requested], allocated)[0] ?? requested;
+}
+
+function needsNumber({ publishedPort, publishMode }: PortConfig): boolean {
+  return publishedPort === 0 && publishMode !== PortConfig_PublishMode.HOST;
+}
+
+function targetKey({ protocol, publishMode, targetPort }: PortConfig): string {
+  return `${protocol}/${publishMode}/${targetPort}`;
 }

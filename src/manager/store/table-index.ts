@@ -12,6 +12,8 @@ export interface TableIndex<T> {
 }
 
 const EMPTY: readonly never[] = Object.freeze([]);
+/** Scanning is faster than building a set for few keys, but quadratic for a range of ports. */
+const MAX_SCANNED_KEYS = 16;
 
 /** Index for keys with many objects. Caches each key's list until one of its objects changes. */
 export class WideIndex<T extends Identified> implements TableIndex<T> {
@@ -31,8 +33,9 @@ export class WideIndex<T extends Identified> implements TableIndex<T> {
   put(object: T, previous: T | undefined): void {
     const keys = this.#keysOf(object);
     if (previous) {
+      const keySet = keys.length > MAX_SCANNED_KEYS ? new Set(keys) : undefined;
       for (const key of this.#keysOf(previous)) {
-        if (!keys.includes(key)) this.#remove(key, object.id);
+        if (!(keySet?.has(key) ?? keys.includes(key))) this.#remove(key, object.id);
       }
     }
     for (const key of keys) this.#bucketOf(key).put(object);
