@@ -5,6 +5,9 @@ import type { Clock } from "../../system/clock.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
 
+/** With a shorter period, such as 5ms mistyped for 5s, healthy nodes would be marked down. */
+const MIN_HEARTBEAT_MS = 500;
+
 /** Cluster-wide data sent to every agent. */
 export interface ClusterInfo {
   readonly managers: readonly WeightedPeer[];
@@ -47,7 +50,7 @@ export class ClusterUpdates {
   /** The heartbeat period from the cluster spec, or `fallbackMs` if unset. */
   heartbeatPeriodMs(fallbackMs: number): number {
     const periodMs = durationMs(this.#cluster?.spec?.dispatcher?.heartbeatPeriod, 0);
-    return periodMs > 0 ? periodMs : fallbackMs;
+    return periodMs > 0 ? Math.max(periodMs, MIN_HEARTBEAT_MS) : fallbackMs;
   }
 
   /** Schedules a re-read after a relevant commit. */

@@ -311,3 +311,22 @@ test.serial("dispatcher: a leader that cannot commit opens no session", async (t
   t.regex(error.message, /waiting for a session/);
   t.is(agent.messages.length, 0);
 });
+
+test.serial(
+  "dispatcher: a heartbeat period of 5 ms does not mark a healthy node down",
+  async (t) => {
+    const scene = await Scene.begin();
+    await scene.addNode("n1");
+    await scene.store.write((tx) => {
+      const dispatcher = makeDispatcherConfig({ heartbeatPeriod: durationOf(5) });
+      tx.update("cluster", { ...tx.clusters.all()[0]!, spec: makeClusterSpec({ dispatcher }) });
+    });
+    scene.lead();
+    const agent = scene.worker("n1");
+    await agent.register();
+
+    await scene.sim.advance((await agent.heartbeat()) + 200);
+
+    t.is(scene.stateOf("n1"), "READY");
+  },
+);
