@@ -39,6 +39,8 @@ const HANDSHAKE_MS = 10_000;
 const FIRST_BYTES_MS = 15_000;
 /** Further connections without a valid certificate are closed. */
 const MAX_ANONYMOUS_PER_ADDRESS = 256;
+/** Limit for all addresses together, since one host can have many. */
+const MAX_ANONYMOUS = 8_192;
 /** Grace period for in-flight calls on shutdown. */
 const DRAIN_MS = 1000;
 
@@ -59,7 +61,7 @@ export class RpcServer {
   readonly #tls: TlsServer;
   /** Includes connections that have not completed the handshake. */
   readonly #connections = new Set<Socket>();
-  readonly #anonymousLimit = new AnonymousLimit(MAX_ANONYMOUS_PER_ADDRESS);
+  readonly #anonymousLimit = new AnonymousLimit(MAX_ANONYMOUS_PER_ADDRESS, MAX_ANONYMOUS);
   readonly #servers: readonly grpc.Server[];
   readonly #peers: Peers;
   readonly #clock: Clock;

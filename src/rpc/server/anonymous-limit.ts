@@ -2,14 +2,19 @@ import type { Socket } from "node:net";
 
 /**
  * Limits unauthenticated connections per address, so that one host cannot exhaust the manager's
- * file descriptors. Many joining nodes may share an address.
+ * file descriptors. Many joining nodes may share an address. At the total limit the oldest
+ * connection is closed, because rejecting new ones would also lock out members.
  */
 export class AnonymousLimit {
   readonly #max: number;
   readonly #portsByAddress = new Map<string, Set<number>>();
+  readonly #maxTotal: number;
+  /** Keyed by address and port, oldest first. */
+  readonly #closers = new Map<string, () => void>();
 
-  constructor(max: number) {
+  constructor(max: number, maxTotal = Infinity) {
     this.#max = max;
+    this.#maxTotal = maxTotal;
   }
 
   /**
@@ -22,6 +27,12 @@ export class AnonymousLimit {
     if (ports.size >= this.#max) return false;
     this.#portsByAddress.set(remoteAddress, ports.add(remotePort));
     socket.once("close", () => this.#release(remoteAddress, remotePort));
+    this.#closers.set(`${remoteAddress}:${remotePort}`, () => {
+      this.#release(remoteAddress, remotePort);
+      socket.destroy();
+    });
+    const [closeOldest] = this.#closers.values();
+    if (this.#closers.size > this.#maxTotal) closeOldest?.();
     return true;
   }
 
@@ -31,6 +42,7 @@ export class AnonymousLimit {
   }
 
   #release(address: string, port: number): void {
+    this.#closers.delete(`${address}:${port}`);
     const ports = this.#portsByAddress.get(address);
     if (ports?.delete(port) === true && ports.size === 0) this.#portsByAddress.delete(address);
   }
