@@ -1,12 +1,16 @@
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
 import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
+import { retry } from "../system/async/retry.ts";
 import type { UnaryMethod } from "../system/rpc.ts";
 import { ApiError, fromControl, withoutRpcPrefix } from "./api-error.ts";
 import type { NodeControl } from "./node-control.ts";
 
 /** Source: moby daemon/cluster swarmRequestTimeout. */
 const CALL_TIMEOUT_MS = 20_000;
+/** Calls wait this long for an election. Later in the same outage they fail immediately. */
+const ELECTION_MS = 2_000;
+const POLL_MS = 25;
 
 /** Calls the leader's Control service and translates errors to Docker's format. */
 export type ControlCall = <Request, Response>(
@@ -14,6 +18,22 @@ export type ControlCall = <Request, Response>(
   request: Request,
   signal: AbortSignal,
 ) => Promise<Response>;
+
+/** Retries calls during an election, so that clients do not notice a short loss of the leader. */
+export function withElectionRetry(call: ControlCall, clock: Clock): ControlCall {
+  let leaderlessSinceMs: number | undefined;
+  // Retrying a write is safe, because `noLeader` is raised before any handler runs.
+  const backoff = (error: unknown): number | undefined => {
+    if (reasonOf(error) !== "noLeader") return undefined;
+    leaderlessSinceMs ??= clock.monotonicMs();
+    return clock.monotonicMs() - leaderlessSinceMs < ELECTION_MS ? POLL_MS : undefined;
+  };
+  return async (method, request, signal) => {
+    const response = await retry({ clock, signal, backoff }, () => call(method, request, signal));
+    leaderlessSinceMs = undefined;
+    return response;
+  };
+}
 
 export function controlOf(
   node: Pick<NodeControl, "control">,

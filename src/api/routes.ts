@@ -3,7 +3,7 @@ import type { Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
 import type { NodeControl } from "./node-control.ts";
 import { configRoutes } from "./objects/configs.ts";
-import { controlOf } from "./control-client.ts";
+import { controlOf, withElectionRetry } from "./control-client.ts";
 import type { LocalEngine } from "./engine/local-engine.ts";
 import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
@@ -39,13 +39,13 @@ export function apiRoutes(
   engine: LocalEngine | undefined,
   ring: EventRing,
 ): readonly ApiRoute[] {
-  const control = controlOf(node, clock);
+  const control = withElectionRetry(controlOf(node, clock), clock);
   return [
     ...systemRoutes({ node, clock, engine }),
     ...eventRoutes({ ring, engine, clock }),
     ...swarmRoutes({ node, control }),
     ...serviceRoutes({ control, entropy, engine }),
-    ...taskRoutes(control),
+    ...taskRoutes(control, clock),
     ...nodeRoutes(control),
     ...networkRoutes({ control, engine, node }),
     ...secretRoutes(control),

@@ -5,6 +5,7 @@ import {
   type TaskState,
 } from "../../model/generated/types.ts";
 import { parseTaskState } from "../../model/task/task-state.ts";
+import type { Clock } from "../../system/clock.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
@@ -18,15 +19,18 @@ export const TASK_FILTERS = [
   ...["name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime"],
 ];
 
+/** Lookups per turn of the event loop. On the leader they involve no I/O, so they never yield. */
+const LOOKUP_BATCH = 32;
+
 /** Routes of `docker service ps`. Source: moby daemon/cluster/tasks.go. */
-export function taskRoutes(control: ControlCall): readonly ApiRoute[] {
+export function taskRoutes(control: ControlCall, clock?: Clock): readonly ApiRoute[] {
   const texts = new TextCache(task);
   return [
     {
       method: "GET",
       path: "/tasks",
       handle: async (request) => {
-        const filters = await readTaskFilters(control, request);
+        const filters = await readTaskFilters(control, request, clock);
         const { tasks } = await control(
           ControlService.ListTasks,
           makeListTasksRequest({ filters }),
@@ -47,6 +51,7 @@ export function taskRoutes(control: ControlCall): readonly ApiRoute[] {
 async function readTaskFilters(
   control: ControlCall,
   request: ApiRequest,
+  clock: Clock | undefined,
 ): Promise<ListTasksRequest_Filters> {
   const filters = readFilters(request, TASK_FILTERS);
   const runtimes = valuesOf(filters, "runtime");
@@ -54,8 +59,14 @@ async function readTaskFilters(
     key: string,
     find: (input: string) => Promise<{ readonly id: string }>,
   ): Promise<readonly string[]> => {
-    const found = await Promise.all(valuesOf(filters, key).map(find));
-    return found.map(({ id }) => id);
+    const inputs = [...new Set(valuesOf(filters, key))];
+    const ids: string[] = [];
+    for (let at = 0; at < inputs.length; at += LOOKUP_BATCH) {
+      if (at > 0) await clock?.sleep(0, request.signal);
+      const found = await Promise.all(inputs.slice(at, at + LOOKUP_BATCH).map(find));
+      ids.push(...found.map(({ id }) => id));
+    }
+    return ids;
   };
   return makeListTasksRequest_Filters({
     namePrefixes: valuesOf(filters, "name"),
