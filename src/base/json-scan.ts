@@ -5,6 +5,8 @@ export interface JsonLimits {
    * Maximum number of objects and arrays. Parsing a million blocks for a second; scalars are cheap.
    */
   readonly objects: number;
+  /** Maximum number of keys in one object. Copying and encoding 100,000 blocks for half a second. */
+  readonly keys?: number;
 }
 
 export type Span = readonly [start: number, end: number];
@@ -13,6 +15,7 @@ const QUOTE = 0x22;
 const PLUS = 0x2b;
 const MINUS = 0x2d;
 const POINT = 0x2e;
+const COLON = 0x3a;
 const BACKSLASH = 0x5c;
 
 /** 2^53 has 16 digits, and 2^64 has 20. */
@@ -25,7 +28,9 @@ const MIN_DIGITS = 16;
  */
 export function findLargeIntegers(json: string, limits: JsonLimits): readonly Span[] {
   const found: Span[] = [];
-  let depth = 0;
+  const { keys: maxKeys = Infinity } = limits;
+  const outerKeys: number[] = [];
+  let keys = 0;
   let objects = 0;
   for (let at = 0; at < json.length; at++) {
     const char = json.charCodeAt(at);
@@ -35,13 +40,17 @@ export function findLargeIntegers(json: string, limits: JsonLimits): readonly Sp
       const end = endOfNumber(json, at + 1);
       if (end - at >= MIN_DIGITS && isLargeInteger(json.slice(at, end))) found.push([at, end]);
       at = end - 1;
+    } else if (char === COLON) {
+      if (++keys > maxKeys) throw limitError(`an object has more than ${maxKeys} keys`);
     } else if (char === 0x5b || char === 0x7b) {
-      if (++depth > limits.depth)
+      outerKeys.push(keys);
+      keys = 0;
+      if (outerKeys.length > limits.depth)
         throw limitError(`it is nested deeper than ${limits.depth} levels`);
       if (++objects > limits.objects) {
         throw limitError(`it has more than ${limits.objects} objects and lists`);
       }
-    } else if (char === 0x5d || char === 0x7d) depth--;
+    } else if (char === 0x5d || char === 0x7d) keys = outerKeys.pop() ?? 0;
   }
   return found;
 }

@@ -17,9 +17,17 @@ export function parseJson(json: string, limits = UNLIMITED): unknown {
   const large = findLargeIntegers(text, limits);
   const value: unknown = JSON.parse(text);
   if (large.length === 0) return value;
-  return JSON.parse(markLargeIntegers(text, large), (_key, each: unknown) =>
-    typeof each === "string" && each.startsWith(MARK) ? BigInt(each.slice(1)) : each,
-  );
+  return restoreIntegers(JSON.parse(markLargeIntegers(text, large)));
+}
+
+/** Replaces placeholders with bigints. A reviver is ten times slower on long arrays. */
+function restoreIntegers(value: unknown): unknown {
+  if (typeof value === "string") return value.startsWith(MARK) ? BigInt(value.slice(1)) : value;
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(restoreIntegers);
+  const members = value as Record<string, unknown>; // `JSON.parse` creates only plain objects.
+  for (const key of Object.keys(members)) members[key] = restoreIntegers(members[key]);
+  return members;
 }
 
 /** Like `JSON.stringify`, but writes bigints as JSON numbers. */

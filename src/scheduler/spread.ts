@@ -1,5 +1,6 @@
 import { labelOf } from "../model/constraint.ts";
 import type { PlacementPreference } from "../model/generated/types.ts";
+import { MAX_PREFERENCES } from "../model/task/task-limits.ts";
 import { Heap } from "./heap.ts";
 import type { NodeInfo } from "./node-info.ts";
 
@@ -44,7 +45,8 @@ export interface SpreadOptions {
  */
 export function spreadTree(nodes: readonly NodeInfo[], options: SpreadOptions): Branch {
   const keys = options.preferences.flatMap(({ spread }) => spread?.spreadDescriptor ?? []);
-  return branchOf(nodes, keys, options);
+  // Older versions accepted any number of preferences.
+  return branchOf(nodes, keys.slice(0, MAX_PREFERENCES), options);
 }
 
 function branchOf(

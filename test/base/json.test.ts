@@ -73,3 +73,9 @@ test("parseJson: nesting and the number of objects are limited before anything i
   t.notThrows(() => parseJson(list(1_000), LIMITS));
   t.throws(() => parseJson(list(1_001), LIMITS), { message: /more than 1000 objects and lists/ });
 });
+
+test("parseJson: keys are limited per object, across nested values", (t) => {
+  const limits = { ...LIMITS, keys: 2 };
+  t.notThrows(() => parseJson('{"a":{"b":":::","c":1},"d":[{"e":1,"f":1}]}', limits));
+  t.throws(() => parseJson('{"a":{},"b":[],"c":1}', limits), { message: /more than 2 keys/ });
+});

@@ -182,3 +182,9 @@ test("explanations: node counts are correct after a partial placement (defect 36
     /^no suitable node \(scheduling constraints not satisfied on 2 nodes; insufficient resources on 1 node\)/,
   );
 });
+
+test("preferences: a stored task with 15,000 of them is scheduled", (t) => {
+  const spread = makeSpreadOver({ spreadDescriptor: "node.labels.zone" });
+  const preferences = Array.from({ length: 15_000 }, () => makePlacementPreference({ spread }));
+  t.is(assignments(schedule(NODES, tasks(1, { placement: { preferences } }))), "t1@n1");
+});

@@ -4,8 +4,8 @@ export interface BodyLimits extends JsonLimits {
   readonly bytes: number;
 }
 
-/** Above the depth and object count of anything that fits in a transaction. */
-export const JSON_LIMITS: JsonLimits = { depth: 100, objects: 100_000 };
+/** Far above real use. A larger body would block the event loop long enough to cause an election. */
+export const JSON_LIMITS: JsonLimits = { depth: 100, objects: 100_000, keys: 20_000 };
 
 /**
  * For settings, and for labels of nodes and networks. Managers write these objects often, and copy networks into

@@ -22,9 +22,11 @@ import type { ReadTx, WriteTx } from "../store/store.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound, precondition, unimplemented } from "../validation/refuse.ts";
-import { validateName } from "../validation/validate-common.ts";
+import { validateCount, validateName } from "../validation/validate-common.ts";
 
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
+/** Each subnet is compared with all others in the cluster. */
+const MAX_SUBNETS = 64;
 
 /**
  * Routes for networks. Subnets and VXLAN ids are allocated in the creating transaction, so that the
@@ -118,6 +120,7 @@ export function validateNetworkSpec(spec: NetworkSpec | undefined): asserts spec
 }
 
 function validateAddresses(ipam: IPAMOptions | undefined): void {
+  validateCount("IPAM.Config", ipam?.configs, MAX_SUBNETS);
   for (const { subnet, range, gateway } of ipam?.configs ?? []) {
     if (subnet !== "" && !parseIpSubnet(subnet))
       invalid(`ipam configuration: invalid subnet ${subnet}`);

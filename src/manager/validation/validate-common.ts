@@ -16,6 +16,15 @@ export function validateName(annotations: Annotations | undefined): void {
   if (!DNS_NAME.test(name)) invalid("name must be valid as a DNS name component");
 }
 
+export function validateCount(
+  field: string,
+  items: readonly unknown[] | undefined,
+  max: number,
+): void {
+  const count = items?.length ?? 0;
+  if (count > max) invalid(`${field} has ${count} entries: it must have at most ${max}`);
+}
+
 export function validateDuration(duration: Duration | undefined, field: string): void {
   if (durationMs(duration, 0) < 0) invalid(`TaskSpec: ${field} cannot be negative`);
 }

@@ -31,7 +31,7 @@ export function validateContainer(container: ContainerSpec): void {
   if (healthcheck) validateHealth(healthcheck);
   for (const nameserver of container.dnsConfig?.nameservers ?? []) {
     // Clients that parse this field as an IP address would fail to read the service.
-    if (parseIpAddress(nameserver.replace(/%.+$/, "")) !== undefined) continue;
+    if (parseIpAddress(nameserver.replace(/%[^%\n]+$/, "")) !== undefined) continue;
     invalid(
       `ContainerSpec: DNSConfig.Nameservers: "${nameserver}" is not an IP address: name servers cannot be given by name`,
     );

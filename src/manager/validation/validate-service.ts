@@ -7,16 +7,23 @@ import {
   type EndpointSpec,
   type PortConfig,
   type RestartPolicy,
+  type Service,
   type ServiceSpec,
   type TaskSpec,
   type UpdateConfig,
 } from "../../model/generated/types.ts";
 import { findOptionError } from "../../model/labels/service-options.ts";
+import { MAX_CONSTRAINTS, MAX_PREFERENCES } from "../../model/task/task-limits.ts";
 import type { ReadTx } from "../store/store.ts";
 import { nameOf } from "../store/filters.ts";
 import { invalid } from "./refuse.ts";
 import { refuseUnsupported } from "./unsupported.ts";
-import { validateName, validateResources, validateDuration } from "./validate-common.ts";
+import {
+  validateCount,
+  validateName,
+  validateResources,
+  validateDuration,
+} from "./validate-common.ts";
 import { validateContainer } from "./validate-container.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateTemplates } from "./validate-templates.ts";
@@ -48,6 +55,8 @@ function validateTask(
   validateResources(task.resources?.limits);
   validateResources(task.resources?.reservations);
   validateRestart(task.restart);
+  validateCount("Placement.Constraints", task.placement?.constraints, MAX_CONSTRAINTS);
+  validateCount("Placement.Preferences", task.placement?.preferences, MAX_PREFERENCES);
   validateConstraints(task.placement?.constraints ?? []);
   if (task.container) {
     validateReferences(task.container);
@@ -122,18 +131,15 @@ export function checkPorts(
   serviceId: string,
   endpoint: EndpointSpec | undefined,
 ): void {
+  const portsByService = new Map<string, ReadonlyMap<string, readonly PortConfig[]>>();
   for (const wanted of endpoint?.ports ?? []) {
     if (wanted.publishedPort === 0) continue;
     const { protocol, publishedPort } = wanted;
     for (const service of tx.services.publishing(protocol, publishedPort)) {
       if (service.id === serviceId) continue;
-      const usedPorts = [
-        ...(service.spec?.endpoint?.ports ?? []),
-        ...(service.endpoint?.ports ?? []),
-      ];
-      const clash = usedPorts.find(
-        (port) => portKey(port) === portKey(wanted) && (isIngress(wanted) || isIngress(port)),
-      );
+      const used = portsByService.get(service.id) ?? portsByKey(service);
+      portsByService.set(service.id, used);
+      const clash = used.get(portKey(wanted))?.find((port) => isIngress(wanted) || isIngress(port));
       if (!clash) continue;
       const kind = isIngress(clash) ? "an ingress port" : "a host-published port";
       invalid(
@@ -142,6 +148,17 @@ export function checkPorts(
       );
     }
   }
+}
+
+/** Groups the service's requested and allocated ports by protocol and number. */
+function portsByKey({ spec, endpoint }: Service): ReadonlyMap<string, readonly PortConfig[]> {
+  const groups = new Map<string, PortConfig[]>();
+  for (const port of [...(spec?.endpoint?.ports ?? []), ...(endpoint?.ports ?? [])]) {
+    const group = groups.get(portKey(port));
+    if (group) group.push(port);
+    else groups.set(portKey(port), [port]);
+  }
+  return groups;
 }
 
 function isIngress({ publishMode }: PortConfig): boolean {

@@ -31,7 +31,7 @@ import { serviceStatus } from "./service-status.ts";
 import { checkReferences } from "../../validation/validate-references.ts";
 import { checkTaskCount } from "../../validation/validate-task-count.ts";
 import { checkPorts, validateServiceSpec } from "../../validation/validate-service.ts";
-import { checkSize } from "./validate-size.ts";
+import { checkSize, checkTaskBytes } from "./validate-size.ts";
 
 /** Routes for services. Checks against other objects run inside the transaction. */
 export function serviceRoutes(deps: ControlDeps): readonly Route[] {
@@ -108,6 +108,7 @@ export function createService(tx: WriteTx, service: Service, spec: ServiceSpec):
   checkReferences(tx, spec.task);
   checkNetworks(tx, spec);
   checkTaskCount(tx, spec, undefined);
+  checkTaskBytes(tx, spec);
   const name = nameOf(spec.annotations);
   if (tx.services.byName(name)) {
     throw new OperationalError(
@@ -137,6 +138,7 @@ export function updateService(
     checkVersion(request.serviceVersion, service.meta);
   }
   checkSize(next);
+  if (next.spec) checkTaskBytes(tx, next.spec, service.spec);
   tx.update("service", next);
 }
 

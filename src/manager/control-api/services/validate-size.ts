@@ -1,5 +1,11 @@
 import type { Service, ServiceSpec } from "../../../model/generated/types.ts";
+import {
+  MAX_CLUSTER_SPEC_BYTES,
+  MAX_SERVICE_TASKS,
+  requestedTasks,
+} from "../../../model/task/task-limits.ts";
 import { EndpointSpecCodec, ServiceSpecCodec } from "../../../wire/generated/codecs.ts";
+import type { ReadTx } from "../../store/store.ts";
 import { invalid } from "../../validation/refuse.ts";
 
 /**
@@ -24,6 +30,35 @@ export function checkSize({ spec, previousSpec }: Service): void {
       `and at most ${MAX_SPEC_BYTES} are possible`,
     "tooLarge",
   );
+}
+
+/** Smaller services skip the cluster-wide check, which reads every service. */
+const SMALL_SERVICE_BYTES = 256 * 1024;
+const taskBytesCache = new WeakMap<ServiceSpec, number>();
+
+/**
+ * Rejects a spec whose copies in tasks would not fit in a snapshot. An oversized service can still
+ * be updated, unless its task count grows or its size doubles.
+ */
+export function checkTaskBytes(tx: ReadTx, spec: ServiceSpec, previous?: ServiceSpec): void {
+  const [bytes, before] = [taskBytesOf(spec), taskBytesOf(previous)];
+  const count = requestedTasks(spec);
+  if (bytes <= Math.max(before, SMALL_SERVICE_BYTES)) return;
+  if (previous && count <= requestedTasks(previous) && bytes < 2 * before) return;
+  const others = tx.services.all().reduce((sum, each) => sum + taskBytesOf(each.spec), -before);
+  if (others + bytes <= MAX_CLUSTER_SPEC_BYTES) return;
+  invalid(
+    `${count} tasks with a spec of ${sizeOf(spec)} bytes are too large: the specs of all tasks can have ` +
+      `${MAX_CLUSTER_SPEC_BYTES} bytes, and other services use ${others}. Use fewer replicas, or move data into a config`,
+  );
+}
+
+function taskBytesOf(spec: ServiceSpec | undefined): number {
+  if (spec === undefined) return 0;
+  const bytes =
+    taskBytesCache.get(spec) ?? sizeOf(spec) * Math.min(requestedTasks(spec), MAX_SERVICE_TASKS);
+  taskBytesCache.set(spec, bytes);
+  return bytes;
 }
 
 function sizeOf(spec: ServiceSpec | undefined): number {
