@@ -60,7 +60,7 @@ export const explain = defineCommand({
     stdout.write(
       format === undefined || format === "table"
         ? escapeForTerminal(stdout, found).map(paragraph).join("\n")
-        : orRefuse(renderInspection(found, format)),
+        : orRefuse(renderInspection(found, format, stdout)),
     );
     if (failure) throw failure;
   },

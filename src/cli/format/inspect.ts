@@ -2,12 +2,15 @@ import { stringifyJson } from "../../base/json.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { executeTemplate } from "../../base/template/execute.ts";
 import { parseTemplate } from "../../base/template/parse.ts";
+import type { TextOutput } from "../cli-environment.ts";
+import { escapeForTerminal } from "./terminal-text.ts";
 import { renderYaml } from "./yaml.ts";
 
 /** Renders an indented JSON array, a compact one (`json`), `yaml`, or a template for each object. */
 export function renderInspection(
   objects: readonly unknown[],
   format: string | undefined,
+  output?: TextOutput,
 ): Result<string, string> {
   if (format === undefined || format === "") {
     return ok(objects.length === 0 ? "[]\n" : `${stringifyJson(objects, 4)}\n`);
@@ -15,7 +18,9 @@ export function renderInspection(
   if (format === "json") return ok(`${stringifyJson(objects)}\n`);
   if (format === "yaml") return ok(renderYaml(objects));
   let text = "";
-  for (const object of objects) {
+  // The json function escapes line breaks itself.
+  const values = output && !/\bjson\b/.test(format) ? escapeForTerminal(output, objects) : objects;
+  for (const object of values) {
     const rendered = renderValue(object, format);
     if (!rendered.ok) return rendered;
     text += rendered.value;

@@ -107,7 +107,7 @@ const inspect = defineCommand({
     const { found, failure } = await gather(names, async (each) =>
       client.get<NetworkResource>(pathOf(each)),
     );
-    stdout.write(orRefuse(renderInspection(found, format)));
+    stdout.write(orRefuse(renderInspection(found, format, stdout)));
     if (failure) throw failure;
   },
 });

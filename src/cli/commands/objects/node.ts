@@ -83,7 +83,7 @@ const inspect = defineCommand({
     stdout.write(
       pretty
         ? escapeForTerminal(stdout, found).map(nodePretty).join("\n")
-        : orRefuse(renderInspection(found, format)),
+        : orRefuse(renderInspection(found, format, stdout)),
     );
     if (failure) throw failure;
   },

@@ -83,7 +83,7 @@ export function inspectCommand<T extends HasId>(kind: DataKind<T>): CommandDefin
       stdout.write(
         pretty
           ? escapeForTerminal(stdout, found).map(kind.pretty).join("\n")
-          : orRefuse(renderInspection(found, format)),
+          : orRefuse(renderInspection(found, format, stdout)),
       );
       if (failure) throw failure;
     },

@@ -44,7 +44,7 @@ export const inspect = defineCommand({
       const escaped = escapeForTerminal(stdout, found);
       stdout.write(escaped.map((service) => servicePretty(service, context)).join(""));
     } else {
-      stdout.write(orRefuse(renderInspection(found, format)));
+      stdout.write(orRefuse(renderInspection(found, format, stdout)));
     }
     if (failure) throw failure;
   },

@@ -33,7 +33,7 @@ export const inspect = defineCommand({
       );
     }
     const { JoinTokens: _tokens, ...swarm } = await client.get<Swarm>("/swarm");
-    stdout.write(pretty ? prettySwarm(swarm) : orRefuse(renderInspection([swarm], format)));
+    stdout.write(pretty ? prettySwarm(swarm) : orRefuse(renderInspection([swarm], format, stdout)));
   },
 });
 

@@ -162,3 +162,13 @@ test("node ls: escapes control characters in hostnames on a terminal, but not in
   t.is(terminal.stdout, "evil\\nn9  ready\\x1b[2K\n");
   t.is(pipe.stdout, `${Hostname}\n`);
 });
+
+test("node inspect --format: a hostname cannot forge a line on a terminal", async (t) => {
+  const routes: Routes = { "GET /nodes/n2": { json: { Description: { Hostname: "a\nb" } } } };
+  const print = async (format: string, isTerminal: boolean): Promise<string> =>
+    (await skein(["node", "inspect", "n2", "--format", format], { routes, isTerminal })).stdout;
+
+  t.is(await print("{{.Description.Hostname}}", true), "a\\nb\n");
+  t.is(await print("{{json .Description.Hostname}}", true), '"a\\nb"\n');
+  t.is(await print("{{.Description.Hostname}}", false), "a\nb\n");
+});
