@@ -68,7 +68,9 @@ test("limits: a name server with 400,000 zone separators is rejected", async (t)
 test("limits: a task filter with 5,000 values is looked up in small batches", async (t) => {
   await using scene = await ApiScene.managing();
   let calls = 0;
-  scene.node.beforeControl = async () => void calls++;
+  scene.node.beforeControl = async () => {
+    calls++;
+  };
   const filters = JSON.stringify({ service: listOf(5_000, (at) => `missing-${at}`) });
 
   t.is((await scene.get(`/tasks?filters=${encodeURIComponent(filters)}`)).status, 404);
