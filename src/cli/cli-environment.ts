@@ -42,5 +42,5 @@ export interface CliEnvironment {
   /** Reads one line from stdin. On a terminal, shows `prompt` and disables echo. */
   readSecret(prompt: string): Promise<string>;
   /** Runs a program from PATH with `input` on stdin. Rejects if it cannot be started. */
-  runProgram(program: string, args: readonly string[], input: string): Promise<ProgramResult>;
+  runProgram?(program: string, args: readonly string[], input: string): Promise<ProgramResult>;
 }

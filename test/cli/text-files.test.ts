@@ -1,5 +1,5 @@
 import test from "ava";
-import { parseDotEnv } from "../../src/cli/compose/dot-env.ts";
+import { parseDotEnv } from "../../src/cli/compose/dotenv.ts";
 import { decodeText } from "../../src/cli/decode-text.ts";
 import { readYaml } from "../../src/cli/stack/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
@@ -41,7 +41,7 @@ test("parseDotEnv: rejects an unclosed quote and reports the line number", (t) =
 test("parseEnvironmentFile: rejects an invalid name without quoting the line", (t) => {
   for (const line of ["export A=secret", "A =secret", "=secret", "A secret"]) {
     const message = "web.env: line 3 must be NAME=value, with no whitespace in or after the name";
-    t.throws(() => parseEnvironmentFile(`# a\nB=c d\n${line}\n`, "web.env", {}), { message }, line);
+    t.throws(() => parseEnvironmentFile(`# a\nB=c d\n${line}\n`, {}, "web.env"), { message }, line);
   }
 });
 

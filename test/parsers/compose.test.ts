@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import test from "ava";
 import fc from "fast-check";
-import { parseDotEnv } from "../../src/cli/compose/dot-env.ts";
+import { parseDotEnv } from "../../src/cli/compose/dotenv.ts";
 import { loadCompose } from "../../src/cli/compose/load.ts";
 import { scalarAt } from "../../src/cli/compose/located.ts";
 import { ports } from "../../src/cli/compose/read-port.ts";
@@ -110,7 +110,7 @@ testParser({
 
 testParser({
   name: "parseEnvironmentFile",
-  parse: orThrown((text) => parseEnvironmentFile(text, "web.env", { HOME: "/root" })),
+  parse: orThrown((text) => parseEnvironmentFile(text, { HOME: "/root" }, "web.env")),
   valid: fc
     .array(
       fc.tuple(fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,8}$/), fc.stringMatching(/^[^\r\n]*$/)),

@@ -10,6 +10,10 @@ const CLIENT_DIGEST_API = "1.30";
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000];
 const RATE_LIMITED = /too ?many ?requests|\b429\b/i;
 
+interface RegistryContext extends Pick<CommandContext, "client" | "clock" | "interrupt"> {
+  readonly stderr: Pick<CommandContext["stderr"], "write">;
+}
+
 interface Distribution {
   readonly Descriptor?: { readonly digest?: string };
   readonly Platforms?: readonly { readonly architecture?: string; readonly os?: string }[] | null;
@@ -21,7 +25,7 @@ interface Distribution {
  * image. Source: docker client, service_create.go resolveContainerSpecImage.
  */
 export async function pinImage(
-  context: CommandContext,
+  context: RegistryContext,
   spec: ServiceSpec,
   headers: Readonly<Record<string, string>>,
 ): Promise<{ readonly spec: ServiceSpec; readonly warnings: readonly string[] }> {
@@ -59,7 +63,7 @@ export async function pinImage(
 }
 
 async function queryRegistry(
-  { client, clock, interrupt, stderr }: CommandContext,
+  { client, clock, interrupt, stderr }: RegistryContext,
   image: string,
   headers: Readonly<Record<string, string>>,
 ): Promise<Distribution> {

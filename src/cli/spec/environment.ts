@@ -46,8 +46,8 @@ export function changedEnvironment(
  */
 export function parseEnvironmentFile(
   text: string,
-  file: string,
   callerEnv: Environment,
+  file = "env file",
 ): readonly string[] {
   const lines = text.replace(/^\uFEFF/, "").split(/\r?\n/);
   return lines.flatMap((untrimmed, index) => {

@@ -133,7 +133,7 @@ async function environmentOf(
       if (required) reportMissing(report, at, `services.${name}.env_file`, path);
       continue;
     }
-    for (const variable of parseEnvironmentFile(text, path, cli.env)) {
+    for (const variable of parseEnvironmentFile(text, cli.env, path)) {
       const [key, value = ""] = cut(variable, "=");
       byName.set(key, value);
     }

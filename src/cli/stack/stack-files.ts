@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from "node:path";
 import { errorCodeOf } from "../../base/errors.ts";
 import { ownValue } from "../../base/object/own-value.ts";
-import { parseDotEnv } from "../compose/dot-env.ts";
+import { parseDotEnv } from "../compose/dotenv.ts";
 import { loadCompose } from "../compose/load.ts";
 import type { Located, LocatedMap } from "../compose/located.ts";
 import type { ComposeModel } from "../compose/model.ts";

@@ -18,11 +18,11 @@ export interface DispatcherDeps {
   /** True if the node is another manager and Raft cannot currently reach it. */
   readonly isLost: (nodeId: string) => boolean;
   /** How long the cluster had no leader before this one was elected; Infinity if unknown. */
-  readonly leaderlessMs: () => number;
+  readonly leaderlessMs?: () => number;
   /**
    * True if this leader was elected by a leadership transfer, as happens on a graceful shutdown.
    */
-  readonly tookOver: () => boolean;
+  readonly tookOver?: () => boolean;
   /** If absent, stop requests are sent to agents immediately. */
   readonly stops?: StopGate;
 }

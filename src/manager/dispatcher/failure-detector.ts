@@ -87,7 +87,7 @@ export class FailureDetector {
   }
 
   /** Resets the node's timeout. `forwardedBy` is the manager that forwarded the call, if any. */
-  onHeartbeat(nodeId: string, forwardedBy: string | undefined): void {
+  onHeartbeat(nodeId: string, forwardedBy?: string): void {
     if (forwardedBy === undefined) this.#forwarders.delete(nodeId);
     else this.#forwarders.set(nodeId, forwardedBy);
     // A last heartbeat may arrive after the announcement.

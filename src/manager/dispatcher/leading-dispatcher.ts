@@ -58,8 +58,8 @@ export class LeadingDispatcher {
       managers,
       stallMs,
       isLost: deps.isLost,
-      leaderlessMs: deps.leaderlessMs,
-      tookOver: deps.tookOver,
+      leaderlessMs: deps.leaderlessMs ?? (() => 0),
+      tookOver: deps.tookOver ?? (() => false),
       options,
       periodMs,
       onDown,
@@ -149,7 +149,7 @@ export class LeadingDispatcher {
   }
 
   /** Records a heartbeat and returns the jittered delay until the next one. */
-  heartbeat({ nodeId }: Session, forwardedBy: string | undefined): Duration {
+  heartbeat({ nodeId }: Session, forwardedBy?: string): Duration {
     this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     const factor = 1 + this.#options.heartbeatJitter * (2 * this.#prng.unit() - 1);
     return durationOf(Math.round(this.#periodMs() * factor));

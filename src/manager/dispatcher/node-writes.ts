@@ -15,7 +15,7 @@ export interface Registration {
   /** The address the agent called from, without the port. */
   readonly address: string;
   /** The manager that forwards the agent's calls, if any. */
-  readonly forwardedBy: string | undefined;
+  readonly forwardedBy?: string | undefined;
 }
 
 /**

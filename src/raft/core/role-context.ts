@@ -164,7 +164,7 @@ export class RoleContext {
     this.#transitions.campaign(reason);
   }
 
-  becomeLeader(reason: CampaignReason): void {
+  becomeLeader(reason: CampaignReason = "timeout"): void {
     this.#transitions.becomeLeader(reason);
   }
 

@@ -59,7 +59,7 @@ export class Peers {
   }
 
   /** Identifies the caller. Closes the connection if its certificate has expired. */
-  callerOf(
+  peerOf(
     call: Pick<grpc.ServerUnaryCall<never, never>, "getAuthContext">,
   ): Pick<Peer, "caller" | "issuedAtMs"> {
     // gRPC exposes the certificate only if the handshake verified it.

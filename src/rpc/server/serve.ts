@@ -137,7 +137,7 @@ async function inContext<T>(
   work: (context: CallContext) => Promise<T>,
 ): Promise<T> {
   const metadata = textOf(call.metadata);
-  const peer = { ...peers.callerOf(call), remoteAddress: dialableAddress(call.getPeer()) };
+  const peer = { ...peers.peerOf(call), remoteAddress: dialableAddress(call.getPeer()) };
   const certificateProblem = peers.refusalOf(call);
   const { caller, remoteAddress, forwardedBy } = admit(
     method,

@@ -20,7 +20,7 @@ export interface CheckDeps {
   readonly probe: Probe | undefined;
   /** Returns the reason why the network is down, or undefined if it is up. */
   readonly failure: (networkId: string) => string | undefined;
-  readonly guard: Pick<SubnetGuard, "overlapOf">;
+  readonly guard?: Pick<SubnetGuard, "overlapOf">;
 }
 
 /** Small enough for any MTU, so that it tests only reachability. */
@@ -69,7 +69,7 @@ export async function checkNetwork(
     : [];
   return [
     up,
-    ...overlapFindings(network, deps.guard.overlapOf(networkId)),
+    ...overlapFindings(network, deps.guard?.overlapOf(networkId)),
     ...(await Promise.all(paths)).flat(),
     ...nameFindings(deps.plan, network),
     ...(await deps.rules.findings(networkId, signal)),

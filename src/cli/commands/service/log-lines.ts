@@ -42,7 +42,7 @@ export class LogLines {
    * Formats a line of the form `[timestamp] details text`. On a terminal, control characters are
    * escaped, so that a line cannot forge or erase other lines.
    */
-  async format(line: Uint8Array, isTerminal: boolean): Promise<Uint8Array> {
+  async format(line: Uint8Array, isTerminal = false): Promise<Uint8Array> {
     const { timestamps, details: wantsDetails } = this.#options;
     const [time, rest] = timestamps ? splitWord(line) : ["", line];
     const [details, text] = splitWord(rest);

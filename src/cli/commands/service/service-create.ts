@@ -79,7 +79,7 @@ async function readEnvironmentFiles(
   const variables: string[] = [];
   for (const path of paths) {
     try {
-      variables.push(...parseEnvironmentFile(await cli.readTextFile(path), path, cli.env));
+      variables.push(...parseEnvironmentFile(await cli.readTextFile(path), cli.env, path));
     } catch (cause) {
       if (cause instanceof InvalidTextError) throw cause;
       throw new OperationalError(

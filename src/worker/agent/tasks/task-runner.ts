@@ -21,7 +21,7 @@ export interface TaskRunnerDeps {
   readonly log: Log;
   readonly permits: Semaphore;
   /** Throws if the task must not start on this node. */
-  readonly checkStart: (task: Task) => void;
+  readonly checkStart?: (task: Task) => void;
   /** Returns false while the task must wait for secrets, configs or registry credentials. */
   readonly isProvided: (task: Task) => boolean;
   /** Persists the task with its local status. */
@@ -184,7 +184,7 @@ export class TaskRunner {
 
   async #call(work: Work, task: Task, signal: AbortSignal): Promise<Exit | undefined> {
     const { engine, permits, checkStart } = this.#deps;
-    if (work === "prepare" || work === "start") checkStart(task);
+    if (work === "prepare" || work === "start") checkStart?.(task);
     switch (work) {
       case "prepare":
         await permits.run(signal, () => engine.prepare(task, signal));

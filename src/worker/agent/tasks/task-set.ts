@@ -25,7 +25,7 @@ export interface TaskSetDeps {
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
   readonly held: DependencyStore;
-  readonly earlier: EarlierTasks;
+  readonly earlier?: EarlierTasks;
 }
 
 /**
@@ -56,7 +56,7 @@ export class TaskSet {
       clock,
       log,
       permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
-      checkStart: (task) => deps.earlier.check(task),
+      checkStart: (task) => deps.earlier?.check(task),
       isProvided: (task) =>
         (this.#hasFullAssignments || held.has(task)) && !awaitsCredentials(task),
       keep: (task) => deps.journal.put(task),
@@ -103,7 +103,7 @@ export class TaskSet {
     const complete = message.type === AssignmentsMessage_Type.COMPLETE;
     if (complete) {
       this.#hasFullAssignments = true;
-      this.#deps.earlier.onAssignments(this.#runners.keys());
+      this.#deps.earlier?.onAssignments(this.#runners.keys());
       this.#sweepWake.set();
     }
     if (complete || plan.secrets.length > 0 || plan.configs.length > 0) {

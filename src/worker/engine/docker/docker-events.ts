@@ -23,7 +23,7 @@ interface EventsDeps {
   readonly clock: Clock;
   readonly log: Log;
   /** Called when the event stream breaks, which may mean that the engine has stopped. */
-  readonly onLost: () => void;
+  readonly onLost?: () => void;
 }
 
 /**
@@ -39,7 +39,7 @@ export class DockerEvents {
   readonly #onLost: () => void;
   readonly #watchers = new Map<string, Set<Wake>>();
 
-  constructor({ http, owner, clock, log, onLost }: EventsDeps) {
+  constructor({ http, owner, clock, log, onLost = () => undefined }: EventsDeps) {
     this.#http = http;
     this.#owner = owner;
     this.#clock = clock;

@@ -113,7 +113,7 @@ function portsOf(ports: JsonView): PortConfig[] {
 }
 
 /** Builds the description from the engine's `/info` and `/plugins`. */
-export function nodeDescription(info: JsonView, managedPlugins: JsonView): NodeDescription {
+export function nodeDescription(info: JsonView, managedPlugins?: JsonView): NodeDescription {
   return makeNodeDescription({
     hostname: info.at("Name").text(),
     platform: makePlatform({
@@ -168,8 +168,8 @@ const PLUGIN_TYPES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Plugins that the engine manages. Disabled ones cannot be used. */
-function managedPluginsOf(plugins: JsonView): PluginDescription[] {
-  return plugins.items().flatMap((plugin) => {
+function managedPluginsOf(plugins: JsonView | undefined): PluginDescription[] {
+  return (plugins?.items() ?? []).flatMap((plugin) => {
     if (!plugin.at("Enabled").isTrue()) return [];
     const interfaces = plugin.at("Config", "Interface", "Types").items();
     return interfaces.flatMap((each) => {

@@ -269,7 +269,7 @@ export class DockerEngine implements Engine {
     if (isLocal && isImmutable(image)) return undefined;
     try {
       const attempts = isLocal ? "once" : "patiently";
-      await this.#pulls.pull(image, pullOptions?.registryAuth ?? "", attempts, signal);
+      await this.#pulls.pull(image, pullOptions?.registryAuth ?? "", signal, attempts);
       return undefined;
     } catch (error) {
       if (signal.aborted || (!isLocal && isTemporary(error))) throw error;

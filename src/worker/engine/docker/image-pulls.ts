@@ -34,8 +34,8 @@ export class ImagePulls {
   async pull(
     image: string,
     registryAuth: string,
-    attempts: Attempts,
     signal: AbortSignal,
+    attempts: Attempts = "patiently",
   ): Promise<void> {
     // Pulls with different credentials are not shared, because one of them may be refused.
     const key = `${image} ${registryAuth} ${attempts}`;

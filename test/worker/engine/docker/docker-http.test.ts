@@ -167,7 +167,7 @@ test("ImagePulls: retries transient failures and rate limits, but not permanent 
       response.end(JSON.stringify({ error }));
     };
     await withServer({ answer }, async (http) => {
-      const pulling = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", "patiently", NEVER);
+      const pulling = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", NEVER);
       await t.throwsAsync(pulling, { message: error });
     });
     return count;
@@ -186,7 +186,7 @@ test("ImagePulls: concurrent callers share one pull", async (t) => {
   await withServer({ answer }, async (http) => {
     const pulls = new ImagePulls(http, INSTANT_CLOCK);
 
-    const waiting = [1, 2, 3].map(() => pulls.pull("web:1", "secret", "patiently", NEVER));
+    const waiting = [1, 2, 3].map(() => pulls.pull("web:1", "secret", NEVER));
     await waitForRequests(requests, 1);
     finish({ status: "Done" });
     await Promise.all(waiting);
@@ -198,7 +198,7 @@ test("ImagePulls: concurrent callers share one pull", async (t) => {
 test("ImagePulls: an error in the progress stream fails the pull", async (t) => {
   const { answer, requests, finish } = registry();
   await withServer({ answer }, async (http) => {
-    const waiting = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", "patiently", NEVER);
+    const waiting = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", NEVER);
     await waitForRequests(requests, 1);
     finish({ error: "manifest unknown" });
 
@@ -209,7 +209,7 @@ test("ImagePulls: an error in the progress stream fails the pull", async (t) => 
 test("ImagePulls: a line with only errorDetail fails the pull", async (t) => {
   const { answer, requests, finish } = registry();
   await withServer({ answer }, async (http) => {
-    const waiting = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", "patiently", NEVER);
+    const waiting = new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", NEVER);
     await waitForRequests(requests, 1);
     finish({ errorDetail: { message: "manifest unknown" } });
 
@@ -222,9 +222,7 @@ test("ImagePulls: a pull is cancelled only when its last caller aborts", async (
   await withServer({ answer }, async (http) => {
     const pulls = new ImagePulls(http, INSTANT_CLOCK);
     const [first, second] = [new AbortController(), new AbortController()];
-    const waiting = [first, second].map(({ signal }) =>
-      pulls.pull("web:1", "", "patiently", signal),
-    );
+    const waiting = [first, second].map(({ signal }) => pulls.pull("web:1", "", signal));
     await waitForRequests(requests, 1);
 
     first.abort(new Error("enough"));

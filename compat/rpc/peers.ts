@@ -1,0 +1,8 @@
+import { Peers as Current } from "../../src/rpc/server/peers.ts";
+import type { Identity } from "../../src/system/rpc.ts";
+
+export class Peers extends Current {
+  callerOf(call: Parameters<Current["peerOf"]>[0]): Identity | undefined {
+    return this.peerOf(call).caller;
+  }
+}
