@@ -3,7 +3,13 @@ import { openManager, type Manager, type ManagerHandle } from "../../src/node/ma
 import type { NodeState } from "../../src/node/state/state-file.ts";
 import type { RunOutcome } from "../../src/raft/driver/driver.ts";
 import type { RpcListener } from "../../src/rpc/rpc-transport.ts";
-import { adaptFiles, adaptStart, type ReleasedDeps, type ReleasedStart } from "./released-deps.ts";
+import {
+  adaptFiles,
+  adaptStart,
+  adaptTransport,
+  type ReleasedDeps,
+  type ReleasedStart,
+} from "./released-deps.ts";
 
 type Deps = ReleasedDeps<ManagerContext> &
   ReleasedStart &
@@ -29,7 +35,7 @@ export class ManagerLife {
       ...released,
       ...adaptStart(released),
       directory: adaptFiles(released.directory),
-      transport: released.carrier,
+      transport: adaptTransport(released.carrier),
       saveFormerManagers: () => undefined,
     };
     const handle = await openManager(deps, state, signal);

@@ -2,7 +2,12 @@ import type { MemberDeps, MemberOptions } from "../../src/node/membership/member
 import { Member as CurrentMember } from "../../src/node/membership/member.ts";
 import { runMember } from "../../src/node/membership/run-member.ts";
 import type { Channel } from "../../src/system/rpc.ts";
-import { adaptFiles, type ReleasedDeps, type ReleasedStart } from "./released-deps.ts";
+import {
+  adaptFiles,
+  adaptTransport,
+  type ReleasedDeps,
+  type ReleasedStart,
+} from "./released-deps.ts";
 
 export class Member extends CurrentMember {
   readonly held = this.dependencies;
@@ -12,7 +17,7 @@ export class Member extends CurrentMember {
     const deps = {
       ...released,
       directory: adaptFiles(released.directory),
-      transport: released.carrier,
+      transport: adaptTransport(released.carrier),
     };
     super(deps, { ...options, initialObjects: options.seed, forceNewCluster: options.alone });
     this.#deps = deps;

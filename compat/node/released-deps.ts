@@ -30,6 +30,18 @@ export function adaptStart({
   return { initialObjects: seed, forceNewCluster: alone };
 }
 
+/** A released listener has no `recheckCalls`: it authorizes a call only once. */
+export function adaptTransport(carrier: RpcTransport): RpcTransport {
+  return {
+    dialer: (credentials) => carrier.dialer(credentials),
+    async listen(address, options) {
+      const listener = await carrier.listen(address, options);
+      if (!Reflect.has(listener, "recheckCalls")) listener.recheckCalls = () => undefined;
+      return listener;
+    },
+  };
+}
+
 export function adaptFiles(files: ReleasedFiles | MemberFiles): MemberFiles {
   if ("rotateDataKeys" in files) return files;
   return {

@@ -324,6 +324,7 @@ export class Daemon implements NodeControl {
     if (this.#running !== running) return;
     const retryInMs = this.#retryTimer.schedule();
     this.#deps.log.info("disk failure, retrying later", { retryInMs });
+    this.#deps.onDiskFailure?.(error);
   }
 
   async #retry(): Promise<void> {

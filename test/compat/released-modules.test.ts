@@ -43,3 +43,12 @@ test("compat: a module with appended re-exports loads as a program's first impor
     await t.notThrowsAsync(promisify(execFile)(process.execPath, [`build/${module}.js`]), module);
   }
 });
+
+// Checked in the source, because importing a tool or a benchmark may run it.
+test("compat: rows for test helpers, tools and benchmarks name existing exports", (t) => {
+  const table = readFileSync("compat/moved.tsv", "utf8");
+  for (const [, module, name] of table.matchAll(/\t((?:test|tools|bench)\/\S+):(\w+)$/gm)) {
+    const declaration = new RegExp(`^export [a-z* ]+ ${name}\\b`, "m");
+    t.true(declaration.test(readFileSync(`${module}.ts`, "utf8")), `${module}:${name} is missing`);
+  }
+});

@@ -19,7 +19,7 @@ import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
 import { HostKernel } from "../../src/worker/network/kernel/host-kernel.ts";
-import { NodeNetworks } from "../../src/worker/network/node-networks.ts";
+import { NodeNetworks } from "../../src/worker/network/sync/node-networks.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import type { Host } from "./rig/host.ts";
 import type { Rig } from "./rig/rig.ts";

@@ -1,9 +1,13 @@
-import { OperationalError } from "../../../src/base/errors.ts";
 import { parseDotEnv as parse } from "../../../src/cli/compose/dotenv.ts";
 
-/** Returns the variables instead of a `Result`. Throws if the text is malformed. */
+/** As released, this never fails: values end with their line, and an unclosed quote is literal. */
 export function parseDotEnv(text: string): ReadonlyMap<string, string> {
-  const parsed = parse(text);
-  if (!parsed.ok) throw new OperationalError("invalidArgument", parsed.error);
-  return parsed.value;
+  return new Map(text.split(/\r?\n/).flatMap(parseLine));
+}
+
+function parseLine(line: string): readonly (readonly [string, string])[] {
+  const parsed = parse(line);
+  if (parsed.ok) return [...parsed.value];
+  const [, name, value = ""] = /^\s*(?:export\s+)?([A-Za-z_][\w.-]*)\s*=(.*)$/.exec(line) ?? [];
+  return name === undefined ? [] : [[name, value.replace(/\s#.*$/, "").trim()]];
 }

@@ -8,7 +8,7 @@ import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
 import { MeshProxy } from "../../worker/network/mesh-proxy.ts";
 import { NameServer } from "../../worker/network/dns/name-server.ts";
 import { nameserverProbe } from "../../worker/network/network-probe.ts";
-import { NodeNetworks } from "../../worker/network/node-networks.ts";
+import { NodeNetworks } from "../../worker/network/sync/node-networks.ts";
 import { ProxyProtocolMesh } from "../../worker/network/proxy-protocol-mesh.ts";
 import { realPrograms } from "../../worker/network/kernel/programs.ts";
 

@@ -19,6 +19,8 @@ export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
   readonly directory: StateDirectory;
   readonly engineKind: EngineKind;
+  /** Called when a disk failure stops the membership. The daemon retries regardless. */
+  readonly onDiskFailure?: (error: Error) => void;
   /** See `MemberDeps`. */
   readonly onEarlierTasksRejected?: (() => void) | undefined;
   /** Reason why this machine does not support overlay networks. */

@@ -8,7 +8,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import type { OverlayChange } from "../../../src/model/generated/types.ts";
 import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
-import { NodeNetworks } from "../../../src/worker/network/node-networks.ts";
+import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
 import { CONTAINER_TABLE, containerScript } from "../../../src/worker/overlay/container-rules.ts";
 import { meshScript, meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { wireGuardScript, wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";

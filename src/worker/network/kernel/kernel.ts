@@ -16,7 +16,7 @@ export interface Link {
   /** Free-form text that identifies the node that created the interface. */
   readonly alias: string;
   /** Addresses without prefix lengths. */
-  readonly addresses: readonly string[];
+  readonly addresses?: readonly string[];
   /**
    * True if the bridge has the sysctls that `configureBridge` sets. Undefined if they are
    * read-only.

@@ -16,7 +16,7 @@ export function bridgeSpec(plan: NetworkPlan, mtu: number): BridgeSpec {
 export function bridgeFaults(spec: BridgeSpec, link: Link | undefined): readonly string[] {
   const { name, mac, mtu, addresses } = spec;
   if (link?.kind !== "bridge") return [`bridge ${name} does not exist`];
-  const missing = addresses.filter((each) => !link.addresses.includes(bareAddress(each)));
+  const missing = addresses.filter((each) => link.addresses?.includes(bareAddress(each)) === false);
   return [
     ...(link.up ? [] : [`bridge ${name} is down`]),
     ...(link.mac === mac || mac === undefined ? [] : [`bridge ${name} has another MAC address`]),

@@ -149,7 +149,7 @@ function isOverlay(device: string): boolean {
   return OVERLAY_PREFIXES.some((prefix) => device.startsWith(prefix));
 }
 
-function ownAddresses({ name, addresses }: Link): readonly VitalAddress[] {
+function ownAddresses({ name, addresses = [] }: Link): readonly VitalAddress[] {
   return isOverlay(name) ? [] : withRole(`this node's address on ${name}`, addresses);
 }
 

@@ -1,11 +1,11 @@
-import type { Clock } from "../../system/clock.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
-import type { EngineNetworks } from "../engine/engine-networks.ts";
-import type { ProxiedPort } from "../overlay/balancers.ts";
-import type { NetworkPlan } from "../overlay/network-plan.ts";
-import type { Kernel } from "./kernel/kernel.ts";
-import type { Probe } from "./network-probe.ts";
+import type { Clock } from "../../../system/clock.ts";
+import type { Entropy } from "../../../system/entropy.ts";
+import type { Log } from "../../../system/log.ts";
+import type { EngineNetworks } from "../../engine/engine-networks.ts";
+import type { ProxiedPort } from "../../overlay/balancers.ts";
+import type { NetworkPlan } from "../../overlay/network-plan.ts";
+import type { Kernel } from "../kernel/kernel.ts";
+import type { Probe } from "../network-probe.ts";
 
 export interface NodeNetworksDeps {
   readonly kernel: Kernel;

@@ -1,8 +1,11 @@
 import test from "ava";
-import { makeOverlayPort } from "../../../src/model/generated/types.ts";
-import { CONTAINER_TABLE } from "../../../src/worker/overlay/container-rules.ts";
-import { meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
-import { wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
+import { makeOverlayPort } from "../../../../src/model/generated/types.ts";
+import { NodeNetworks } from "../../../../src/worker/network/sync/node-networks.ts";
+import { CONTAINER_TABLE } from "../../../../src/worker/overlay/container-rules.ts";
+import { meshTable } from "../../../../src/worker/overlay/mesh-rules.ts";
+import { wireGuardTable } from "../../../../src/worker/overlay/wireguard-plan.ts";
+import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../../sim/kernel.ts";
+import { forSeeds } from "../../../support/seeds.ts";
 import {
   LOCAL_NODE,
   Machine,
@@ -11,7 +14,7 @@ import {
   endpoint,
   network,
   service,
-} from "./machine.ts";
+} from "../machine.ts";
 
 test("NodeNetworks: applies the plan to the kernel, the engine and containers", async (t) => {
   const machine = new Machine();
