@@ -60,7 +60,7 @@ test("compat: a released kernel receives tuneBridge and its unchanged calls", as
     async tuneBridge(_name: string, mac: string | undefined): Promise<void> {
       this.#mac = mac;
     }
-    async lack(): Promise<string | undefined> {
+    async fingerprint(): Promise<string | undefined> {
       return this.#mac;
     }
   }
@@ -68,6 +68,6 @@ test("compat: a released kernel receives tuneBridge and its unchanged calls", as
   const { signal } = new AbortController();
   const mac = "02:00:00:00:00:01";
   await kernel.configureBridge({ name: "br0", mac, mtu: 1450, addresses: [] }, signal);
-  t.is(await kernel.lack(signal), mac);
+  t.is(await kernel.fingerprint("host", "table", signal), mac);
   t.deepEqual(await kernel.routes(signal), []);
 });

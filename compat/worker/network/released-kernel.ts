@@ -1,8 +1,10 @@
 import type { Kernel } from "../../../src/worker/network/kernel/kernel.ts";
 
-type AddedMethod = "routes" | "nameservers" | "removeAddresses" | "configureBridge";
+type AddedMethod =
+  "unsupportedReason" | "routes" | "nameservers" | "removeAddresses" | "configureBridge";
 
 export interface ReleasedKernel extends Omit<Kernel, AddedMethod> {
+  lack(signal: AbortSignal): Promise<string | undefined>;
   tuneBridge(name: string, mac: string | undefined, signal: AbortSignal): Promise<void>;
 }
 
@@ -14,6 +16,7 @@ export type WithReleasedKernel<Deps> = Omit<Deps, "kernel"> & {
 export function adaptKernel(kernel: Kernel | ReleasedKernel): Kernel {
   if ("configureBridge" in kernel) return kernel;
   const added: Pick<Kernel, AddedMethod> = {
+    unsupportedReason: (signal) => kernel.lack(signal),
     routes: () => Promise.resolve([]),
     nameservers: () => Promise.resolve([]),
     removeAddresses: () => Promise.resolve(),

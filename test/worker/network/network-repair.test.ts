@@ -1,5 +1,5 @@
 import test from "ava";
-import { NodeNetworks } from "../../../src/worker/network/node-networks.ts";
+import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
 import { CONTAINER_TABLE } from "../../../src/worker/overlay/container-rules.ts";
 import { meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";

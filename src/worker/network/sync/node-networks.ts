@@ -1,6 +1,5 @@
-import { messageOf } from "../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { messageOf } from "../../../base/errors.ts";
 import type { NetworkFinding, OverlayChange } from "../../../model/generated/types.ts";
 import type { Log } from "../../../system/log.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
@@ -8,16 +7,13 @@ import { Wake } from "../../../system/async/wake.ts";
 import type { StandaloneContainers, AttachedContainer } from "../../engine/engine-networks.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { proxiedPorts } from "../../overlay/balancers.ts";
-import { TUNNEL_PREFIX, type NetworkPlan } from "../../overlay/network-plan.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import { OverlayPlan, type PlanChange } from "../../overlay/overlay-plan.ts";
-import { wireGuardDevice } from "../../overlay/wireguard-plan.ts";
 import { ConntrackCleaner } from "./conntrack-cleaner.ts";
 import { ContainerFinder } from "./container-finder.ts";
 import { MeshSync } from "./mesh-sync.ts";
 import { PendingNames } from "../dns/pending-names.ts";
 import { checkNetwork } from "../network-check.ts";
-import { dropNetwork, syncNetwork, type SyncDeps, type HostState } from "./network-sync.ts";
 import type { DnsClient } from "../dns/name-server.ts";
 import type { NodeNetworksDeps } from "./node-networks-deps.ts";
 import { PendingChanges } from "./pending-changes.ts";
@@ -26,7 +22,7 @@ import { RulesSync } from "./rules-sync.ts";
 import { SubnetGuard } from "./subnet-guard.ts";
 import { Condition } from "../../../system/async/condition.ts";
 import { WireGuardSync, type Encryption } from "./wireguard-sync.ts";
-import { LinkSync } from "./sync/link-sync.ts";
+import { LinkSync } from "./link-sync.ts";
 
 /** The latest network version applied on this node. */
 export interface AppliedState {
