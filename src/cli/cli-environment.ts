@@ -48,5 +48,5 @@ export interface CliEnvironment {
   /** Shows `prompt` and reads one line. Present only if stdin and stderr are terminals. */
   ask?(prompt: string): Promise<string>;
   /** Runs a program from PATH with `input` on stdin. Rejects if it cannot be started. */
-  runProgram(program: string, args: readonly string[], input: string): Promise<ProgramResult>;
+  runProgram?(program: string, args: readonly string[], input: string): Promise<ProgramResult>;
 }
