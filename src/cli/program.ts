@@ -3,7 +3,7 @@ import type { CliEnvironment } from "./cli-environment.ts";
 import { findCommand } from "./commands/entries.ts";
 import { EXIT, exitCodeOf } from "./exit.ts";
 import { safeOutput, wrapForTerminal } from "./format/terminal-text.ts";
-import { PROGRAM, runCommand } from "./run-command.ts";
+import { PROGRAM, runCommand } from "./commands/run-command.ts";
 
 /** Runs one command line and returns the exit code. */
 export async function runSkein(

@@ -3,7 +3,7 @@ import { SKEIN_VERSION } from "../../base/version.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 import { DEFAULT_HOST } from "../client/host.ts";
 import type { CommandGroup } from "../command.ts";
-import { PROGRAM, runCommand } from "../run-command.ts";
+import { PROGRAM, runCommand } from "./run-command.ts";
 import { runSubcommand, type GlobalOptions, type ParentCommand } from "./command-tree.ts";
 import { ENTRIES, SERVICE_SHORTCUTS, type Entry } from "./entries.ts";
 import { service } from "./service/service.ts";

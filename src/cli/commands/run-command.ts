@@ -1,8 +1,8 @@
-import type { CliEnvironment } from "./cli-environment.ts";
-import { connect } from "./client/connect.ts";
-import type { CommandDefinition } from "./command.ts";
-import type { GlobalOptions } from "./commands/command-tree.ts";
-import { ExitError } from "./exit.ts";
+import type { CliEnvironment } from "../cli-environment.ts";
+import { connect } from "../client/connect.ts";
+import type { CommandDefinition } from "../command.ts";
+import type { GlobalOptions } from "./command-tree.ts";
+import { ExitError } from "../exit.ts";
 
 export const PROGRAM = "skein";
 
@@ -14,12 +14,12 @@ export async function runCommand(
 ): Promise<void> {
   const prepared = definition.prepare(line);
   if (!prepared.ok) {
-    const { usageHint } = await import("./commands/command-tree.ts");
+    const { usageHint } = await import("./command-tree.ts");
     const { message, exitCode } = prepared.error;
     throw new ExitError(`${message(path)}\n\n${usageHint(path, definition)}`, exitCode);
   }
   if (prepared.value === undefined) {
-    const { commandHelp } = await import("./commands/command-tree.ts");
+    const { commandHelp } = await import("./command-tree.ts");
     cli.stdout.write(commandHelp(path, definition, cli.stdout));
     return;
   }
@@ -28,7 +28,7 @@ export async function runCommand(
     await prepared.value({ ...cli, program: PROGRAM, client });
   } catch (error) {
     if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
-    const { withNextCommand } = await import("./commands/advice/next-command.ts");
+    const { withNextCommand } = await import("./advice/next-command.ts");
     throw withNextCommand(error, path, client.host);
   } finally {
     client.close();
