@@ -15,18 +15,20 @@ export class InvalidTextError extends OperationalError {}
 export function decodeText(bytes: Uint8Array, file: string): string {
   const [, , encoding = "utf-8"] =
     BYTE_ORDER_MARKS.find(([first, second]) => bytes[0] === first && bytes[1] === second) ?? [];
-  const invalid = (line: number, cause?: unknown): InvalidTextError => {
-    const message = `${file}: line ${line} is not valid UTF-8: save the file as UTF-8`;
-    return new InvalidTextError("invalidArgument", message, { cause });
-  };
   let text: string;
   try {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (cause) {
-    throw invalid(lineOf("\uFFFD", new TextDecoder(encoding).decode(bytes)), cause);
+    const line = linesUpTo("\uFFFD", new TextDecoder(encoding).decode(bytes)).length;
+    const message = `${file}: line ${line} is not valid UTF-8: save the file as UTF-8`;
+    throw new InvalidTextError("invalidArgument", message, { cause });
   }
   // UTF-32, or UTF-16 without a mark, which PowerShell's `>>` also appends to UTF-8 files.
-  if (text.includes("\0")) throw invalid(lineOf("\0", text));
+  if (text.includes("\0")) {
+    const lines = linesUpTo("\0", text);
+    const message = `${file}:${lines.length}:${lines.at(-1)?.length ?? 1}: found a NUL byte, as in binary or UTF-16 data: save the file as UTF-8`;
+    throw new InvalidTextError("invalidArgument", message);
+  }
   // `copy` on Windows appends Ctrl-Z.
   return (text.endsWith("\x1A") ? text.slice(0, -1) : text)
     .replaceAll("\r\r\n", "\r\n") // Converted to CRLF twice.
@@ -34,6 +36,6 @@ export function decodeText(bytes: Uint8Array, file: string): string {
     .replace(/^\uFEFF/gm, ""); // Concatenated files.
 }
 
-function lineOf(character: string, text: string): number {
-  return text.slice(0, text.indexOf(character) + 1).split("\n").length;
+function linesUpTo(character: string, text: string): readonly string[] {
+  return text.slice(0, text.indexOf(character) + 1).split("\n");
 }

@@ -1,11 +1,13 @@
 import { errorCodeOf } from "../../base/errors.ts";
-import type { StackProblem } from "../../model/generated/types.ts";
+import type { ServiceSpec, StackProblem } from "../../model/generated/types.ts";
 import { StacksService } from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import { SPECS } from "../http/body-limits.ts";
 import { list, type ApiRoute } from "../http/request.ts";
 import { specOf, type NetworkCreateRequest } from "../json/network-resource-json.ts";
+import { largestField } from "../json/codec/largest-field.ts";
+import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { stackChanges, stackProblem } from "../json/stack-check-json.ts";
 import { checkAddresses } from "../networks/ipam-check.ts";
 import { isSwarmScoped } from "../networks/networks.ts";
@@ -23,7 +25,10 @@ export function checkStackRoute(control: ControlCall): ApiRoute {
       try {
         const check = { ...changes, networks: changes.networks.map(specOf) };
         const { problems } = await control(StacksService.Check, check, request.signal);
-        return list(stackProblem, problems);
+        return list(
+          stackProblem,
+          problems.map((each) => withLargestField(each, changes.services)),
+        );
       } catch (cause) {
         if (!(cause instanceof ApiError) || errorCodeOf(cause.cause) !== "unimplemented")
           throw cause;
@@ -34,6 +39,13 @@ export function checkStackRoute(control: ControlCall): ApiRoute {
       }
     },
   };
+}
+
+function withLargestField(problem: StackProblem, services: readonly ServiceSpec[]): StackProblem {
+  const spec = services.find(({ annotations }) => annotations?.name === problem.name);
+  if (problem.field !== "size" || !spec) return problem;
+  const field = largestField(serviceSpec.write(spec));
+  return { ...problem, message: `${problem.message}. The largest field is ${field}` };
 }
 
 /** Runs the checks that precede the call to the leader when a network is created. */

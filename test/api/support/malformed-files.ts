@@ -28,7 +28,11 @@ export const MALFORMED_FILES: readonly MalformedFile[] = [
   { command: CONFIG, content: "x".repeat(10 * MIB), names: /at most 2097152 bytes/ },
   { command: STACK, content: "\0\u0001".repeat(1000), names: /:1:1: / },
   { command: STACK, content: "[".repeat(100_000), names: /100 levels/ },
-  { command: STACK, content: `x-bomb:\n${aliases.join("")}`, names: /aliases repeat each other/ },
+  {
+    command: STACK,
+    content: `x-bomb:\n${aliases.join("")}`,
+    names: /alias expansion exceeds the limit/,
+  },
   { command: STACK, content: services("    replicas: 3\n"), names: /replicas/ },
   {
     command: STACK,

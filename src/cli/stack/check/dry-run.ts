@@ -26,6 +26,7 @@ interface Deployment {
 /** Compose keys and remedy for each field that the daemon reports. */
 const FIELDS: Readonly<Record<string, readonly [keys: readonly string[], remedy: string]>> = {
   name: [["name"], "rename it, or remove the existing one"],
+  size: [[], "move large values into configs"],
   ports: [["ports"], "publish another port, or free this one first"],
   mode: [["deploy", "mode"], "remove the service first with skein service rm"],
   replicas: [["deploy", "replicas"], "use fewer replicas"],

@@ -1,4 +1,5 @@
 import test from "ava";
+import { MALFORMED_FILES } from "../../../api/support/malformed-files.ts";
 import { skein } from "../../run-in-process.ts";
 import { DEPLOY, SwarmFixture } from "./swarm-fixture.ts";
 
@@ -138,4 +139,19 @@ test("stack deploy: warns and continues if the stack is too large for a dry run"
   t.is(code, 0, stderr);
   t.regex(stderr, /the stack is too large/);
   t.is(many.headers["skein-reason"], "tooLarge");
+});
+
+test("stack deploy: rejects binary and oversized files, and changes nothing", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const before = await swarm.objects();
+  for (const { command, content, names } of MALFORMED_FILES) {
+    if (command[0] !== "stack") continue;
+    const { code, stderr } = await swarm.run([...DEPLOY, "-c", "-", "zz"], {
+      input: content.toString(),
+    });
+
+    t.is(code, 1);
+    t.regex(stderr, names);
+  }
+  t.deepEqual(await swarm.objects(), before);
 });

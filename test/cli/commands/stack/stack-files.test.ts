@@ -261,7 +261,9 @@ test("decodeText: rejects stack files in a code page, or with UTF-16 appended", 
       Buffer.from(text, "latin1"),
       Buffer.concat([Buffer.from(text), utf16("E=e")]),
     ]) {
-      t.throws(() => decodeText(bytes, "f"), { message: /^f: line \d .*save the file as UTF-8/ });
+      t.throws(() => decodeText(bytes, "f"), {
+        message: /^f:(?: line \d|\d:2:) .*save the file as UTF-8/,
+      });
     }
   }
 });
