@@ -14,9 +14,9 @@ test.serial(
 
 test.serial("raft: the same seed produces the same run", async (t) => {
   const run = async (seed: number): Promise<string> => {
-    const world = new NodeSim(seed);
-    await world.run(new SimRun({ seed, steps: 300 }));
-    return world.sim.trace.fingerprint;
+    const cluster = new NodeSim(seed);
+    await cluster.run(new SimRun({ seed, steps: 300 }));
+    return cluster.sim.trace.fingerprint;
   };
   t.is(await run(3), await run(3));
   t.not(await run(3), await run(4));

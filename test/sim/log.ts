@@ -57,12 +57,12 @@ export class SimLogBook {
 
 /** The log of one process. */
 export class SimLog implements Log {
-  readonly #book: SimLogBook;
+  readonly #sink: SimLogBook;
   readonly #source: string;
   readonly #fields: LogFields;
 
   constructor(book: SimLogBook, source: string, fields: LogFields) {
-    this.#book = book;
+    this.#sink = book;
     this.#source = source;
     this.#fields = fields;
   }
@@ -84,11 +84,11 @@ export class SimLog implements Log {
   }
 
   child(component: string, fields?: LogFields): Log {
-    return new SimLog(this.#book, `${this.#source} ${component}`, { ...this.#fields, ...fields });
+    return new SimLog(this.#sink, `${this.#source} ${component}`, { ...this.#fields, ...fields });
   }
 
   #add(level: LogLevel, message: string, fields?: LogFields): void {
-    this.#book.add(this.#source, level, message, { ...this.#fields, ...fields });
+    this.#sink.add(this.#source, level, message, { ...this.#fields, ...fields });
   }
 }
 

@@ -9,7 +9,7 @@ import { backedNetwork } from "./backed-network.ts";
 
 /** Marks an engine network that backs a swarm network. The value is the swarm network's id. */
 const SWARM_NETWORK_LABEL = "io.skein.network";
-/** Service requests must not hang with the engine. */
+/** Keeps an unresponsive engine from blocking service requests. */
 const ID_LOOKUP_TIMEOUT_MS = 2_000;
 
 export type TaskSource = Pick<NodeControl, "assignedTasks">;

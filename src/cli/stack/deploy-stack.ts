@@ -226,8 +226,8 @@ function withImageOf(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
 /** Avoids restarts: keeps the ForceUpdate counter, and the stored spelling of an unchanged container. */
 function keepTasks(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   const { ForceUpdate: force = 0, ContainerSpec: container } = current.TaskTemplate;
-  const kept = container && hasSameContainer(spec, current) && { ContainerSpec: container };
-  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...kept, ForceUpdate: force } };
+  const unchanged = container && hasSameContainer(spec, current) && { ContainerSpec: container };
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...unchanged, ForceUpdate: force } };
 }
 
 async function removeOld(

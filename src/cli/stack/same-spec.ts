@@ -58,7 +58,7 @@ function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, st
       RestartPolicy: restart && {
         ...restart,
         Condition: restart.Condition ?? "any",
-        // Zero differs from the default delay.
+        // Compared as text, so that a zero delay is not treated as unset.
         Delay: restart.Delay?.toString(),
       },
     },

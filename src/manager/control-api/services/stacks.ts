@@ -82,7 +82,7 @@ function applyStack(
       tx.create("config", makeConfig({ id: name, spec }));
     }),
   ];
-  // Services would only report that these objects are missing.
+  // Skip the services: their checks would report the rejected objects again, as missing.
   if (problems.length > 0) return problems;
   return request.services.flatMap((spec) => applyService(tx, withNetworkIds(tx, spec), nowMs));
 }
