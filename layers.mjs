@@ -15,6 +15,7 @@ export const PURE = {
   "manager/validation": ["base", "model", "manager/store"],
   "worker/task": ["base", "model"],
   "worker/overlay": ["base", "model"],
+  "worker/diagnosis": [],
   "gossip/core": ["base", "model"],
   "cli/notation": ["base"],
   "cli/compose": ["base", "cli/notation"],
@@ -61,7 +62,14 @@ export const SHELL = {
     "manager/validation",
   ],
   "worker/engine": ["base", "model", "system", "worker/overlay"],
-  "worker/network": ["base", "model", "system", "worker/overlay", "worker/engine"],
+  "worker/network": [
+    "base",
+    "model",
+    "system",
+    "worker/overlay",
+    "worker/diagnosis",
+    "worker/engine",
+  ],
   "worker/agent": [
     "base",
     "model",

@@ -26,6 +26,8 @@ export interface NodeStatus {
   readonly error: string;
   /** Non-fatal problem, shown by `docker info`. */
   readonly warning?: string;
+  /** Names the program or kernel feature that overlay networks lack on this host. */
+  readonly networkWarning?: string;
   readonly remoteManagers: readonly { readonly nodeId: string; readonly address: string }[];
 }
 

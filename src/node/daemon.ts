@@ -19,6 +19,7 @@ import { parseUnlockKey } from "../system/unlock-key.ts";
 import { initAddresses } from "./addresses.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
 import { ENGINE_MISSING_HINT, engineMissingMessage } from "./engine/engine-choice.ts";
+import { withNetworkWarning } from "./engine/host-networks.ts";
 import { ChangeFeed } from "./manager/change-feed.ts";
 import {
   checkManagersDown,
@@ -120,7 +121,7 @@ export class Daemon implements NodeControl {
   }
 
   status(): NodeStatus {
-    const status = phaseStatus(this.#phase, this.#lastError);
+    const status = withNetworkWarning(phaseStatus(this.#phase, this.#lastError), this.#deps);
     if (this.#running?.member.isEngineMissing !== true) return status;
     return { ...status, warning: this.#engineWarning() };
   }

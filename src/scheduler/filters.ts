@@ -10,7 +10,7 @@ import { countOf } from "./figures.ts";
 import type { Filter } from "./filter.ts";
 import { hostPorts, type NodeInfo } from "./node-info.ts";
 import { nearestByResources } from "./nearest.ts";
-import { missingPlugin } from "./plugins.ts";
+import { describeMissingPlugins, missingPlugin } from "./plugins.ts";
 
 /** True if the node accepts new tasks. */
 export function isReady({ status, spec }: Node): boolean {
@@ -67,10 +67,11 @@ const plugins: Filter = (task) => {
       changesWithTasks: false,
       admits: ({ node }) => missing(node) === undefined,
       explain: (count) => `missing plugin on ${countOf(count, "node")}`,
-      detail: (nodes) => {
-        const names = new Set(nodes.flatMap(({ node }) => missing(node) ?? []));
-        return [...names].sort().join(", ");
-      },
+      detail: (nodes) =>
+        describeMissingPlugins(
+          nodes.map(({ node }) => node),
+          missing,
+        ),
     }
   );
 };

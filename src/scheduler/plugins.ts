@@ -6,6 +6,13 @@ import {
 } from "../model/generated/types.ts";
 import { isEncrypted } from "../model/overlay-options.ts";
 import { canEncrypt } from "../model/labels/wireguard-keys.ts";
+import { unsupportedNetworkReason } from "../model/labels/network-support.ts";
+
+const OVERLAY = "network overlay";
+const ENCRYPTION = "network encryption";
+/** These limits keep the message short: it is stored in every pending task. */
+const MAX_REASONS = 3;
+const MAX_REASON_LENGTH = 300;
 
 interface Plugin {
   readonly type: "Volume" | "Network" | "Log";
@@ -27,8 +34,35 @@ export function missingPlugin(task: Task): ((node: Node) => string | undefined) 
     if (installed === undefined) return undefined;
     const missing = required.find((plugin) => !hasPlugin(installed, plugin));
     if (missing !== undefined) return `${missing.type.toLowerCase()} ${missing.name}`;
-    return encrypted && !canEncrypt(node) ? "network encryption" : undefined;
+    return encrypted && !canEncrypt(node) ? ENCRYPTION : undefined;
   };
+}
+
+/** Lists the missing plugins, with the causes and fixes that the nodes report. */
+export function describeMissingPlugins(
+  nodes: readonly Node[],
+  missing: (node: Node) => string | undefined,
+): string {
+  const names = new Set<string>();
+  const hostsByReason = new Map<string, string[]>();
+  for (const node of nodes) {
+    const name = missing(node);
+    if (name !== undefined) names.add(name);
+    if (name !== OVERLAY && name !== ENCRYPTION) continue;
+    const reason = unsupportedNetworkReason(node, name === ENCRYPTION);
+    if (reason === undefined) continue;
+    const hosts = hostsByReason.get(reason) ?? [];
+    const hostname = node.description?.hostname ?? "";
+    hosts.push(hostname === "" ? node.id : hostname);
+    hostsByReason.set(reason, hosts);
+  }
+  const reasons = [...hostsByReason].map(([reason, hosts]) => {
+    const others = hosts.length > 1 ? ` and ${hosts.length - 1} more` : "";
+    return `${hosts.sort()[0] ?? ""}${others}: ${reason.slice(0, MAX_REASON_LENGTH)}`;
+  });
+  const list = [...names].sort().join(", ");
+  if (reasons.length === 0) return list;
+  return `${list} (${reasons.sort().slice(0, MAX_REASONS).join("; ")})`;
 }
 
 function hasPlugin(installed: readonly PluginDescription[], { type, name }: Plugin): boolean {

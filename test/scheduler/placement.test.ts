@@ -168,6 +168,20 @@ test("plugins: an encrypted network requires a WireGuard key or a Docker Engine 
   ]);
 });
 
+test("plugins: the explanation groups nodes by their reported reason and lists at most three", (t) => {
+  const nodes = ["no nft", "no ip", "no nft", "no vxlan", "no veth"].map((reason, index): Node => {
+    const one = withPlugins(`n${index}`);
+    const engine = makeEngineDescription({ labels: { "io.skein.networks.missing": reason } });
+    return { ...one, description: { ...one.description!, hostname: `h${index}`, engine } };
+  });
+  const network = makeNetwork({ driverState: makeDriver({ name: "overlay" }) });
+  const pending = { ...task("t1"), networks: [makeNetworkAttachment({ network })] };
+  t.is(
+    schedule(nodes.toReversed(), [pending]).misfits[0]?.explanation,
+    "no suitable node (missing plugin on 5 nodes): network overlay (h0 and 1 more: no nft; h1: no ip; h3: no vxlan)",
+  );
+});
+
 test("plugins: a node without an engine description passes the filter", (t) => {
   t.is(assignments(schedule([node("n1")], [taskWithSpec({ container: volume("nfs") })])), "t1@n1");
 });

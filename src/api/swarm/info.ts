@@ -49,6 +49,10 @@ async function swarmSection(
     NodeID: nodeId,
     Addr: address,
   }));
+  const warnings = [
+    ...[status.warning, status.networkWarning].flatMap((text) => (text ? `WARNING: ${text}` : [])),
+    ...asArray(cluster["Warnings"]),
+  ];
   return {
     NodeID: status.nodeId,
     NodeAddr: status.nodeAddress,
@@ -56,8 +60,8 @@ async function swarmSection(
     ControlAvailable: status.controlAvailable,
     Error: status.error,
     RemoteManagers: managers.length === 0 ? null : managers,
-    ...(status.warning !== undefined && { Warnings: [`WARNING: ${status.warning}`] }),
     ...cluster,
+    ...(warnings.length > 0 && { Warnings: warnings }),
   };
 }
 

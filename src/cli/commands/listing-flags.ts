@@ -27,7 +27,7 @@ interface TaskListingFlags {
 }
 
 export function printTasks(
-  { stdout, clock }: CommandContext,
+  { stdout, stderr, clock }: CommandContext,
   tasks: readonly NamedTask[],
   { quiet = false, format, noTrunc = false }: TaskListingFlags,
 ): void {
@@ -39,4 +39,14 @@ export function printTasks(
     indentHistory: isTable,
   });
   printListing(stdout, rows, TASK_STYLE, quiet ? "{{.ID}}" : format);
+  if (!isTable || quiet || noTrunc) return;
+  for (const error of missingPluginErrors(sorted)) stderr.write(`Pending: ${error}\n`);
+}
+
+/** The ERROR column truncates these before the fix. "missing plugin" is SwarmKit's text. */
+function missingPluginErrors(tasks: readonly NamedTask[]): ReadonlySet<string> {
+  const errors = tasks
+    .filter(({ task }) => task.Status.State === "pending" && task.DesiredState !== "shutdown")
+    .map(({ task }) => task.Status.Err ?? "");
+  return new Set(errors.filter((error) => error.includes("missing plugin")));
 }

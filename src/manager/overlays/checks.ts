@@ -25,6 +25,8 @@ interface Check {
 export interface CheckTarget {
   readonly nodeId: string;
   readonly tells: boolean;
+  /** Reason why the node cannot join the network. Reported instead of running the check there. */
+  readonly unsupportedReason?: string | undefined;
 }
 
 /** Collects the nodes' findings for network checks in progress. */
@@ -51,7 +53,10 @@ export class Checks {
     const id = String(++this.#count);
     const request = makeOverlayCheck({ id, networkId });
     const nodeIds = new Set(
-      targets.map(({ nodeId }) => nodeId).filter((nodeId) => send(nodeId, request)),
+      targets
+        .filter(({ unsupportedReason }) => unsupportedReason === undefined)
+        .map(({ nodeId }) => nodeId)
+        .filter((nodeId) => send(nodeId, request)),
     );
     const check: Check = { nodeIds, findings: new Map(), wake: new Wake() };
     this.#open.set(id, check);
@@ -69,7 +74,11 @@ export class Checks {
       this.#open.delete(id);
     }
     return makeCheckNetworkResponse({
-      nodes: targets.map(({ nodeId, tells }) => {
+      nodes: targets.map(({ nodeId, tells, unsupportedReason: detail }) => {
+        if (detail !== undefined) {
+          const finding = makeNetworkFinding({ kind: "network", subject: networkId, detail });
+          return makeNodeFindings({ nodeId, findings: [finding] });
+        }
         const fallback = tells
           ? noResponseFinding(networkId, nodeIds.has(nodeId))
           : dockerEngineFinding(networkId);

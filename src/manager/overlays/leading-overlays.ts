@@ -1,5 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
+import { unsupportedNetworkReason } from "../../model/labels/network-support.ts";
+import { isEncrypted } from "../../model/overlay-options.ts";
 import {
   NodeStatus_State,
   type CheckNetworkResponse,
@@ -10,9 +12,9 @@ import {
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
-import type { Change, ChangeOf, Commit, Store } from "../store/store.ts";
+import type { Change, ChangeOf, Commit, ReadTx, Store } from "../store/store.ts";
 import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.ts";
-import { Checks } from "./checks.ts";
+import { Checks, type CheckTarget } from "./checks.ts";
 import { isServing } from "../assignment/describe-networks.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
@@ -108,17 +110,27 @@ export class LeadingOverlays {
     if (this.#checks.isFull) {
       throw new OperationalError("resourceExhausted", "Too many network checks are in progress");
     }
-    const nodeIds = [...this.#usage.on(networkId).nodes].toSorted();
-    const targets = this.#store.view((tx) =>
-      nodeIds.flatMap((nodeId) => {
-        const node = tx.nodes.get(nodeId);
-        if (!node || !this.#usage.activeNetworksOf(node).has(networkId)) return [];
-        return { nodeId, tells: !isDockerEngine(node) };
-      }),
-    );
+    const targets = this.#store.view((tx) => this.#checkTargets(tx, networkId));
     const send = (nodeId: string, check: OverlayCheck): boolean =>
       this.#watches.get(nodeId)?.watcher.requestCheck(check) === true;
     return this.#checks.run(networkId, targets, send, signal);
+  }
+
+  #checkTargets(tx: ReadTx, networkId: string): readonly CheckTarget[] {
+    const { nodes, services } = this.#usage.on(networkId);
+    const attached = [...nodes].toSorted().flatMap((nodeId) => {
+      const node = tx.nodes.get(nodeId);
+      if (!node || !this.#usage.activeNetworksOf(node).has(networkId)) return [];
+      const unsupportedReason = unsupportedNetworkReason(node, false);
+      return { nodeId, tells: !isDockerEngine(node), unsupportedReason };
+    });
+    if (attached.length > 0 || services.size === 0) return attached;
+    // No task has been placed. Report the nodes that cannot run one, instead of an empty result.
+    const encrypted = isEncrypted(tx.networks.get(networkId)?.driverState);
+    return [...tx.nodes.all()].flatMap((node) => {
+      const unsupportedReason = unsupportedNetworkReason(node, encrypted);
+      return unsupportedReason ? { nodeId: node.id, tells: true, unsupportedReason } : [];
+    });
   }
 
   onChecked(nodeId: string, checkId: string, findings: readonly NetworkFinding[]): void {

@@ -14,6 +14,7 @@ import { ProcessEngine } from "../../worker/engine/process.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../../model/labels/engine-kind.ts";
+import { NO_NETWORKS_LABEL } from "../../model/labels/network-support.ts";
 import { REMOTE_CONTAINERS_LABEL } from "../../model/labels/remote-containers.ts";
 import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../../model/labels/wireguard-keys.ts";
 import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
@@ -41,8 +42,7 @@ export function openEngine(
   return new ProcessEngine({ ...deps, directory, memoryDirectory });
 }
 
-/** Engine label with the reason why a node does not support overlay networks. */
-export const NO_NETWORKS_LABEL = "io.skein.networks.missing";
+export { NO_NETWORKS_LABEL };
 
 export interface NetworkSupport {
   /** Reason why overlay networks are unsupported. */

@@ -1,3 +1,4 @@
+import type { NodeStatus } from "../../api/node-control.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
@@ -31,6 +32,16 @@ export async function checkOverlaySupport(
 ): Promise<string | undefined> {
   if (kind === "process") return PROCESS_ENGINE_REASON;
   return new HostKernel(realPrograms(clock)).unsupportedReason(signal);
+}
+
+/** The process engine gets no warning: it never has overlay networks. */
+export function withNetworkWarning(
+  status: NodeStatus,
+  host: { readonly engineKind: "docker" | "process"; readonly networkLack?: string | undefined },
+): NodeStatus {
+  if (host.engineKind === "process" || host.networkLack === undefined) return status;
+  const networkWarning = `no overlay networks or routing mesh on this node: ${host.networkLack}`;
+  return { ...status, networkWarning };
 }
 
 /** Returns undefined if the engine does not support networks. */

@@ -85,11 +85,13 @@ function updateText(
   ];
 }
 
-/** Groups unassigned tasks by reason, most common first. */
+/** Groups unscheduled tasks by reason, most common first. */
 function waitingText(tasks: readonly Task[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const task of tasks) {
-    if (!isWanted(task) || !isUnassigned(task)) continue;
+    // A global task already has its node while it is pending.
+    const isWaiting = isUnassigned(task) || stateOf(task) === TaskState.PENDING;
+    if (!isWanted(task) || !isWaiting) continue;
     const reason = task.status?.err ?? "";
     if (reason !== "") counts.set(reason, (counts.get(reason) ?? 0) + 1);
   }

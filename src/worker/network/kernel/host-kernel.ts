@@ -1,10 +1,12 @@
 import { getuid } from "node:process";
-import { OperationalError, messageOf } from "../../../base/errors.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import { OVERLAY_PROGRAMS } from "../../diagnosis/packages.ts";
 import { JsonView } from "../../engine/json-view.ts";
 import { bareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import { BRIDGE_PREFIX } from "../../overlay/network-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import { parseRoutes } from "./host-routes.ts";
+import { checkKernel, checkPrograms } from "./host-support.ts";
 import { HostWireGuard } from "./host-wireguard.ts";
 import type {
   BridgeSpec,
@@ -17,7 +19,7 @@ import type {
 } from "./kernel.ts";
 import { readNameservers } from "../dns/nameservers.ts";
 import { outputOf, type Run } from "./programs.ts";
-import { HostRules, PROBE } from "./host-rules.ts";
+import { HostRules } from "./host-rules.ts";
 
 /**
  * With systemd-resolved, the first file lists only 127.0.0.53 and the second lists the real
@@ -48,22 +50,10 @@ export class HostKernel implements Kernel {
 
   async unsupportedReason(signal: AbortSignal): Promise<string | undefined> {
     if (getuid?.() !== 0) return "skeind does not run as root";
-    for (const program of ["ip", "bridge", "nft", "nsenter"]) {
-      try {
-        await this.#output([program, program === "nft" ? "--version" : "-V"], signal);
-      } catch (error) {
-        signal.throwIfAborted();
-        const remedy = "install iproute2, nftables and util-linux";
-        return `the program ${program} does not run (${messageOf(error)}): ${remedy}`;
-      }
-    }
-    try {
-      await this.runRules("host", PROBE, signal);
-    } catch (error) {
-      signal.throwIfAborted();
-      return `nftables cannot translate addresses here: ${messageOf(error)}`;
-    }
-    return undefined;
+    const reason =
+      (await checkPrograms(this.#run, OVERLAY_PROGRAMS, signal)) ??
+      (await checkKernel(this.#run, signal));
+    return reason === undefined ? undefined : `${reason}, then restart skeind`;
   }
 
   async links(signal: AbortSignal): Promise<readonly Link[]> {

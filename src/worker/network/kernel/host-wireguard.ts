@@ -4,6 +4,7 @@ import { isWireGuardKey } from "../../../model/labels/wireguard-keys.ts";
 import { JsonView } from "../../engine/json-view.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
+import { checkPrograms } from "./host-support.ts";
 import type { WireGuard, WireGuardState, WireGuardSpec } from "./kernel.ts";
 import { outputOf, type ProgramResult, type Run } from "./programs.ts";
 
@@ -43,12 +44,8 @@ export class HostWireGuard implements WireGuard {
   }
 
   async lack(signal: AbortSignal): Promise<string | undefined> {
-    try {
-      await outputOf(this.#run, ["wg", "--version"], "", signal);
-    } catch (error) {
-      signal.throwIfAborted();
-      return `the program wg does not run (${messageOf(error)}): install wireguard-tools`;
-    }
+    const missing = await checkPrograms(this.#run, ["wg"], signal);
+    if (missing !== undefined) return `${missing}, then restart skeind`;
     if ((await this.#run(["test", "-d", "/proc/sys/net/ipv6"], "", signal)).code !== 0) {
       return "the kernel has no IPv6, which nodes use within WireGuard";
     }
@@ -112,7 +109,7 @@ export class HostWireGuard implements WireGuard {
   async #startUserspace(device: string, reason: string, signal: AbortSignal): Promise<void> {
     const started = await this.#run(["sh", "-c", START_USERSPACE, device], "", signal);
     if (started.code === 0) return;
-    const remedy = `load the kernel module wireguard, or install ${USERSPACE_PROGRAM}`;
+    const remedy = `run 'modprobe wireguard', or install ${USERSPACE_PROGRAM}`;
     const problem = started.code === 127 ? "is not installed" : "does not run here";
     throw new OperationalError(
       "unimplemented",
