@@ -70,6 +70,14 @@ export const SHELL = {
     "worker/diagnosis",
     "worker/engine",
   ],
+  "worker/doctor": [
+    "base",
+    "system",
+    "system/real",
+    "worker/diagnosis",
+    "worker/engine",
+    "worker/network",
+  ],
   "worker/agent": [
     "base",
     "model",
@@ -83,7 +91,16 @@ export const SHELL = {
   gossip: ["base", "model", "system", "wire", "gossip/core"],
   node: ["*"],
   api: ["base", "model", "system", "wire", "api/json"],
-  cli: ["base", "model", "api/json", "manager/validation", "cli/notation", "cli/compose"],
+  cli: [
+    "base",
+    "model",
+    "api/json",
+    "manager/validation",
+    "worker/diagnosis",
+    "worker/doctor",
+    "cli/notation",
+    "cli/compose",
+  ],
 };
 
 /** The only layers that may import Node.js built-ins and npm packages. */
@@ -93,6 +110,7 @@ export const EDGE = [
   "rpc",
   "worker/engine",
   "worker/network",
+  "worker/doctor",
   "node",
   "api",
   "cli",

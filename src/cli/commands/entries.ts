@@ -43,6 +43,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./swarm/leave.ts")).leave,
   },
   {
+    name: "doctor",
+    summary: "Check that this host is ready to join a swarm",
+    heading: START,
+    load: async () => (await import("./operations/doctor.ts")).doctor,
+  },
+  {
     name: "service",
     summary: "Create, change, scale and watch services",
     heading: RUN,

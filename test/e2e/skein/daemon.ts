@@ -39,12 +39,13 @@ export class Daemon {
     return this.#process?.pid ?? 0;
   }
 
-  /** Starts the daemon and waits until its API answers. */
-  async start(): Promise<void> {
+  /** Starts the daemon and waits until its API answers. `wrapper` must exec its arguments. */
+  async start(wrapper: readonly string[] = []): Promise<void> {
     await mkdir(this.host.directory, { recursive: true });
     const log = openSync(this.logFile, "a");
     this.#process = await this.host.spawn(
       [
+        ...wrapper,
         ...["nice", "-n", String(this.#niceness), process.execPath],
         ...["--enable-source-maps", SKEIND, "--state-dir", this.stateDirectory],
         ...["--host", `unix://${this.socket}`, "--hostname", this.name],

@@ -1,0 +1,65 @@
+/** Results of probing a host. */
+export interface HostFacts {
+  /** Undefined if no daemon answers on this host. */
+  readonly daemon: DaemonFacts | undefined;
+  readonly engine: EngineFacts;
+  readonly network: NetworkFacts;
+  readonly ports: readonly PortFacts[];
+  /** Undefined on hosts without systemd. */
+  readonly isClockSynchronized: boolean | undefined;
+  /** The interface toward the manager, or that of the default route. */
+  readonly uplink: { readonly name: string; readonly mtu: number } | undefined;
+  readonly disks: readonly DiskFacts[];
+  readonly manager: ManagerFacts | undefined;
+}
+
+export interface ProbeFailure {
+  /** A system error code such as `ECONNREFUSED`, or a message. */
+  readonly error: string;
+}
+
+export interface DaemonFacts {
+  /** Undefined outside a swarm. */
+  readonly role: "manager" | "worker" | undefined;
+  readonly usesProcessEngine: boolean;
+  readonly error: string;
+  readonly warnings: readonly string[];
+}
+
+export type EngineFacts = { readonly socket: string } & (
+  | ProbeFailure
+  | { readonly version: string; readonly isInSwarm: boolean; readonly dataDirectory: string }
+);
+
+/** Each string describes a problem and its fix. */
+export interface NetworkFacts {
+  readonly isRoot: boolean;
+  readonly programs?: string | undefined;
+  readonly kernel?: string | undefined;
+  readonly conntrack?: string | undefined;
+  readonly encryption?: string | undefined;
+}
+
+export interface Port {
+  readonly purpose: "cluster" | "gossip" | "overlay" | "encryption";
+  readonly protocol: "tcp" | "udp";
+  readonly port: number;
+}
+
+export interface PortFacts extends Port {
+  readonly isInUse: boolean;
+  /** Undefined for the kernel's sockets, and without `ss` or root. */
+  readonly owner?: { readonly name: string; readonly pid: number } | undefined;
+}
+
+export type DiskFacts = { readonly path: string } & (ProbeFailure | { readonly freeBytes: number });
+
+export type ManagerFacts = { readonly address: string } & (ProbeFailure | PeerFacts);
+
+export interface PeerFacts {
+  readonly isManager: boolean;
+  /** False if this host's time is outside the validity period of the peer's certificate. */
+  readonly isCertificateCurrent: boolean;
+  /** Positive if this host is ahead. Undefined if the peer sends no `Date` header. */
+  readonly skewMs: number | undefined;
+}

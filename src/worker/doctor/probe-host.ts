@@ -1,0 +1,134 @@
+import { once } from "node:events";
+import { access, constants, statfs } from "node:fs/promises";
+import { get, type IncomingMessage } from "node:http";
+import { dirname, resolve } from "node:path";
+import { text } from "node:stream/consumers";
+import { realClock } from "../../system/real/clock.ts";
+import type {
+  DaemonFacts,
+  DiskFacts,
+  EngineFacts,
+  HostFacts,
+  Port,
+  ProbeFailure,
+} from "../diagnosis/host-facts.ts";
+import { JsonView } from "../engine/json-view.ts";
+import { outputOf, realPrograms, type Run } from "../network/kernel/programs.ts";
+import { probeManager } from "./probe-manager.ts";
+import { probeNetwork, probePort, probeUplink } from "./probe-network.ts";
+import { probe } from "./probe.ts";
+
+export interface ProbeOptions {
+  readonly daemonSocket: string;
+  readonly dockerSocket: string;
+  readonly stateDirectory: string;
+  readonly clusterPort: number;
+  readonly dataPathPort: number;
+  /** `HOST:PORT`. */
+  readonly managerAddress: string | undefined;
+}
+
+const GOSSIP_PORT = 7946;
+
+/** Probes the host of this process. Needs neither a daemon nor an engine. */
+export async function probeHost(options: ProbeOptions, signal: AbortSignal): Promise<HostFacts> {
+  const run = realPrograms(realClock);
+  const { managerAddress: address } = options;
+  const ports = await Promise.all(portsOf(options).map((port) => probePort(run, port, signal)));
+  const [daemon, engine, network, isClockSynchronized, manager] = await Promise.all([
+    probeDaemon(options.daemonSocket, signal),
+    probeEngine(options.dockerSocket, signal),
+    probeNetwork(run, signal),
+    probeClock(run, signal),
+    address === undefined
+      ? undefined
+      : probe(signal, (deadline) => probeManager(address, deadline)).then((peer) => ({
+          address,
+          ...peer,
+        })),
+  ]);
+  const localAddress = manager && "localAddress" in manager ? manager.localAddress : undefined;
+  const uplink = await probeUplink(run, localAddress, signal);
+  const paths = [options.stateDirectory, ...("error" in engine ? [] : [engine.dataDirectory])];
+  const disks = await Promise.all(paths.map((path) => probeDisk(resolve(path), signal)));
+  return { daemon, engine, network, ports, isClockSynchronized, uplink, disks, manager };
+}
+
+function portsOf({ clusterPort, dataPathPort }: ProbeOptions): readonly Port[] {
+  return [
+    { purpose: "cluster", protocol: "tcp", port: clusterPort },
+    { purpose: "gossip", protocol: "tcp", port: GOSSIP_PORT },
+    { purpose: "gossip", protocol: "udp", port: GOSSIP_PORT },
+    { purpose: "overlay", protocol: "udp", port: dataPathPort },
+    { purpose: "encryption", protocol: "udp", port: dataPathPort + 1 },
+  ];
+}
+
+function fetchInfo(socketPath: string, signal: AbortSignal): Promise<JsonView | ProbeFailure> {
+  return probe(signal, async (deadline) => {
+    // An empty path would make Node.js connect to localhost over TCP.
+    if (socketPath === "") return { error: "ENOENT" };
+    const request = get({ socketPath, path: "/info", agent: false, signal: deadline });
+    request.on("error", () => undefined); // Reported by the step that is waiting.
+    const [response] = (await once(request, "response")) as [IncomingMessage];
+    const info = JsonView.parse(await text(response));
+    if (info.at("ServerVersion").exists) return info;
+    return { error: `unexpected response with status ${response.statusCode ?? 0}` };
+  });
+}
+
+function isInSwarm(info: JsonView): boolean {
+  return !["", "inactive"].includes(info.at("Swarm", "LocalNodeState").text());
+}
+
+async function probeDaemon(socket: string, signal: AbortSignal): Promise<DaemonFacts | undefined> {
+  const info = await fetchInfo(socket, signal);
+  if ("error" in info) return undefined;
+  const swarm = info.at("Swarm");
+  const role = swarm.at("ControlAvailable").isTrue() ? "manager" : "worker";
+  const isLocked = swarm.at("LocalNodeState").text() === "locked";
+  return {
+    role: isInSwarm(info) ? role : undefined,
+    usesProcessEngine: info.at("Driver").text() === "process",
+    // Outside a swarm, the error is left over from a failed join.
+    error: isLocked
+      ? "locked: run 'skein swarm unlock'"
+      : isInSwarm(info)
+        ? swarm.at("Error").text()
+        : "",
+    warnings: swarm
+      .at("Warnings")
+      .items()
+      .map((each) => each.text().replace(/^WARNING: /, "")),
+  };
+}
+
+async function probeEngine(socket: string, signal: AbortSignal): Promise<EngineFacts> {
+  const info = await fetchInfo(socket, signal);
+  if ("error" in info) return { socket, ...info };
+  return {
+    socket,
+    version: info.at("ServerVersion").text(),
+    isInSwarm: isInSwarm(info),
+    dataDirectory: info.at("DockerRootDir").text(),
+  };
+}
+
+function probeClock(run: Run, signal: AbortSignal): Promise<boolean | undefined> {
+  const argv = ["timedatectl", "show", "--property=NTPSynchronized", "--value"];
+  return outputOf(run, argv, "", signal).then(
+    (value) => value.trim() === "yes",
+    () => undefined,
+  );
+}
+
+/** A directory that does not exist yet is measured at its nearest existing ancestor. */
+async function probeDisk(path: string, signal: AbortSignal): Promise<DiskFacts> {
+  const disk = await probe(signal, async () => {
+    await access(`${path}/`, constants.W_OK); // The slash rejects a regular file.
+    const { bavail, bsize } = await statfs(path);
+    return { freeBytes: bavail * bsize };
+  });
+  const isAbsent = "error" in disk && disk.error === "ENOENT" && path !== "/";
+  return { ...(isAbsent ? await probeDisk(dirname(path), signal) : disk), path };
+}
