@@ -18,7 +18,7 @@ import { StorageFailure } from "../system/storage/storage.ts";
 import { parseUnlockKey } from "../system/unlock-key.ts";
 import { initAddresses } from "./addresses.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
-import { ENGINE_MISSING_HINT, engineMissingMessage } from "./engine/engine-choice.ts";
+import { engineWarning } from "./engine/engine-choice.ts";
 import { withNetworkWarning } from "./engine/host-networks.ts";
 import { ChangeFeed } from "./manager/change-feed.ts";
 import {
@@ -123,7 +123,7 @@ export class Daemon implements NodeControl {
   status(): NodeStatus {
     const status = withNetworkWarning(phaseStatus(this.#phase, this.#lastError), this.#deps);
     if (this.#running?.member.isEngineMissing !== true) return status;
-    return { ...status, warning: this.#engineWarning() };
+    return { ...status, warning: engineWarning(this.#deps.options) };
   }
 
   host(): HostInfo {
@@ -392,10 +392,6 @@ export class Daemon implements NodeControl {
   async #checkEngine(signal: AbortSignal): Promise<void> {
     if (this.#deps.engineKind !== "docker") return;
     if ((await this.askEngine("/info", signal)) !== undefined) return;
-    throw new OperationalError("unavailable", this.#engineWarning());
-  }
-
-  #engineWarning(): string {
-    return `${engineMissingMessage(this.#deps.options.dockerSocket)}: ${ENGINE_MISSING_HINT}`;
+    throw new OperationalError("unavailable", engineWarning(this.#deps.options));
   }
 }

@@ -104,6 +104,10 @@ export function engineMissingMessage(dockerSocket: string): string {
   return `Docker Engine does not answer at ${dockerSocket}`;
 }
 
+export function engineWarning({ dockerSocket }: DaemonOptions): string {
+  return `${engineMissingMessage(dockerSocket)}: ${ENGINE_MISSING_HINT}`;
+}
+
 function encryptionLabels(encryption: Encryption | undefined): Readonly<Record<string, string>> {
   if (encryption === undefined) return {};
   return "publicKey" in encryption
