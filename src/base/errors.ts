@@ -25,7 +25,7 @@ export type ErrorCode =
 const REASONS = {
   /** The connection failed; the peer did not reject the call. */
   unreachable: /^Cannot reach /,
-  noLeader: /does not have a leader/,
+  noLeader: /(^|[:=] )The swarm does not have a leader/,
   notLeader: /does not lead/,
   notInSwarm: /Use "docker swarm init"/,
   nodeRemoved: /the node was removed from this cluster/,
@@ -37,7 +37,7 @@ const REASONS = {
   /** The object has changed since the caller read it. */
   outdated: /update out of sequence/,
   noAddress: /could not (choose an IP address to advertise|find the system's IP address)/,
-  unknownRoute: /page not found/,
+  unknownRoute: /(^|: )(404 )?page not found/,
   networkExists: /network with name \S+ already exists$/,
   tooLarge: / too large: |raft message is too large|message larger than max/,
 };
@@ -71,7 +71,15 @@ export function parseReason(value: unknown): Reason | undefined {
 export function reasonOf(error: unknown): Reason | undefined {
   if (!(error instanceof ErrorWithReason)) return undefined;
   if (error.reason !== undefined) return error.reason;
-  return parseReason(Object.entries(REASONS).find(([, text]) => text.test(error.message))?.[0]);
+  const match = Object.entries(REASONS).find(([, text]) => occursUnquoted(text, error.message));
+  return parseReason(match?.[0]);
+}
+
+/** Messages put user input in quotes, and that input must not select a reason. */
+function occursUnquoted(pattern: RegExp, message: string): boolean {
+  const index = message.search(pattern);
+  const quotes = message.slice(0, index).match(/(?<!\\)"/g) ?? [];
+  return index >= 0 && quotes.length % 2 === 0;
 }
 
 /**
