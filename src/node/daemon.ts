@@ -54,7 +54,7 @@ import {
   type DaemonDeps,
   type RunningMember,
 } from "./membership/start-member.ts";
-import { RetryTimer } from "./retry-timer.ts";
+import { RetryTimer } from "../system/async/retry-timer.ts";
 import type { NodeState } from "./state/state-file.ts";
 
 /** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */

@@ -24,7 +24,7 @@ import { raftRoutes } from "./peers/raft-service.ts";
 import { runRemovalInquiry } from "./peers/removal-inquiry.ts";
 import type { Member, Membership } from "./state-machine.ts";
 import type { RaftStatus } from "./status.ts";
-import { Watchers } from "./watchers.ts";
+import { Watchers } from "./driver/watchers.ts";
 
 /** One cluster member. This is the raft API for the rest of the manager. */
 export class RaftNode {

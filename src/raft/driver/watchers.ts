@@ -1,5 +1,5 @@
-import { OperationalError } from "../base/errors.ts";
-import { Condition } from "../system/async/condition.ts";
+import { OperationalError } from "../../base/errors.ts";
+import { Condition } from "../../system/async/condition.ts";
 
 /** Publishes status changes to listeners and to callers that wait for a condition. */
 export class Watchers<T> {

@@ -1,4 +1,4 @@
-import type { Clock } from "../system/clock.ts";
+import type { Clock } from "../clock.ts";
 
 const FIRST_DELAY_MS = 1000;
 const MAX_DELAY_MS = 30_000;
