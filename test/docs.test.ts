@@ -56,11 +56,11 @@ test("docs: each mechanism of the tour is defined in the first file named for it
   const tour = read("ARCHITECTURE.md")
     .split(/^## /m)
     .find((part) => part.startsWith("Tour"));
-  const rows = [...tour!.matchAll(/^\|[^|]+\| `(src\/[^`]+)` +\| `(\w+)`/gm)];
+  const rows = [...tour!.matchAll(/^\|[^|]+\| `(src\/[^`]+)` +\| `(#?\w+)`/gm)];
 
   t.is(rows.length, 10);
   for (const [, path, name] of rows) {
-    t.regex(read(path!), new RegExp(`(function|class|const) ${name!}\\b`), path);
+    t.regex(read(path!), new RegExp(`(function|class|const|^ ) ${name!}\\b`, "m"), path);
   }
 });
 

@@ -21,7 +21,7 @@ export class SerialQueue {
       this.#waiting--;
       if (!signal?.aborted) return work();
       return Promise.reject(
-        new OperationalError("cancelled", "Gave up before its turn in the queue", {
+        new OperationalError("cancelled", "Cancelled while queued", {
           cause: signal.reason,
         }),
       );

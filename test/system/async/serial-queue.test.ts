@@ -31,7 +31,7 @@ test("SerialQueue: skips an operation whose signal has aborted", async (t) => {
 
   await t.throwsAsync(
     queue.run(async () => t.fail(), controller.signal),
-    { message: /Gave up before its turn/ },
+    { message: /Cancelled while queued/ },
   );
 });
 

@@ -278,7 +278,7 @@ export class DockerEngine implements Engine {
     const isLocal = await this.#hasImage(image, signal);
     if (isLocal && isImmutable(image)) return undefined;
     try {
-      const attempts = isLocal ? "once" : "patiently";
+      const attempts = isLocal ? "once" : "withRetries";
       await this.#pulls.pull(image, pullOptions?.registryAuth ?? "", signal, attempts);
       return undefined;
     } catch (error) {

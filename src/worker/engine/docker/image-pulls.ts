@@ -35,7 +35,7 @@ export class ImagePulls {
     image: string,
     registryAuth: string,
     signal: AbortSignal,
-    attempts: Attempts = "patiently",
+    attempts: Attempts = "withRetries",
   ): Promise<void> {
     // Pulls with different credentials are not shared, because one of them may be refused.
     const key = `${image} ${registryAuth} ${attempts}`;
@@ -100,7 +100,7 @@ function retriesAfter(reason: string): readonly number[] {
 }
 
 /** Retry policy for transient registry failures. */
-export type Attempts = "once" | "patiently";
+export type Attempts = "once" | "withRetries";
 
 interface Pull {
   readonly controller: AbortController;
