@@ -1,5 +1,5 @@
 // Manages test hosts with real Docker Engines from the command line:
-//   node build/tools/rig.js up 3    three hosts; "newer" adds one with Docker Engine 26.1
+//   node build/tools/rig.js up 3    three hosts; "newer" or "newest" adds one with that engine
 //   node build/tools/rig.js list
 //   node build/tools/rig.js exec h1 ip addr
 //   node build/tools/rig.js docker h1 ps
@@ -43,7 +43,9 @@ async function main(verb: string, args: readonly string[]): Promise<number> {
 
 async function up(args: readonly string[]): Promise<number> {
   const specs: HostSpec[] = args.flatMap((arg): HostSpec[] =>
-    arg === "newer" ? [{ engine: "newer" }] : Array.from({ length: Number(arg) }, () => ({})),
+    arg === "newer" || arg === "newest"
+      ? [{ engine: arg }]
+      : Array.from({ length: Number(arg) }, () => ({})),
   );
   const started = performance.now();
   const rig = await Rig.up({ hosts: specs.length > 0 ? specs : 1, kept: true });

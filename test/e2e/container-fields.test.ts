@@ -29,6 +29,7 @@ import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";
 import { ACCOUNT, startRegistry } from "./rig/registry.ts";
+import { DEFAULT_ENGINE_TITLE } from "./rig/newer-engine.ts";
 import { Rig } from "./rig/rig.ts";
 
 const rigTest = await rigTests();
@@ -145,7 +146,7 @@ function fullTask(): Task {
   return { ...task, spec: makeTaskSpec({ ...task.spec, resources }) };
 }
 
-for (const [index, version] of ["docker 20.10", "docker 26.1"].entries()) {
+for (const [index, version] of [DEFAULT_ENGINE_TITLE, "docker 26.1"].entries()) {
   rigTest(`container fields: ${version} applies every field of the spec`, async (t) => {
     const host = (await hosts()).host(index + 1);
     await withEngine(host, async (engine) => {

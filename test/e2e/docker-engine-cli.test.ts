@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { normalizeOutput, type CommandOutput } from "./cli/normalize-output.ts";
 import { rigTests } from "./rig/guard.ts";
+import { RECENT_ENGINE } from "./rig/newer-engine.ts";
 import { Rig } from "./rig/rig.ts";
 import { attempt } from "./rig/shell.ts";
 import { Daemon } from "./skein/daemon.ts";
@@ -54,7 +55,7 @@ const COMMANDS: readonly string[] = [
 rigTest(
   "docker CLI: run, exec, cp and build behave the same through Skein as directly on the engine",
   async (t) => {
-    await using rig = await Rig.up({ hosts: [{ engine: "newer" }] });
+    await using rig = await Rig.up({ hosts: [{ engine: RECENT_ENGINE }] });
     const host = rig.host(1);
     const daemon = new Daemon(host);
     await daemon.start();

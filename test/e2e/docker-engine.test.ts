@@ -24,6 +24,7 @@ import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";
 import { startRegistry } from "./rig/registry.ts";
+import { DEFAULT_ENGINE_TITLE } from "./rig/newer-engine.ts";
 import { Rig } from "./rig/rig.ts";
 
 const rigTest = await rigTests();
@@ -46,7 +47,7 @@ const open = (host: Host, owner = `owner-${owners++}`): DockerEngine =>
   });
 const memoryDirectoryOf = (owner: string): string => `/dev/shm/skein-e2e-${process.pid}-${owner}`;
 
-for (const [index, name] of ["docker 20.10", "docker 26.1"].entries()) {
+for (const [index, name] of [DEFAULT_ENGINE_TITLE, "docker 26.1"].entries()) {
   engineConformance(name, rigTest, async () => {
     const host = (await hosts()).host(index + 1);
     const owner = `owner-${owners++}`;

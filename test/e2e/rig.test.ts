@@ -53,7 +53,7 @@ rigTest("rig: containers survive an engine crash but not a host crash", async (t
 });
 
 rigTest("rig: a newer engine runs alongside the installed version", async (t) => {
-  await using rig = await Rig.up({ hosts: [{}, { engine: "newer" }] });
+  await using rig = await Rig.up({ hosts: [{ engine: "local" }, { engine: "newer" }] });
   const [older, newer] = [rig.host(1), rig.host(2)];
   const version = ["version", "--format", "{{.Server.APIVersion}}"];
 

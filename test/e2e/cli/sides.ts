@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { type Host } from "../rig/host.ts";
+import { RECENT_ENGINE } from "../rig/newer-engine.ts";
 import { Rig } from "../rig/rig.ts";
 import { attempt, until } from "../rig/shell.ts";
 import { Daemon } from "../skein/daemon.ts";
@@ -41,7 +42,7 @@ export class BothSides implements AsyncDisposable {
   /** Starts six hosts with the same engine version. Neither side has a swarm yet. */
   static async up(): Promise<BothSides> {
     const rig = await Rig.up({
-      hosts: Array.from({ length: 2 * MANAGERS }, () => ({ engine: "newer" }) as const),
+      hosts: Array.from({ length: 2 * MANAGERS }, () => ({ engine: RECENT_ENGINE }) as const),
     });
     const daemons = rig.hosts.slice(0, MANAGERS).map((host) => new Daemon(host));
     const sides = new BothSides(rig, daemons);

@@ -18,6 +18,8 @@ export interface HostRecord {
   readonly anchorPid: number;
   /** Set when the engine has a root file system of its own. */
   readonly tree?: string | undefined;
+  /** The process that keeps the mount namespace of `tree` alive. */
+  readonly engineAnchorPid?: number;
 }
 
 /**
@@ -88,23 +90,21 @@ export class Host {
       await mkdir(join(directory, part), { recursive: true });
     }
     const group = await joinableDirectory(groupOf(slot, name, "daemon"));
-    const unshare = ["--mount", "--uts", "--net", "sh", "-c", SETUP_SCRIPT];
-    const child = spawn("unshare", [...unshare, "host", directory, name, group, tree], {
-      detached: true,
-      stdio: ["ignore", "pipe", "pipe"],
-      env: environment(),
-    });
-    let stderr = "";
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    const ready = await Promise.race([
-      once(child.stdout, "data").then(() => true),
-      once(child, "exit").then(() => false),
+    const setup = ["sh", "-c", SETUP_SCRIPT, "host", directory, name, group];
+    const anchorPid = await startAnchor(name, ["unshare", "--mount", "--uts", "--net", ...setup]);
+    if (tree === "") return new Host({ ...spec, anchorPid });
+    // The engine's root file system contains neither Node.js nor the project, so only the engine uses it.
+    const enter = ["nsenter", "--target", String(anchorPid), "--net", "--uts"];
+    const engineAnchorPid = await startAnchor(name, [
+      ...enter,
+      "unshare",
+      "--mount",
+      ...setup,
+      tree,
     ]);
-    if (!ready) throw new Error(`Cannot make host ${name}: ${stderr}`);
-    child.stdout.destroy();
-    child.stderr.destroy();
-    child.unref();
-    return new Host({ ...spec, anchorPid: child.pid ?? 0 });
+    const host = new Host({ ...spec, anchorPid, engineAnchorPid });
+    await host.exec(["ln", "-s", host.socketPath, "/run/docker.sock"]);
+    return host;
   }
 
   /** The command line that runs `command` inside this host, from this machine. */
@@ -112,12 +112,9 @@ export class Host {
     command: readonly string[],
     { cwd }: { cwd?: string | undefined } = {},
   ): Promise<string[]> {
-    const { anchorPid, tree, slot, name } = this.record;
+    const { anchorPid, slot, name } = this.record;
     const group = await joinableDirectory(groupOf(slot, name, "daemon"));
-    // A separate root file system contains neither Node.js nor the project, so skip its mount
-    // namespace.
-    const namespaces = ["--net", "--uts", ...(tree === undefined ? ["--mount"] : [])];
-    const enter = ["nsenter", "--target", String(anchorPid), ...namespaces];
+    const enter = ["nsenter", "--target", String(anchorPid), "--net", "--uts", "--mount"];
     return [...enter, "sh", "-c", ENTER_SCRIPT, "inside", group, cwd ?? process.cwd(), ...command];
   }
 
@@ -167,8 +164,11 @@ export class Host {
   }
 
   /** Starts the engine, waits until it responds, and imports the test image if necessary. */
-  async startEngine(extraTags: readonly string[] = []): Promise<void> {
-    const { slot, name, anchorPid } = this.record;
+  async startEngine(
+    extraTags: readonly string[] = [],
+    flags: readonly string[] = [],
+  ): Promise<void> {
+    const { slot, name } = this.record;
     const group = await joinableDirectory(groupOf(slot, name, "daemon"));
     await this.#removeStalePidFiles();
     const logFile = openSync(join(this.directory, "engine.log"), "a");
@@ -180,9 +180,9 @@ export class Host {
       ...["--cgroup-parent", groupOf(slot, name, "containers")],
       ...["--exec-opt", "native.cgroupdriver=cgroupfs"],
       ...["--insecure-registry", NETWORK],
+      ...flags,
     ];
-    // Unlike `inside`, always enter the mount namespace: the engine needs its root file system.
-    const enter = ["--target", String(anchorPid), "--net", "--uts", "--mount"];
+    const enter = ["--target", String(this.#engineAnchorPid), "--net", "--uts", "--mount"];
     const child = spawn(
       "nsenter",
       [...enter, "sh", "-c", ENTER_SCRIPT, "engine", group, "/", ...engine],
@@ -238,13 +238,13 @@ export class Host {
    */
   async crash(): Promise<void> {
     const { slot, name, anchorPid } = this.record;
-    await killAll({ slot, host: name }, { except: [anchorPid] });
+    await killAll({ slot, host: name }, { except: [anchorPid, this.#engineAnchorPid] });
     const resetScript =
       "umount -R -l /run && mount -t tmpfs tmpfs /run; ip -o link show type bridge | cut -d: -f2 | xargs -r -n1 ip link del";
     await run([
       "nsenter",
       "--target",
-      String(anchorPid),
+      String(this.#engineAnchorPid),
       "--net",
       "--mount",
       "sh",
@@ -266,7 +266,7 @@ export class Host {
    * process, even a zombie, has that pid.
    */
   async #removeStalePidFiles(): Promise<void> {
-    const containerd = `/proc/${this.record.anchorPid}/root/run/docker/containerd/containerd.pid`;
+    const containerd = `/proc/${this.#engineAnchorPid}/root/run/docker/containerd/containerd.pid`;
     for (const file of [this.#pidFile, containerd]) {
       await until(
         `the process in ${file} has ended`,
@@ -287,9 +287,36 @@ export class Host {
     return log.trimEnd().split("\n").slice(-3).join("\n");
   }
 
+  get #engineAnchorPid(): number {
+    return this.record.engineAnchorPid ?? this.record.anchorPid;
+  }
+
   get #pidFile(): string {
     return join(this.directory, "docker.pid");
   }
+}
+
+/** Runs a command that ends in `SETUP_SCRIPT`, and returns its pid once the setup is done. */
+async function startAnchor(
+  name: string,
+  [program = "", ...args]: readonly string[],
+): Promise<number> {
+  const child = spawn(program, args, {
+    detached: true,
+    stdio: ["ignore", "pipe", "pipe"],
+    env: environment(),
+  });
+  let stderr = "";
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
+  const ready = await Promise.race([
+    once(child.stdout, "data").then(() => true),
+    once(child, "exit").then(() => false),
+  ]);
+  if (!ready) throw new Error(`Cannot make host ${name}: ${stderr}`);
+  child.stdout.destroy();
+  child.stderr.destroy();
+  child.unref();
+  return child.pid ?? 0;
 }
 
 async function livePidIn(file: string): Promise<number | undefined> {

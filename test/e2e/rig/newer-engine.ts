@@ -4,15 +4,42 @@ import { installPackages, onPath } from "./prerequisites.ts";
 import { run, until } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
-/** The Debian release whose docker.io is Docker Engine 26.1 (API 1.45). */
-const RELEASE = "trixie";
+/** This machine's engine, Debian 13's (26.1), and Debian unstable's (28.5 or newer). */
+export const ENGINES = ["local", "newer", "newest"] as const;
+export type EngineName = (typeof ENGINES)[number];
+
+/** Engine of the hosts that do not select one. Set with RIG_ENGINE. */
+export const DEFAULT_ENGINE = parseEngineName(process.env["RIG_ENGINE"] ?? "local");
+/** Name of the default engine in test titles. */
+export const DEFAULT_ENGINE_TITLE = `docker ${DEFAULT_ENGINE === "local" ? "20.10" : DEFAULT_ENGINE}`;
+/** For tests that need Engine 26.1 or newer. */
+export const RECENT_ENGINE = DEFAULT_ENGINE === "local" ? "newer" : DEFAULT_ENGINE;
+
+export function parseEngineName(text: string): EngineName {
+  const name = ENGINES.find((each) => each === text);
+  if (name === undefined) throw new Error(`Unknown engine "${text}": use ${ENGINES.join(", ")}`);
+  return name;
+}
+
+let newestTree: Promise<string> | undefined;
+
+/** Returns an engine's root file system; undefined for this machine's engine. */
+export async function engineTree(engine: EngineName | "none"): Promise<string | undefined> {
+  if (engine === "newer") return debianTree("trixie");
+  if (engine !== "newest") return undefined;
+  // Debian unstable is not installable on every day.
+  return (newestTree ??= debianTree("sid").catch((error: unknown) => {
+    console.warn(`Cannot build the newest engine, using 26.1 instead: ${String(error)}`);
+    return debianTree("trixie");
+  }));
+}
 
 /**
- * Returns the root file system of a newer Debian with its Docker Engine. It is built once (about 30
- * s) and cached. Each host mounts a disposable overlay on top of it.
+ * Returns the root file system of a Debian release with its Docker Engine. It is built once and
+ * cached. Each host mounts a disposable overlay on top of it.
  */
-export async function newerEngineTree(): Promise<string> {
-  const tree = join(HOME, "cache", `${RELEASE}-docker`);
+async function debianTree(release: string): Promise<string> {
+  const tree = join(HOME, "cache", `${release}-docker`);
   if (await exists(tree)) return tree;
   if (!(await onPath("debootstrap"))) await installPackages(["debootstrap"]);
   const lock = `${tree}.lock`;
@@ -22,19 +49,19 @@ export async function newerEngineTree(): Promise<string> {
     everyMs: 500,
   });
   try {
-    if (!(await exists(tree))) await build(tree);
+    if (!(await exists(tree))) await build(release, tree);
   } finally {
     await rm(lock, { recursive: true, force: true });
   }
   return tree;
 }
 
-async function build(tree: string): Promise<void> {
+async function build(release: string, tree: string): Promise<void> {
   const draft = `${tree}.draft`;
   await rm(draft, { recursive: true, force: true });
   const packages = "docker.io,iptables,ca-certificates,iproute2,nftables";
   const mirror = await debianMirror();
-  await run(["debootstrap", "--variant=minbase", `--include=${packages}`, RELEASE, draft, mirror], {
+  await run(["debootstrap", "--variant=minbase", `--include=${packages}`, release, draft, mirror], {
     timeoutMs: 600_000,
   });
   await run(["chroot", draft, "apt-get", "clean"]);

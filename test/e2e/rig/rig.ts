@@ -2,14 +2,13 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Host, type HostRecord } from "./host.ts";
 import { addressOf, removeUplink, Switch } from "./network.ts";
-import { newerEngineTree } from "./newer-engine.ts";
+import { DEFAULT_ENGINE, engineTree, type EngineName } from "./newer-engine.ts";
 import { installMissing } from "./prerequisites.ts";
 import { killAll, removeGroups } from "./processes.ts";
 import { claimSlot, HOME, releaseSlot, sweepStale, takenSlots } from "./slots.ts";
 
-/** `engine: "newer"` selects Docker Engine 26.1, and `"none"` starts no engine. */
 export interface HostSpec {
-  readonly engine?: "local" | "newer" | "none";
+  readonly engine?: EngineName | "none";
 }
 
 export interface RigSpec {
@@ -59,17 +58,16 @@ export class Rig {
 
     async function build(slot: number, specs: readonly HostSpec[]): Promise<Rig> {
       const network = await Switch.start(slot);
-      const tree = specs.some(({ engine }) => engine === "newer")
-        ? await newerEngineTree()
-        : undefined;
+      const trees: (string | undefined)[] = [];
+      for (const { engine = DEFAULT_ENGINE } of specs) trees.push(await engineTree(engine));
       const newHosts = await Promise.all(
-        specs.map(({ engine }, index) =>
+        trees.map((tree, index) =>
           Host.create({
             slot,
             name: `h${index + 1}`,
             address: addressOf(slot, index + 1),
             directory: join(directoryOf(slot), `h${index + 1}`),
-            tree: engine === "newer" ? tree : undefined,
+            tree,
           }),
         ),
       );
