@@ -20,7 +20,12 @@ export interface AttachedContainer {
   readonly pid: number;
   /** Upstream nameservers for external names. If empty, the host's are used. */
   readonly nameservers: readonly string[];
-  readonly places: readonly { readonly networkId: string; readonly addresses: readonly string[] }[];
+  readonly places: readonly {
+    readonly networkId: string;
+    readonly addresses: readonly string[];
+    /** MAC address that the engine assigned instead of the requested one. */
+    readonly randomMac?: string;
+  }[];
 }
 
 /** A container outside any service whose label requests swarm networks. */

@@ -109,6 +109,11 @@ export class DockerHttp {
     this.#prefix = undefined;
   }
 
+  /** True if the negotiated API version is `version` or newer. */
+  async supports(version: string): Promise<boolean> {
+    return !isOlderVersion((await this.#versionPrefix()).slice("/v".length), version);
+  }
+
   close(): void {
     this.#lifetime.abort(new OperationalError("cancelled", "The engine's connection is closed"));
     this.#quickAgent.destroy();

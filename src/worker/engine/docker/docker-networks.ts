@@ -4,6 +4,7 @@ import {
   NETWORK_REQUEST_LABEL,
   parseRequestedNetworks,
 } from "../../../model/labels/requested-networks.ts";
+import { hardwareAddress } from "../../overlay/addresses.ts";
 import { OWNER_LABEL } from "./container-config.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {
@@ -14,8 +15,9 @@ import type {
 } from "../engine-networks.ts";
 import {
   NAMESERVERS_LABEL,
-  endpointConfig,
+  endpointsOf,
   overlaysOf,
+  type Endpoints,
   type JoinedNetwork,
 } from "./joined-networks.ts";
 import type { JsonView } from "../json-view.ts";
@@ -177,15 +179,20 @@ export class DockerNetworks implements EngineNetworks {
     joined: readonly JoinedNetwork[],
     signal: AbortSignal,
   ): Promise<void> {
+    await this.connect(containerId, endpointsOf(joined), signal);
+  }
+
+  /** Adds the endpoints that the container does not have yet. */
+  async connect(containerId: string, endpoints: Endpoints, signal: AbortSignal): Promise<void> {
     const json = await this.#http.call({ path: `/containers/${containerId}/json` }, signal);
     const networks = json.at("NetworkSettings", "Networks").entries();
     const connectedIds = new Set(
       networks.flatMap(([name, each]) => [name, each.at("NetworkID").text()]),
     );
-    for (const each of joined) {
-      if (connectedIds.has(each.engineId)) continue;
-      const body = { Container: containerId, EndpointConfig: endpointConfig(each) };
-      const path = `/networks/${each.engineId}/connect`;
+    for (const [network, endpoint] of Object.entries(endpoints)) {
+      if (connectedIds.has(network)) continue;
+      const body = { Container: containerId, EndpointConfig: endpoint };
+      const path = `/networks/${network}/connect`;
       await this.#http.change({ method: "POST", path, body }, signal);
     }
   }
@@ -233,7 +240,10 @@ function attachedOf(
     const endpoint = byEngineId.get(engineId);
     if (!endpoint) return [];
     const addresses = [endpoint.at("IPAddress").text(), endpoint.at("GlobalIPv6Address").text()];
-    return [{ networkId, addresses: addresses.filter((each) => each !== "") }];
+    const place = { networkId, addresses: addresses.filter((each) => each !== "") };
+    const mac = endpoint.at("MacAddress").text();
+    const isExpected = mac === "" || mac === hardwareAddress(place.addresses);
+    return [isExpected ? place : { ...place, randomMac: mac }];
   });
   if (pid === 0 || places.length === 0) return undefined;
   const labelValues = json.at("Config", "Labels", NAMESERVERS_LABEL).text().split(",");

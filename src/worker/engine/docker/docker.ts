@@ -28,6 +28,7 @@ import {
   type StartListener,
 } from "../engine.ts";
 import { ImagePulls, isImmutable } from "./image-pulls.ts";
+import { endpointsOf } from "./joined-networks.ts";
 import { MemoryFiles } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { volumeWarnings } from "./volume-warnings.ts";
@@ -56,6 +57,8 @@ export interface DockerOptions {
 const STOP_SLACK_MS = 30_000;
 /** Assumed grace period when the container's own stop timeout is unknown. */
 const UNKNOWN_GRACE_MS = 600_000;
+/** Create accepts all networks from this version on. Connect ignores MAC addresses before 1.54. */
+const SEVERAL_NETWORKS_API = "1.44";
 
 /**
  * Runs tasks as Docker containers, with the same names and labels as Docker's swarm mode.
@@ -133,10 +136,20 @@ export class DockerEngine implements Engine {
     }));
     const joined = await this.networks.joinedBy(task, signal);
     const config = containerConfig(task, this.#owner, files, joined);
-    const existing =
-      (await this.#containers.find(task, signal)) ?? (await this.#create(task, config, signal));
-    // Creation connects only the first network, and an earlier attempt may have stopped there.
-    if (joined.length > 1) await this.networks.join(existing.id, joined, signal);
+    const endpoints = endpointsOf(joined);
+    const hasSeveral = Object.keys(endpoints).length > 1;
+    const existing = await this.#containers.find(task, signal);
+    if (!existing && hasSeveral && (await this.#http.supports(SEVERAL_NETWORKS_API))) {
+      await this.#create(
+        task,
+        { ...config, NetworkingConfig: { EndpointsConfig: endpoints } },
+        signal,
+      );
+      return;
+    }
+    const { id } = existing ?? (await this.#create(task, config, signal));
+    // An earlier attempt may have stopped after creating the container with its first network.
+    if (hasSeveral) await this.networks.connect(id, endpoints, signal);
   }
 
   async start(task: Task, signal: AbortSignal): Promise<void> {

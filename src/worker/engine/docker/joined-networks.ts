@@ -35,6 +35,13 @@ export function ownNameservers(joined: readonly JoinedNetwork[]): readonly strin
   return all.slice(0, MAX_NAMESERVERS);
 }
 
+/** Endpoint settings by the engine's id or name of the network. */
+export type Endpoints = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+
+export function endpointsOf(joined: readonly JoinedNetwork[]): Endpoints {
+  return Object.fromEntries(joined.map((each) => [each.engineId, endpointConfig(each)]));
+}
+
 export function nameserversLabel(nameservers: readonly string[]): Record<string, string> {
   return nameservers.length === 0 ? {} : { [NAMESERVERS_LABEL]: nameservers.join(",") };
 }

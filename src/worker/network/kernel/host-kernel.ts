@@ -18,6 +18,7 @@ import type {
   WireGuard,
 } from "./kernel.ts";
 import { readNameservers } from "../dns/nameservers.ts";
+import { replaceMac } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
 
@@ -113,6 +114,15 @@ export class HostKernel implements Kernel {
     );
     await this.#output(["ip", "link", "set", name, "mtu", String(mtu), "alias", alias], signal);
     await this.#output(["ip", "link", "set", name, "master", bridge, "up"], signal);
+  }
+
+  replaceMac(
+    namespace: NetworkNamespace,
+    from: string,
+    to: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return replaceMac(this.#run, namespace, { from, to }, signal);
   }
 
   async removeLink(name: string, signal: AbortSignal): Promise<void> {

@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
-import { readlink } from "node:fs/promises";
-import { OperationalError } from "../../../base/errors.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import type { NetworkNamespace } from "./kernel.ts";
+import { nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 
 const PROBE_TABLE = "inet skein_probe";
@@ -135,20 +134,6 @@ export class HostRules {
 
 function meshMatch(bridge: string): readonly string[] {
   return ["-o", bridge, "-m", "conntrack", "--ctstate", "DNAT", "-j", "ACCEPT"];
-}
-
-/** Rejects a pid in the host's own namespace, because the container's pid may have been reused. */
-async function nsenterPrefix(namespace: NetworkNamespace): Promise<readonly string[]> {
-  if (namespace === "host") return [];
-  const path = `/proc/${namespace.pid}/ns/net`;
-  const [own, target] = await Promise.all([
-    readlink("/proc/self/ns/net"),
-    readlink(path).catch(() => undefined),
-  ]);
-  if (target === undefined || target === own) {
-    throw new OperationalError("notFound", `Process ${namespace.pid} has no network of its own`);
-  }
-  return ["nsenter", `--net=${path}`];
 }
 
 /** Strips the volatile parts of a listing: handles, metadata and the elements of dynamic sets. */

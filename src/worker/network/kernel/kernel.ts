@@ -108,6 +108,13 @@ export interface Kernel {
   underlayMtu(address: string | undefined, signal: AbortSignal): Promise<number>;
   /** Creates a tunnel, replacing any interface with the same name. */
   putTunnel(spec: TunnelSpec, signal: AbortSignal): Promise<void>;
+  /** Changes the MAC address of the interface that has `from`, if any, and announces the change. */
+  replaceMac?(
+    namespace: NetworkNamespace,
+    from: string,
+    to: string,
+    signal: AbortSignal,
+  ): Promise<void>;
   removeLink(name: string, signal: AbortSignal): Promise<void>;
   /**
    * Applies `spec`. Also enables loose reverse-path filtering and loopback routing, which the

@@ -1,6 +1,7 @@
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import { makeNetworkFinding, type NetworkFinding } from "../../../model/generated/types.ts";
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
+import { hardwareAddress } from "../../overlay/addresses.ts";
 import type { Balancer } from "../../overlay/balancers.ts";
 import {
   CONTAINER_TABLE,
@@ -178,6 +179,7 @@ export class RulesSync {
         const after = present(changes.map((each) => each.after));
         await this.#kernel.runRules(namespace, balancersScript(before, after), signal);
       } else {
+        await this.#restoreMacs(rules.container, signal);
         const balancers = plan.balancers(networksOf(rules.container));
         await this.#kernel.runRules(namespace, containerScript(balancers), signal);
       }
@@ -190,6 +192,18 @@ export class RulesSync {
       if (wasApplied) return this.#update(rules, plan, [], signal);
       if (errorCodeOf(error) === "notFound") this.#remove(rules);
       else rules.failure = messageOf(error);
+    }
+  }
+
+  /**
+   * Other nodes derive a container's MAC address from its IP address. Engines from 28.0 to API 1.53
+   * assign a random one when they connect a running container.
+   */
+  async #restoreMacs({ pid, places }: AttachedContainer, signal: AbortSignal): Promise<void> {
+    for (const { addresses, randomMac } of places) {
+      const mac = hardwareAddress(addresses);
+      if (randomMac === undefined || mac === undefined) continue;
+      await this.#kernel.replaceMac?.({ pid }, randomMac, mac, signal);
     }
   }
 
@@ -229,7 +243,10 @@ function addressKeys({ places }: AttachedContainer): readonly string[] {
 }
 
 function sameContainer(left: AttachedContainer, right: AttachedContainer): boolean {
-  const keys = (container: AttachedContainer): string => addressKeys(container).toSorted().join();
+  const keys = (container: AttachedContainer): string =>
+    [...addressKeys(container), ...container.places.map(({ randomMac = "" }) => randomMac)]
+      .toSorted()
+      .join();
   return left.pid === right.pid && keys(left) === keys(right);
 }
 

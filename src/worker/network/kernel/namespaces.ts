@@ -1,0 +1,39 @@
+import { readlink } from "node:fs/promises";
+import { OperationalError } from "../../../base/errors.ts";
+import { JsonView } from "../../engine/json-view.ts";
+import type { NetworkNamespace } from "./kernel.ts";
+import { outputOf, type Run } from "./programs.ts";
+
+/** Arguments: device and address. The settings make the kernel update the neighbours' caches. */
+const SET_MAC = `
+{ echo 1 > "/proc/sys/net/ipv4/conf/$1/arp_notify"; } 2> /dev/null
+{ echo 1 > "/proc/sys/net/ipv6/conf/$1/ndisc_notify"; } 2> /dev/null
+exec ip link set dev "$1" address "$2"`;
+
+/** Rejects a pid in the host's own namespace, because the container's pid may have been reused. */
+export async function nsenterPrefix(namespace: NetworkNamespace): Promise<readonly string[]> {
+  if (namespace === "host") return [];
+  const path = `/proc/${namespace.pid}/ns/net`;
+  const [own, target] = await Promise.all([
+    readlink("/proc/self/ns/net"),
+    readlink(path).catch(() => undefined),
+  ]);
+  if (target === undefined || target === own) {
+    throw new OperationalError("notFound", `Process ${namespace.pid} has no network of its own`);
+  }
+  return ["nsenter", `--net=${path}`];
+}
+
+export async function replaceMac(
+  run: Run,
+  namespace: NetworkNamespace,
+  { from, to }: { readonly from: string; readonly to: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const prefix = await nsenterPrefix(namespace);
+  const links = JsonView.parse(await outputOf(run, [...prefix, "ip", "-j", "link"], "", signal));
+  const link = links.items().find((each) => each.at("address").text() === from);
+  if (link === undefined) return;
+  const device = link.at("ifname").text();
+  await outputOf(run, [...prefix, "sh", "-c", SET_MAC, "sh", device, to], "", signal);
+}

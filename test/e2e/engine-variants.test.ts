@@ -1,0 +1,63 @@
+import test from "ava";
+import { taskName } from "../../src/model/task/task-name.ts";
+import { OverlayCluster, type OverlayWorker, type TestNetwork } from "./overlay-cluster.ts";
+import { IMAGE } from "./rig/engine-image.ts";
+import { rigTests } from "./rig/guard.ts";
+import { RECENT_ENGINE } from "./rig/newer-engine.ts";
+import { Rig } from "./rig/rig.ts";
+import { until } from "./rig/shell.ts";
+
+const rigTest = await rigTests();
+const NEVER = new AbortController().signal;
+const BACK: TestNetwork = { id: "netback", index: 1 };
+const MESH: TestNetwork = { id: "netmesh", index: 2, ingress: true };
+
+// Shared by all tests in this file and created on first use.
+let rig: Rig | undefined;
+let shared: OverlayCluster | undefined;
+
+async function setUp(): Promise<[OverlayCluster, OverlayWorker, OverlayWorker]> {
+  rig ??= await Rig.up({ hosts: [{}, { engine: RECENT_ENGINE }] });
+  shared ??= new OverlayCluster(rig, [BACK, MESH]);
+  await shared.broadcast();
+  return [shared, shared.workers[0]!, shared.workers[1]!];
+}
+
+test.after.always(async () => {
+  for (const worker of shared?.workers ?? []) await worker.stop();
+  await rig?.down();
+});
+
+rigTest("engines: a task is created with the derived MAC address on each overlay", async (t) => {
+  const [cluster, , { host, engine }] = await setUp();
+  const task = await cluster.runTask(cluster.workers[1]!, "web", [BACK, MESH], ["sleep", "1000"]);
+  await engine.prepare(task, NEVER); // As after a restart of the daemon.
+
+  const format = "{{range .NetworkSettings.Networks}}{{.MacAddress}} {{end}}";
+  t.regex(
+    await host.docker("inspect", "--format", format, taskName(task)),
+    /^02:42:0a:63:01:\w\w 02:42:0a:63:02:\w\w$/,
+  );
+});
+
+rigTest("engines: a MAC address that other nodes cannot derive is replaced", async (t) => {
+  const [, { host }] = await setUp();
+  const addresses = ["--ip", "10.99.1.99", "--mac-address", "06:11:22:33:44:55"];
+  const id = await host.docker(
+    "run",
+    "--detach",
+    "--network",
+    "back",
+    ...addresses,
+    IMAGE,
+    "sleep",
+    "1000",
+  );
+
+  await until("the container has the derived address", async () => {
+    return (
+      (await host.docker("exec", id, "cat", "/sys/class/net/eth0/address")) === "02:42:0a:63:01:63"
+    );
+  });
+  await t.notThrowsAsync(host.docker("exec", id, "ping", "-c1", "-W10", "10.99.1.1"));
+});
