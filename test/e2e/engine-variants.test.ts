@@ -1,4 +1,5 @@
 import test from "ava";
+import { makeOverlayPort, makeOverlayService } from "../../src/model/generated/types.ts";
 import { taskName } from "../../src/model/task/task-name.ts";
 import { OverlayCluster, type OverlayWorker, type TestNetwork } from "./overlay-cluster.ts";
 import { IMAGE } from "./rig/engine-image.ts";
@@ -61,3 +62,32 @@ rigTest("engines: a MAC address that other nodes cannot derive is replaced", asy
   });
   await t.notThrowsAsync(host.docker("exec", id, "ping", "-c1", "-W10", "10.99.1.1"));
 });
+
+rigTest(
+  "engines: without DOCKER-USER, the mesh accepts published ports and nothing else",
+  async (t) => {
+    const [cluster, client, server] = await setUp();
+    const { host } = server;
+    const task = await cluster.runTask(server, "site", [MESH], ["httpd", "-f", "-p", "8080"]);
+    const ports = [makeOverlayPort({ protocol: "tcp", published: 8000, target: 8080 })];
+    cluster.publish([
+      makeOverlayService({ networkId: MESH.id, serviceId: "site", name: "site", ports }),
+    ]);
+    await cluster.broadcast();
+    await host.exec(["iptables", "-D", "FORWARD", "-j", "DOCKER-USER"]);
+    // Older engines have no unfiltered gateway mode, so imitate it.
+    if (Number.parseInt(await host.docker("version", "--format", "{{.Server.Version}}")) < 28)
+      await host.exec(["iptables", "-I", "FORWARD", "-o", "skb5002", "-j", "ACCEPT"]);
+    const [address = ""] = task.networks[0]!.addresses[0]!.split("/");
+    const connects = async (...target: string[]): Promise<boolean> =>
+      (
+        await client.host.attempt(["busybox", "nc", "-w", "1", ...target], {
+          input: "GET / HTTP/1.0\r\n\r\n",
+        })
+      ).code === 0;
+
+    await until("the published port accepts connections", () => connects(host.address, "8000"));
+    await client.host.exec(["ip", "route", "add", address, "via", host.address]);
+    t.false(await connects(address, "8080"));
+  },
+);

@@ -52,7 +52,12 @@ export interface StandaloneContainers {
 export interface EngineNetworks extends StandaloneContainers {
   /** Lists only the networks that this node created. */
   list(signal: AbortSignal): Promise<readonly EngineNetwork[]>;
-  create(network: EngineNetwork, signal: AbortSignal): Promise<void>;
+  /** With `ingress`, the engine's firewall must accept the routing mesh's traffic. */
+  create(
+    network: EngineNetwork,
+    signal: AbortSignal,
+    options?: { readonly ingress: boolean },
+  ): Promise<void>;
   /**
    * Fails with `permissionDenied` while a container is connected. Succeeds if the network does not
    * exist.

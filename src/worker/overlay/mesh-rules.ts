@@ -43,6 +43,13 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
     `add chain ${table} guard { type filter hook prerouting priority -300; }`,
     `add rule ${table} guard iifname "${network.bridge}" ip daddr 127.0.0.0/8 drop`,
     `add rule ${table} guard iifname "${network.bridge}" ip saddr 127.0.0.0/8 drop`,
+    // Newer engines do not filter this bridge. Only published ports may be reached from outside it.
+    `add chain ${table} inbound`,
+    `add rule ${table} inbound ct state established,related accept`,
+    `add rule ${table} inbound ct status dnat accept`,
+    `add rule ${table} inbound drop`,
+    `add chain ${table} forward { type filter hook forward priority -5; }`,
+    `add rule ${table} forward oifname "${network.bridge}" iifname != "${network.bridge}" goto inbound`,
     ...(brief ? timeoutRules(table, subnetList(true) !== "") : []),
     ...["prerouting", "output"].flatMap((hook) => [
       `add chain ${table} ${hook} { type nat hook ${hook} priority -105; }`,

@@ -12,7 +12,7 @@ import { JsonView } from "../json-view.ts";
  * Range of supported Engine API versions. Older engines are missing features that tasks may use.
  */
 const OLDEST_API = "1.41";
-const NEWEST_API = "1.47";
+const NEWEST_API = "1.57";
 
 /**
  * After this the engine is considered hung. Creating a container on a busy machine can take

@@ -27,6 +27,15 @@ export const NETWORK_LABEL = "io.skein.network";
 
 const BRIDGE_NAME = "com.docker.network.bridge.name";
 const BRIDGE_MTU = "com.docker.network.driver.mtu";
+/**
+ * Leaves the filtering of a bridge to the mesh's own rules. The engine's nftables backend has no
+ * DOCKER-USER chain for exceptions. Set for both backends, because a network outlives a switch.
+ */
+const UNFILTERED = {
+  "com.docker.network.bridge.gateway_mode_ipv4": "nat-unprotected",
+  "com.docker.network.bridge.gateway_mode_ipv6": "nat-unprotected",
+};
+const UNFILTERED_API = "1.48";
 const MAX_CONCURRENT_INSPECTS = 8;
 
 /**
@@ -65,9 +74,14 @@ export class DockerNetworks implements EngineNetworks {
     );
   }
 
-  async create(network: EngineNetwork, signal: AbortSignal): Promise<void> {
+  async create(
+    network: EngineNetwork,
+    signal: AbortSignal,
+    { ingress } = { ingress: false },
+  ): Promise<void> {
     if ((await this.ids(signal)).has(network.networkId)) return;
     const { name, networkId, subnets, gateways, bridge, mtu, internal } = network;
+    const isUnfiltered = ingress && (await this.#http.supports(UNFILTERED_API));
     const body = {
       Name: name,
       // A second network with the same name would make lookups by name ambiguous.
@@ -84,7 +98,11 @@ export class DockerNetworks implements EngineNetworks {
           return { Subnet, Gateway, IPRange: `${Gateway}/${Gateway.includes(":") ? 128 : 32}` };
         }),
       },
-      Options: { [BRIDGE_NAME]: bridge, [BRIDGE_MTU]: String(mtu) },
+      Options: {
+        [BRIDGE_NAME]: bridge,
+        [BRIDGE_MTU]: String(mtu),
+        ...(isUnfiltered && UNFILTERED),
+      },
       Labels: { [NETWORK_LABEL]: networkId, [OWNER_LABEL]: this.#owner },
     };
     await this.#http.change({ method: "POST", path: "/networks/create", body }, signal);

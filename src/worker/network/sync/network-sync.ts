@@ -145,7 +145,7 @@ async function syncBridge(
   const hasBridge = links.some((link) => link.name === bridge && link.kind === "bridge");
   if (existing !== undefined && hasBridge && sameNetwork(existing, desired)) return false;
   if (existing !== undefined) await engine.remove(networkId, signal);
-  await engine.create(desired, signal);
+  await engine.create(desired, signal, { ingress: plan.ingress });
   return true;
 }
 

@@ -42,7 +42,7 @@ async function withServer(
 const VERSIONS: readonly [offered: string, used: string][] = [
   ["1.41", "/v1.41/info"],
   ["1.45", "/v1.45/info"],
-  ["1.99", "/v1.47/info"],
+  ["1.99", "/v1.57/info"],
 ];
 
 for (const [apiVersion, used] of VERSIONS) {

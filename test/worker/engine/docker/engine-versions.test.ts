@@ -1,0 +1,62 @@
+import { json } from "node:stream/consumers";
+import test from "ava";
+import { realClock } from "../../../../src/system/real/clock.ts";
+import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
+import { JsonView } from "../../../../src/worker/engine/json-view.ts";
+import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
+
+const NEVER = new AbortController().signal;
+const log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log };
+
+/** Runs `action` against a fake engine without containers, and returns the body of its last POST. */
+async function lastPost(
+  apiVersion: string,
+  action: (engine: DockerEngine) => Promise<void>,
+  info: object = {},
+): Promise<JsonView> {
+  await using server = await StandInEngine.open(apiVersion);
+  let body: Promise<unknown> | undefined;
+  server.handler = (request, response) => {
+    const { method, url = "" } = request;
+    if (method === "POST")
+      body = json(request)
+        .catch(() => undefined)
+        .finally(() => response.end("{}"));
+    else if (url.includes("/events")) response.flushHeaders();
+    else response.end(JSON.stringify(url.endsWith("/info") ? info : []));
+  };
+  const engine = new DockerEngine({
+    socketPath: server.socket,
+    owner: "owner",
+    memoryDirectory: "/memory",
+    clock: realClock,
+    log,
+  });
+  await action(engine).finally(() => engine.close());
+  return new JsonView(await body);
+}
+
+for (const [apiVersion, ingress, mode] of [
+  ["1.57", true, "nat-unprotected"],
+  ["1.57", false, ""],
+  ["1.47", true, ""],
+] as const) {
+  test(`DockerNetworks: API ${apiVersion}, ingress ${ingress}: the gateway mode is "${mode}"`, async (t) => {
+    const network = {
+      networkId: "n",
+      name: "n",
+      bridge: "skb1",
+      subnets: [],
+      gateways: [],
+      mtu: 1450,
+      internal: false,
+    };
+
+    const body = await lastPost(apiVersion, ({ networks }) =>
+      networks.create(network, NEVER, { ingress }),
+    );
+
+    t.is(body.at("Name").text(), "n");
+    t.is(body.at("Options", "com.docker.network.bridge.gateway_mode_ipv4").text(), mode);
+  });
+}
