@@ -28,7 +28,7 @@ dockerTest("docker: sets up a swarm, shows it, and leaves it", async (t) => {
   t.is(updated.code, 0, updated.err);
   t.is(limit.out, "3", limit.err);
   t.regex(unlock.err, /no unlock key is set/, unlock.out);
-  t.is(version.out, "1.51", version.err);
+  t.is(version.out, "1.57", version.err);
   t.is(unforced.code, 1);
   t.is(left.code, 0, left.err);
 });

@@ -314,7 +314,7 @@ test("version: adds Skein's component and API version to the engine's response",
     ["Skein"],
   );
   t.is(withEngine.Version, "20.10.24");
-  t.is(withEngine.ApiVersion, "1.51");
+  t.is(withEngine.ApiVersion, "1.57");
   t.deepEqual(
     withEngine.Components.map(({ Name }) => Name),
     ["Skein", "Engine"],

@@ -24,7 +24,7 @@ test("transport: routes work with and without a version prefix", async (t) => {
     t.is(status, 200, path);
     t.is(text, "[]\n");
     t.is(headers["content-type"], "application/json");
-    t.is(headers["api-version"], "1.51");
+    t.is(headers["api-version"], "1.57");
     t.is(headers["docker-experimental"], "false");
     t.is(headers["ostype"], "linux");
   }
@@ -63,13 +63,13 @@ test("transport: the request line is limited to 1 MiB", async (t) => {
 test("transport: the error for an unsupported API version names the supported limit", async (t) => {
   await using scene = await ApiScene.open();
 
-  const tooNew = await scene.get("/v1.52/services");
+  const tooNew = await scene.get("/v1.58/services");
   const tooOld = await scene.get("/v1.23/services");
 
   t.is(tooNew.status, 400);
   t.is(
     tooNew.text,
-    message("client version 1.52 is too new. Maximum supported API version is 1.51"),
+    message("client version 1.58 is too new. Maximum supported API version is 1.57"),
   );
   t.is(tooOld.status, 400);
   t.is(

@@ -7,7 +7,7 @@ import type { EngineTransport } from "./engine-transport.ts";
 
 export interface EngineRequest {
   readonly method: string;
-  /** Path and query. The API version is lowered if the engine is older. */
+  /** Path and query. The API version is clamped to the engine's range. */
   readonly url: string;
   readonly body?: unknown;
   readonly signal: AbortSignal;

@@ -1,10 +1,11 @@
 import type { ClientRequest, RequestOptions } from "node:http";
 import type { Clock } from "../../system/clock.ts";
 
-/** Versions from the engine's `/_ping` headers. */
 export interface EngineVersions {
   /** Newest supported API version. */
   readonly apiVersion: string;
+  /** Oldest supported API version. Absent if the engine accepts all that Skein does. */
+  readonly minApiVersion?: string;
   /** `2` for BuildKit. */
   readonly builderVersion: string | undefined;
 }

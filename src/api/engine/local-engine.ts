@@ -1,7 +1,10 @@
 import { Agent, request, type ClientRequest, type RequestOptions } from "node:http";
 import { connect } from "node:net";
+import { isRecord } from "../../base/object/is-record.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
 import { NEWEST, isOlder, parseApiVersion } from "../http/api-version.ts";
+import { callEngine } from "./call-engine.ts";
 import type { EngineVersions, EngineTransport } from "./engine-transport.ts";
 
 /** Short, because a restarted engine may have a different version. */
@@ -9,6 +12,9 @@ const PING_CACHE_MS = 5_000;
 const PING_TIMEOUT_MS = 2_000;
 /** Size of the keep-alive connection pool. */
 const MAX_IDLE = 64;
+/** Engine 29.0 is the first to reject versions that Skein accepts. Only `/version` names the limit. */
+const ENGINE_29_API = "1.52";
+const ENGINE_29_MIN_API = "1.44";
 
 /** HTTP client for this node's Docker Engine. */
 export class LocalEngine implements EngineTransport {
@@ -37,13 +43,29 @@ export class LocalEngine implements EngineTransport {
   facts(): Promise<EngineVersions | undefined> {
     const nowMs = this.clock.monotonicMs();
     if (this.#cachedPing === undefined || nowMs >= this.#cachedPing.untilMs) {
-      this.#cachedPing = { untilMs: nowMs + PING_CACHE_MS, facts: this.#ping() };
+      this.#cachedPing = { untilMs: nowMs + PING_CACHE_MS, facts: this.#versions() };
     }
     return this.#cachedPing.facts;
   }
 
   close(): void {
     this.#agent.destroy();
+  }
+
+  async #versions(): Promise<EngineVersions | undefined> {
+    const versions = await this.#ping();
+    if (!versions || isOlder(parseApiVersion(versions.apiVersion), ENGINE_29_API)) return versions;
+    const value = await withDeadline(
+      this.clock,
+      PING_TIMEOUT_MS,
+      new AbortController().signal,
+      (signal) => callEngine(this, { method: "GET", url: "/version", signal }),
+    ).then(
+      (response) => response.value,
+      () => undefined,
+    );
+    const oldest = isRecord(value) ? value["MinAPIVersion"] : undefined;
+    return { ...versions, minApiVersion: typeof oldest === "string" ? oldest : ENGINE_29_MIN_API };
   }
 
   #ping(): Promise<EngineVersions | undefined> {

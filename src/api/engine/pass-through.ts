@@ -67,17 +67,17 @@ export async function forwardResponse(
   await pipeResponse(upstream, response, signal);
 }
 
-/** Lowers the API version in `url` if the engine does not support it. */
+/** Clamps the API version in `url` to the range that the engine supports. */
 export async function pathForEngine(engine: EngineTransport, url: string): Promise<string> {
   const version = VERSIONED.exec(url)?.[1];
   if (version === undefined) return url;
   const versions = await engine.facts();
-  if (
-    versions === undefined ||
-    !isBefore(parseApiVersion(versions.apiVersion), parseApiVersion(version))
-  )
-    return url;
-  return `/v${versions.apiVersion}${url.slice(version.length + 2)}`;
+  if (versions === undefined) return url;
+  const { apiVersion, minApiVersion = version } = versions;
+  const requested = parseApiVersion(version);
+  const rest = url.slice(version.length + 2);
+  if (isBefore(parseApiVersion(apiVersion), requested)) return `/v${apiVersion}${rest}`;
+  return isBefore(requested, parseApiVersion(minApiVersion)) ? `/v${minApiVersion}${rest}` : url;
 }
 
 /** Removes hop-by-hop headers from a list in `rawHeaders` format. */

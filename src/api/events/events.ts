@@ -10,6 +10,7 @@ import { pathForEngine } from "../engine/pass-through.ts";
 import { parseFilters, type Filters } from "../http/filters.ts";
 import type { ApiRequest, ApiRoute } from "../http/request.ts";
 import { matchesFilters } from "./event-filter.ts";
+import { eventResponse } from "./event-format.ts";
 import type { EventRing } from "./event-ring.ts";
 import { eventLine, type SwarmEvent } from "./swarm-event.ts";
 
@@ -33,7 +34,7 @@ export function eventRoutes(deps: Deps): readonly ApiRoute[] {
         const query = readEventQuery(request, deps.clock);
         const engine = await openEngine(deps.engine, request);
         const chunks = mergeEvents(deps, query, engine, request.signal);
-        return { kind: "bytes", contentType: "application/json", chunks };
+        return eventResponse(request, chunks);
       },
     },
   ];

@@ -7,7 +7,7 @@ export interface ApiVersion {
 }
 
 /** Range of supported API versions. */
-export const NEWEST = "1.51";
+export const NEWEST = "1.57";
 export const OLDEST = "1.24";
 
 export function parseApiVersion(text: string): ApiVersion {

@@ -265,3 +265,15 @@ test("server: closing it ends proxied streams", async (t) => {
   await ended;
   t.pass();
 });
+
+for (const oldest of ["1.40", "1.44"]) {
+  test(`pass-through: versions below the engine's oldest are raised to ${oldest}`, async (t) => {
+    await using engine = await StandInEngine.open("1.57");
+    engine.handler = ({ url }, response) =>
+      response.end(url === "/version" ? JSON.stringify({ MinAPIVersion: oldest }) : url);
+    await using scene = await ApiScene.open(engine.socket);
+
+    t.is((await scene.get("/v1.24/images/json")).text, `/v${oldest}/images/json`);
+    t.is((await scene.get("/v1.57/images/json")).text, "/v1.57/images/json");
+  });
+}

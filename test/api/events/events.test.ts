@@ -132,3 +132,24 @@ test("events: rejects invalid times, time ranges and filters", async (t) => {
   t.is((await scene.get("/events?since=20&until=10")).status, 400);
   t.is((await scene.get("/events?filters=x")).status, 400);
 });
+
+test("events: from API 1.52 on, the format follows the Accept header", async (t) => {
+  await using engine = await StandInEngine.open("1.51");
+  engine.handler = (_, response) => response.end("{}\n{}\n");
+  await using scene = await ApiScene.open(engine.socket);
+  const read = async (version: string, accept: string): Promise<string> => {
+    const { headers, text } = await scene.request({
+      method: "GET",
+      path: `/v${version}/events`,
+      headers: { accept },
+    });
+    return `${String(headers["content-type"])} ${text}`;
+  };
+
+  t.is(await read("1.51", "application/json-seq"), "application/json {}\n{}\n");
+  t.is(await read("1.52", "application/json-seq"), "application/json-seq \x1e{}\n\x1e{}\n");
+  t.is(
+    await read("1.53", "application/json-seq;q=0.5, application/jsonl"),
+    "application/jsonl {}\n{}\n",
+  );
+});

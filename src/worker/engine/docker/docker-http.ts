@@ -13,6 +13,8 @@ import { JsonView } from "../json-view.ts";
  */
 const OLDEST_API = "1.41";
 const NEWEST_API = "1.57";
+/** The text is Docker's. A ping does not report the oldest version. */
+const VERSION_TOO_OLD = /is too old\. Minimum supported API version is (\d+\.\d+)/;
 
 /**
  * After this the engine is considered hung. Creating a container on a busy machine can take
@@ -136,6 +138,11 @@ export class DockerHttp {
     const text = await readAll(response);
     const message =
       JsonView.parse(text).at("message").text() || text.trim() || `HTTP status ${status}`;
+    const oldest = status === 400 ? VERSION_TOO_OLD.exec(message)?.[1] : undefined;
+    if (oldest !== undefined && isOlderVersion(prefix.slice("/v".length), oldest)) {
+      this.#prefix = Promise.resolve(`/v${oldest}`);
+      return this.#send(dockerRequest, agent, signal);
+    }
     throw new OperationalError(codeOf(status, message), message);
   }
 

@@ -70,6 +70,16 @@ test("DockerHttp: rejects an outdated engine and names the required version", as
   });
 });
 
+test("DockerHttp: a version below the engine's oldest is raised", async (t) => {
+  const message =
+    "client version 1.57 is too old. Minimum supported API version is 1.60, please upgrade";
+  const answer: Answer = ({ url }, response) =>
+    response.writeHead(url === "/v1.60/info" ? 200 : 400).end(JSON.stringify({ message }));
+  await withServer({ apiVersion: "1.70", answer }, async (http) => {
+    await t.notThrowsAsync(http.call({ path: "/info" }, NEVER));
+  });
+});
+
 const FAILURES: readonly [status: number, message: string, code: ErrorCode, temporary: boolean][] =
   [
     [400, "bad parameter", "invalidArgument", false],
