@@ -1,6 +1,12 @@
 import test from "ava";
-import { makeOverlayPort, makeOverlayService } from "../../src/model/generated/types.ts";
+import {
+  makeOverlayPort,
+  makeOverlayService,
+  makeSecretReference,
+} from "../../src/model/generated/types.ts";
+import { fileMounts } from "../../src/model/task/task-file.ts";
 import { taskName } from "../../src/model/task/task-name.ts";
+import { engineTask } from "../conformance/engine-fixture.ts";
 import { OverlayCluster, type OverlayWorker, type TestNetwork } from "./overlay-cluster.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
@@ -91,3 +97,34 @@ rigTest(
     t.false(await connects(address, "8080"));
   },
 );
+
+rigTest("engines: with userns-remap, a secret belongs to the user in its spec", async (t) => {
+  const [, , worker] = await setUp();
+  const { host, engine } = worker;
+  await worker.stopSync();
+  const running = await host.docker("ps", "--quiet");
+  if (running !== "") await host.docker("kill", ...running.split("\n"));
+  await host.startRemappedEngine(200_000);
+  const script = "stat -c %u:%g /run/secrets/key && cat /run/secrets/key";
+  const task = engineTask({
+    image: IMAGE,
+    user: "7",
+    args: ["sh", "-c", script],
+    secrets: [
+      makeSecretReference({
+        secretId: "s",
+        secretName: "key",
+        file: { name: "key", uid: "7", gid: "8", mode: 0o400 },
+      }),
+    ],
+  });
+  t.teardown(() => engine.withdraw(task.id));
+
+  await engine.provide(
+    task,
+    fileMounts(task.spec!.container!).map((file) => ({ ...file, data: Buffer.from("text") })),
+  );
+  await engine.prepare(task, NEVER);
+
+  t.is(await host.docker("start", "--attach", taskName(task)), "7:8\ntext");
+});

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess, type StdioOptions } from "node:child_process";
 import { once } from "node:events";
 import { openSync, closeSync } from "node:fs";
-import { mkdir, readFile, rm } from "node:fs/promises";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { answersPing, importImage } from "./engine-image.ts";
 import { NETWORK } from "./network.ts";
@@ -206,6 +206,18 @@ export class Host {
 
   async isEngineUp(): Promise<boolean> {
     return answersPing(this.socketPath);
+  }
+
+  /** Restarts the engine with `userns-remap`. It needs its own root file system, whose /etc this changes. */
+  async startRemappedEngine(rootId: number): Promise<void> {
+    if (this.record.tree === undefined) throw new Error(`${this.name} uses this machine's /etc`);
+    await this.stopEngine();
+    for (const file of ["subuid", "subgid"])
+      await writeFile(
+        `/proc/${this.#engineAnchorPid}/root/etc/${file}`,
+        `daemon:${rootId}:65536\n`,
+      );
+    await this.startEngine([], ["--userns-remap", "daemon"]);
   }
 
   /** Stops the engine gracefully, which also stops its containers. */

@@ -37,6 +37,8 @@ const NANOS_PER_MS = 1_000_000;
 export interface FileMount {
   readonly source: string;
   readonly target: string;
+  /** Gives the file the container's SELinux label. */
+  readonly relabel?: boolean;
 }
 
 /**
@@ -148,7 +150,13 @@ function hostConfig(
     Sysctls: omitZero(spec.sysctls),
     ReadonlyRootfs: omitZero(spec.readOnly),
     Init: spec.init,
-    Mounts: omitEmpty([...spec.mounts.map((mount) => mountOf(mount)), ...files.map(fileMountOf)]),
+    Mounts: omitEmpty([
+      ...spec.mounts.map((mount) => mountOf(mount)),
+      ...files.filter((file) => !needsBind(file)).map(fileMountOf),
+    ]),
+    Binds: omitEmpty(
+      files.filter(needsBind).map(({ source, target }) => `${source}:${target}:ro,Z`),
+    ),
     ExtraHosts: omitEmpty(spec.hosts.flatMap(extraHost)),
     Dns: omitEmpty(
       joined.length > 0 ? ownNameservers(joined) : (spec.dnsConfig?.nameservers ?? []),
@@ -160,6 +168,11 @@ function hostConfig(
     NetworkMode: joined[0]?.engineId ?? networkMode(task),
     RestartPolicy: { Name: "no" }, // The orchestrator replaces tasks instead.
   });
+}
+
+/** Only `Binds` can relabel a file, and its syntax cannot express a path with a colon. */
+function needsBind({ source, target, relabel = false }: FileMount): boolean {
+  return relabel && !`${source}${target}`.includes(":");
 }
 
 function fileMountOf({ source, target }: FileMount): Readonly<Record<string, unknown>> {

@@ -13,6 +13,7 @@ import { AttachedContainers } from "./attached-containers.ts";
 import { containerConfig, graceSeconds } from "./container-config.ts";
 import { DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { logLines, logsQuery } from "../docker-logs.ts";
+import { engineSecurity, type EngineSecurity } from "../docker-security.ts";
 import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
 import { nodeDescription, type ContainerView } from "./docker-views.ts";
@@ -77,6 +78,8 @@ export class DockerEngine implements Engine {
   readonly #containers: ContainerWatch;
   readonly #lifetime = new AbortController();
   readonly #eventLoop: Promise<void>;
+  /** Cached until the connection breaks: the engine may restart with other settings. */
+  #security: EngineSecurity | undefined;
 
   constructor(options: DockerOptions) {
     const { socketPath, owner, memoryDirectory, clock, log } = options;
@@ -89,7 +92,10 @@ export class DockerEngine implements Engine {
       owner,
       clock,
       log: this.#log,
-      onLost: () => options.onDisconnected?.(),
+      onLost: () => {
+        this.#security = undefined;
+        options.onDisconnected?.();
+      },
     });
     this.#containers = new ContainerWatch({
       http: this.#http,
@@ -112,10 +118,21 @@ export class DockerEngine implements Engine {
     return nodeDescription(info, managed);
   }
 
-  async provide(task: Task, files: readonly TaskFile[]): Promise<void> {
+  async provide(
+    task: Task,
+    files: readonly TaskFile[],
+    signal = this.#lifetime.signal,
+  ): Promise<void> {
+    const { rootUid, rootGid } = await this.#readSecurity(signal);
     await this.#files.provide(
       task.id,
-      files.map((file, index) => ({ ...file, path: String(index) })),
+      files.map((file, index) => ({
+        ...file,
+        path: String(index),
+        uid: rootUid + file.uid,
+        gid: rootGid + file.gid,
+      })),
+      rootUid,
     );
   }
 
@@ -130,9 +147,12 @@ export class DockerEngine implements Engine {
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.join(attachedId, task, signal);
-    const files = fileMounts(containerSpecOf(task)).map(({ target }, index) => ({
+    const mounts = fileMounts(containerSpecOf(task));
+    const relabel = mounts.length > 0 && (await this.#readSecurity(signal)).hasSelinux;
+    const files = mounts.map(({ target }, index) => ({
       source: this.#files.pathOf(task.id, String(index)),
       target,
+      relabel,
     }));
     const joined = await this.networks.joinedBy(task, signal);
     const config = containerConfig(task, this.#owner, files, joined);
@@ -256,6 +276,10 @@ export class DockerEngine implements Engine {
     this.#lifetime.abort(new OperationalError("cancelled", "The engine is closed"));
     this.#http.close();
     await this.#eventLoop;
+  }
+
+  async #readSecurity(signal: AbortSignal): Promise<EngineSecurity> {
+    return (this.#security ??= engineSecurity(await this.#http.call({ path: "/info" }, signal)));
   }
 
   async #create(

@@ -1,9 +1,11 @@
 import { json } from "node:stream/consumers";
 import test from "ava";
+import { makeSecretReference } from "../../../../src/model/generated/types.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
 import { JsonView } from "../../../../src/worker/engine/json-view.ts";
 import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
+import { engineTask } from "../../../conformance/engine-fixture.ts";
 
 const NEVER = new AbortController().signal;
 const log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log };
@@ -60,3 +62,25 @@ for (const [apiVersion, ingress, mode] of [
     t.is(body.at("Options", "com.docker.network.bridge.gateway_mode_ipv4").text(), mode);
   });
 }
+
+test("DockerEngine: with SELinux, a secret gets the container's private label", async (t) => {
+  const task = engineTask({
+    image: "web",
+    secrets: [
+      makeSecretReference({
+        secretId: "s",
+        secretName: "key",
+        file: { name: "key", uid: "7", gid: "8", mode: 0o400 },
+      }),
+    ],
+  });
+  const info = { SecurityOptions: ["name=seccomp,profile=builtin", "name=selinux"] };
+
+  const body = await lastPost("1.57", (engine) => engine.prepare(task, NEVER), info);
+
+  t.is(
+    body.at("HostConfig", "Binds").items()[0]?.text(),
+    `/memory/${task.id}/0:/run/secrets/key:ro,Z`,
+  );
+  t.false(body.at("HostConfig", "Mounts").exists);
+});
