@@ -101,3 +101,31 @@ rigTest("networks: a standalone container can join an attachable network", async
     return (await first.skein("network", "rm", "backend")).code === 0;
   });
 });
+
+rigTest("networks: tasks attach to swarm-scoped macvlan and bridge networks", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
+  const daemon = cluster.daemon(1);
+  const docker = (line: string): Promise<string> =>
+    run(["docker", "--host", `unix://${daemon.socket}`, ...line.split(" ")]);
+  const addressesOn = async (name: string, networks: string): Promise<string> => {
+    const flags = "--detach --no-resolve-image --stop-grace-period 0s";
+    await docker(`service create ${flags} --name ${name} ${networks} ${IMAGE} sleep 1000`);
+    await cluster.untilRunning(daemon, name, 1);
+    return docker(`exec ${(await cluster.containersOn(daemon, name)).join()} ip -o -4 address`);
+  };
+  await docker("network create --config-only --subnet 10.98.1.0/24 -o parent=eth0 settings");
+  const id = await docker("network create -d macvlan --scope swarm --config-from settings lan");
+  await docker("network create -d bridge --scope swarm --subnet 10.98.2.0/24 side");
+  await docker("network create -d overlay --subnet 10.98.3.0/24 back");
+
+  t.regex(await addressesOn("one", "--network lan"), /eth0 +inet 10\.98\.1\./);
+  const all = await addressesOn("all", "--network lan --network side --network back");
+  t.deepEqual(all.match(/(?<=inet 10\.98\.)\d/g)?.sort(), ["1", "2", "3"]);
+  t.is(await docker("network inspect --format {{.Id}} lan"), id);
+  t.is(await docker("network ls --quiet --no-trunc --filter name=lan"), id);
+
+  await docker("service rm one all");
+  await until("the engine's networks are removed", async () => {
+    return !/ (lan|side) /.test(await daemon.host.docker("network", "ls"));
+  });
+});

@@ -18,8 +18,12 @@ import { mountOf } from "./container-mounts.ts";
 import { securityOptions } from "./container-privileges.ts";
 import { omitUndefined, omitEmpty, omitZero } from "./omit-empty.ts";
 import {
+  PREDEFINED_LABEL,
   nameserversLabel,
+  networkName,
   networkingConfig,
+  nodeLocalEndpoints,
+  nodeLocalOf,
   overlaysOf,
   ownNameservers,
   type JoinedNetwork,
@@ -30,7 +34,6 @@ import { containerSpecOf } from "../engine.ts";
 export const OWNER_LABEL = "io.skein.owner";
 
 const SYSTEM_LABELS = "com.docker.swarm";
-const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 const NANOS_PER_MS = 1_000_000;
 
 /** A read-only bind mount of a host file. */
@@ -51,6 +54,7 @@ export function containerConfig(
   owner: string,
   files: readonly FileMount[] = [],
   joined: readonly JoinedNetwork[] = [],
+  extraLabels: Readonly<Record<string, string>> = {},
 ): Readonly<Record<string, unknown>> {
   const spec = containerSpecOf(task);
   refuseUnsupported(task, spec, joined);
@@ -68,12 +72,13 @@ export function containerConfig(
     StopTimeout: graceSeconds(spec),
     Labels: {
       ...labelsOf(task, spec, owner),
+      ...extraLabels,
       ...(joined.length > 0 ? nameserversLabel(spec.dnsConfig?.nameservers ?? []) : {}),
     },
     Healthcheck: spec.healthcheck && healthcheckOf(spec.healthcheck),
     ExposedPorts: exposedPorts(hostPorts(task)),
     HostConfig: hostConfig(task, spec, files, joined),
-    NetworkingConfig: networkingConfig(joined),
+    NetworkingConfig: networkingConfig(joined) ?? nodeLocalConfig(task),
   });
 }
 
@@ -216,10 +221,16 @@ function logConfig(task: Task): Readonly<Record<string, unknown>> | undefined {
   return driver && { Type: driver.name, Config: driver.options };
 }
 
-/** Predefined networks such as `host` are joined by name. Overlays are attached separately. */
+/** Returns the name of the first network of a task without overlays. */
 function networkMode(task: Task): string | undefined {
   const annotations = task.networks[0]?.network?.spec?.annotations;
-  return annotations?.labels[PREDEFINED_LABEL] === "true" ? annotations.name : undefined;
+  if (annotations?.labels[PREDEFINED_LABEL] === "true") return annotations.name;
+  return nodeLocalOf(task).map(networkName)[0];
+}
+
+function nodeLocalConfig(task: Task): Readonly<Record<string, unknown>> | undefined {
+  const first = nodeLocalOf(task).find((each) => networkName(each) === networkMode(task));
+  return first && { EndpointsConfig: nodeLocalEndpoints([first]) };
 }
 
 function hostPorts(task: Task): readonly PortConfig[] {

@@ -7,6 +7,7 @@ import { type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { type DockerHttp, pathOf } from "./docker-http.ts";
 import { containerView, type ContainerView } from "./docker-views.ts";
 import { isTemporary, type EngineTask } from "../engine.ts";
+import type { JsonView } from "../json-view.ts";
 
 export interface ContainerWatchDeps {
   readonly http: DockerHttp;
@@ -49,12 +50,13 @@ export class ContainerWatch {
   async listOwn(
     labels: readonly string[],
     signal: AbortSignal,
-  ): Promise<(EngineTask & { id: string })[]> {
+  ): Promise<(EngineTask & { id: string; labels: JsonView })[]> {
     const filters = JSON.stringify({ label: [`${OWNER_LABEL}=${this.#deps.owner}`, ...labels] });
     const path = pathOf("/containers/json", { all: "true", filters });
     const containers = await this.#deps.http.call({ path }, signal);
     return containers.items().map((container) => ({
       id: container.at("Id").text(),
+      labels: container.at("Labels"),
       taskId: container.at("Labels", TASK_ID_LABEL).text(),
       running: ["running", "paused", "restarting"].includes(container.at("State").text()),
     }));

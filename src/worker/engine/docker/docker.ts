@@ -29,7 +29,8 @@ import {
   type StartListener,
 } from "../engine.ts";
 import { ImagePulls, isImmutable } from "./image-pulls.ts";
-import { endpointsOf } from "./joined-networks.ts";
+import { endpointsOf, nodeLocalEndpoints, nodeLocalOf } from "./joined-networks.ts";
+import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { MemoryFiles } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { volumeWarnings } from "./volume-warnings.ts";
@@ -74,6 +75,7 @@ export class DockerEngine implements Engine {
   readonly #files: MemoryFiles;
   readonly #onStarted: DockerOptions["onStarted"];
   readonly networks: DockerNetworks;
+  readonly #nodeLocal: NodeLocalNetworks;
   readonly #attached: AttachedContainers;
   readonly #containers: ContainerWatch;
   readonly #lifetime = new AbortController();
@@ -105,6 +107,7 @@ export class DockerEngine implements Engine {
       shutDown: (task, signal) => this.shutDown(task, signal),
     });
     this.networks = new DockerNetworks(this.#http, owner);
+    this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
     this.#pulls = new ImagePulls(this.#http, clock);
     this.#files = new MemoryFiles(memoryDirectory);
@@ -147,6 +150,16 @@ export class DockerEngine implements Engine {
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.join(attachedId, task, signal);
+    await this.#nodeLocal.use(task, signal, (labels) =>
+      this.#prepareContainer(task, labels, signal),
+    );
+  }
+
+  async #prepareContainer(
+    task: Task,
+    labels: Record<string, string>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const mounts = fileMounts(containerSpecOf(task));
     const relabel = mounts.length > 0 && (await this.#readSecurity(signal)).hasSelinux;
     const files = mounts.map(({ target }, index) => ({
@@ -155,11 +168,10 @@ export class DockerEngine implements Engine {
       relabel,
     }));
     const joined = await this.networks.joinedBy(task, signal);
-    const config = containerConfig(task, this.#owner, files, joined);
-    const endpoints = endpointsOf(joined);
-    const hasSeveral = Object.keys(endpoints).length > 1;
+    const config = containerConfig(task, this.#owner, files, joined, labels);
+    const endpoints = { ...endpointsOf(joined), ...nodeLocalEndpoints(nodeLocalOf(task)) };
     const existing = await this.#containers.find(task, signal);
-    if (!existing && hasSeveral && (await this.#http.supports(SEVERAL_NETWORKS_API))) {
+    if (!existing && joined.length > 1 && (await this.#http.supports(SEVERAL_NETWORKS_API))) {
       await this.#create(
         task,
         { ...config, NetworkingConfig: { EndpointsConfig: endpoints } },
@@ -169,7 +181,7 @@ export class DockerEngine implements Engine {
     }
     const { id } = existing ?? (await this.#create(task, config, signal));
     // An earlier attempt may have stopped after creating the container with its first network.
-    if (hasSeveral) await this.networks.connect(id, endpoints, signal);
+    if (task.networks.length > 1) await this.networks.connect(id, endpoints, signal);
   }
 
   async start(task: Task, signal: AbortSignal): Promise<void> {
@@ -220,9 +232,10 @@ export class DockerEngine implements Engine {
       for (;;) {
         const containers = await this.#containers.listOwn([`${TASK_ID_LABEL}=${taskId}`], signal);
         let allGone = true;
-        for (const { id, running } of containers) {
+        for (const { id, running, labels } of containers) {
           if (running) await this.#stop(id, undefined, signal);
           allGone = (await this.#discard(id, signal)) && allGone;
+          await this.#nodeLocal.release(createdNetworksOf(labels), signal);
         }
         if (allGone) {
           await this.#files.withdraw(taskId);

@@ -29,6 +29,32 @@ export function overlaysOf({ networks }: Task): readonly NetworkAttachment[] {
   });
 }
 
+/** Marks the placeholders of an engine's built-in networks, such as `host`. */
+export const PREDEFINED_LABEL = "com.docker.swarm.predefined";
+
+/** Returns the attachments to networks that each engine implements separately, such as macvlan. */
+export function nodeLocalOf({ networks }: Task): readonly NetworkAttachment[] {
+  return networks.filter(({ network }) => {
+    const { driverConfig, annotations } = network?.spec ?? {};
+    const isOverlay = ["", "overlay"].includes(driverConfig?.name ?? "");
+    return !isOverlay && annotations?.labels[PREDEFINED_LABEL] !== "true";
+  });
+}
+
+export function networkName({ network }: NetworkAttachment): string {
+  return network?.spec?.annotations?.name ?? "";
+}
+
+/** The engine assigns the addresses on these networks and resolves the aliases. */
+export function nodeLocalEndpoints(attachments: readonly NetworkAttachment[]): Endpoints {
+  return Object.fromEntries(
+    attachments.map((each) => [
+      networkName(each),
+      { Aliases: each.aliases, DriverOpts: each.driverAttachmentOpts },
+    ]),
+  );
+}
+
 export function ownNameservers(joined: readonly JoinedNetwork[]): readonly string[] {
   const gateways = joined.flatMap((each) => each.gateways.filter((address) => !isIpv6(address)));
   const all = gateways.length > 0 ? gateways : joined.flatMap((each) => each.gateways);
