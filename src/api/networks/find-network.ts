@@ -41,7 +41,7 @@ export async function findNetwork(
         return { id, name: nameOf(swarm), swarm, carrier: localIds.get(id) };
       }),
     ...localNetworks
-      .filter(({ carries }) => carries === undefined)
+      .filter((each) => !backsAny(each, networks))
       .map((each) => ({ id: each.id, name: each.name, local: each })),
   ];
   // Engine events carry the id of the backing network, and tasks the stored id of a predefined one.
@@ -115,4 +115,18 @@ export function nameOf({ spec }: Network): string {
 /** True for placeholders that let services refer to an engine's built-in networks. */
 export function isPredefined({ spec }: Network): boolean {
   return spec?.annotations?.labels[PREDEFINED_LABEL] === "true";
+}
+
+/** Engine networks of drivers such as macvlan have no label, so they match by name and driver. */
+export function backsAny(
+  { carries, name, json }: LocalNetwork,
+  networks: readonly Network[],
+): boolean {
+  if (carries !== undefined) return true;
+  return networks.some(
+    (each) =>
+      nameOf(each) === name &&
+      each.spec?.driverConfig?.name === json["Driver"] &&
+      !isPredefined(each),
+  );
 }

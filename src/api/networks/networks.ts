@@ -22,6 +22,7 @@ import {
 } from "../json/network-resource-json.ts";
 import {
   allNetworks,
+  backsAny,
   clusterNetworks,
   findNetwork,
   isPredefined,
@@ -151,7 +152,7 @@ async function listNetworks(
   ]);
   return json([
     ...networks.filter((each) => matchesListFilters(each, filters)).map(networkResource),
-    ...localNetworks.filter(({ carries }) => carries === undefined).map((each) => each.json),
+    ...localNetworks.filter((each) => !backsAny(each, networks)).map((each) => each.json),
   ]);
 }
 
