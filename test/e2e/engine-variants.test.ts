@@ -48,7 +48,7 @@ rigTest("engines: a task is created with the derived MAC address on each overlay
 });
 
 rigTest("engines: a MAC address that other nodes cannot derive is replaced", async (t) => {
-  const [, { host }] = await setUp();
+  const [, , { host }] = await setUp();
   const addresses = ["--ip", "10.99.1.99", "--mac-address", "06:11:22:33:44:55"];
   const id = await host.docker(
     "run",
@@ -66,7 +66,7 @@ rigTest("engines: a MAC address that other nodes cannot derive is replaced", asy
       (await host.docker("exec", id, "cat", "/sys/class/net/eth0/address")) === "02:42:0a:63:01:63"
     );
   });
-  await t.notThrowsAsync(host.docker("exec", id, "ping", "-c1", "-W10", "10.99.1.1"));
+  await t.notThrowsAsync(host.docker("exec", id, "ping", "-c1", "-W10", "10.99.1.2"));
 });
 
 rigTest(
