@@ -2,6 +2,7 @@ import { X509Certificate, createPrivateKey } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { ServerOptions } from "node:https";
 import { OperationalError, messageOf } from "../../base/errors.ts";
+import { decodeSavedText } from "../../system/decode-saved-text.ts";
 
 /** Paths of the PEM files for mutual TLS. */
 export interface TlsFiles {
@@ -47,9 +48,14 @@ export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<Ser
 
 async function read(flag: string, path: string): Promise<string> {
   try {
-    const text = await readFile(path, "utf8");
+    const text = decodeSavedText(await readFile(path));
+    // PowerShell's `>>` appends UTF-16 to a UTF-8 file.
+    if (text.includes("\0"))
+      throw new Error("it is binary or mixes encodings: save it as PEM in UTF-8");
     // Concatenating files without a final newline puts END and BEGIN on one line.
-    return text.replace(/\r\n?/g, "\n").replaceAll("----------BEGIN ", "-----\n-----BEGIN ");
+    const lines = text.replace(/-----\s*-----BEGIN /g, "-----\n-----BEGIN ").split("\n");
+    // OpenSSL silently skips a certificate whose first line is indented.
+    return lines.map((line) => line.trim()).join("\n");
   } catch (error) {
     return refuse(`${flag} ${path}: it cannot be read: ${messageOf(error)}`);
   }

@@ -2,6 +2,7 @@ import { constants } from "node:fs";
 import { access, mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { OperationalError, messageOf } from "../../base/errors.ts";
+import { decodeSavedText } from "../decode-saved-text.ts";
 import { StorageFailure } from "../storage/storage.ts";
 
 /** Selects the file mode: 0600 for `secret`, 0644 for `open`. */
@@ -39,7 +40,7 @@ export async function writeFileAtomically(
 
 export async function readFileIfExists(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, "utf8");
+    return decodeSavedText(await readFile(path));
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw new OperationalError("unavailable", `Cannot read ${path}: ${messageOf(error)}`, {

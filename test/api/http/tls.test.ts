@@ -136,7 +136,13 @@ test("tls: trusts every certificate in a CA bundle, regardless of line endings",
   const [first, second] = [readFileSync(daemon.ca, "utf8"), readFileSync(client.ca, "utf8")];
   const bundle = `${daemon.directory}/bundle.pem`;
 
-  for (const text of [first.trim() + second.trim(), `${first}\n${second}`.replaceAll("\n", "\r")]) {
+  for (const text of [
+    first.trim() + second.trim(),
+    `${first}\n${second}`.replaceAll("\n", "\r"),
+    `${first}\n# other\n  ${second}`,
+    `${first}\n${second.replace(/^/gm, "  ")}`,
+    Buffer.from(`\uFEFF${first}\n${second}`, "utf16le"),
+  ]) {
     writeFileSync(bundle, text);
     const { server, port } = await serve({ ...daemon, ca: bundle });
     t.is(await ping(port, daemon.ca, client), "OK");
@@ -146,6 +152,8 @@ test("tls: trusts every certificate in a CA bundle, regardless of line endings",
   await t.throwsAsync(mutualTls({ ...daemon, ca: bundle }), {
     message: /bundle\.pem: certificate 2 of 2 is damaged/,
   });
+  writeFileSync(bundle, Buffer.concat([Buffer.from(`${first}\n`), Buffer.from(second, "utf16le")]));
+  await t.throwsAsync(mutualTls({ ...daemon, ca: bundle }), { message: /mixes encodings/ });
 });
 
 test("tls: plain TCP is allowed only on loopback addresses", async (t) => {

@@ -163,3 +163,17 @@ test("state directory: the error names an unwritable directory", async (t) => {
     message: /The directory .* cannot be written/,
   });
 });
+
+test("state directory: loads a state file that an editor saved in another encoding", async (t) => {
+  const path = folder(t);
+  const directory = await open(t, path);
+  const text = JSON.stringify(STATE, undefined, 2).replaceAll("\n", "\r\n");
+
+  for (const saved of [text, `\uFEFF${text}`]) {
+    const utf16 = Buffer.from(saved, "utf16le");
+    for (const bytes of [Buffer.from(saved), utf16, Buffer.from(utf16).swap16()]) {
+      writeFileSync(join(path, "state.json"), bytes);
+      t.deepEqual(await directory.load(), STATE);
+    }
+  }
+});
