@@ -7,8 +7,10 @@ import {
   Composer,
   LineCounter,
   Parser,
+  visit,
   type Document,
   type Node,
+  type YAMLError,
   type YAMLMap,
 } from "yaml";
 import { err, ok, type Result } from "../../base/result.ts";
@@ -41,7 +43,7 @@ export function readYaml(text: string, file: string): Result<Located, string> {
     }
     const [parseError] = document.errors;
     if (parseError) {
-      const position = at(parseError.pos[0]);
+      const position = at(errorOffset(document, parseError));
       throw new YamlError(position, explainYamlError(parseError, text, position.line));
     }
     if (second?.contents) {
@@ -55,6 +57,18 @@ export function readYaml(text: string, file: string): Result<Located, string> {
     if (error instanceof YamlError) return err(error.message);
     throw error;
   }
+}
+
+/** The parser reports an unclosed quote where its text ends, which can be many lines later. */
+function errorOffset(document: Document.Parsed, { message, pos: [end] }: YAMLError): number {
+  if (!message.startsWith("Missing closing")) return end;
+  let offset = end;
+  visit(document, {
+    Scalar: (_, { range }) => {
+      if (range?.[1] === end) offset = Math.min(offset, range[0]);
+    },
+  });
+  return offset;
 }
 
 function documentsIn(

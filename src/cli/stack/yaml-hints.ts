@@ -19,8 +19,13 @@ const REMEDIES: Readonly<Partial<Record<ErrorCode, string>>> = {
 };
 
 /** Adds a remedy to the parser's message. */
-export function explainYamlError({ code, message }: YAMLError, text: string, line: number): string {
-  if (message.includes("flow-map-start")) {
+export function explainYamlError(
+  { code, message, pos }: YAMLError,
+  text: string,
+  line: number,
+): string {
+  const isVariableInList = message.includes("flow sequence") && text.startsWith("${", pos[0] - 1);
+  if (isVariableInList || message.includes("flow-map-start")) {
     return `${message}: inside {…} and […] put values with "\${…}" in quotes`;
   }
   const nearby = text

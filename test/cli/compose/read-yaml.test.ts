@@ -25,6 +25,9 @@ const INVALID_YAML: readonly (readonly [text: string, message: RegExp])[] = [
   ["a:\n\t- b", /^f:2:1: /],
   ["a: *nowhere", /nowhere/],
   ["a: {b: ${C}}", /^f:1:9: .*put values with "\$\{…\}" in quotes/],
+  ["a: [b, ${C}]", /^f:1:9: .*put values with "\$\{…\}" in quotes/],
+  ['a: "b\nc: d\ne: f\n', /^f:1:4: Missing closing/],
+  ["a:\n  - 'b\n  - c\n", /^f:2:5: Missing closing/],
   ["a: 1\n---\nb: 2", /second document/],
 ];
 
