@@ -5,7 +5,8 @@ const NAME = /[^\S\n]*(?:export[^\S\n]+)?([\p{L}\w][\p{L}\w.[\]-]*)[^\S\n]*(?:=|
 const BLANKS = /[^\S\n]*/y;
 const REST_OF_LINE = /[^\n]*/y;
 const DOUBLE_QUOTED = /"((?:[^"\\]|\\[^])*)"/y;
-const SINGLE_QUOTED = /'([^']*)'/y;
+/** `\'` is an escaped quote, except at the end of the value, as in 'C:\data\'. */
+const SINGLE_QUOTED = /'((?:[^']|(?<=\\)'(?![^\S\n]*(?:;[^\S\n]*)?(?:#|\n|$)))*)'/y;
 const ESCAPES: Readonly<Record<string, string>> = {
   n: "\n",
   r: "\r",
@@ -99,7 +100,7 @@ function expand(
   lookup: Lookup | undefined,
   warn: (message: string) => void,
 ): Result<string, string> {
-  if (quote === "'") return ok(text);
+  if (quote === "'") return ok(text.replaceAll("\\'", "'"));
   const isLiteral = lookup === undefined || isPasswordHash(text);
   const dollar = isLiteral ? "$" : "$$";
   const unescaped = quote

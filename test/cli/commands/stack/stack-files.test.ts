@@ -56,6 +56,11 @@ const CASES: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
       creates: env("1"),
       stderr: /line 1: is ignored/,
     },
+    "reads an escaped single quote": { dotEnv: "A='it\\'s'", creates: env("it's") },
+    "keeps a backslash before the closing quote": {
+      dotEnv: "A='C:\\'\nB='b'",
+      creates: env("C:\\"),
+    },
     "rejects an invalid name": { dotEnv: "set A=1", stderr: /line 1: invalid variable name/ },
     "rejects text after a quote": { dotEnv: 'A="b"c', stderr: /line 1: text follows/ },
     "rejects typographic quotes": { dotEnv: "A=“b”", stderr: /typographic/ },
