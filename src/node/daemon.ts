@@ -34,8 +34,8 @@ import {
   LOCKED,
   NOT_JOINED_YET,
   NO_SWARM,
-  PREPARING,
   WORKER,
+  notManagerMessage,
 } from "./membership/docker-errors.ts";
 import { isVoter, prepareJoin } from "./membership/enrol.ts";
 import {
@@ -144,7 +144,8 @@ export class Daemon implements NodeControl {
     this.#checkUnlocked();
     if (this.status().localState === "inactive")
       throw new OperationalError("unavailable", NO_SWARM, { reason: "notInSwarm" });
-    throw new OperationalError("unavailable", member?.hasManagerRole ? PREPARING : WORKER);
+    const failure = this.#phase.kind === "failed" ? this.#phase.error : undefined;
+    throw new OperationalError("unavailable", notManagerMessage(member?.hasManagerRole, failure));
   }
 
   watch(listener: (change: ClusterChange) => void): () => void {

@@ -100,7 +100,9 @@ async function startExpired(t: ExecutionContext, path: string): Promise<Skeind> 
   const swarm = await untilSwarm(skeind, ({ LocalNodeState }) => LocalNodeState === "error");
   t.regex(swarm.Error, /^Certificate refused: it expired on /);
   t.not(swarm.NodeID, "");
-  t.is((await call(skeind, "GET", "/services"))?.status, 503);
+  const services = await call(skeind, "GET", "/services");
+  t.is(services?.status, 503);
+  t.regex(JSON.stringify(services?.body), /not a swarm manager\. .*it expired on /);
   return skeind;
 }
 

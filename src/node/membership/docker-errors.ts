@@ -23,3 +23,12 @@ export const LEAVING_LOCKED =
 export const NOT_JOINED_YET =
   "Timeout was reached before node joined. The attempt to join the swarm will continue in the " +
   'background. Use the "docker info" command to see the current swarm status of your node.';
+
+/** A node that failed to start may not know its role, so its message names only the failure. */
+export function notManagerMessage(
+  hasManagerRole: boolean | undefined,
+  failure: string | undefined,
+): string {
+  if (failure === undefined) return hasManagerRole === true ? PREPARING : WORKER;
+  return `${hasManagerRole === true ? PREPARING : "This node is not a swarm manager."} ${failure}`;
+}
