@@ -25,7 +25,7 @@ export interface Write {
   readonly snapshot: Snapshot | undefined;
   /** False if a crash may safely lose the write, such as a commit index update. */
   readonly mustSync: boolean;
-  /** Votes and acknowledgements to send once this write and all earlier ones are durable. */
+  /** Messages to send once this write and all earlier ones are durable. */
   readonly promises: readonly Message[];
   /** Internal: this member's votes for itself, which count only once they are durable. */
   readonly ownVotes: readonly Message[];

@@ -113,7 +113,7 @@ export class RoleContext {
   configurationIndex: LogIndex;
   /** Messages that may be sent immediately. */
   messages: Outgoing[] = [];
-  /** Votes and acknowledgements, which must wait until all earlier state is durable. */
+  /** Vote requests, votes and acknowledgements, which wait until all earlier state is durable. */
   messagesAfterWrite: Message[] = [];
   /** Confirmed local reads. */
   reads: ReadState[] = [];

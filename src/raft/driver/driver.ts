@@ -53,7 +53,7 @@ const MAX_INBOX = 4096;
 
 /**
  * The I/O loop around the core. Each turn steps the received messages, appends queued proposals,
- * sends messages, submits one write and applies committed entries. Requests are sent before the
+ * sends messages, submits one write and applies committed entries. Appends are sent before the
  * write, votes and acknowledgements only after it. ../README.md explains why this is safe.
  */
 export class Driver {

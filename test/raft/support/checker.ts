@@ -55,6 +55,9 @@ export class Checker {
       assert(disk.hardState.term >= message.term, "a vote left before it was durable");
       this.#assertUnique(this.#votes, `${member.id}@${message.term}`, message.to, "vote");
     }
+    if (message.type === "voteRequest") {
+      assert(disk.hardState.term >= message.term, "a vote request left before its term was durable");
+    }
     if (message.type === "appendResponse" && !message.hint) {
       const sameTerm = message.term === disk.hardState.term;
       assert(

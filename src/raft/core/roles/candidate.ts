@@ -26,7 +26,10 @@ export class Candidate implements RoleBehaviour {
     this.#timeout = ctx.drawElectionTimeout();
   }
 
-  /** The candidate's vote for itself counts only once it is durable. */
+  /**
+   * Vote requests wait until the term and log are durable. Otherwise, after a crash, this member
+   * could campaign in the same term with a shorter log and count votes granted for the longer one.
+   */
   requestVotes(): void {
     const ctx = this.#ctx;
     const { last } = ctx.log;
@@ -39,7 +42,7 @@ export class Candidate implements RoleBehaviour {
         ctx.send({ ...envelope, type: "preVoteRequest", last });
       } else {
         const transfer = this.#reason === "transfer";
-        ctx.send({ ...envelope, type: "voteRequest", last, transfer });
+        ctx.sendAfterWrite({ ...envelope, type: "voteRequest", last, transfer });
       }
     }
   }
