@@ -20,7 +20,7 @@ export interface OpenOptions {
   /**
    * If set, all checksums are verified before opening, and this is called for each torn log tail. A
    * missing database then counts as corrupt unless `create` is set. No other process may have it
-   * open.
+   * open. Every batch is then synced, because the check allows only the last one to be torn.
    */
   readonly onTorn?: (tail: TornTail) => void;
   /** Advice appended to corruption errors: a sentence without a final period. */
@@ -72,7 +72,8 @@ export async function openLevelStorage(
   let isLow = false;
   const commit = async (changes: readonly StorageChange[], sync: boolean): Promise<void> => {
     if (isLow) await preallocation?.extend();
-    await write(level, changes, sync || preallocation?.inUse === true).catch(failOn("write"));
+    const mustSync = sync || onTorn !== undefined || preallocation?.inUse === true;
+    await write(level, changes, mustSync).catch(failOn("write"));
     isLow = preallocation?.count(changes) ?? false;
   };
   const batch: Storage["batch"] = (changes, { sync }) => {

@@ -11,6 +11,7 @@ import { crc32c } from "../../../base/crc32c.ts";
  */
 const BLOCK_BYTES = 32_768;
 const HEADER_BYTES = 7;
+const CHECKSUM_BYTES = 4;
 const SECTOR_BYTES = 512;
 const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4] as const;
 const MASK_DELTA = 0xa282ead8;
@@ -91,10 +92,11 @@ function fragmentAt(bytes: Uint8Array, at: number, assumedLength?: number): Frag
  */
 function classifyFailure(bytes: Uint8Array, at: number, startOfRecord: number): LogEnd {
   const damaged = (problem: string): LogEnd => ({ kind: "damaged", offset: at, problem });
-  if (hasValidFragmentAfter(bytes, at + 1))
+  if (hasLaterRecord(bytes, at))
     return damaged("it is corrupt, but valid records follow it");
   const torn: LogEnd = { kind: "torn", offset: startOfRecord };
   if (at + HEADER_BYTES > bytes.length || isZero(bytes, at)) return torn;
+  if (hasUnwrittenStart(bytes, at)) return torn;
   // The checksum does not cover the length field.
   if (isValidWithOtherLength(bytes, at)) return damaged("its length is wrong");
   const view = new DataView(bytes.buffer, bytes.byteOffset + at, HEADER_BYTES);
@@ -130,11 +132,31 @@ function hasUnwrittenSector(bytes: Uint8Array, start: number, end: number): bool
   return false;
 }
 
-function hasValidFragmentAfter(bytes: Uint8Array, from: number): boolean {
-  for (let at = from; at + HEADER_BYTES <= bytes.length; at++) {
+/** Detects an unwritten sector that ends inside the header, too early for `MIN_ZERO_RUN`. */
+function hasUnwrittenStart(bytes: Uint8Array, at: number): boolean {
+  const count = SECTOR_BYTES - (at % SECTOR_BYTES);
+  if (count >= MIN_ZERO_RUN || !isZero(bytes, at, at + count)) return false;
+  if (count >= CHECKSUM_BYTES) return true;
+  // So few zeros can occur in a checksum. Its remaining bytes must match the data.
+  const view = new DataView(bytes.buffer, bytes.byteOffset + at, HEADER_BYTES);
+  const end = at + HEADER_BYTES + view.getUint16(4, true);
+  const expected = maskedCrc(bytes.subarray(at + HEADER_BYTES - 1, end));
+  return expected >>> (8 * count) === view.getUint32(0, true) >>> (8 * count);
+}
+
+/**
+ * True if another record was started after the one with the invalid fragment, which was therefore
+ * synced. Later fragments of the same record prove nothing: a disk writes blocks in any order.
+ */
+function hasLaterRecord(bytes: Uint8Array, invalidAt: number): boolean {
+  const invalidType = bytes[invalidAt + HEADER_BYTES - 1];
+  const endsRecord = invalidType === FULL || invalidType === LAST;
+  for (let at = invalidAt + 1; at + HEADER_BYTES <= bytes.length; at++) {
     const fragment = fragmentAt(bytes, at);
     // An empty fragment is weak evidence: LevelDB writes one only at the end of a block.
-    if (fragment && fragment.data.length > 0) return true;
+    if (!fragment || fragment.data.length === 0) continue;
+    if (endsRecord || fragment.type === FULL || fragment.type === FIRST) return true;
+    if (fragment.type === LAST) return !isZero(bytes, at + HEADER_BYTES + fragment.data.length);
   }
   return false;
 }

@@ -9,6 +9,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
+import { Level } from "level";
 import {
   DamagedFiles,
   checkLevelFiles,
@@ -244,4 +245,78 @@ test("LevelDB check: reports each kind of missing file", async (t) => {
     await t.throwsAsync(checkLevelFiles(path), { message: problem });
   }
   await t.throwsAsync(checkLevelFiles("/nowhere"), { message: /no such file/ });
+});
+
+/** Returns a database with one record per size, and its log. */
+async function withRecords(
+  t: ExecutionContext,
+  sizes: readonly number[],
+): Promise<{ path: string; intact: Uint8Array }> {
+  const path = await database(t, async (storage) => {
+    for (const [index, size] of sizes.entries()) await put(storage, `k${index}`, bytesOf(size, 1));
+  });
+  return { path, intact: Uint8Array.from(readFileSync(file(path, ".log"))) };
+}
+
+/** Log bytes of a record of `withRecords`, besides a value of 128 bytes to 16 KiB. */
+const OVERHEAD = 25;
+
+test("LevelDB check: a last batch whose blocks were written in any order is a torn tail", async (t) => {
+  const start = 300 + OVERHEAD;
+  const holes = [[start, 4096], [8192, 8704], [start, 65_536], [32_768, 33_280], [40_960, 45_056]];
+  for (const [from, to] of holes) {
+    const { path, intact } = await withRecords(t, [300, 70_000]);
+    writeFileSync(file(path, ".log"), intact.fill(0, from, to));
+    const offsets: number[] = [];
+
+    const storage = await openLevelStorage(path, {
+      create: false,
+      onTorn: ({ offset }) => offsets.push(offset),
+    });
+
+    t.deepEqual(offsets, [start]);
+    t.deepEqual([await storage.get("k0"), await storage.get("k1")], [bytesOf(300, 1), undefined]);
+    await storage.close();
+  }
+});
+
+test("LevelDB check: a hole is corruption if any part of a later batch exists", async (t) => {
+  const { intact } = await withRecords(t, [2000, 40_000, 2000]);
+  const hole = intact.slice().fill(0, 8192, 8704);
+  t.is(readLog(hole).end.kind, "damaged");
+  t.is(readLog(hole.subarray(0, -1000)).end.kind, "damaged", "the later batch is torn");
+  const two = intact.slice(0, -2000 - OVERHEAD);
+  t.is(readLog(two.slice().fill(0, 1536, 2560)).end.kind, "damaged", "its first fragment is lost");
+  t.is(readLog(two.fill(255, 9000, 9001)).end.kind, "damaged", "a changed byte is not a hole");
+});
+
+test("LevelDB check: an unwritten sector that ends inside a header is a torn tail", async (t) => {
+  for (let offset = 505; offset < 512; offset++) {
+    const { intact } = await withRecords(t, [offset - OVERHEAD, 900]);
+    t.deepEqual(readLog(intact.fill(0, offset, 512)).end, { kind: "torn", offset });
+  }
+});
+
+test.serial("LevelDB check: a checked database syncs every batch", async (t) => {
+  const { path } = await withRecords(t, []);
+  // A sync leaves no trace in the files, so record the options that reach LevelDB.
+  const level = new Level(path);
+  await level.open();
+  const batches = Object.getPrototypeOf(level.batch()) as {
+    write: (options: object) => Promise<void>;
+  };
+  await level.close();
+  const { write } = batches;
+  const seen: object[] = [];
+  batches.write = function (options): Promise<void> {
+    seen.push(options);
+    return write.call(this, options);
+  };
+  t.teardown(() => void (batches.write = write));
+
+  const storage = await openLevelStorage(path, { create: false, onTorn: () => undefined });
+  await storage.batch([{ type: "del", key: "k" }], { sync: false });
+  await storage.close();
+
+  t.deepEqual(seen, [{ sync: true }]);
 });
