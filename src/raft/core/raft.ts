@@ -134,9 +134,9 @@ export class Raft {
     this.#role.tick();
   }
 
-  /** Advances the heartbeat timer but not the election timer. */
+  /** Advances the heartbeat and lease timers but not the election timer. */
   tickHeartbeat(): void {
-    if (this.#role instanceof Leader) this.#role.tickHeartbeat();
+    this.#role.tickHeartbeat?.();
   }
 
   /** Called after a long stall. A leader then rechecks its quorum. */

@@ -90,6 +90,8 @@ export interface RoleBehaviour {
   /** True on the leader, and on a follower with leader contact within the election timeout. */
   readonly holdsLease: boolean;
   tick(): void;
+  /** Replaces `tick` for the ticks that a raised election timeout skips. */
+  tickHeartbeat?(): void;
   /** Handles a message of the current term, other than a vote request. */
   step(message: Message): void;
   /** Resets the election timer after granting a vote. */

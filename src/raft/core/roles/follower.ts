@@ -15,6 +15,7 @@ export class Follower implements RoleBehaviour {
   readonly #timeout: number;
   #leader: RaftId | undefined;
   #elapsed = 0;
+  #leaseElapsed = 0;
 
   /** The leader's lease may depend on a heartbeat acknowledged before this member restarted. */
   readonly #mayHaveGrantedLease: boolean;
@@ -35,7 +36,7 @@ export class Follower implements RoleBehaviour {
   }
 
   get holdsLease(): boolean {
-    if (this.#elapsed >= this.#ctx.options.electionTicks) return false;
+    if (this.#leaseElapsed >= this.#ctx.options.electionTicks) return false;
     return this.#leader !== undefined || this.#mayHaveGrantedLease;
   }
 
@@ -50,8 +51,13 @@ export class Follower implements RoleBehaviour {
 
   tick(): void {
     this.#elapsed++;
-    // Keep counting even if this member cannot campaign, so that the lease still expires.
+    this.#leaseElapsed++;
     if (this.#elapsed >= this.#timeout) this.#ctx.campaign("timeout");
+  }
+
+  /** A raised election timeout delays this member's campaign, but must not delay its vote. */
+  tickHeartbeat(): void {
+    this.#leaseElapsed++;
   }
 
   step(message: Message): void {
@@ -76,6 +82,7 @@ export class Follower implements RoleBehaviour {
       `Two leaders in term ${message.term}: ${String(this.#leader)} and ${message.from}`,
     );
     this.#elapsed = 0;
+    this.#leaseElapsed = 0;
     this.#leader = message.from;
     if (message.type === "appendRequest") this.#onAppend(message);
     else if (message.type === "heartbeatRequest") this.#onHeartbeat(message);
