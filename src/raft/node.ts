@@ -328,6 +328,11 @@ export class RaftNode {
     return this.#registry.isRemoved(raftId);
   }
 
+  follows(raftId: RaftId, term?: Term): boolean {
+    const view = this.#driver.raft.view();
+    return view.leader === raftId && (term === undefined || term === view.term);
+  }
+
   /** Same as `status().leading`, but cheaper. */
   get leading(): boolean {
     return this.#tracker.leading;

@@ -20,3 +20,17 @@ test.serial("failover: an earlier disk stall on one follower does not delay it",
     await sim.runUntil(() => cluster.hasLeader(), 1000, "a new leader");
   });
 });
+
+test.serial("failover: a leader that removes itself hands over within 100 ms", async (t) => {
+  await forSeeds(t, 9, async (seed) => {
+    const sim = new Simulation(seed);
+    const cluster = new RaftCluster(sim);
+    await cluster.form(3 + (seed % 3));
+    const leader = cluster.leader().running;
+    const others = cluster.followers();
+
+    await sim.finish(leader.removeMember(leader.raftId, cluster.signal));
+
+    await sim.runUntil(() => others.some(({ running }) => running.leading), 100, "a successor");
+  });
+});

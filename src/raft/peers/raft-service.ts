@@ -17,6 +17,8 @@ export interface Mailbox {
   /** Writes a snapshot's data to disk. `step` then uses or discards it. */
   stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks>;
   isRemoved(raftId: RaftId): boolean;
+  /** True if `raftId` is the current leader, and `term` is absent or the current term. */
+  follows?(raftId: RaftId, term?: Term): boolean;
   /** Compares the epoch of a message's term with this member's epoch. */
   checkEpoch(term: Term): EpochOrder;
   memberOf(raftId: RaftId): Member | undefined;
@@ -47,7 +49,7 @@ export function raftRoutes(mailbox: Mailbox): readonly Route[] {
     }),
     serve(RaftTransportService.Probe, async ({ from }, context) => {
       refuseDemoted(mailbox, from, context);
-      refuseRemoved(mailbox, from);
+      if (mailbox.follows?.(from) !== true) refuseRemoved(mailbox, from);
       return { formerManagers: mailbox.formerManagers };
     }),
     serve(RaftService.ResolveAddress, async ({ raftId }) => {
@@ -70,6 +72,8 @@ function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolea
   if (order === "newer") return false;
   if (order === "older")
     throw new OperationalError("notFound", MEMBER_REMOVED, { reason: "memberRemoved" });
+  // A leader that has removed itself still has to hand over.
+  if (mailbox.follows?.(from, term) === true) return true;
   refuseRemoved(mailbox, from);
   return true;
 }
