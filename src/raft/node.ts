@@ -244,8 +244,11 @@ export class RaftNode {
   }
 
   /** Fails if the quorum would be lost. A leader can remove itself, but should transfer first. */
-  removeMember(raftId: RaftId, signal: AbortSignal): Promise<void> {
-    return this.#changes.removeMember(raftId, signal);
+  async removeMember(raftId: RaftId, signal: AbortSignal): Promise<void> {
+    await this.#changes.removeMember(raftId, signal);
+    if (raftId === this.raftId || this.#driver.raft.conf.voters.length > 1) return;
+    // The caller may shut the member down, so its vote must not be needed after a crash.
+    await this.#watchers.until(() => this.isMembershipDurable, signal);
   }
 
   /**
@@ -326,6 +329,10 @@ export class RaftNode {
 
   isRemoved(raftId: RaftId): boolean {
     return this.#registry.isRemoved(raftId);
+  }
+
+  get isMembershipDurable(): boolean {
+    return this.#driver.isMembershipDurable;
   }
 
   follows(raftId: RaftId, term?: Term): boolean {

@@ -39,7 +39,7 @@ export const MUTANTS: readonly Mutant[] = [
     {
       name: "vote for a shorter log",
       bug: "A member votes for a candidate whose log is behind its own.",
-      find: "const granted = canVote && !isOlder(request.last, ctx.log.last);",
+      find: "const granted = canVote && ctx.isUpToDate(request.from, request.last);",
       replace: "const granted = canVote;",
     },
     {

@@ -32,6 +32,11 @@ export interface Unstable {
   readonly snapshot: Snapshot | undefined;
 }
 
+export type LogView = Pick<
+  RaftLog,
+  "termAt" | "firstIndex" | "lastIndex" | "stableIndex" | "snapshot" | "hasMembershipChangeAfter"
+>;
+
 /**
  * In-memory log since the last compaction, with its progress markers.
  *
@@ -205,10 +210,10 @@ export class RaftLog {
     this.#applied = index;
   }
 
-  /** Checks committed entries only. */
-  hasMembershipChangeAfter(index: LogIndex): boolean {
+  /** By default, checks committed entries only. */
+  hasMembershipChangeAfter(index: LogIndex, upTo = this.#commit): boolean {
     const from = Math.max(0, index - this.#compacted.index);
-    const until = this.#commit - this.#compacted.index;
+    const until = upTo - this.#compacted.index;
     for (let at = from; at < until; at++) {
       if (must(this.#entries[at], "Log: missing entry").type !== "normal") return true;
     }

@@ -4,7 +4,7 @@ import { Candidate } from "./roles/candidate.ts";
 import { Follower } from "./roles/follower.ts";
 import { inspect, type Inspection } from "./inspection.ts";
 import { Leader, type Accepted } from "./roles/leader.ts";
-import type { RaftLog } from "./log.ts";
+import type { LogView } from "./log.ts";
 import { confStateOf, type Configuration } from "./membership.ts";
 import {
   isOlder,
@@ -116,7 +116,11 @@ export class Raft {
     return this.#role instanceof Leader ? this.#role.transferee : undefined;
   }
 
-  get log(): Pick<RaftLog, "termAt" | "firstIndex" | "lastIndex" | "stableIndex" | "snapshot"> {
+  get holdsLease(): boolean {
+    return this.#role.holdsLease;
+  }
+
+  get log(): LogView {
     return this.#ctx.log;
   }
 
@@ -327,7 +331,7 @@ export class Raft {
       (ctx.vote === undefined && this.#role.leader === undefined) ||
       (isPreVote && request.term > ctx.term);
     // Learners vote too: this member may not have applied its own promotion yet.
-    const granted = canVote && !isOlder(request.last, ctx.log.last);
+    const granted = canVote && ctx.isUpToDate(request.from, request.last);
     const type = isPreVote ? "preVoteResponse" : "voteResponse";
     const term = granted ? request.term : ctx.term;
     if (granted && !isPreVote) {

@@ -6,21 +6,24 @@ import {
   confStateOf,
   isVoter,
   NO_MEMBERS,
+  votersOf,
   type Configuration,
 } from "./membership.ts";
 import type { ReadState } from "./reads.ts";
-import type {
-  AppendRequest,
-  ConfState,
-  Envelope,
-  HardState,
-  HeartbeatRequest,
-  LogIndex,
-  Message,
-  Outgoing,
-  RaftId,
-  SnapshotRequest,
-  Term,
+import {
+  isOlder,
+  type AppendRequest,
+  type ConfState,
+  type EntryId,
+  type Envelope,
+  type HardState,
+  type HeartbeatRequest,
+  type LogIndex,
+  type Message,
+  type Outgoing,
+  type RaftId,
+  type SnapshotRequest,
+  type Term,
 } from "./messages.ts";
 
 export type Role = "follower" | "preCandidate" | "candidate" | "leader";
@@ -138,6 +141,20 @@ export class RoleContext {
 
   get isVoter(): boolean {
     return isVoter(this.configuration, this.id);
+  }
+
+  /**
+   * True if the candidate has every entry that this member may have helped to commit. The only
+   * voter always has. It requests a vote if it missed the commit of this member's removal, and a
+   * rejection would be permanent, because this member can no longer campaign.
+   */
+  isUpToDate(candidate: RaftId, last: EntryId): boolean {
+    const { log } = this;
+    if (!isOlder(last, log.last)) return true;
+    const [voter, ...others] = votersOf(this.configuration);
+    if (voter !== candidate || others.length > 0 || last.index < log.commitIndex) return false;
+    // A later change may have made this member a voter.
+    return !log.hasMembershipChangeAfter(this.configurationIndex, log.lastIndex);
   }
 
   envelope(to: RaftId): Envelope {

@@ -12,6 +12,7 @@ import { Raft } from "../core/raft.ts";
 import type { Ready, Write } from "../core/ready.ts";
 import { DiskQueue } from "../disk/disk-queue.ts";
 import { EpochWatch } from "../peers/epoch-watch.ts";
+import { OwnRemoval } from "./own-removal.ts";
 import { ProposalBatcher } from "./proposal-batcher.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
 import type { LogStore } from "../disk/log-store.ts";
@@ -67,6 +68,8 @@ export class Driver {
   readonly #log: Log;
   readonly #applier: Applier;
   readonly #registry: MemberRegistry;
+  readonly #removal: OwnRemoval;
+  readonly #store: LogStore;
   readonly #disk: DiskQueue;
   readonly #proposals: Proposals;
   readonly #onTurn: () => void;
@@ -82,7 +85,6 @@ export class Driver {
   #completedWrites: Write[] = [];
   #reports: (() => void)[] = [];
   #pendingTick: Tick | undefined;
-  #removalReported = false;
   #leaving = false;
   #cancelLeave: () => void = () => undefined;
   #cancelFlush: (() => void) | undefined;
@@ -93,6 +95,7 @@ export class Driver {
     const log = options.log.child("raft", { raftId: String(raftId) });
     this.#clock = clock;
     this.#log = log;
+    this.#store = store;
     this.compaction = new Compaction(limits);
     this.#registry = options.book;
     this.#proposals = options.proposals;
@@ -132,6 +135,7 @@ export class Driver {
     const reports = this.#peerReports();
     const prng = entropy.prng();
     this.peers = new Peers({ self: raftId, dialer, clock, log, prng, reports, maxMessageBytes });
+    this.#removal = new OwnRemoval({ ...options, raft: this.raft, peers: this.peers, log });
     this.#applier = this.#createApplier(options);
     this.epochs = new EpochWatch({
       dialer,
@@ -162,7 +166,11 @@ export class Driver {
 
   /** True if the log or a peer reports that this member was removed. */
   get removed(): boolean {
-    return this.#removalReported || this.#registry.isRemoved(this.raft.id);
+    return this.#removal.removed;
+  }
+
+  get isMembershipDurable(): boolean {
+    return !this.raft.log.hasMembershipChangeAfter(this.#store.hardState.commitIndex);
   }
 
   /** Schedules a turn. */
@@ -216,7 +224,7 @@ export class Driver {
     }
     if (this.#fault) throw this.#fault.error;
     if (this.epochs.newer) return "replaced";
-    return this.#leaving ? "removed" : "stopped";
+    return this.#leaving && !this.#removal.mayBeNeeded ? "removed" : "stopped";
   }
 
   /** Stops the driver if `work` rejects. */
@@ -338,7 +346,7 @@ export class Driver {
     const [voter, ...otherVoters] = votersOf(configuration);
     const isOnlyVoter = voter === this.raft.id && otherVoters.length === 0;
     if (role === "follower" && isOnlyVoter) this.raft.campaign();
-    if (this.removed && role !== "leader") this.#leave();
+    if (this.removed && role !== "leader" && !this.#leaving) this.#background.start(this.#leave());
     this.#applier.snapshotIfDue(this.#controller.signal);
     this.#onTurn();
   }
@@ -348,13 +356,10 @@ export class Driver {
     this.#proposals.failAll(new OperationalError("unavailable", text), "Leadership was lost");
   }
 
-  /** Stops after a delay: peers may need this member's responses to learn of its removal. */
-  #leave(): void {
-    if (this.#leaving) return;
+  async #leave(): Promise<void> {
     this.#leaving = true;
-    this.#log.info("this member was removed from the swarm");
-    const lingerMs = 2 * this.ticker.electionMs;
-    this.#cancelLeave = this.#clock.after(lingerMs, () => this.#controller.abort());
+    await this.#removal.linger(2 * this.ticker.electionMs, this.#controller.signal);
+    if (!this.epochs.newer) this.#controller.abort();
   }
 
   #onWritten(writes: readonly Write[], tookMs: number): void {
@@ -374,7 +379,8 @@ export class Driver {
       snapshot: (member, outcome) => later(() => this.raft.reportSnapshot(member, outcome)),
       formerManagers: (addresses) => this.epochs.former.learn(addresses),
       removed: (address) => {
-        const onConfirmed = (): void => later(() => (this.#removalReported = true));
+        const onConfirmed = (sameEpoch: boolean): void =>
+          later(() => this.#removal.onReport(address, sameEpoch));
         this.#background.start(this.epochs.confirmRemoval(address, onConfirmed));
       },
     };
@@ -383,7 +389,6 @@ export class Driver {
   /** Stops after a delay, so that agents can still be redirected to the newer cluster. */
   #onReplaced(): void {
     if (!this.running) return;
-    this.#cancelLeave();
     this.#cancelLeave = this.#clock.after(ANNOUNCE_MS, () => this.#controller.abort());
     for (const { raftId, address } of this.#registry.members.values()) {
       if (raftId !== this.raft.id) this.#background.start(this.epochs.announceNewer(address));

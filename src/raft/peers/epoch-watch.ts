@@ -104,11 +104,11 @@ export class EpochWatch {
   /**
    * Calls `onConfirmed` if the manager that reported this member's removal is in the same cluster.
    * Reports from other epochs are ignored, since each side of a split may remove the other's
-   * members.
+   * members. `sameEpoch` is false for a manager without epochs, whose cluster is unknown.
    */
-  async confirmRemoval(address: string, onConfirmed: () => void): Promise<void> {
+  async confirmRemoval(address: string, onConfirmed: (sameEpoch: boolean) => void): Promise<void> {
     const order = await this.compareWith(address);
-    if (order === "same" || order === "unsupported") onConfirmed();
+    if (order === "same" || order === "unsupported") onConfirmed(order === "same");
   }
 
   /** Notifies a peer of the newer cluster, so that it does not keep the old one running. */

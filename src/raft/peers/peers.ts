@@ -78,17 +78,17 @@ export class Peers {
     const known = [...this.#peers.values()].map(({ address }) => address);
     await Promise.all(
       [...new Set([...known, ...extraAddresses])].map(async (address) => {
-        if (await this.#isRemovedAt(address)) this.#options.reports.removed(address);
+        if (await this.isRemovedAt(address)) this.#options.reports.removed(address);
       }),
     );
   }
 
-  async #isRemovedAt(address: string): Promise<boolean> {
+  async isRemovedAt(address: string, isRemoval?: (error: unknown) => boolean): Promise<boolean> {
     const { dialer, self } = this.#options;
     const channel = dialer.certified(address);
     try {
       return await this.#calls.run(this.#options.clock, INQUIRY_TIMEOUT_MS, (signal) =>
-        isKnownAsRemoved(channel, self, signal),
+        isKnownAsRemoved(channel, self, signal, isRemoval),
       );
     } finally {
       channel.close();

@@ -17,6 +17,8 @@ export interface Mailbox {
   /** Writes a snapshot's data to disk. `step` then uses or discards it. */
   stage(data: AsyncIterable<Uint8Array>): Promise<StoredChunks>;
   isRemoved(raftId: RaftId): boolean;
+  /** False while a crash could still lose the commit index of a membership change. */
+  readonly isMembershipDurable?: boolean;
   /** True if `raftId` is the current leader, and `term` is absent or the current term. */
   follows?(raftId: RaftId, term?: Term): boolean;
   /** Compares the epoch of a message's term with this member's epoch. */
@@ -66,7 +68,7 @@ function deliver(mailbox: Mailbox, wire: RaftpbMessage): void {
   if (message) mailbox.step(message);
 }
 
-/** Throws if the sender was removed or its cluster replaced. Returns false for a newer cluster. */
+/** Throws if the sender was removed or its cluster replaced. Returns false to drop the message. */
 function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolean {
   const order = mailbox.checkEpoch(term);
   if (order === "newer") return false;
@@ -75,7 +77,7 @@ function isOfOwnCluster(mailbox: Mailbox, { from, term }: RaftpbMessage): boolea
   // A leader that has removed itself still has to hand over.
   if (mailbox.follows?.(from, term) === true) return true;
   refuseRemoved(mailbox, from);
-  return true;
+  return !mailbox.isRemoved(from);
 }
 
 /** Streams a snapshot's data to disk, and delivers the message once the data is complete. */
@@ -101,8 +103,8 @@ function refuseDemoted(mailbox: Mailbox, from: RaftId, { caller }: CallContext):
   throw new OperationalError("permissionDenied", "Permission denied: the node is not a manager");
 }
 
-/** This is how a member that was offline learns of its removal. */
+/** Notifies a member of its removal. It then stops, so the removal must survive a crash here. */
 function refuseRemoved(mailbox: Mailbox, member: RaftId): void {
-  if (mailbox.isRemoved(member))
+  if (mailbox.isRemoved(member) && mailbox.isMembershipDurable !== false)
     throw new OperationalError("notFound", MEMBER_REMOVED, { reason: "memberRemoved" });
 }

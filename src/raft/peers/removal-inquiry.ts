@@ -16,6 +16,11 @@ export function isMemberRemovedError(error: unknown): boolean {
   return errorCodeOf(error) === "notFound" && reasonOf(error) === "memberRemoved";
 }
 
+/** A node is removed after its member, and its calls then fail before they reach raft. */
+export function isMemberOrNodeRemovedError(error: unknown): boolean {
+  return isMemberRemovedError(error) || reasonOf(error) === "nodeRemoved";
+}
+
 /**
  * Returns true only if the manager explicitly reports `raftId` as removed. Timeouts and unknown
  * members count as false.
@@ -27,13 +32,14 @@ export async function isKnownAsRemoved(
   channel: Channel,
   raftId: RaftId,
   signal: AbortSignal,
+  isRemoval = isMemberRemovedError,
 ): Promise<boolean> {
   const message = makeRaftpbMessage({ type: RaftpbMessageType.MsgUnreachable, from: raftId });
   try {
     await channel.unary(RaftService.ProcessRaftMessage, { message }, { signal });
     return false;
   } catch (error) {
-    return isMemberRemovedError(error);
+    return isRemoval(error);
   }
 }
 

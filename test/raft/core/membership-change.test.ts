@@ -174,3 +174,24 @@ test("membership: the commit of a change is synced", (t) => {
   leader.turn();
   t.like(leader.writes.at(-1), { mustSync: true, entries: [] });
 });
+
+test("votes: a member with an unapplied promotion rejects a shorter log of the only voter", (t) => {
+  const lab = new Lab(1);
+  lab.elect(1);
+  const learner = lab.join(2n);
+  lab.change(1, { kind: "addLearner", raftId: 2n });
+  lab.settle();
+  lab.tick(1, 1);
+  lab.settle();
+  const { term, lastIndex: index } = learner.raft.view();
+  const last = { term, index };
+  const data = new TextEncoder().encode("addVoter 2");
+  const entries = [{ term, index: index + 1, type: "confChange" as const, data }];
+  const envelope = { from: 1n, to: 2n, term };
+  learner.raft.step({ ...envelope, type: "appendRequest", previous: last, entries, commitIndex: 0 });
+
+  learner.raft.step({ ...envelope, term: term + 1, type: "voteRequest", last, transfer: true });
+  lab.collect(2);
+
+  t.like(lab.inFlight.at(-1), { type: "voteResponse", granted: false });
+});

@@ -1,0 +1,92 @@
+import type { Clock } from "../../system/clock.ts";
+import type { Log } from "../../system/log.ts";
+import { isVoter } from "../core/membership.ts";
+import type { RaftId } from "../core/messages.ts";
+import { majorityOf } from "../core/quorum.ts";
+import type { Raft } from "../core/raft.ts";
+import type { Peers } from "../peers/peers.ts";
+import { isMemberOrNodeRemovedError } from "../peers/removal-inquiry.ts";
+import type { Member } from "../state-machine.ts";
+import type { MemberRegistry } from "./member-registry.ts";
+
+export interface OwnRemovalDeps {
+  readonly raft: Raft;
+  readonly book: MemberRegistry;
+  readonly peers: Peers;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Decides whether this member was removed, and when it may stop. */
+export class OwnRemoval {
+  readonly #deps: OwnRemovalDeps;
+  readonly #reporters = new Set<RaftId>();
+  #reportAccepted = false;
+  #voteReleased = false;
+
+  constructor(deps: OwnRemovalDeps) {
+    this.#deps = deps;
+  }
+
+  get removed(): boolean {
+    return this.#reportAccepted || this.#deps.book.isRemoved(this.#deps.raft.id);
+  }
+
+  /** True while the last voter may need this member's vote. The log must be kept until then. */
+  get mayBeNeeded(): boolean {
+    return !this.#voteReleased && this.#otherVoters().length === 1;
+  }
+
+  /**
+   * Handles a peer's report of the removal. Docker and the first release force a new cluster without
+   * changing the epoch, so one of their managers may report a removal that was never committed here.
+   */
+  onReport(address: string, sameEpoch: boolean): void {
+    const { raft, book, log } = this.#deps;
+    const reporter = [...book.members.values()].find((member) => member.address === address);
+    const isNew = reporter !== undefined && !this.#reporters.has(reporter.raftId);
+    if (reporter) this.#reporters.add(reporter.raftId);
+    const voters = this.#otherVoters();
+    const agreeing = voters.filter(({ raftId }) => this.#reporters.has(raftId));
+    // A member that is not a voter may have too little of the log to know the voters.
+    const oneSuffices = !raft.holdsLease && (sameEpoch || !this.#isVoter(raft.id));
+    if (oneSuffices || agreeing.length >= majorityOf(voters.length)) {
+      this.#reportAccepted = true;
+      // A learner can know of the commit before it is durable on the last voter.
+      this.#voteReleased ||= !reporter || this.#isVoter(reporter.raftId);
+    } else if (isNew && !this.removed) {
+      log.warn("ignoring an unconfirmed report of this member's removal", { address });
+    }
+  }
+
+  /**
+   * Waits `lingerMs`, since peers may need this member's responses to commit its removal. If one
+   * voter remains, also waits for its confirmation.
+   */
+  async linger(lingerMs: number, signal: AbortSignal): Promise<void> {
+    const { clock, peers, log } = this.#deps;
+    log.info("this member was removed from the swarm");
+    for (let attempt = 0; ; attempt++) {
+      await clock.sleep(lingerMs, signal);
+      const [last] = this.#otherVoters();
+      if (signal.aborted || !last || !this.mayBeNeeded) return;
+      const { address } = last;
+      if (await peers.isRemovedAt(address, isMemberOrNodeRemovedError)) {
+        this.#voteReleased = true;
+        return;
+      }
+      if (attempt === 0) log.info("waiting for the last manager to confirm the removal", { address });
+    }
+  }
+
+  #otherVoters(): readonly Member[] {
+    const { raft, book } = this.#deps;
+    return [...book.members.values()].filter(
+      ({ raftId }) => raftId !== raft.id && this.#isVoter(raftId),
+    );
+  }
+
+  #isVoter(raftId: RaftId): boolean {
+    return isVoter(this.#deps.raft.view().configuration, raftId);
+  }
+}
