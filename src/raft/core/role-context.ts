@@ -58,6 +58,8 @@ export interface RaftOptions {
   readonly forwardProposals?: boolean;
   /** Serves reads without a heartbeat round while the lease is valid. See roles/lease.ts. */
   readonly leaseReads?: boolean;
+  /** Monotonic time in ticks, including pauses. Without it, a pause can make a lease read stale. */
+  readonly leaseClock?: () => number;
   /** Jitter of the election timeout. */
   readonly prng: Prng;
   /** Receives events for logs, invariant checkers and test transcripts. */

@@ -211,3 +211,17 @@ test("lease reads: require checkQuorum", (t) => {
     message: /Lease reads need check quorum/,
   });
 });
+
+test("lease reads: with leaseClock, the lease expires during an unreported pause", (t) => {
+  let now = 0;
+  const lab = new Lab(3, { leaseReads: true, leaseClock: () => now });
+  const leader = electRestarted(lab);
+  lab.tick(1, 1);
+  lab.settle();
+  lab.isolate(1);
+
+  for (now of [4, 5]) read(leader, `at ${now}`);
+  lab.settle();
+
+  t.deepEqual(answers(leader), ["at 4@2"]);
+});

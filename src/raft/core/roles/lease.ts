@@ -4,14 +4,15 @@ import type { RaftOptions } from "../role-context.ts";
  * Leader lease for local reads. After acknowledging a heartbeat, a follower ignores candidates for
  * an election timeout (thesis §6.4.1), so no other leader can be elected in that time.
  *
- * Off by default, because it assumes bounded clock drift and no undetected pauses. As a margin, the
- * lease lasts half an election timeout and is reset after missed ticks. All members must enable the
+ * Off by default. The lease lasts half an election timeout on `leaseClock`, as a margin for clock
+ * drift. Without that clock it counts ticks, which stop during a pause. All members must enable the
  * option, so that a restarted follower honours a lease it may have granted.
  */
 export class Lease {
   readonly enabled: boolean;
   readonly #lengthTicks: number;
-  #now = 0;
+  readonly #clock: (() => number) | undefined;
+  #ticks = 0;
   #expiresAt = 0;
   #revoked = false;
   /** Send times of unconfirmed heartbeat rounds. A lease is measured from the send time. */
@@ -20,6 +21,11 @@ export class Lease {
   constructor(options: RaftOptions) {
     this.enabled = options.leaseReads === true;
     this.#lengthTicks = Math.floor(options.electionTicks / 2);
+    this.#clock = options.leaseClock;
+  }
+
+  get #now(): number {
+    return this.#clock?.() ?? this.#ticks;
   }
 
   get isValid(): boolean {
@@ -27,7 +33,7 @@ export class Lease {
   }
 
   tick(): void {
-    this.#now++;
+    this.#ticks++;
   }
 
   onRound(round: number): void {
