@@ -1,16 +1,5 @@
-/** A deliberate bug: a text replacement in the compiled code. */
-export interface Mutant {
-  readonly name: string;
-  /** One-sentence description. */
-  readonly bug: string;
-  /** Path below build/. It must contain `find` exactly once. */
-  readonly file: string;
-  readonly find: string;
-  readonly replace: string;
-  /** Tests to try first. If they all pass, the simulation `profile` runs. */
-  readonly tests: readonly string[];
-  readonly profile: string;
-}
+import type { Mutant } from "./mutant.ts";
+import { RECOVERY_MUTANTS } from "./recovery.ts";
 
 const CORE = "src/raft/core";
 const CORE_TESTS = ["build/test/raft/core/*.test.js", "!build/test/raft/core/*.sim.test.js"];
@@ -29,6 +18,7 @@ function inCore(file: string, patches: readonly Patch[]): readonly Mutant[] {
 }
 
 export const MUTANTS: readonly Mutant[] = [
+  ...RECOVERY_MUTANTS,
   ...inCore("raft.js", [
     {
       name: "vote twice",

@@ -1,5 +1,6 @@
 import { errorCodeOf, messageOf } from "../../../src/base/errors.ts";
 import type { Prng } from "../../../src/base/prng.ts";
+import { FAST_TIMING } from "../../../src/raft/options.ts";
 import type { SimRun } from "../../simulation/run.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { History } from "./history.ts";
@@ -8,6 +9,7 @@ import { RaftCluster, type RaftHost } from "./raft-cluster.ts";
 /** Fault rates per second of virtual time, drawn from the seed. */
 interface FaultRates {
   readonly kill: number;
+  readonly powerCut: number;
   readonly pause: number;
   readonly partition: number;
   readonly reset: number;
@@ -23,6 +25,7 @@ function drawFaultRates(prng: Prng): FaultRates {
   const maybe = (max: number): number => (prng.chance(0.4) ? 0 : prng.unit() * max);
   return {
     kill: maybe(0.5),
+    powerCut: maybe(1),
     pause: maybe(0.5),
     partition: maybe(0.5),
     reset: maybe(0.5),
@@ -39,7 +42,7 @@ const STEP_MS = 10;
 /** Length of the fault phase. */
 const STEPS = 800;
 const MAX_HOSTS = 7;
-const FAULTS = ["kill", "pause", "partition", "reset", "churn", "transfer"] as const;
+const FAULTS = ["kill", "powerCut", "pause", "partition", "reset", "churn", "transfer"] as const;
 
 /** Simulates full members on faulty disks and networks, followed by a fault-free phase. */
 export class NodeSim {
@@ -52,6 +55,7 @@ export class NodeSim {
   readonly #pending = new Set<Promise<void>>();
   #proposals = 0;
   #stale: string | undefined;
+  #recovering = false;
   readsAnswered = 0;
 
   constructor(seed: number) {
@@ -64,11 +68,12 @@ export class NodeSim {
       maxMessageBytes: this.#prng.pick([10, 1000, 1 << 20]),
       maxInflightMessages: this.#prng.pick([1, 4, 256]),
     };
-    this.cluster = new RaftCluster(this.sim, { limits });
+    const timing = { ...FAST_TIMING, preVote: this.#prng.chance(0.5) };
+    this.cluster = new RaftCluster(this.sim, { limits, timing });
   }
 
   async run(run: SimRun): Promise<void> {
-    await this.cluster.form(1 + this.#prng.below(5));
+    await this.cluster.form(this.#prng.pick([1, 2, 2, 3, 3, 4, 5]));
     run.kinds = FAULTS.filter((kind) => this.#rates[kind] > 0);
     this.#enableFaults();
     for (let step = run.nextStep(); step !== undefined && step <= STEPS; step = run.nextStep()) {
@@ -105,6 +110,7 @@ export class NodeSim {
     const host = prng.pick(this.cluster.hosts);
     const faults: Readonly<Record<(typeof FAULTS)[number], () => void>> = {
       kill: () => this.#kill(host),
+      powerCut: () => this.#cutPowerOnChange(host),
       pause: () => this.#pause(host),
       partition: () => this.#partition(),
       reset: () => this.cluster.network.reset(host.name),
@@ -157,6 +163,22 @@ export class NodeSim {
     this.cluster.kill(host);
     if (this.#prng.chance(0.5)) host.disk.losePower();
     this.sim.schedule(this.#prng.below(3000), () => this.#restart(host));
+  }
+
+  /** Cuts the power during the write of the next role or membership change, which `kill` rarely hits. */
+  #cutPowerOnChange(host: RaftHost): void {
+    const { node } = host;
+    if (!node) return;
+    const [delayMs, downMs] = [this.#prng.unit(), this.#prng.below(3000)];
+    const unsubscribe = node.observe(() => {
+      unsubscribe();
+      this.sim.schedule(delayMs, () => {
+        if (host.node !== node || this.#recovering) return;
+        this.cluster.kill(host);
+        host.disk.losePower();
+        this.sim.schedule(downMs, () => this.#restart(host));
+      });
+    });
   }
 
   #restart(host: RaftHost): void {
@@ -227,6 +249,7 @@ export class NodeSim {
 
   async #recover(): Promise<void> {
     const { cluster } = this;
+    this.#recovering = true;
     cluster.network.links.heal();
     cluster.network.links.options = { ...cluster.network.links.options, lossProbability: 0 };
     for (const host of cluster.hosts) {
