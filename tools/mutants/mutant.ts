@@ -11,4 +11,3 @@ export interface Mutant {
   readonly tests: readonly string[];
   readonly profile: string;
 }
-

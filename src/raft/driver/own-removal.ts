@@ -75,7 +75,8 @@ export class OwnRemoval {
         this.#voteReleased = true;
         return;
       }
-      if (attempt === 0) log.info("waiting for the last manager to confirm the removal", { address });
+      if (attempt === 0)
+        log.info("waiting for the last manager to confirm the removal", { address });
     }
   }
 

@@ -188,7 +188,13 @@ test("votes: a member with an unapplied promotion rejects a shorter log of the o
   const data = new TextEncoder().encode("addVoter 2");
   const entries = [{ term, index: index + 1, type: "confChange" as const, data }];
   const envelope = { from: 1n, to: 2n, term };
-  learner.raft.step({ ...envelope, type: "appendRequest", previous: last, entries, commitIndex: 0 });
+  learner.raft.step({
+    ...envelope,
+    type: "appendRequest",
+    previous: last,
+    entries,
+    commitIndex: 0,
+  });
 
   learner.raft.step({ ...envelope, term: term + 1, type: "voteRequest", last, transfer: true });
   lab.collect(2);

@@ -56,7 +56,10 @@ export class Checker {
       this.#assertUnique(this.#votes, `${member.id}@${message.term}`, message.to, "vote");
     }
     if (message.type === "voteRequest") {
-      assert(disk.hardState.term >= message.term, "a vote request left before its term was durable");
+      assert(
+        disk.hardState.term >= message.term,
+        "a vote request left before its term was durable",
+      );
     }
     if (message.type === "appendResponse" && !message.hint) {
       const sameTerm = message.term === disk.hardState.term;

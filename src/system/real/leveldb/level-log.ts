@@ -92,8 +92,7 @@ function fragmentAt(bytes: Uint8Array, at: number, assumedLength?: number): Frag
  */
 function classifyFailure(bytes: Uint8Array, at: number, startOfRecord: number): LogEnd {
   const damaged = (problem: string): LogEnd => ({ kind: "damaged", offset: at, problem });
-  if (hasLaterRecord(bytes, at))
-    return damaged("it is corrupt, but valid records follow it");
+  if (hasLaterRecord(bytes, at)) return damaged("it is corrupt, but valid records follow it");
   const torn: LogEnd = { kind: "torn", offset: startOfRecord };
   if (at + HEADER_BYTES > bytes.length || isZero(bytes, at)) return torn;
   if (hasUnwrittenStart(bytes, at)) return torn;

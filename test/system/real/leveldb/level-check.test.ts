@@ -263,7 +263,13 @@ const OVERHEAD = 25;
 
 test("LevelDB check: a last batch whose blocks were written in any order is a torn tail", async (t) => {
   const start = 300 + OVERHEAD;
-  const holes = [[start, 4096], [8192, 8704], [start, 65_536], [32_768, 33_280], [40_960, 45_056]];
+  const holes = [
+    [start, 4096],
+    [8192, 8704],
+    [start, 65_536],
+    [32_768, 33_280],
+    [40_960, 45_056],
+  ];
   for (const [from, to] of holes) {
     const { path, intact } = await withRecords(t, [300, 70_000]);
     writeFileSync(file(path, ".log"), intact.fill(0, from, to));
