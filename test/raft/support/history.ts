@@ -7,7 +7,8 @@ export class History {
   readonly #applied = new Map<number, string>();
   readonly #indexOf = new Map<string, number>();
   readonly #leaders = new Map<number, bigint>();
-  readonly #terms = new Map<bigint, number>();
+  readonly #durableTerms = new Map<bigint, number>();
+  readonly #terms = new WeakMap<RaftHost["running"], number>();
   readonly #checked = new WeakMap<RaftHost["ledger"], number>();
   readonly #acknowledged = new Map<string, number>();
   readonly #refused = new Set<string>();
@@ -71,11 +72,15 @@ export class History {
     this.#checked.set(ledger, ledger.lines.length);
   }
 
-  #checkStatus({ running, raftId, name }: RaftHost): void {
+  #checkStatus({ running, raftId, name, disk, process }: RaftHost): void {
     const { role, term, appliedIndex, commitIndex } = running.status();
     assert(appliedIndex <= commitIndex, `${name} applied an uncommitted entry`);
-    assert(term >= (this.#terms.get(raftId) ?? 0), `${name}: its term went back`);
-    this.#terms.set(raftId, term);
+    const minTerm = this.#terms.get(running) ?? this.#durableTerms.get(raftId) ?? 0;
+    assert(term >= minTerm, `${name}: its term went back`);
+    this.#terms.set(running, term);
+    // A crash may lose a term whose write has not finished, but never a leader's term.
+    const mayBeUnwritten = disk.isWriting || process?.isPaused === true;
+    if (role === "leader" || !mayBeUnwritten) this.#durableTerms.set(raftId, term);
     if (role !== "leader") return;
     const known = this.#leaders.get(term);
     assert(known === undefined || known === raftId, `term ${term} has two leaders`);
