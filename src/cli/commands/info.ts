@@ -19,7 +19,7 @@ export const info = defineCommand({
   run: async ({ client, stdout, stderr }, { format }) => {
     const response = await client.get<Info>("/info");
     if (format !== undefined) {
-      stdout.write(orRefuse(renderValue(response, format)));
+      stdout.write(orRefuse(renderValue(response, format, stdout)));
       return;
     }
     stdout.write(infoPretty(escapeForTerminal(stdout, response), client.host));

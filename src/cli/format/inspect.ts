@@ -18,10 +18,8 @@ export function renderInspection(
   if (format === "json") return ok(`${stringifyJson(objects)}\n`);
   if (format === "yaml") return ok(renderYaml(objects));
   let text = "";
-  // The json function escapes line breaks itself.
-  const values = output && !/\bjson\b/.test(format) ? escapeForTerminal(output, objects) : objects;
-  for (const object of values) {
-    const rendered = renderValue(object, format);
+  for (const object of objects) {
+    const rendered = renderValue(object, format, output);
     if (!rendered.ok) return rendered;
     text += rendered.value;
   }
@@ -29,11 +27,21 @@ export function renderInspection(
 }
 
 /** Renders one value with a template or as `json` or `yaml`, followed by a newline. */
-export function renderValue(value: unknown, format: string): Result<string, string> {
+export function renderValue(
+  value: unknown,
+  format: string,
+  output?: TextOutput,
+): Result<string, string> {
   if (format === "json") return ok(`${stringifyJson(value)}\n`);
   if (format === "yaml") return ok(renderYaml(value));
   const template = parseTemplate(format);
   if (!template.ok) return err(`template parsing error: ${template.error}`);
-  const rendered = executeTemplate(template.value, value, { strict: false });
+  // The json function escapes line breaks itself.
+  const isOnlyJson = format
+    .split("{{")
+    .slice(1)
+    .every((action) => /^[^}]*\bjson\b/.test(action));
+  const shown = output && !isOnlyJson ? escapeForTerminal(output, value) : value;
+  const rendered = executeTemplate(template.value, shown, { strict: false });
   return rendered.ok ? ok(`${rendered.value}\n`) : err(`template parsing error: ${rendered.error}`);
 }

@@ -170,5 +170,6 @@ test("node inspect --format: a hostname cannot forge a line on a terminal", asyn
 
   t.is(await print("{{.Description.Hostname}}", true), "a\\nb\n");
   t.is(await print("{{json .Description.Hostname}}", true), '"a\\nb"\n');
+  t.is(await print("{{json 1}} {{.Description.Hostname}}", true), "1 a\\nb\n");
   t.is(await print("{{.Description.Hostname}}", false), "a\nb\n");
 });
