@@ -44,9 +44,7 @@ export function parseFilters(text: string): Filters {
     return refuse();
   }
   if (!isRecord(value)) return refuse();
-  return new Map(
-    Object.entries(value).map(([key, values]) => [key, parseValues(values as unknown)]),
-  );
+  return new Map(Object.entries(value).map(([key, values]) => [key, parseValues(values)]));
 }
 
 function parseValues(values: unknown): readonly string[] {
