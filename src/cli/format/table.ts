@@ -68,7 +68,7 @@ function alignBlock(
     let end = at;
     while (end < to && column < (lines[end]?.length ?? 0) - 1) end++;
     const block = lines.slice(at, end).map((line) => line[column] ?? "");
-    const width = Math.max(MIN_WIDTH, ...block.map((cell) => lengthOf(cell) + PADDING));
+    const width = block.reduce((max, cell) => Math.max(max, lengthOf(cell) + PADDING), MIN_WIDTH);
     block.forEach((cell, offset) => {
       padded[at + offset] = (padded[at + offset] ?? "") + cell + " ".repeat(width - lengthOf(cell));
     });

@@ -34,7 +34,7 @@ export function reconcileGlobal(
     const nodeTasks = tasksByNode.get(node.id) ?? [];
     tasksByNode.delete(node.id);
     if (isInvalidNode(node) || !satisfiesAll(node, constraints))
-      decisions.push(...stopAll(nodeTasks));
+      for (const decision of stopAll(nodeTasks)) decisions.push(decision);
     else if (
       acceptsNewTasks(node) &&
       tasksFillingSlot({ tasks: nodeTasks }, service).length === 0

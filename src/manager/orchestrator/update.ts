@@ -168,7 +168,7 @@ function busyForMs(task: Task, afterMs: number, view: UpdateView): number {
 }
 
 function minOf(values: readonly number[]): number | undefined {
-  return values.length === 0 ? undefined : Math.min(...values);
+  return values.length === 0 ? undefined : values.reduce((min, value) => Math.min(min, value));
 }
 
 /** Returns the pause or rollback verdict if failures exceed `maxFailureRatio`. */

@@ -99,7 +99,8 @@ export class StoreState {
     }
     const changes: Change[] = [];
     for (const kind of OBJECT_KINDS) {
-      changes.push(...differences(kind, before, after));
+      // Spreading more than about 120,000 arguments overflows the stack.
+      for (const change of differences(kind, before, after)) changes.push(change);
       if (count >= STEP_OBJECTS) yield;
     }
     this.#tables = after;

@@ -114,7 +114,7 @@ async function readEntries(
     }
     entries.length = Math.max(0, first - before - 1); // Drop the overwritten tail.
     checkContinuity(batch, first === before + 1 ? compacted : entries.at(-1));
-    entries.push(...batch.entries.filter(({ index }) => index > before));
+    for (const entry of batch.entries.filter(({ index }) => index > before)) entries.push(entry);
   }
   return { batches, entries };
 }

@@ -233,13 +233,13 @@ export class LogStore {
       const replacement = this.#snapshotChanges(snapshot);
       newest = { meta: metaOf(snapshot), stored: replacement.stored };
       changes.push(...replacement.changes, put(KEYS.compacted, packEntryId(snapshot)));
-      changes.push(...this.#dropBatchesFrom(0));
+      for (const change of this.#dropBatchesFrom(0)) changes.push(change);
       this.#compacted = { term: snapshot.term, index: snapshot.index };
       this.#terms.reset(this.#compacted);
     }
     const [first] = entries;
     if (first) {
-      changes.push(...this.#dropBatchesFrom(first.index));
+      for (const change of this.#dropBatchesFrom(first.index)) changes.push(change);
       const previousTerm = this.#terms.termAt(first.index - 1);
       changes.push(put(logKey(first.index), packEntries(previousTerm, entries)));
       this.#batches.push(first.index);

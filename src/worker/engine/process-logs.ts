@@ -86,7 +86,7 @@ export class ProcessLogs {
           toTheEnd,
         );
         offsets.set(stream, next);
-        found.push(...lines);
+        for (const line of lines) found.push(line);
       }
       found.sort((one, other) => compareTimes(one.timestamp, other.timestamp));
       return since === undefined

@@ -79,7 +79,9 @@ async function readEnvironmentFiles(
   const variables: string[] = [];
   for (const path of paths) {
     try {
-      variables.push(...parseEnvironmentFile(await cli.readTextFile(path), cli.env, path));
+      for (const variable of parseEnvironmentFile(await cli.readTextFile(path), cli.env, path)) {
+        variables.push(variable);
+      }
     } catch (cause) {
       if (cause instanceof InvalidTextError) throw cause;
       throw new OperationalError(
