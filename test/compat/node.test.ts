@@ -1,5 +1,5 @@
 import test from "ava";
-import { foundCluster } from "../../compat/node/found.ts";
+import { foundCluster } from "../../compat/node/create-cluster.ts";
 import { LeaderLink } from "../../compat/node/leader-link.ts";
 import { ManagerLife } from "../../compat/node/manager-life.ts";
 import { Member } from "../../compat/node/member.ts";
