@@ -35,8 +35,7 @@ export default {
     },
     {
       name: "io-at-the-edge",
-      comment:
-        "Only the layers in EDGE import Node.js; the others use a seam from src/system.",
+      comment: "Only the layers in EDGE import Node.js; the others use a seam from src/system.",
       severity: "error",
       from: { path: "^src/", pathNot: EDGE.map(filesOf) },
       to: { dependencyTypes: ["core"] },
