@@ -1,0 +1,74 @@
+import type { InitRequest } from "../../api/node-control.ts";
+import { OperationalError } from "../../base/errors.ts";
+import { NodeRole } from "../../model/generated/types.ts";
+import { initAddresses } from "../addresses.ts";
+import {
+  checkManagersDown,
+  checkQuorumLost,
+  forcedClusterState,
+} from "../manager/force-new-cluster.ts";
+import { leadsNewCluster } from "../membership/create-cluster.ts";
+import { WORKER } from "../membership/docker-errors.ts";
+import type { MemberOptions } from "../membership/member-deps.ts";
+import { loadMember, type DaemonDeps } from "../membership/start-member.ts";
+import type { NodeState } from "../state/state-file.ts";
+import type { Supervisor } from "./supervisor.ts";
+
+/** Accepts an expired certificate, because the forced cluster issues a new one. */
+export async function currentMembership(
+  supervisor: Supervisor,
+  deps: DaemonDeps,
+): Promise<MemberOptions | undefined> {
+  supervisor.checkUnlocked();
+  if (supervisor.running) return supervisor.running.member;
+  if (supervisor.phase.kind !== "failed" || !supervisor.phase.state) return undefined;
+  return loadMember(deps, supervisor.phase.state, { allowExpired: true });
+}
+
+/** Restarts this node as the only manager. Resumes the previous membership if that fails. */
+export async function forceNewCluster(
+  supervisor: Supervisor,
+  deps: DaemonDeps,
+  { state, facts, credentials }: MemberOptions,
+  { listenAddress, advertiseAddress }: InitRequest,
+  signal: AbortSignal,
+): Promise<void> {
+  const { directory, log } = deps;
+  const member = supervisor.running?.member;
+  if (member?.manager) checkQuorumLost(member.manager.status());
+  const addresses =
+    advertiseAddress === "" ? undefined : initAddresses(listenAddress, advertiseAddress);
+  const next = forcedClusterState(state, member?.knownManagers ?? [], addresses);
+  const isReplaced = state.raftId === undefined && state.replacedLog !== undefined;
+  if (facts.role !== NodeRole.MANAGER || isReplaced)
+    return restoreReplaced(supervisor, deps, next, signal);
+  log.warn("forcing a new cluster with this node as the only manager", { nodeId: state.nodeId });
+  await supervisor.stopMember();
+  try {
+    await directory.save(next);
+    supervisor.start({ state: next, credentials, facts, forceNewCluster: true });
+    await supervisor.until(leadsNewCluster, signal);
+  } catch (error) {
+    await supervisor.stopMember();
+    // Resume even if the disk is full, so that the node stays in its swarm.
+    await directory.save(state).finally(() => supervisor.resume());
+    throw error;
+  }
+}
+
+/** Forces a new cluster from the log that this node archived when its cluster was replaced. */
+async function restoreReplaced(
+  supervisor: Supervisor,
+  deps: DaemonDeps,
+  next: NodeState,
+  signal: AbortSignal,
+): Promise<void> {
+  const { directory, log } = deps;
+  if (next.replacedLog === undefined) throw new OperationalError("unavailable", WORKER);
+  if (supervisor.running) checkManagersDown(supervisor.running.member);
+  log.warn("forcing a new cluster from an archived log", { path: next.replacedLog });
+  await supervisor.stopMember();
+  await directory.restoreReplaced(next).finally(() => supervisor.resume());
+  supervisor.checkUnlocked();
+  await supervisor.until(leadsNewCluster, signal);
+}
