@@ -15,14 +15,16 @@ stopFreezing();
 const USAGE_ERROR = 64;
 
 const stop = new AbortController();
+// A reload request must not end a daemon that is still starting.
+process.on("SIGHUP", () => undefined);
 process.once("SIGINT", () => stop.abort());
 process.once("SIGTERM", () => stop.abort());
 
 try {
   // Tasks of the process engine get a minimal login environment, not the daemon's.
   const { PATH = "/usr/local/bin:/usr/bin:/bin", HOME = "/", LANG = "C.UTF-8" } = process.env;
-  await daemonCommand(SKEIN_VERSION, (options) =>
-    runDaemon(options, { PATH, HOME, LANG }, stop.signal),
+  await daemonCommand(SKEIN_VERSION, (options, config) =>
+    runDaemon(options, { PATH, HOME, LANG }, stop.signal, config),
   )
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : USAGE_ERROR))
     .parseAsync();

@@ -1,5 +1,8 @@
-import { Command, InvalidArgumentError, Option } from "commander";
+import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { FAST_TIMING } from "../raft/options.ts";
+import type { LogFormat } from "../system/real/log.ts";
+import { checkConfiguration } from "./config/check-config.ts";
+import { DEFAULT_CONFIG, loadConfiguration, type Configuration } from "./config/configuration.ts";
 import type { EngineOption } from "./engine/engine-kind.ts";
 
 /** Settings of one daemon. Cluster-wide settings are in the cluster spec. */
@@ -24,6 +27,7 @@ export interface DaemonOptions {
   readonly hostname: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly logLevel: string;
+  readonly logFormat?: LogFormat;
   /** The leader demotes managers that are unreachable for this long. Default: never. */
   readonly deadManagerMinutes?: number | undefined;
   /** Allows managers to access task containers on this host. Default: true. */
@@ -39,6 +43,12 @@ const LOG_LEVEL = new Option("--log-level <level>", "minimum log level")
   .choices(["debug", "info", "warn", "error"])
   .default("info");
 
+const LOG_FORMAT = new Option("--log-format <format>", "format of log lines")
+  .choices(["json", "text"])
+  .default("json");
+
+type Run = (options: DaemonOptions, config?: Configuration<DaemonOptions>) => Promise<void>;
+
 const ENGINE = new Option(
   "--engine <kind>",
   "run tasks as Docker containers, or as host processes without images or isolation. " +
@@ -46,10 +56,7 @@ const ENGINE = new Option(
 ).choices(["auto", "docker", "process"]);
 
 /** Defines the daemon's command line. Calls `run` with the validated options. */
-export function daemonCommand(
-  version: string,
-  run: (options: DaemonOptions) => Promise<void>,
-): Command {
+export function daemonCommand(version: string, run: Run): Command {
   const command = new Command("skeind")
     .description(
       "Skein's node daemon. Run one per host. It waits for `skein init` or `skein join`.",
@@ -79,6 +86,7 @@ export function daemonCommand(
       [],
     )
     .addOption(LOG_LEVEL)
+    .addOption(LOG_FORMAT)
     .option(
       "--raft-tick <ms>",
       "length of a raft tick, in milliseconds",
@@ -103,7 +111,30 @@ export function daemonCommand(
       wholeNumber(1, 100_000),
     )
     .addHelpText("after", HELP);
-  return addAccessOptions(command).action(async () => run(readOptions(command)));
+  addConfigOptions(command);
+  return addAccessOptions(command).action(() => runConfigured(command, run));
+}
+
+async function runConfigured(command: Command, run: Run): Promise<void> {
+  const config = await loadConfiguration(command, readOptions).catch((error: unknown) => {
+    if (error instanceof CommanderError) command.error(error.message);
+    throw error;
+  });
+  if (config.values["check-config"] !== true) return run(config.options, config);
+  await checkConfiguration(config);
+  const source = config.path ?? `no file at ${DEFAULT_CONFIG}`;
+  command.configureOutput().writeOut?.(`configuration OK (${source})\n`);
+}
+
+/** Every other flag is also a key of the file. A repeatable flag needs an array as its default. */
+function addConfigOptions(command: Command): void {
+  command
+    .option(
+      "--config <file>",
+      `YAML file whose keys are these flags; flags override it (default: ${DEFAULT_CONFIG}, if it exists)`,
+    )
+    .option("--check-config", "check the configuration and exit")
+    .option("--add-config-hosts", "listen on the file's hosts in addition to those of --host");
 }
 
 /** Adds the access control options. The TLS options have the same names as in `dockerd`. */
@@ -155,6 +186,7 @@ interface RawOptions {
   readonly hostname?: string;
   readonly label: readonly string[];
   readonly logLevel: string;
+  readonly logFormat: LogFormat;
   readonly raftTick: number;
   readonly raftHeartbeatTicks: number;
   readonly raftElectionTicks: number;
@@ -183,6 +215,7 @@ function readOptions(command: Command): DaemonOptions {
     hostname: raw.hostname,
     labels: Object.fromEntries(raw.label.map((text) => parseLabel(text, command))),
     logLevel: raw.logLevel,
+    logFormat: raw.logFormat,
     deadManagerMinutes: raw.deadManagerMinutes,
     remoteContainers: raw.remoteContainers,
     raft: {

@@ -12,6 +12,9 @@ import { makeDirectories } from "../system/real/files.ts";
 import { realLog } from "../system/real/log.ts";
 import { notifyReady } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
+import { checkConfiguration } from "./config/check-config.ts";
+import type { Configuration } from "./config/configuration.ts";
+import { ConfigReloader } from "./config/reload.ts";
 import type { DaemonOptions } from "./daemon-options.ts";
 import { Daemon } from "./daemon.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
@@ -29,10 +32,17 @@ export async function runDaemon(
   options: DaemonOptions,
   environment: Readonly<Record<string, string>>,
   signal: AbortSignal,
+  config?: Configuration<DaemonOptions>,
 ): Promise<void> {
-  const log = realLog({ level: options.logLevel });
+  if (config?.path !== undefined) await checkConfiguration(config);
+  const log = realLog({ level: options.logLevel, format: options.logFormat });
   exitOnUncaught(log);
   captureLibraryLogs(log);
+  const reloader = config && new ConfigReloader(config, log.child("config"));
+  reloader?.listen(
+    async (next) => log.configure({ level: next.logLevel, format: next.logFormat }),
+    signal,
+  );
   const certificates = x509Certificates(realClock);
   const context: Context = { clock: realClock, entropy: realEntropy, log, certificates };
   await createParentDirectories(options);

@@ -22,6 +22,8 @@ export interface LogFields {
   readonly client?: string | undefined;
   /** Command run in a container, without its environment. */
   readonly command?: string | undefined;
+  /** Daemon option, by its long flag name. */
+  readonly option?: string | undefined;
   readonly reason?: string | undefined;
   readonly count?: number | undefined;
   readonly retryInMs?: number | undefined;

@@ -19,7 +19,12 @@ export interface Skeind {
 }
 
 /** Starts a daemon on the state directory `state`, after running `shellPrefix` in its shell. */
-export function start(t: ExecutionContext, state: string, shellPrefix = ""): Skeind {
+export function start(
+  t: ExecutionContext,
+  state: string,
+  shellPrefix = "",
+  flags: readonly string[] = ["--log-level", "debug"],
+): Skeind {
   const sockets = mkdtempSync(join(tmpdir(), "skein-socket-"));
   const socket = join(sockets, "api.sock");
   const daemon = resolve("build/bin/skeind.js");
@@ -30,7 +35,7 @@ export function start(t: ExecutionContext, state: string, shellPrefix = ""): Ske
       `${shellPrefix}exec "$@"`,
       "sh",
       ...[process.execPath, daemon, "--state-dir", state, "--host", `unix://${socket}`],
-      ...["--engine", "process", "--hostname", "small", "--log-level", "debug"],
+      ...["--engine", "process", "--hostname", "small", ...flags],
     ],
     { stdio: ["ignore", "ignore", "pipe"] },
   );

@@ -11,6 +11,8 @@ const SOCKET_MODE = 0o660;
 /** Used if it exists and no other group was chosen. */
 const DEFAULT_GROUP = "docker";
 
+type ListenAddress = { readonly path: string } | { readonly host: string; readonly port: number };
+
 interface ListenOptions {
   readonly log: Log;
   /** True with mutual TLS. Otherwise only loopback addresses are allowed. */
@@ -47,11 +49,18 @@ export async function listenOn(
   host: string,
   options: ListenOptions,
 ): Promise<void> {
-  const { log, secured } = options;
+  const address = parseListenAddress(host, options.secured);
+  if ("path" in address) return listenOnSocket(server, address.path, options);
+  await bind(server, address, host);
+  options.log.info("API listening", { address: host });
+}
+
+/** Throws `invalidArgument` for a malformed address, or a public one that is not `secured`. */
+export function parseListenAddress(host: string, secured: boolean): ListenAddress {
   const [, path] = /^unix:\/\/(\/.*)$/.exec(host) ?? [];
-  if (path !== undefined) return listenOnSocket(server, path, options);
+  if (path !== undefined) return { path };
   const [, name = "", port] = /^tcp:\/\/(\[[^\]]+\]|[^:/]*):(\d{1,5})$/.exec(host) ?? [];
-  if (port === undefined) {
+  if (port === undefined || Number(port) > 65_535) {
     throw new OperationalError(
       "invalidArgument",
       `Cannot listen on "${host}": write unix:///path or tcp://host:port`,
@@ -66,15 +75,11 @@ export async function listenOn(
         "Use --tlsverify with --tlscacert, --tlscert and --tlskey, or an address such as 127.0.0.1",
     );
   }
-  await bind(server, { host: address, port: Number(port) }, host);
-  log.info("API listening", { address: host });
+  return { host: address, port: Number(port) };
 }
 
-async function listenOnSocket(
-  server: Server,
-  path: string,
-  { log, group }: ListenOptions,
-): Promise<void> {
+/** Returns undefined if no group was chosen and the default one does not exist. */
+export async function socketGroupId(group: string | undefined): Promise<number | undefined> {
   const groupId = await groupIdOf(group ?? DEFAULT_GROUP);
   if (group !== undefined && groupId === undefined) {
     throw new OperationalError(
@@ -82,6 +87,15 @@ async function listenOnSocket(
       `--group ${group}: this machine has no such group`,
     );
   }
+  return groupId;
+}
+
+async function listenOnSocket(
+  server: Server,
+  path: string,
+  { log, group }: ListenOptions,
+): Promise<void> {
+  const groupId = await socketGroupId(group);
   await mkdir(dirname(path), { recursive: true });
   await removeStale(path);
   await bind(server, { path }, path);
@@ -126,11 +140,7 @@ async function isListening(path: string): Promise<boolean> {
   }
 }
 
-async function bind(
-  server: Server,
-  address: { readonly path: string } | { readonly host: string; readonly port: number },
-  name: string,
-): Promise<void> {
+async function bind(server: Server, address: ListenAddress, name: string): Promise<void> {
   const listening = once(server, "listening");
   server.listen(address);
   try {

@@ -12,8 +12,17 @@ const SECRET_TEXTS: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN ([A-Z ]*PRIVATE KEY)-----[\s\S]*?(-----END \1-----|$)/g, "[private key redacted]"],
 ];
 
+export type LogFormat = "json" | "text";
+
+export interface RootLog extends Log {
+  /** Also applies to all existing children. */
+  configure(options: Pick<LogOptions, "level" | "format">): void;
+}
+
 export interface LogOptions {
   readonly level: string;
+  /** Defaults to JSON. */
+  readonly format?: LogFormat | undefined;
   /** Output file descriptor. Defaults to stderr. */
   readonly descriptor?: number;
 }
@@ -21,12 +30,16 @@ export interface LogOptions {
 const STANDARD_ERROR = 2;
 let standardError: LogWriter | undefined;
 
-/** Writes JSON lines with pino. Logging never throws or blocks. */
-export function realLog({ level, descriptor = STANDARD_ERROR }: LogOptions): Log {
-  const destination = writerOf(descriptor);
+/** Writes lines with pino. Logging never throws or blocks. */
+export function realLog({ descriptor = STANDARD_ERROR, ...initial }: LogOptions): RootLog {
+  let settings = initial;
+  const writer = writerOf(descriptor);
+  const destination = {
+    write: (line: string) => writer.write(settings.format === "text" ? textLine(line) : line),
+  };
   const logger = pino(
     {
-      level,
+      level: "debug", // `wrap` filters, so that one setting applies to all children.
       base: null,
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
@@ -37,7 +50,20 @@ export function realLog({ level, descriptor = STANDARD_ERROR }: LogOptions): Log
     },
     destination,
   );
-  return wrap(logger);
+  const rank = (level: string): number => logger.levels.values[level] ?? Infinity;
+  return {
+    ...wrap(logger, (level) => rank(level) >= rank(settings.level)),
+    configure: (next) => void (settings = next),
+  };
+}
+
+/** Converts a JSON line, which is already redacted. Quoting keeps each entry on one line. */
+function textLine(json: string): string {
+  const { time, level, msg, ...fields } = JSON.parse(json) as Record<string, unknown>;
+  const pairs = Object.entries(fields).map(
+    ([name, value]) => `${name}=${JSON.stringify(value).replace(/^"([\w./:@-]+)"$/, "$1")}`,
+  );
+  return `${[time, String(level).toUpperCase().padEnd(5), msg, ...pairs].join(" ")}\n`;
 }
 
 /** Prints to stderr after all buffered log lines. */
@@ -58,8 +84,7 @@ function droppedLine(count: number): string {
   return `${JSON.stringify({ level: "warn", time, component: "log", count, msg })}\n`;
 }
 
-function wrap(logger: Logger): Log {
-  const isOn = (level: string): boolean => logger.isLevelEnabled(level);
+function wrap(logger: Logger, isOn: (level: string) => boolean): Log {
   return {
     debug: (message, fields) => isOn("debug") && logger.debug(serializeFields(fields), message),
     info: (message, fields) => isOn("info") && logger.info(serializeFields(fields), message),
@@ -67,7 +92,8 @@ function wrap(logger: Logger): Log {
     error: (message, fields) =>
       isOn("error") &&
       logger.error({ ...serializeFields(fields), ...stackOf(fields?.error) }, message),
-    child: (component, fields) => wrap(logger.child({ component, ...serializeFields(fields) })),
+    child: (component, fields) =>
+      wrap(logger.child({ component, ...serializeFields(fields) }), isOn),
   };
 }
 
