@@ -1,4 +1,4 @@
-/** Last step of the build: writes the forwarding modules that compat/README.md describes. */
+/** Build step: writes the forwarding modules that compat/README.md describes. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
 

@@ -47,7 +47,7 @@ export class Daemon {
       [
         ...wrapper,
         ...["nice", "-n", String(this.#niceness), process.execPath],
-        ...["--enable-source-maps", SKEIND, "--state-dir", this.stateDirectory],
+        ...[SKEIND, "--state-dir", this.stateDirectory],
         ...["--host", `unix://${this.socket}`, "--hostname", this.name],
         ...["--engine", "docker", "--docker-socket", this.host.socketPath],
         ...this.#options,

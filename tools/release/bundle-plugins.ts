@@ -1,0 +1,71 @@
+import { readFileSync } from "node:fs";
+import { relative } from "node:path";
+import type { Plugin } from "esbuild";
+
+/** Loads LevelDB's native addon. The only module that a bundle needs from `node_modules`. */
+export const ADDON_LOADER = "classic-level/binding.js";
+
+export const externalAddon: Plugin = {
+  name: "external-addon",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\.\/binding$/ }, ({ resolveDir }) =>
+      resolveDir.endsWith("classic-level") ? { path: ADDON_LOADER, external: true } : undefined,
+    );
+  },
+};
+
+/** Loads Node's modules with `require`. An `import` would be hoisted out of lazy modules. */
+export const lazyBuiltins: Plugin = {
+  name: "lazy-builtins",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
+      kind === "import-statement" ? { path, namespace: "builtin" } : undefined,
+    );
+    bundler.onLoad({ filter: /^/, namespace: "builtin" }, ({ path }) => ({
+      contents: `module.exports = require("${path}");`,
+    }));
+  },
+};
+
+/**
+ * Keeps `import.meta.url` pointing into `build/src`, so that relative paths to static files are the
+ * same with and without the bundle. Packages loaded through `createRequire` are bundled too.
+ */
+export const moduleUrls: Plugin = {
+  name: "module-urls",
+  setup(bundler) {
+    bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      const source = readFileSync(path, "utf8");
+      if (!source.includes("import.meta.url")) return undefined;
+      const compiled = JSON.stringify(relative("bin", path).replace(/\.ts$/, ".js"));
+      const contents = source
+        .replaceAll("createRequire(import.meta.url)(", "require(")
+        .replaceAll("import.meta.url", `new URL(${compiled}, import.meta.url).href`);
+      return { contents, loader: "ts" };
+    });
+  },
+};
+
+/** `require` cannot load a chunk, so the client has `yaml` as a separate CommonJS file. */
+export const separateYaml: Plugin = {
+  name: "separate-yaml",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^yaml$/ }, ({ kind }) =>
+      kind === "require-call" ? { path: "../chunks/yaml.cjs", external: true } : undefined,
+    );
+  },
+};
+
+/** Keeps the named exports of `import("package")`. A CommonJS chunk would have only `default`. */
+export const namedExports: Plugin = {
+  name: "named-exports",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^[^.][^:]*$/ }, ({ path, kind }) =>
+      kind === "dynamic-import" ? { path, namespace: "exports" } : undefined,
+    );
+    bundler.onLoad({ filter: /^/, namespace: "exports" }, async ({ path }) => {
+      const names = Object.keys((await import(path)) as object).map((name) => `"${name}"`);
+      return { contents: `export { ${names.join()} } from "${path}";`, resolveDir: "." };
+    });
+  },
+};

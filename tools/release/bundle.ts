@@ -1,0 +1,74 @@
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { build, type BuildOptions, type OutputFile } from "esbuild";
+import {
+  externalAddon,
+  lazyBuiltins,
+  moduleUrls,
+  namedExports,
+  separateYaml,
+} from "./bundle-plugins.ts";
+
+/** Same depth as `build/bin`, which `moduleUrls` relies on. */
+const CHUNKS = "build/chunks";
+
+const COMMON = {
+  outdir: "build",
+  bundle: true,
+  platform: "node",
+  format: "esm",
+  target: "node20.19",
+  // V8 keeps the source text in memory. Identifiers stay, for readable stack traces.
+  minifyWhitespace: true,
+  lineLimit: 200,
+  legalComments: "none",
+  sourcemap: true,
+  sourcesContent: false,
+  banner: {
+    js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);',
+  },
+  // grpc-js loads it only for the channelz and ORCA services, which Skein does not serve.
+  external: ["@grpc/proto-loader"],
+  metafile: true,
+  write: false,
+} satisfies BuildOptions;
+
+/** Bundles `skeind` and `skein`. Returns the paths of all bundled source files. */
+export async function bundlePrograms(): Promise<string[]> {
+  const plugins = [externalAddon, lazyBuiltins, moduleUrls];
+  const results = await Promise.all([
+    // One file, because an upgrade would delete chunks that a running daemon has yet to load.
+    // `import()` still evaluates a module on first use.
+    build({ ...COMMON, entryPoints: { "bin/skeind": "bin/skeind.ts" }, plugins }),
+    // Chunks, because parsing all commands takes longer than running one.
+    build({
+      ...COMMON,
+      entryPoints: { "bin/skein": "bin/skein.ts" },
+      splitting: true,
+      chunkNames: "chunks/[name]-[hash]",
+      plugins: [...plugins, separateYaml, namedExports],
+    }),
+    build({
+      ...COMMON,
+      entryPoints: { "chunks/yaml": "yaml" },
+      format: "cjs",
+      outExtension: { ".js": ".cjs" },
+      banner: {},
+    }),
+  ]);
+  writeOutput(results.flatMap(({ outputFiles }) => outputFiles));
+  return results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
+}
+
+function writeOutput(files: readonly OutputFile[]): void {
+  mkdirSync(CHUNKS, { recursive: true });
+  const stale = new Set(readdirSync(CHUNKS).map((name) => resolve(CHUNKS, name)));
+  for (const { path, contents, text } of files) {
+    // Atomic, so that a program can start during a build.
+    const temporary = `build/.bundle-${process.pid}`;
+    writeFileSync(temporary, contents, { mode: text.startsWith("#!") ? 0o755 : 0o644 });
+    renameSync(temporary, path);
+    stale.delete(path);
+  }
+  for (const path of stale) rmSync(path, { force: true });
+}
