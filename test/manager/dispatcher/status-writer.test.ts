@@ -76,3 +76,18 @@ test.serial("dispatcher: retries a status write after a store failure", async (t
 
   t.is(scene.task("t1").status?.state, TaskState.RUNNING);
 });
+
+test.serial("dispatcher: a stale status does not replace a queued one", async (t) => {
+  const scene = await Scene.begin();
+  await scene.addNode("n1");
+  await scene.addTask("t1", "n1");
+  scene.lead();
+  const agent = scene.worker("n1");
+  await agent.register();
+
+  await agent.report({ t1: TaskState.RUNNING });
+  await agent.report({ t1: TaskState.STARTING });
+  await scene.sim.advance(100);
+
+  t.is(scene.task("t1").status?.state, TaskState.RUNNING);
+});

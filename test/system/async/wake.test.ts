@@ -1,3 +1,4 @@
+import { getEventListeners } from "node:events";
 import test from "ava";
 import { Wake } from "../../../src/system/async/wake.ts";
 
@@ -26,5 +27,15 @@ test("Wake: an abort ends the wait and leaves no listener behind", async (t) => 
   await waiting;
 
   await wake.wait(controller.signal);
-  t.pass();
+  t.deepEqual(getEventListeners(controller.signal, "abort"), []);
+});
+
+test("Wake: a wake-up removes the abort listener", async (t) => {
+  const wake = new Wake();
+  const { signal } = new AbortController();
+  const waiting = wake.wait(signal);
+  wake.set();
+  await waiting;
+
+  t.deepEqual(getEventListeners(signal, "abort"), []);
 });

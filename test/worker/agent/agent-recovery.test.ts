@@ -1,5 +1,10 @@
 import test from "ava";
-import { NodeStatus_State, TaskState, makeSecret } from "../../../src/model/generated/types.ts";
+import {
+  NodeStatus_State,
+  TaskState,
+  makeSecret,
+  makeTask,
+} from "../../../src/model/generated/types.ts";
 import { Scene } from "../../manager/dispatcher/scene.ts";
 import { WorkerHost } from "./scene.ts";
 import { assign, setDesiredState, startCluster, stateOf, untilState } from "./fixtures.ts";
@@ -259,6 +264,24 @@ test.serial("agent: a terminal task state survives a power loss", async (t) => {
   worker.engine.fateOf = () => ({});
   await worker.start();
   await scene.sim.advance(10_000);
+
+  t.deepEqual(worker.containers, []);
+});
+
+test.serial("agent: removes an unknown container although the first listing fails", async (t) => {
+  const scene = await Scene.begin();
+  await scene.addNode("n1");
+  scene.lead();
+  const worker = new WorkerHost(scene, "n1");
+  worker.engine.create(makeTask({ id: "unknown" }));
+  await worker.start();
+  await scene.sim.runUntil(() => worker.sessionCount > 0, 1_000);
+
+  worker.engine.setDown(true);
+  await scene.sim.advance(300);
+  t.deepEqual(worker.containers, ["unknown"]);
+  worker.engine.setDown(false);
+  await scene.sim.advance(2_000);
 
   t.deepEqual(worker.containers, []);
 });
