@@ -1,24 +1,29 @@
 /**
  * `npm run mutants`: puts deliberate bugs into a copy of the build, one at a time, and reports the
  * test or simulation seed that catches each. Fails if any survives.
- * `npm run mutants -- NAME…` selects mutants by substring.
+ * `npm run mutants -- NAME…` selects mutants by a part of their name or file. `--seeds N` limits
+ * the simulation of a mutant that no test catches.
  */
 import { spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { parseArgs } from "node:util";
 import { MUTANTS } from "./mutants/list.ts";
 import type { Mutant } from "./mutants/mutant.ts";
 
-/** Seeds to simulate if no test catches a mutant. */
-const SEEDS = 200;
-/** Timeout per run, because a mutant can make a test hang. */
-const TEST_MS = 120_000;
+/** Limit for one run. A run that reaches it has caught nothing: the machine may just be slow. */
+const RUN_MS = 20 * 60_000;
 
-const filters = process.argv.slice(2);
+const { values: options, positionals: filters } = parseArgs({
+  options: { seeds: { type: "string", default: "200" } },
+  allowPositionals: true,
+});
 const selected = MUTANTS.filter(
-  ({ name }) => filters.length === 0 || filters.some((filter) => name.includes(filter)),
+  ({ name, file }) =>
+    filters.length === 0 ||
+    filters.some((filter) => name.includes(filter) || file.includes(filter)),
 );
 const workDir = mkdtempSync(join(tmpdir(), "skein-mutants-"));
 process.once("exit", () => rmSync(workDir, { recursive: true, force: true }));
@@ -75,18 +80,20 @@ async function failingTest(tests: readonly string[]): Promise<string | undefined
   const code = await run(["node_modules/ava/entrypoints/cli.mjs", "--tap", ...tests], (line) => {
     title ??= /^not ok \d+ - (.*)$/.exec(line)?.[1];
   });
-  return code === 0 ? undefined : (title ?? `the tests ended with ${code}`);
+  if (code === 0 || title !== undefined) return title;
+  throw new Error(`ava exited with ${code} and named no failing test: ${tests.join(" ")}`);
 }
 
 /** Returns the first failing seed, if any. */
 async function seedsUntilCaught(profile: string): Promise<number | undefined> {
+  if (options.seeds === "0") return undefined;
   let failingSeed: string | undefined;
   const main = "build/test/simulation/main.js";
-  const args = ["--profile", profile, "--seeds", String(SEEDS), "--jobs", "1", "--no-shrink"];
+  const args = ["--profile", profile, "--seeds", options.seeds, "--jobs", "1", "--no-shrink"];
   const code = await run([main, ...args, "--until-first"], (line) => {
     failingSeed ??= /^seed (\d+):/.exec(line)?.[1];
   });
-  return code === 0 ? undefined : Number(failingSeed ?? 1);
+  return code === 0 || failingSeed === undefined ? undefined : Number(failingSeed);
 }
 
 /** Runs Node.js on `args` in the copy, passes each line to `onLine` and returns the exit code. */
@@ -94,7 +101,7 @@ async function run(args: readonly string[], onLine: (line: string) => void): Pro
   const child = spawn(process.execPath, args, {
     cwd: workDir,
     stdio: ["ignore", "pipe", "ignore"],
-    timeout: TEST_MS,
+    timeout: RUN_MS,
     killSignal: "SIGKILL",
   });
   const exited = new Promise<number>((resolve) => {
