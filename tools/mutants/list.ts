@@ -1,5 +1,9 @@
+import { ACCESS_MUTANTS } from "./access.ts";
 import type { Mutant } from "./mutant.ts";
+import { NETWORK_MUTANTS } from "./networks.ts";
+import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
+import { TASK_DELIVERY_MUTANTS } from "./task-delivery.ts";
 
 const CORE = "src/raft/core";
 const CORE_TESTS = ["build/test/raft/core/*.test.js", "!build/test/raft/core/*.sim.test.js"];
@@ -18,6 +22,10 @@ function inCore(file: string, patches: readonly Patch[]): readonly Mutant[] {
 }
 
 export const MUTANTS: readonly Mutant[] = [
+  ...ORCHESTRATION_MUTANTS,
+  ...TASK_DELIVERY_MUTANTS,
+  ...NETWORK_MUTANTS,
+  ...ACCESS_MUTANTS,
   ...RECOVERY_MUTANTS,
   ...inCore("raft.js", [
     {

@@ -11,3 +11,17 @@ export interface Mutant {
   readonly tests: readonly string[];
   readonly profile: string;
 }
+
+/** Mutants of one module below src/. `tests` are paths below test/, without `.test.ts`. */
+export function inModule(
+  module: string,
+  patches: readonly Pick<Mutant, "name" | "bug" | "find" | "replace">[],
+  tests: readonly string[] = [module],
+): readonly Mutant[] {
+  const common = {
+    file: `src/${module}.js`,
+    tests: tests.map((path) => `build/test/${path}.test.js`),
+    profile: "default",
+  };
+  return patches.map((patch) => ({ ...patch, ...common }));
+}

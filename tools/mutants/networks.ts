@@ -1,0 +1,91 @@
+import { inModule, type Mutant } from "./mutant.ts";
+
+/** Bugs in the allocator and in overlay networks. */
+export const NETWORK_MUTANTS: readonly Mutant[] = [
+  ...inModule(
+    "manager/allocator/ports",
+    [
+      {
+        name: "port allocated twice",
+        bug: "A dynamic port may belong to another service.",
+        find: " && isFree(protocol, number)",
+        replace: "",
+      },
+      {
+        name: "dynamic port changes",
+        bug: "An update allocates a new dynamic port.",
+        find: "resolvePorts(requested, before)",
+        replace: "requested",
+      },
+    ],
+    ["manager/allocator/allocate"],
+  ),
+  ...inModule(
+    "manager/allocator/subnet-bitmap",
+    [
+      {
+        name: "broadcast address allocated",
+        bug: "A task gets the broadcast address.",
+        find: "? size - 1 : size",
+        replace: "? size : size",
+      },
+      {
+        name: "gateway allocated",
+        bug: "A task gets the address of the gateway.",
+        find: "[gateway, ...Object.values(reserved)]",
+        replace: "Object.values(reserved)",
+      },
+      {
+        name: "address never released",
+        bug: "Released addresses stay allocated.",
+        find: "this.#mark(offset, false);",
+        replace: "",
+      },
+    ],
+    ["manager/allocator/subnet-bitmap", "manager/allocator/address-allocator"],
+  ),
+  ...inModule(
+    "worker/overlay/balancers",
+    [
+      {
+        name: "traffic to unready tasks",
+        bug: "Tasks that are not serving receive connections.",
+        find: "endpoints.filter(({ serving }) => serving)",
+        replace: "endpoints",
+      },
+      {
+        name: "remote task taken for local",
+        bug: "Local-first routing includes other nodes.",
+        find: "each.serving && each.nodeId === nodeId",
+        replace: "each.serving",
+      },
+    ],
+    ["worker/overlay/overlay-plan"],
+  ),
+  ...inModule(
+    "worker/overlay/dns/dns-answers",
+    [
+      {
+        name: "address families mixed",
+        bug: "An AAAA query returns IPv4 addresses.",
+        find: "type === RecordType.ANY",
+        replace: "true",
+      },
+      {
+        name: "DNS answers not rotated",
+        bug: "All clients get the same first address.",
+        find: "rotation % items.length",
+        replace: "0",
+      },
+    ],
+    ["worker/overlay/dns"],
+  ),
+  ...inModule("worker/overlay/subnet-conflict", [
+    {
+      name: "overlay hides the managers",
+      bug: "An overlay may cover the addresses of a quorum.",
+      find: "managers.length * 2 >= this.#managers.length",
+      replace: "false",
+    },
+  ]),
+];

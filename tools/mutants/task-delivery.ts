@@ -1,0 +1,117 @@
+import { inModule, type Mutant } from "./mutant.ts";
+
+/** Bugs in the dispatcher and the agent. */
+export const TASK_DELIVERY_MUTANTS: readonly Mutant[] = [
+  ...inModule("manager/dispatcher/status-writer", [
+    {
+      name: "task state decreases",
+      bug: "A late report overwrites a later state.",
+      find: "if (status.state < current.state)",
+      replace: "if (false)",
+    },
+    {
+      name: "queued state decreases",
+      bug: "A late report replaces a later one in the queue.",
+      find: "waiting.state > status.state",
+      replace: "false",
+    },
+    {
+      name: "failed statuses dropped",
+      bug: "Statuses are lost if their write fails.",
+      find: "this.#requeue(batch);",
+      replace: "",
+    },
+  ]),
+  ...inModule(
+    "manager/dispatcher/liveness",
+    [
+      {
+        name: "stall marks nodes down",
+        bug: "A stall of the manager counts as missed heartbeats.",
+        find: "stalledMs > LATE_MS && !timer.extended",
+        replace: "false",
+      },
+    ],
+    ["manager/dispatcher/dispatcher"],
+  ),
+  ...inModule(
+    "manager/dispatcher/registration-limit",
+    [
+      {
+        name: "registrations unlimited",
+        bug: "A node may register at any rate.",
+        find: "recent.length >= this.#maxCount",
+        replace: "false",
+      },
+    ],
+    ["manager/dispatcher/dispatcher"],
+  ),
+  ...inModule("worker/agent/tasks/task-runner", [
+    {
+      name: "leftover container runs on",
+      bug: "The container of an ended task is not stopped.",
+      find: "this.#hasLeftoverContainer && hasEnded(task.status)",
+      replace: "false",
+    },
+    {
+      name: "leftover stop not retried",
+      bug: "A leftover container survives one engine failure.",
+      find: 'outcome === undefined || outcome.kind === "postponed"',
+      replace: "false",
+    },
+    {
+      name: "desired state decreases",
+      bug: "A stale assignment cancels a shutdown.",
+      find: "local?.desiredState ?? 0",
+      replace: "0",
+    },
+    {
+      name: "start without secrets",
+      bug: "A task starts before its secrets arrive.",
+      find: "!this.#deps.isProvided(task)",
+      replace: "false",
+    },
+  ]),
+  ...inModule(
+    "worker/agent/tasks/task-set",
+    [
+      {
+        name: "container listing not retried",
+        bug: "Unknown containers survive one engine failure.",
+        find: "await clock.sleep(SWEEP_RETRY_MS, signal);",
+        replace: "return;",
+      },
+    ],
+    ["worker/agent/agent-recovery"],
+  ),
+  ...inModule("worker/engine/docker/container-watch", [
+    {
+      name: "container lookup not repeated",
+      bug: "A late out-of-memory flag is missed.",
+      find: "(await this.find(task, signal).catch(() => undefined)) ?? ended",
+      replace: "ended",
+    },
+    {
+      name: "foreign container adopted",
+      bug: "A container is matched by its name alone.",
+      find: "container.taskId === task.id",
+      replace: "true",
+    },
+  ]),
+  ...inModule("worker/task/next-step", [
+    {
+      name: "ready task started",
+      bug: "A task starts during its restart delay.",
+      find: "state < desired ?",
+      replace: "state <= desired ?",
+    },
+  ]),
+  ...inModule("system/async/wake", [
+    {
+      name: "abort listener leaked",
+      bug: "Every wait leaves a listener on its signal.",
+      find: 'signal?.removeEventListener("abort", done);',
+      replace: "",
+    },
+  ]),
+];
