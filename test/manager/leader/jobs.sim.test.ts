@@ -3,6 +3,7 @@ import {
   NodeSpec_Availability,
   RestartPolicy_RestartCondition,
   TaskState,
+  UpdateServiceRequest_Rollback,
   UpdateStatus_UpdateState,
   makeClusterSpec,
   makeContainerSpec,
@@ -12,12 +13,16 @@ import {
   makeReplicatedJob,
   makeRestartPolicy,
   makeTaskSpec,
+  makeUpdateServiceRequest,
+  makeUpdateStatus,
   makeVersion,
   type RestartPolicy,
   type Service,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { durationOf } from "../../../src/model/time.ts";
+import { updateService } from "../../../src/manager/control-api/services/services.ts";
+import { isUpdating } from "../../../src/manager/orchestrator/update.ts";
+import { timestampMs, durationOf } from "../../../src/model/time.ts";
 import { node } from "../../support/build.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../support/cluster.ts";
 
@@ -326,6 +331,49 @@ test.serial("outcome: one failed replica pauses a service until it is scaled awa
   t.is(cluster.service("web").updateStatus?.state, PAUSED);
 
   await cluster.updateService("web", withReplicas(1));
+  await cluster.sim.advance(5_000);
+  t.is(cluster.service("web").updateStatus, undefined);
+});
+
+const ONCE = { condition: RestartPolicy_RestartCondition.NONE };
+
+for (const [name, service] of Object.entries({
+  "replicated job": job("replicatedJob", {}, ONCE),
+  "global job": job("globalJob", {}, ONCE),
+  "one-shot service": oneShot(1),
+})) {
+  for (const [verb, exit] of [
+    ["fails", FAILED],
+    ["completes", COMPLETE],
+  ] as const) {
+    test.serial(`rollback: ends for a ${name} that ${verb}`, async (t) => {
+      const cluster = new TestCluster(1, NODES);
+      cluster.agents.exitState = () => exit;
+      await cluster.createService(service);
+      await cluster.sim.advance(5_000);
+      const { NONE, PREVIOUS } = UpdateServiceRequest_Rollback;
+      for (const rollback of [NONE, PREVIOUS]) {
+        const { meta, spec } = cluster.service("web");
+        const fields = { serviceId: "web", serviceVersion: meta?.version, rollback };
+        const request = { ...makeUpdateServiceRequest(fields), spec: withImage("app:2")(spec!) };
+        const nowMs = timestampMs(meta?.updatedAt);
+        await cluster.sim.finish(cluster.store.update((tx) => updateService(tx, request, nowMs)));
+        await cluster.sim.advance(60_000);
+      }
+
+      const rolledBack = cluster.service("web");
+      t.false(isUpdating(rolledBack));
+      t.is(rolledBack.spec?.task?.container?.image, "app:1");
+      if (service.jobStatus)
+        t.is(rolledBack.updateStatus?.state, exit === FAILED ? PAUSED : undefined);
+    });
+  }
+}
+
+test.serial("rollback: a job's status from an older release is cleared", async (t) => {
+  const cluster = new TestCluster(1, NODES);
+  const updateStatus = makeUpdateStatus({ state: UpdateStatus_UpdateState.ROLLBACK_STARTED });
+  await cluster.createService({ ...job("replicatedJob"), updateStatus });
   await cluster.sim.advance(5_000);
   t.is(cluster.service("web").updateStatus, undefined);
 });

@@ -244,6 +244,8 @@ function withNewSpec(service: Service, spec: ServiceSpec): Service {
 /** Restores the previous spec and its version, so that tasks still running it are not replaced. */
 function rolledBack(service: Service, nowMs: number): Service {
   if (!service.previousSpec) precondition(`service ${service.id} does not have a previous spec`);
+  // A job has no rolling update to track: it runs again with the previous spec.
+  if (isJob(service.previousSpec)) return withNewSpec(service, service.previousSpec);
   return {
     ...service,
     spec: service.previousSpec,

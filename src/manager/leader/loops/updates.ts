@@ -8,6 +8,7 @@ import {
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts";
+import { isJob } from "../../orchestrator/mode.ts";
 import { hasSpecVersion, isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
 import {
   isUpdating,
@@ -53,6 +54,11 @@ export function updates(deps: LoopDeps): Reconciler {
 
     reconcile(tx, serviceId) {
       const service = tryAllocateService(tx, deps.allocator, serviceId);
+      if (service && isJob(service) && isUpdating(service)) {
+        // Swarm and Skein's first release leave a rolled-back job in this state.
+        tx.update("service", { ...service, updateStatus: undefined });
+        return 0;
+      }
       if (service && writeOutcome(tx, deps, service)) return 0;
       if (!service || !(service.spec?.replicated ?? service.spec?.global)) return undefined;
       const plan = planUpdate({
