@@ -24,6 +24,7 @@ export class NodeDescriber {
   readonly #deps: NodeDescriberDeps;
   #last: NodeDescription | undefined;
   #unreachableSinceMs: number | undefined;
+  #cancelRetry: (() => void) | undefined;
 
   constructor(deps: NodeDescriberDeps) {
     this.#deps = deps;
@@ -32,6 +33,8 @@ export class NodeDescriber {
   /** Returns undefined if the managers should keep their current description. */
   async describe(signal: AbortSignal): Promise<NodeDescription | undefined> {
     const { clock, log, describe, describeWithoutEngine, described } = this.#deps;
+    // A hung engine fails only after a timeout, which counts as part of the outage.
+    const startMs = clock.monotonicMs();
     try {
       this.#last = await describe(signal);
       if (this.#unreachableSinceMs !== undefined) log.info("the engine is reachable again");
@@ -42,8 +45,9 @@ export class NodeDescriber {
       if (this.#unreachableSinceMs === undefined) {
         log.warn("the engine is unreachable, tasks are waiting", { reason: messageOf(error) });
       }
-      this.#unreachableSinceMs ??= clock.monotonicMs();
-      clock.after(RETRY_MS, () => described.set());
+      this.#unreachableSinceMs ??= startMs;
+      this.#cancelRetry?.();
+      this.#cancelRetry = clock.after(RETRY_MS, () => described.set());
       const isRestarting = clock.monotonicMs() - this.#unreachableSinceMs < ENGINE_RESTART_MS;
       return isRestarting ? this.#last : describeWithoutEngine();
     }

@@ -5,6 +5,8 @@ import {
   makeNodeDescription,
 } from "../../../src/model/generated/types.ts";
 import { ENGINE_MISSING_LABEL } from "../../../src/model/labels/engine-kind.ts";
+import { Wake } from "../../../src/system/async/wake.ts";
+import { NodeDescriber } from "../../../src/worker/agent/node-describer.ts";
 import { Scene } from "../../manager/dispatcher/scene.ts";
 import { WorkerHost } from "./scene.ts";
 
@@ -78,4 +80,36 @@ test.serial("agent: rejects tasks that were assigned before the engine type chan
   t.regex(scene.task("before").status?.err ?? "", /changed its engine/);
   t.deepEqual(worker.containers, ["after"]);
   await scene.sim.runUntil(() => isSettled, 15_000, "the change to be over");
+});
+
+const NEVER = new AbortController().signal;
+const log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log };
+
+function failingDescriber(scene: Scene, afterMs: number, described = new Wake()): NodeDescriber {
+  const { clock } = scene.manager;
+  const describe = (): Promise<never> =>
+    clock.sleep(afterMs, NEVER).then(() => Promise.reject(new Error("no response")));
+  return new NodeDescriber({ clock, log, describe, describeWithoutEngine, described });
+}
+
+test.serial("NodeDescriber: reports a hung engine after the first timeout", async (t) => {
+  const { scene } = await begin();
+  const description = failingDescriber(scene, 20_000).describe(NEVER);
+  await scene.sim.advance(21_000);
+  t.deepEqual(await description, describeWithoutEngine());
+});
+
+test.serial("NodeDescriber: several failures schedule one retry", async (t) => {
+  const { scene } = await begin();
+  const described = new Wake();
+  const describer = failingDescriber(scene, 100, described);
+  let retries = 0;
+  void (async () => {
+    for (; ; retries++) await described.wait(NEVER);
+  })();
+
+  for (let i = 0; i < 5; i++) await scene.sim.finish(describer.describe(NEVER));
+  await scene.sim.advance(5_000);
+
+  t.is(retries, 1);
 });
