@@ -117,7 +117,10 @@ export class DockerEngine implements Engine {
   async describe(signal: AbortSignal): Promise<NodeDescription> {
     const info = await this.#http.call({ path: "/info" }, signal);
     // Only this list has the plugins that were installed with `docker plugin install`.
-    const managed = await this.#http.call({ path: "/plugins" }, signal);
+    const managed = await this.#http.call({ path: "/plugins" }, signal).catch((error: unknown) => {
+      if (signal.aborted || isTemporary(error)) throw error;
+      return undefined; // An authorization plugin or a socket proxy may deny this route.
+    });
     return nodeDescription(info, managed);
   }
 
@@ -325,8 +328,9 @@ export class DockerEngine implements Engine {
    */
   async #ensureImage(task: Task, signal: AbortSignal): Promise<string | undefined> {
     const { image, pullOptions } = containerSpecOf(task);
-    const isLocal = await this.#hasImage(image, signal);
-    if (isLocal && isImmutable(image)) return undefined;
+    const localId = await this.#pulls.localId(image, signal);
+    const isLocal = localId !== undefined;
+    if (isLocal && isImmutable(image, localId)) return undefined;
     try {
       const attempts = isLocal ? "once" : "withRetries";
       await this.#pulls.pull(image, pullOptions?.registryAuth ?? "", signal, attempts);
@@ -338,16 +342,6 @@ export class DockerEngine implements Engine {
       if (isLocal) this.#log.info("cannot pull image, using the local one", fields);
       else this.#log.warn("cannot pull image", fields);
       return isLocal ? undefined : reason;
-    }
-  }
-
-  async #hasImage(image: string, signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.#http.call({ path: `/images/${encodeURIComponent(image)}/json` }, signal);
-      return true;
-    } catch (error) {
-      if (errorCodeOf(error) === "notFound") return false;
-      throw error;
     }
   }
 

@@ -1,4 +1,4 @@
-import { OperationalError, messageOf } from "../../../base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { unlessAborted } from "../../../system/async/deadline.ts";
 import { retry } from "../../../system/async/retry.ts";
@@ -11,10 +11,11 @@ import { pathOf, type DockerHttp } from "./docker-http.ts";
 const RETRIES_MS = [250, 500, 1000];
 /** Longer delays after HTTP 429, because early retries prolong the rate limit. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000, 16_000, 32_000];
-const RATE_LIMITED = /too ?many ?requests|\b429\b/i;
+/** Status codes must be separate words: messages also quote image names, such as `app:429`. */
+const RATE_LIMITED = /too ?many ?requests|(^|[ (])429\b/i;
 /** Engine messages for registry failures that are worth retrying. */
 const TRANSIENT_FAILURE =
-  /connection re(fused|set)|i\/o timeout|TLS handshake timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|50[0234] |service unavailable|bad gateway/i;
+  /connection re(fused|set)|i\/o timeout|TLS handshake timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|(^|[ (])50[0234] |service unavailable|bad gateway/i;
 
 /**
  * Shares one pull among all tasks that need the same image. The pull is cancelled when its last
@@ -28,6 +29,17 @@ export class ImagePulls {
   constructor(http: DockerHttp, clock: Clock) {
     this.#http = http;
     this.#clock = clock;
+  }
+
+  /** Returns undefined if the engine does not have the image. */
+  async localId(image: string, signal: AbortSignal): Promise<string | undefined> {
+    try {
+      const path = `/images/${encodeURIComponent(image)}/json`;
+      return (await this.#http.call({ path }, signal)).at("Id").text();
+    } catch (error) {
+      if (errorCodeOf(error) === "notFound") return undefined;
+      throw error;
+    }
   }
 
   /** Throws the registry's or the engine's error if the image cannot be pulled. */
@@ -113,8 +125,10 @@ function padded(base64: string): string {
   return base64.padEnd(Math.ceil(base64.length / 4) * 4, "=");
 }
 
-/** Returns true if `image` is a digest reference or a local image id. */
-export function isImmutable(image: string): boolean {
+/** Returns true if `image` is a digest reference or an image id, which may abbreviate `localId`. */
+export function isImmutable(image: string, localId = ""): boolean {
+  const prefix = /^(?:sha256:)?([0-9a-f]{12,})$/.exec(image)?.[1];
+  if (prefix !== undefined && localId.startsWith(`sha256:${prefix}`)) return true;
   return image.includes("@") || /^(sha256:)?[0-9a-f]{64}$/.test(image);
 }
 

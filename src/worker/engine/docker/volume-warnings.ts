@@ -1,20 +1,50 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
-import type { Driver, Task } from "../../../model/generated/types.ts";
+import type { Driver, Mount, Task } from "../../../model/generated/types.ts";
+import { tmpfsOptionsOf } from "../../../model/tmpfs-options.ts";
 import type { JsonView } from "../json-view.ts";
 import type { DockerHttp } from "./docker-http.ts";
 
-/** The engine applies a mount's driver and options only when it creates the volume. */
+/** Mount options that an engine silently drops before the given version. */
+const RECENT_OPTIONS: readonly (readonly [
+  name: string,
+  api: string,
+  engine: number,
+  isSet: (mount: Mount) => boolean,
+])[] = [
+  [
+    "bind-recursive=readonly",
+    "1.44",
+    25,
+    (mount) => mount.bindOptions?.readonlyforcerecursive === true,
+  ],
+  ["volume-subpath", "1.45", 26, (mount) => (mount.volumeOptions?.subpath ?? "") !== ""],
+  [
+    "tmpfs options",
+    "1.46",
+    27,
+    (mount) => tmpfsOptionsOf(mount.tmpfsOptions?.options ?? "").length > 0,
+  ],
+];
+
+/** Lists ignored mount settings. The engine applies a volume's driver and options only at creation. */
 export async function volumeWarnings(
   http: DockerHttp,
   { spec }: Task,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const warnings = new Set<string>();
-  for (const { source, volumeOptions } of spec?.container?.mounts ?? []) {
+  for (const mount of spec?.container?.mounts ?? []) {
+    const { source, target, volumeOptions } = mount;
     const driver = volumeOptions?.driverConfig;
-    if (source === "" || driver === undefined) continue;
     try {
+      for (const [name, api, engine, isSet] of RECENT_OPTIONS) {
+        if (!isSet(mount) || (await http.supports(api))) continue;
+        warnings.add(
+          `this node ignores ${name} of mount ${target}: install Docker Engine ${engine} or newer`,
+        );
+      }
+      if (source === "" || driver === undefined) continue;
       const volume = await http.call({ path: `/volumes/${encodeURIComponent(source)}` }, signal);
       const fields = differingSettings(driver, volume).join(", ");
       if (fields === "") continue;

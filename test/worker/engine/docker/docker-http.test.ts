@@ -187,6 +187,8 @@ test("ImagePulls: retries transient failures and rate limits, but not permanent 
   t.is(await attempts("dial tcp 10.0.0.1:5000: connect: connection refused"), 4);
   t.is(await attempts("toomanyrequests: You have reached your pull rate limit"), 7);
   t.is(await attempts("unexpected status code 429 Too Many Requests"), 7);
+  for (const tag of ["429", "build-429", "1500"])
+    t.is(await attempts(`manifest for app:${tag} not found`), 1);
   t.is(await attempts("manifest for web:1 not found: manifest unknown"), 1);
   t.is(await attempts("pull access denied for web"), 1);
 });

@@ -1,6 +1,10 @@
 import { json } from "node:stream/consumers";
 import test from "ava";
-import { makeSecretReference } from "../../../../src/model/generated/types.ts";
+import {
+  makeMount,
+  makeMount_VolumeOptions,
+  makeSecretReference,
+} from "../../../../src/model/generated/types.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
 import { JsonView } from "../../../../src/worker/engine/json-view.ts";
@@ -13,7 +17,7 @@ const log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log };
 /** Runs `action` against a fake engine without containers, and returns the body of its last POST. */
 async function lastPost(
   apiVersion: string,
-  action: (engine: DockerEngine) => Promise<void>,
+  action: (engine: DockerEngine, server: StandInEngine) => Promise<void>,
   info: object = {},
 ): Promise<JsonView> {
   await using server = await StandInEngine.open(apiVersion);
@@ -25,6 +29,8 @@ async function lastPost(
         .catch(() => undefined)
         .finally(() => response.end("{}"));
     else if (url.includes("/events")) response.flushHeaders();
+    else if (url.endsWith("/plugins")) response.writeHead(403).end();
+    else if (url.includes("/images/")) response.end(`{"Id":"sha256:${"a".repeat(64)}"}`);
     else response.end(JSON.stringify(url.endsWith("/info") ? info : []));
   };
   const engine = new DockerEngine({
@@ -34,7 +40,7 @@ async function lastPost(
     clock: realClock,
     log,
   });
-  await action(engine).finally(() => engine.close());
+  await action(engine, server).finally(() => engine.close());
   return new JsonView(await body);
 }
 
@@ -83,4 +89,31 @@ test("DockerEngine: with SELinux, a secret gets the container's private label", 
     `/memory/${task.id}/0:/run/secrets/key:ro,Z`,
   );
   t.false(body.at("HostConfig", "Mounts").exists);
+});
+
+test("DockerEngine: describes a node whose engine denies the plugin list", async (t) => {
+  const check = async (engine: DockerEngine): Promise<void> => {
+    t.like(await engine.describe(NEVER), { hostname: "h1" });
+  };
+  await lastPost("1.57", check, { Name: "h1" });
+});
+
+test("DockerEngine: pulls a name that looks like an id, but not an abbreviated id", async (t) => {
+  await lastPost("1.57", async (engine, { requests }) => {
+    for (const image of ["aaaaaaaaaaaa", "sha256:aaaaaaaaaaaa", "bbbbbbbbbbbb"])
+      await engine.prepare(engineTask({ image }), NEVER);
+    const pulled = requests.flatMap(({ url = "" }) => /fromImage=(\w+)/.exec(url)?.[1] ?? []);
+    t.deepEqual(pulled, ["bbbbbbbbbbbb"]);
+  });
+});
+
+test("DockerEngine: warns about a mount option that the engine is too old for", async (t) => {
+  const volumeOptions = makeMount_VolumeOptions({ subpath: "a" });
+  const task = engineTask({ mounts: [makeMount({ target: "/data", volumeOptions })] });
+  await lastPost("1.44", async (engine) => {
+    t.regex((await engine.warnings(task, NEVER)).join(), /volume-subpath of mount \/data: .* 26/);
+  });
+  await lastPost("1.45", async (engine) => {
+    t.deepEqual(await engine.warnings(task, NEVER), []);
+  });
 });
