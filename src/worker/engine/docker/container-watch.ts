@@ -2,11 +2,13 @@ import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import type { Clock } from "../../../system/clock.ts";
+import type { Wake } from "../../../system/async/wake.ts";
 import { OWNER_LABEL } from "./container-config.ts";
+import { hasProcess, needsPromptExit } from "../container-process.ts";
 import { type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { type DockerHttp, pathOf } from "./docker-http.ts";
 import { containerView, type ContainerView } from "./docker-views.ts";
-import { isTemporary, type EngineTask } from "../engine.ts";
+import { isTemporary, type EngineTask, type RunStatus } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 
 export interface ContainerWatchDeps {
@@ -20,10 +22,14 @@ export interface ContainerWatchDeps {
 
 /** Delay before a killed container is inspected again for the OOM flag. */
 const OOM_RECHECK_MS = 500;
+/** Interval of the process check while the engine is unreachable. */
+const POLL_MS = 250;
 
 /** Finds the containers of tasks and waits for their state to change. */
 export class ContainerWatch {
   readonly #deps: ContainerWatchDeps;
+  /** Ids of tasks whose exit was detected without the engine and is about to be reported. */
+  readonly #exited = new Set<string>();
 
   constructor(deps: ContainerWatchDeps) {
     this.#deps = deps;
@@ -44,6 +50,12 @@ export class ContainerWatch {
     const container = await this.find(task, signal);
     if (container !== undefined) return container;
     throw new OperationalError("notFound", `No such container: ${taskName(task)}`);
+  }
+
+  async status(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
+    // A starting engine accepts requests long before it responds, which would delay the report.
+    if (this.#exited.delete(task.id)) return undefined;
+    return (await this.find(task, signal))?.status;
   }
 
   /** Lists this daemon's containers that have all of `labels`. */
@@ -87,9 +99,11 @@ export class ContainerWatch {
     signal: AbortSignal,
   ): Promise<ContainerView> {
     const { wake, release } = this.#deps.events.watch(task.id);
+    // Set only if the container's process is visible in this daemon's pid namespace.
+    let tracked: ContainerView | undefined;
     try {
       for (;;) {
-        const container = await this.#tryGet(task, signal);
+        const container = this.#deps.events.isLost ? undefined : await this.#tryGet(task, signal);
         if (container?.health === "unhealthy" && container.phase === "running") {
           await this.#deps.shutDown(task, signal);
           continue;
@@ -97,7 +111,10 @@ export class ContainerWatch {
         const isDone =
           container !== undefined && (container.phase !== "running" || isSatisfied(container));
         if (isDone) return container;
-        await wake.wait(signal);
+        if (container && needsPromptExit(task) && hasProcess(container) === true)
+          tracked = container;
+        if (!container && tracked) await this.#pollProcess(tracked, wake, signal);
+        else await wake.wait(signal);
         signal.throwIfAborted();
       }
     } finally {
@@ -111,6 +128,20 @@ export class ContainerWatch {
     signal.throwIfAborted();
     // Fall back to the first result if the container or the engine is gone.
     return (await this.find(task, signal).catch(() => undefined)) ?? ended;
+  }
+
+  /** Throws if the container's process has exited. Otherwise waits until the next check is due. */
+  async #pollProcess(container: ContainerView, wake: Wake, signal: AbortSignal): Promise<void> {
+    if (hasProcess(container) === false) {
+      this.#exited.add(container.taskId);
+      throw new OperationalError(
+        "failedPrecondition",
+        "the container exited while the engine was unreachable",
+      );
+    }
+    const cancel = this.#deps.clock.after(POLL_MS, () => wake.set());
+    await wake.wait(signal);
+    cancel();
   }
 
   /** Returns undefined while the engine is unreachable. A reconnect wakes all watchers. */

@@ -30,7 +30,7 @@ interface EventsDeps {
 /**
  * Shares one engine event stream among all tasks. Events only wake watchers, which then inspect
  * their container, so a lost event causes a delay but no wrong state. All watchers are woken after
- * each reconnect.
+ * each disconnect and reconnect.
  */
 export class DockerEvents {
   readonly #http: DockerHttp;
@@ -40,6 +40,7 @@ export class DockerEvents {
   readonly #onLost: () => void;
   readonly #watchers = new Map<string, Set<Wake>>();
   readonly #startListeners = new Set<StartListener>();
+  #isLost = false;
 
   constructor({ http, owner, clock, log, onLost = () => undefined }: EventsDeps) {
     this.#http = http;
@@ -47,6 +48,11 @@ export class DockerEvents {
     this.#clock = clock;
     this.#log = log;
     this.#onLost = onLost;
+  }
+
+  /** True from the end of an event stream until the next one opens. */
+  get isLost(): boolean {
+    return this.#isLost;
   }
 
   /**
@@ -102,13 +108,19 @@ export class DockerEvents {
     });
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);
     onConnected();
+    this.#isLost = false;
     this.#wakeAll();
     for (const listener of this.#startListeners) listener(undefined);
-    for await (const event of events) {
-      const taskId = event.at("Actor", "Attributes", TASK_ID_LABEL).text();
-      for (const wake of this.#watchers.get(taskId) ?? []) wake.set();
-      if (event.at("Action").text() !== "start") continue;
-      for (const listener of this.#startListeners) listener(taskId);
+    try {
+      for await (const event of events) {
+        const taskId = event.at("Actor", "Attributes", TASK_ID_LABEL).text();
+        for (const wake of this.#watchers.get(taskId) ?? []) wake.set();
+        if (event.at("Action").text() !== "start") continue;
+        for (const listener of this.#startListeners) listener(taskId);
+      }
+    } finally {
+      this.#isLost = !signal.aborted;
+      if (this.#isLost) this.#wakeAll();
     }
   }
 

@@ -252,8 +252,8 @@ export class DockerEngine implements Engine {
     }
   }
 
-  async inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
-    return (await this.#containers.find(task, signal))?.status;
+  inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
+    return this.#containers.status(task, signal);
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineTask[]> {

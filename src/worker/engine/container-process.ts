@@ -1,0 +1,26 @@
+import { readFileSync } from "node:fs";
+import { RestartPolicy_RestartCondition, type Task } from "../../model/generated/types.ts";
+import type { ContainerView } from "./docker/docker-views.ts";
+import { overlaysOf } from "./docker/joined-networks.ts";
+
+/**
+ * True if the task's exit must be reported without waiting for the engine: the task receives
+ * traffic, and its restart does not depend on the exit code, which only the engine knows.
+ */
+export function needsPromptExit(task: Task): boolean {
+  const { ANY } = RestartPolicy_RestartCondition;
+  const alwaysRestarts = (task.spec?.restart?.condition ?? ANY) === ANY;
+  return alwaysRestarts && task.jobIteration === undefined && overlaysOf(task).length > 0;
+}
+
+/**
+ * Checks for the container's main process without the engine. The cgroup name guards against reused
+ * pids. Returns undefined if the check itself fails.
+ */
+export function hasProcess({ id, status }: ContainerView): boolean | undefined {
+  try {
+    return readFileSync(`/proc/${status.container.pid}/cgroup`, "utf8").includes(id);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ENOENT" ? false : undefined;
+  }
+}
