@@ -27,11 +27,18 @@ let newestTree: Promise<string> | undefined;
 export async function engineTree(engine: EngineName | "none"): Promise<string | undefined> {
   if (engine === "newer") return debianTree("trixie");
   if (engine !== "newest") return undefined;
-  // Debian unstable is not installable on every day.
-  return (newestTree ??= debianTree("sid").catch((error: unknown) => {
-    console.warn(`Cannot build the newest engine, using 26.1 instead: ${String(error)}`);
-    return debianTree("trixie");
-  }));
+  return (newestTree ??= newestInstallable(debianTree, console.warn));
+}
+
+/** Falls back to Debian 13, because unstable is not installable on every day. */
+export function newestInstallable(
+  install: (release: string) => Promise<string>,
+  warn: (text: string) => void,
+): Promise<string> {
+  return install("sid").catch((error: unknown) => {
+    warn(`Cannot build the newest engine, using 26.1 instead: ${String(error)}`);
+    return install("trixie");
+  });
 }
 
 /**
