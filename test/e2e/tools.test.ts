@@ -16,6 +16,8 @@ const PROGRAM_VOLUMES = [
   "/usr/lib64:/lib64:ro",
   `${process.execPath}:/node:ro`,
   `${resolve("build/test/e2e/skein/tool-requests.js")}:/tool-requests.mjs:ro`,
+  `${resolve("build/test/e2e/skein/replay-requests.js")}:/replay-requests.mjs:ro`,
+  `${resolve("test/fixtures/clients")}:/clients:ro`,
 ];
 
 let started: Promise<Cluster> | undefined;
@@ -47,10 +49,12 @@ async function deployRecipes(cluster: Cluster): Promise<void> {
     command: "/server --config.file=/etc/prometheus/prometheus.yml --storage.tsdb.path=/tmp/data",
     volumes: [...PROGRAM_VOLUMES, `${await prometheusProgram()}:/server:ro`],
   };
+  const labels = { "swarm.cronjob.enable": "true", "swarm.cronjob.schedule": "@daily" };
+  const portainer = { ...idle, deploy: { labels } };
   const override = join(host.directory, "override.yaml");
   writeFileSync(
     override,
-    JSON.stringify({ services: { traefik: idle, agent: idle, portainer: idle, prometheus } }),
+    JSON.stringify({ services: { traefik: idle, agent: idle, portainer, prometheus } }),
   );
   const recipes = ["traefik", "portainer", "prometheus"].map((name) => `deploy/tools/${name}.yaml`);
   const files = [...recipes, override].flatMap((file) => ["-c", file]);
@@ -114,6 +118,11 @@ rigTest("tools: the recipes keep their API access when the daemons restart", asy
   const checkTools = async (job: string): Promise<void> => {
     for (const [exec, args] of clients)
       await untilOutput(() => exec(`/node /tool-requests.mjs ${args}`));
+    const replay = "/node /replay-requests.mjs /run/skein/skein.sock /clients";
+    await untilOutput(
+      () => clients[0][0](`${replay} stack=tools watched=tools_portainer`),
+      "traefik.http: ok",
+    );
     await untilOutput(
       () => prometheus("wget -Y off -qO- http://127.0.0.1:9090/api/v1/targets"),
       `"job":"${job}"`,
