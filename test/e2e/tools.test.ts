@@ -137,6 +137,10 @@ rigTest("tools: the recipes keep their API access when the daemons restart", asy
   t.like(await create(cluster, "-d --name later --network metrics"), { code: 0 });
   await checkTools("later");
 
+  // Three reserved addresses, two nodes, two virtual IPs and three tasks.
+  const network = await cluster.daemon(1).get("/v1.52/networks/tools_agents");
+  t.regex(JSON.stringify(network), /"IPsInUse":10,"DynamicIPsAvailable":246/);
+
   const [remote = ""] = await cluster.containersOn(cluster.daemon(2), "tools_agent");
   const shown = await docker(
     cluster,

@@ -135,13 +135,15 @@ interface ResourceShape {
   readonly ingress: boolean;
   readonly configFrom: { readonly network: string };
   readonly configOnly: boolean;
+  readonly enableIpv4?: boolean | undefined;
+  readonly status?: Readonly<Record<string, string>> | undefined;
   readonly containers?: Readonly<Record<string, string>> | undefined;
   readonly options: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Local containers by id, in the engine's format. */
-const containerMap: typeof textMap = { ...textMap, schema: () => ({ type: "object" }) };
+/** Describes an object that the route adds after encoding. */
+const anyObject: typeof textMap = { ...textMap, schema: () => ({ type: "object" }) };
 
 const resource: JsonCodec<ResourceShape> = named(
   "Network",
@@ -158,7 +160,9 @@ const resource: JsonCodec<ResourceShape> = named(
     ingress: always("Ingress", flag),
     configFrom: always("ConfigFrom", configFrom),
     configOnly: always("ConfigOnly", flag),
-    containers: nullable("Containers", containerMap),
+    containers: nullable("Containers", anyObject),
+    enableIpv4: omitEmpty("EnableIPv4", flag),
+    status: omitEmpty("Status", anyObject),
     options: always("Options", textMap),
     labels: always("Labels", textMap),
   }),

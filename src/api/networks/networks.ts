@@ -15,7 +15,6 @@ import { LocalNetworks, networkOf, type TaskSource } from "./local-networks.ts";
 import { parseFilters, readFilters, valuesOf } from "../http/filters.ts";
 import { checkAddresses } from "./ipam-check.ts";
 import {
-  networkResource,
   networkCreateRequest,
   specOf,
   type NetworkCreateRequest,
@@ -31,6 +30,7 @@ import {
 } from "./find-network.ts";
 import { NETWORK_FILTERS, isPrunable, matchesListFilters } from "./network-filter.ts";
 import { listedIds, pickSwarmNetwork, targetsOf, withTargets } from "./predefined-ids.ts";
+import { inspectedResource, listedResource } from "./versioned-resource.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
 
 interface Deps {
@@ -151,7 +151,9 @@ async function listNetworks(
     local?.list(request.url, request.signal),
   ]);
   return json([
-    ...networks.filter((each) => matchesListFilters(each, filters)).map(networkResource),
+    ...networks
+      .filter((each) => matchesListFilters(each, filters))
+      .map((each) => listedResource(each, request)),
     ...localNetworks.filter((each) => !backsAny(each, networks)).map((each) => each.json),
   ]);
 }
@@ -164,16 +166,18 @@ async function inspect(
   const { signal } = request;
   const input = param(request, "id");
   const scope = request.query.get("scope") ?? "";
+  const resourceOf = (network: Network): Promise<object> =>
+    inspectedResource(control, network, request);
   if (scope === "swarm")
-    return json(networkResource(await findInSwarm(control, local, input, signal)));
+    return json(await resourceOf(await findInSwarm(control, local, input, signal)));
   const found = await findNetwork(control, local, input, signal, scope === "local");
   if (!local || (scope !== "" && !found.local)) {
     if (scope !== "") throw new ApiError(404, `network ${input} not found`);
-    return json(found.swarm && networkResource(found.swarm));
+    return json(found.swarm && (await resourceOf(found.swarm)));
   }
   if (!found.swarm)
     return json((await local.request("GET", urlOf(request, found.id), signal)).value);
-  const resource = networkResource(found.swarm);
+  const resource = await resourceOf(found.swarm);
   if (!found.carrier) return json(resource);
   // Only the engine knows which local containers are attached.
   const { value } = await local.request("GET", urlOf(request, found.carrier), signal);

@@ -13,11 +13,13 @@ import {
   type NetworkSpec,
   type ServiceSpec,
 } from "../../model/generated/types.ts";
+import { NETWORK_STATUS_TYPE } from "../../model/network-status.ts";
 import { newId } from "../../system/entropy.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { allocateNetwork } from "../allocator/allocate-network.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
+import { networkStatus } from "../allocator/network-status.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
@@ -44,9 +46,13 @@ export function networkRoutes({ store, entropy }: ControlDeps): readonly Route[]
       });
       return makeCreateNetworkResponse({ network });
     }),
-    serve(ControlService.GetNetwork, async ({ networkId, name }) => {
+    serve(ControlService.GetNetwork, async ({ networkId, name, appdata }) => {
       const network = store.view((tx) => tx.networks.get(networkId) ?? tx.networks.byName(name));
-      return makeGetNetworkResponse({ network: network ?? notFound("network", networkId || name) });
+      if (!network) return notFound("network", networkId || name);
+      if (appdata?.typeUrl !== NETWORK_STATUS_TYPE) return makeGetNetworkResponse({ network });
+      const status = store.view((tx) => networkStatus(network, tx));
+      const extra = { ...appdata, value: new TextEncoder().encode(JSON.stringify(status)) };
+      return makeGetNetworkResponse({ network: { ...network, extra } });
     }),
     serve(ControlService.ListNetworks, async ({ filters }) => {
       const networks = store

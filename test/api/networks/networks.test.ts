@@ -169,3 +169,16 @@ test("services: network names are resolved to ids", async (t) => {
     /cannot be explicitly attached to the ingress network "ingress"$/,
   );
 });
+
+test("networks: from API 1.52 on, inspect counts the used and free addresses", async (t) => {
+  await using scene = await ApiScene.managing();
+  const Config = [{ Subnet: "10.9.0.0/24", IPRange: "10.9.0.16/28" }];
+  await scene.post("/networks/create", { Name: "back", Driver: "overlay", IPAM: { Config } });
+  const inspect = async (version: string): Promise<unknown> =>
+    (await scene.get(`/v${version}/networks/back`)).json();
+
+  t.like(await inspect("1.47"), { EnableIPv4: undefined, Status: undefined });
+  t.like(await inspect("1.51"), { EnableIPv4: true, Status: undefined });
+  const Subnets = { "10.9.0.0/24": { IPsInUse: 3, DynamicIPsAvailable: 16 } };
+  t.like(await inspect("1.52"), { Status: { IPAM: { Subnets } } });
+});
