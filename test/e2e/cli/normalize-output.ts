@@ -14,6 +14,7 @@ const MASKS: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/\b[0-9a-z]{25}\b/g, "<id>"],
   [/^[0-9a-z]{12}(?=\s)/gm, "<id>"],
   [/"ID":"[0-9a-z]{12}"/g, '"ID":"<id>"'],
+  [/ id:"[0-9a-f]{12}"/g, ' id:"<id>"'],
   // Placement among equivalent nodes is arbitrary.
   [/@node\d/g, "@<node>"],
   [/\d{4}-\d\d-\d\d[T ][\d:.]+( ?Z| [+-]\d{4} \w+)/g, "<time>"],

@@ -10,8 +10,6 @@ import { normalizeOutput, type CommandOutput } from "./normalize-output.ts";
 export type ManagerNumber = 1 | 2 | 3;
 
 const MANAGERS = 3;
-/** The older daemon's API version, so that the CLI sends identical requests to both. */
-const API_VERSION = "1.45";
 
 /** A cluster of three managers. */
 export interface Side {
@@ -26,6 +24,8 @@ export class BothSides implements AsyncDisposable {
   readonly theirs: Side;
   readonly daemons: readonly Daemon[];
   readonly #rig: Rig;
+  /** The engine's API version, so that the CLI sends identical requests to both sides. */
+  #apiVersion = "";
   readonly #savedOutputs = new Map<Side, Map<string, string>>();
 
   private constructor(rig: Rig, daemons: readonly Daemon[]) {
@@ -48,6 +48,7 @@ export class BothSides implements AsyncDisposable {
     const sides = new BothSides(rig, daemons);
     try {
       await Promise.all(daemons.map((daemon) => daemon.start()));
+      sides.#apiVersion = await rig.host(1).docker("version", "--format", "{{.Server.APIVersion}}");
       return sides;
     } catch (error) {
       await sides[Symbol.asyncDispose]();
@@ -102,7 +103,7 @@ export class BothSides implements AsyncDisposable {
         (all, name: string) => this.#savedOutputs.get(side)?.get(name) ?? all,
       );
     const env = {
-      DOCKER_API_VERSION: API_VERSION,
+      DOCKER_API_VERSION: this.#apiVersion,
       DOCKER_CONFIG: join(host?.directory ?? "", "docker-config"),
     };
     const { code, stdout, stderr } = await attempt(
