@@ -26,6 +26,7 @@ import {
   type RunningMember,
 } from "../membership/start-member.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { undoJoin } from "./undo-join.ts";
 
 /** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */
 const READY_TIMEOUT_MS = 15_000;
@@ -175,6 +176,7 @@ export class Supervisor {
       await this.stopMember();
       await directory.removeMembership();
       this.#phase = { kind: "outside" };
+      await undoJoin(options, this.#deps);
       throw error;
     }
   }
