@@ -161,3 +161,14 @@ test.serial(
     });
   },
 );
+
+test.serial(
+  "cluster: a follower keeps its channel, so that log readers do not resubscribe",
+  async (t) => {
+    const cluster = await SimCluster.boot(1);
+    const channels = cluster.managers.map((manager) => manager.control());
+    await cluster.sim.advance(5_000);
+    t.true(channels.length > 1);
+    t.true(cluster.managers.every((manager, index) => manager.control() === channels[index]));
+  },
+);

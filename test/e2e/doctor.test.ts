@@ -2,8 +2,9 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
+import { installPackages, onPath } from "./rig/prerequisites.ts";
 import { Rig } from "./rig/rig.ts";
-import { until, type Outcome } from "./rig/shell.ts";
+import { attempt, until, type Outcome } from "./rig/shell.ts";
 import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
@@ -103,4 +104,16 @@ rigTest("missing nft: every diagnostic names the install command, and the fix wo
   await daemon.start();
   await untilPrints("explain web", "runs 1 of 1");
   t.false((await daemon.skein("info")).stderr.includes(REMEDY));
+});
+
+rigTest("systemd: the unit passes systemd-analyze verify without warnings", async (t) => {
+  if (!(await onPath("systemd-analyze"))) await installPackages(["systemd"]);
+  const { code, stderr } = await attempt([
+    "systemd-analyze",
+    "verify",
+    "--man=no",
+    "deploy/skeind.service",
+  ]);
+  t.is(code, 0, stderr);
+  t.notRegex(stderr, /skeind\.service/);
 });
