@@ -13,6 +13,7 @@ export const PURE = {
   "manager/allocator": ["base", "model"],
   "manager/assignment": ["base", "model", "manager/store", "manager/allocator"],
   "manager/validation": ["base", "model", "manager/store"],
+  "manager/restore": ["base", "model", "manager/orchestrator", "manager/allocator"],
   "worker/task": ["base", "model"],
   "worker/overlay": ["base", "model"],
   "worker/diagnosis": [],
@@ -35,6 +36,7 @@ export const SHELL = {
   "system/real": ["base", "model", "system"],
   raft: ["base", "model", "system", "wire", "raft/core"],
   security: ["base", "model", "system"],
+  "security/backup": ["base", "system/real"],
   rpc: ["base", "model", "system", "wire", "security"],
   "manager/replicated-store": ["base", "model", "system", "wire", "manager/store"],
   "manager/leader": [
@@ -98,6 +100,7 @@ export const SHELL = {
     "manager/validation",
     "worker/diagnosis",
     "worker/doctor",
+    "security/backup",
     "cli/notation",
     "cli/compose",
   ],
@@ -107,6 +110,7 @@ export const SHELL = {
 export const EDGE = [
   "system/real",
   "security",
+  "security/backup",
   "rpc",
   "worker/engine",
   "worker/network",

@@ -9,6 +9,7 @@ import type {
   Task,
 } from "../model/generated/types.ts";
 import type { Channel } from "../system/rpc.ts";
+import type { RestoreReport } from "./json/backup-json.ts";
 
 /** Membership state, as shown by `docker info`. */
 export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "locked";
@@ -56,6 +57,23 @@ export interface JoinRequest {
   readonly joinToken: string;
 }
 
+export interface BackupRequest {
+  readonly passphrase: Uint8Array;
+  /** Skips the read barrier, so that a manager without a quorum can be backed up. */
+  readonly allowStale: boolean;
+}
+
+export interface RestoreRequest extends Pick<
+  InitRequest,
+  "listenAddress" | "advertiseAddress" | "availability"
+> {
+  readonly file: AsyncIterable<Uint8Array>;
+  readonly passphrase: Uint8Array;
+  /** Replaces the original cluster and keeps its nodes, instead of creating an independent copy. */
+  readonly adopt: boolean;
+  readonly dryRun: boolean;
+}
+
 /** Host details for `/info` and `/version`. */
 export interface HostInfo {
   readonly hostname: string;
@@ -92,6 +110,12 @@ export interface NodeControl {
    * listener must only record them. Returns a function that unsubscribes.
    */
   watch(listener: (change: ClusterChange) => void): () => void;
+  /** Returns an encrypted backup file with every write acknowledged before the call. */
+  backup?(request: BackupRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
+  /** Like `init`, with the contents of a backup. */
+  restore?(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport>;
+  /** Adds `host:port` to the managers that this node's agent tries. */
+  rejoin?(address: string): void;
   /** Tasks of this node, from its journal. Available without a manager. */
   assignedTasks?(): readonly Task[];
   /** Socket path of the Docker Engine; undefined if the node has none. */

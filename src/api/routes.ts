@@ -8,6 +8,7 @@ import type { LocalEngine } from "./engine/local-engine.ts";
 import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
+import { backupRoutes } from "./swarm/backup.ts";
 import { checkStackRoute } from "./swarm/check-stack.ts";
 import { explainRoutes } from "./swarm/explain.ts";
 import { logRoutes } from "./objects/logs.ts";
@@ -44,6 +45,7 @@ export function apiRoutes(
     ...systemRoutes({ node, clock, engine }),
     ...eventRoutes({ ring, engine, clock }),
     ...swarmRoutes({ node, control }),
+    ...backupRoutes(node),
     ...serviceRoutes({ control, entropy, engine }),
     ...taskRoutes(control, clock),
     ...nodeRoutes(control),

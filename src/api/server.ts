@@ -192,6 +192,7 @@ export class ApiServer {
       params: match.params,
       query: new URLSearchParams(queryAt < 0 ? "" : url.slice(queryAt + 1)),
       headers: request.headers,
+      bytes: () => request.iterator({ destroyOnReturn: false }),
       json: async () => (body = await readJson(request, match.route.body ?? SETTINGS)),
       signal: controller.signal,
     };

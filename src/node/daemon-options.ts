@@ -1,6 +1,11 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { FAST_TIMING } from "../raft/options.ts";
 import type { LogFormat } from "../system/real/log.ts";
+import {
+  addBackupOptions,
+  backupScheduleOf,
+  type BackupSchedule,
+} from "./backup/schedule-options.ts";
 import { checkConfiguration } from "./config/check-config.ts";
 import { DEFAULT_CONFIG, loadConfiguration, type Configuration } from "./config/configuration.ts";
 import type { EngineOption } from "./engine/engine-kind.ts";
@@ -32,6 +37,7 @@ export interface DaemonOptions {
   readonly deadManagerMinutes?: number | undefined;
   /** Allows managers to access task containers on this host. Default: true. */
   readonly remoteContainers?: boolean | undefined;
+  readonly backup?: BackupSchedule;
   readonly raft: {
     readonly tickMs: number;
     readonly heartbeatTicks: number;
@@ -112,6 +118,7 @@ export function daemonCommand(version: string, run: Run): Command {
     )
     .addHelpText("after", HELP);
   addConfigOptions(command);
+  addBackupOptions(command, wholeNumber(1, 10_000));
   return addAccessOptions(command).action(() => runConfigured(command, run));
 }
 
@@ -203,8 +210,10 @@ function readOptions(command: Command): DaemonOptions {
     );
   }
   const tls = tlsOf(raw, command);
+  const backup = backupScheduleOf(command);
   return {
     ...(tls && { tls }),
+    ...(backup && { backup }),
     stateDirectory: raw.stateDir,
     hosts: raw.host.length > 0 ? raw.host : ["unix:///run/skein/skein.sock"],
     allowedHosts: raw.allowHost.map((name) => name.toLowerCase()),

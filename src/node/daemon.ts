@@ -1,14 +1,18 @@
 import { arch, cpus, hostname, release, totalmem } from "node:os";
+import type { RestoreReport } from "../api/json/backup-json.ts";
 import type {
+  BackupRequest,
   ClusterChange,
   HostInfo,
   InitRequest,
   JoinRequest,
   NodeControl,
   NodeStatus,
+  RestoreRequest,
 } from "../api/node-control.ts";
 import { OperationalError } from "../base/errors.ts";
 import { NodeRole, type ClusterSpec, type Task } from "../model/generated/types.ts";
+import { splitAddress } from "../raft/address.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
@@ -17,6 +21,7 @@ import { withNetworkWarning } from "./engine/host-networks.ts";
 import { currentMembership, forceNewCluster } from "./lifecycle/force-cluster.ts";
 import { Supervisor } from "./lifecycle/supervisor.ts";
 import { DEFAULT_CLUSTER_SPEC } from "./manager/initial-objects.ts";
+import type { Manager } from "./manager/manager.ts";
 import { leadsNewCluster, prepareInit } from "./membership/create-cluster.ts";
 import { NO_SWARM, notManagerMessage } from "./membership/docker-errors.ts";
 import { isVoter, prepareJoin } from "./membership/enrol.ts";
@@ -65,8 +70,12 @@ export class Daemon implements NodeControl {
   }
 
   control(): Channel {
+    return this.#requireManager().control();
+  }
+
+  #requireManager(): Manager {
     const member = this.#supervisor.running?.member;
-    if (member?.manager) return member.manager.control();
+    if (member?.manager) return member.manager;
     this.#supervisor.checkUnlocked();
     if (this.status().localState === "inactive")
       throw new OperationalError("unavailable", NO_SWARM, { reason: "notInSwarm" });
@@ -143,6 +152,29 @@ export class Daemon implements NodeControl {
 
   unlock(unlockKey: string, signal: AbortSignal): Promise<boolean> {
     return this.#supervisor.transitions.run(() => this.#supervisor.unlock(unlockKey, signal));
+  }
+
+  async backup(request: BackupRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
+    const { takeBackup } = await import("./backup/take-backup.ts");
+    return takeBackup(this.#requireManager(), request, this.#deps, signal);
+  }
+
+  async restore(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport> {
+    checkOutside(this.#supervisor.phase);
+    await this.#checkEngine(signal);
+    const { restoreCluster } = await import("./lifecycle/restore-cluster.ts");
+    return restoreCluster(this.#supervisor, this.#deps, request, signal);
+  }
+
+  rejoin(address: string): void {
+    splitAddress(address);
+    this.#supervisor.checkUnlocked();
+    const addManager = this.#supervisor.running?.member.addManager;
+    if (!addManager) {
+      const text = 'This node is not active in a swarm. "skein info" shows its state';
+      throw new OperationalError("unavailable", text);
+    }
+    addManager(address);
   }
 
   /** Keeps a node that cannot run tasks from entering a swarm. */

@@ -35,6 +35,12 @@ export function grpcDialer(credentials: () => NodeCredentials): Dialer {
   };
 }
 
+/** Dials a node of any role. Its certificate must name `nodeId`. */
+export function dialNode(address: string, nodeId: string, credentials: NodeCredentials): Channel {
+  const secure = credentialsCache()(credentials);
+  return open(address, () => secure, nodeId);
+}
+
 /** Parses credentials only when they change, because parsing costs more than a handshake. */
 function credentialsCache(): (credentials: NodeCredentials) => grpc.ChannelCredentials {
   let last: NodeCredentials | undefined;

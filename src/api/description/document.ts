@@ -1,5 +1,6 @@
 import { NEWEST } from "../http/api-version.ts";
 import type { JsonSchema } from "../json/codec/schema.ts";
+import { BACKUP_OPERATIONS } from "./backup-operations.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
 import {
@@ -11,7 +12,11 @@ import {
 } from "./operation.ts";
 
 /** Routes that the daemon serves itself. Routes forwarded to the engine are not described. */
-export const OPERATIONS: Operations = { ...CLUSTER_OPERATIONS, ...OBJECT_OPERATIONS };
+export const OPERATIONS: Operations = {
+  ...CLUSTER_OPERATIONS,
+  ...OBJECT_OPERATIONS,
+  ...BACKUP_OPERATIONS,
+};
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -15,6 +15,8 @@ export interface ApiRequest {
   readonly headers: IncomingHttpHeaders;
   /** Parses the body. An empty body yields `{}`. */
   readonly json: () => Promise<unknown>;
+  /** Streams the unread part of the body, without a size limit. */
+  readonly bytes?: () => AsyncIterable<Uint8Array>;
   /** Aborts when the client disconnects or the server closes. */
   readonly signal: AbortSignal;
 }

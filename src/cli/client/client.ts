@@ -1,6 +1,7 @@
 import { request as httpRequest, Agent, type IncomingMessage } from "node:http";
 import type * as Https from "node:https";
 import { createRequire } from "node:module";
+import { Readable } from "node:stream";
 import {
   OperationalError,
   messageOf,
@@ -29,6 +30,8 @@ interface ApiRequest {
   readonly path: string;
   readonly query?: Query;
   readonly body?: unknown;
+  /** Streamed instead of a JSON body. */
+  readonly upload?: AsyncIterable<Uint8Array>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
 }
@@ -88,7 +91,7 @@ export class EngineClient {
   async post<T = undefined>(
     path: string,
     body: unknown,
-    options: Pick<ApiRequest, "query" | "headers"> = {},
+    options: Pick<ApiRequest, "query" | "headers" | "upload"> = {},
   ): Promise<T> {
     return this.#json<T>({ method: "POST", path, body, ...options });
   }
@@ -98,10 +101,21 @@ export class EngineClient {
   }
 
   /** Sends a GET and streams the response body. `signal` aborts only this request. */
-  async *stream(path: string, query: Query = {}, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
-    const call: ApiRequest = { method: "GET", path, query, signal };
+  stream(path: string, query: Query = {}, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
+    return this.#stream({ method: "GET", path, query, signal });
+  }
+
+  /** Sends a POST and streams the response body. */
+  download(
+    path: string,
+    options: Pick<ApiRequest, "query" | "headers">,
+  ): AsyncGenerator<Uint8Array> {
+    return this.#stream({ method: "POST", path, ...options });
+  }
+
+  async *#stream(call: ApiRequest): AsyncGenerator<Uint8Array> {
     const version = await this.version();
-    const incoming = await this.#open({ ...call, path: `/v${version}${path}` });
+    const incoming = await this.#open({ ...call, path: `/v${version}${call.path}` });
     try {
       if ((incoming.statusCode ?? 0) >= 400)
         throw responseError(await readResponse(incoming), call);
@@ -197,7 +211,9 @@ export class EngineClient {
       });
       call.signal?.addEventListener("abort", () => outgoing.destroy(new Error("aborted")));
       outgoing.on("response", resolve);
-      outgoing.end(json);
+      const upload = call.upload && Readable.from(call.upload);
+      if (upload) upload.on("error", (error) => outgoing.destroy(error)).pipe(outgoing);
+      else outgoing.end(json);
     });
   }
 

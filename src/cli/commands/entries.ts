@@ -11,6 +11,7 @@ export interface Entry {
 const START = "Set up a swarm:";
 const RUN = "Run services:";
 const NODES = "Manage nodes:";
+const RECOVER = "Back up and recover:";
 const OTHER = "About this installation:";
 
 /**
@@ -95,6 +96,24 @@ export const ENTRIES: readonly Entry[] = [
     summary: "Manage the swarm, with the same subcommands as 'docker swarm'",
     heading: START,
     load: async () => (await import("./swarm/swarm.ts")).swarm,
+  },
+  {
+    name: "backup",
+    summary: "Write or verify an encrypted backup of the swarm",
+    heading: RECOVER,
+    load: async () => (await import("./operations/backup.ts")).backup,
+  },
+  {
+    name: "restore",
+    summary: "Create a swarm from a backup",
+    heading: RECOVER,
+    load: async () => (await import("./operations/restore.ts")).restore,
+  },
+  {
+    name: "rejoin",
+    summary: "Give this worker the new address of a manager",
+    heading: RECOVER,
+    load: async () => (await import("./operations/restore.ts")).rejoin,
   },
   {
     name: "info",

@@ -151,8 +151,8 @@ interface Authority {
  * trusting either root can verify the certificate. After the rotation, the cross-signed root is
  * appended while any node trusts only the old root. Source: swarmkit ca/certificates.go.
  */
-async function signingRoot(
-  { certificates }: SignerDeps,
+export async function signingRoot(
+  { certificates }: Pick<SignerDeps, "certificates">,
   { rootCa }: Cluster,
   nodes: readonly Node[],
 ): Promise<Authority> {
@@ -173,6 +173,6 @@ async function signingRoot(
   };
 }
 
-function validityMs({ spec }: Cluster): number {
+export function validityMs({ spec }: Cluster): number {
   return Math.max(MIN_VALIDITY_MS, durationMs(spec?.caConfig?.nodeCertExpiry, DEFAULT_VALIDITY_MS));
 }

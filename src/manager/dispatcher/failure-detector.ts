@@ -1,7 +1,12 @@
 import { NodeStatus_State } from "../../model/generated/types.ts";
 import type { Node, WeightedPeer } from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
-import { engineReconnectLimitMs, reconnectLimitMs } from "../../model/reconnect.ts";
+import {
+  ADOPTION_LIMIT_MS,
+  AWAITING_ADOPTION,
+  engineReconnectLimitMs,
+  reconnectLimitMs,
+} from "../../model/reconnect.ts";
 import { timestampMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
@@ -154,6 +159,7 @@ export class FailureDetector {
   #registrationTimeoutMs(node: Node): number {
     const { options, managers, isLost, leaderlessMs } = this.#deps;
     const minMs = this.#heartbeatTimeoutMs() * options.unknownGraceFactor;
+    if (node.status?.message === AWAITING_ADOPTION) return Math.max(minMs, ADOPTION_LIMIT_MS);
     if (isDockerEngine(node)) {
       const dead = managers().filter(({ peer }) => isLost(peer?.nodeId ?? ""));
       return Math.max(minMs, engineReconnectLimitMs(dead.length));

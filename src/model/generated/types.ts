@@ -31,6 +31,62 @@ export function makeAnnounceStopResponse(fields: Partial<AnnounceStopResponse> =
   };
 }
 
+export interface SurveyRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SurveyRequest. Omitted fields are absent or zero. */
+export function makeSurveyRequest(fields: Partial<SurveyRequest> = {}): SurveyRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface SurveyResponse {
+  readonly seenEpoch: number;
+  readonly tasks: readonly Task[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SurveyResponse. Omitted fields are absent or zero. */
+export function makeSurveyResponse(fields: Partial<SurveyResponse> = {}): SurveyResponse {
+  return {
+    seenEpoch: 0,
+    tasks: NOTHING,
+    ...fields,
+  };
+}
+
+export interface InviteRequest {
+  readonly address: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a InviteRequest. Omitted fields are absent or zero. */
+export function makeInviteRequest(fields: Partial<InviteRequest> = {}): InviteRequest {
+  return {
+    address: "",
+    ...fields,
+  };
+}
+
+export interface InviteResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a InviteResponse. Omitted fields are absent or zero. */
+export function makeInviteResponse(fields: Partial<InviteResponse> = {}): InviteResponse {
+  return {
+
+    ...fields,
+  };
+}
+
 export interface ExplainRequest {
   readonly taskId: string;
   readonly serviceId: string;
@@ -637,123 +693,305 @@ export function makeRaftEpoch(fields: Partial<RaftEpoch> = {}): RaftEpoch {
   };
 }
 
-export interface NodeCertificateStatusRequest {
-  readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a NodeCertificateStatusRequest. Omitted fields are absent or zero. */
-export function makeNodeCertificateStatusRequest(fields: Partial<NodeCertificateStatusRequest> = {}): NodeCertificateStatusRequest {
-  return {
-    nodeId: "",
-    ...fields,
-  };
-}
-
-export interface NodeCertificateStatusResponse {
-  readonly status?: IssuanceStatus | undefined;
-  readonly certificate?: Certificate | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a NodeCertificateStatusResponse. Omitted fields are absent or zero. */
-export function makeNodeCertificateStatusResponse(fields: Partial<NodeCertificateStatusResponse> = {}): NodeCertificateStatusResponse {
-  return {
-
-    ...fields,
-  };
-}
-
-export interface IssueNodeCertificateRequest {
-  /** Deprecated in the protocol. */
-  readonly role: NodeRole;
-  readonly csr: Uint8Array;
-  readonly token: string;
-  readonly availability: NodeSpec_Availability;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a IssueNodeCertificateRequest. Omitted fields are absent or zero. */
-export function makeIssueNodeCertificateRequest(fields: Partial<IssueNodeCertificateRequest> = {}): IssueNodeCertificateRequest {
-  return {
-    role: 0,
-    csr: NO_BYTES,
-    token: "",
-    availability: 0,
-    ...fields,
-  };
-}
-
-export interface IssueNodeCertificateResponse {
-  readonly nodeId: string;
-  readonly nodeMembership: NodeSpec_Membership;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a IssueNodeCertificateResponse. Omitted fields are absent or zero. */
-export function makeIssueNodeCertificateResponse(fields: Partial<IssueNodeCertificateResponse> = {}): IssueNodeCertificateResponse {
-  return {
-    nodeId: "",
-    nodeMembership: 0,
-    ...fields,
-  };
-}
-
-export interface GetRootCACertificateRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a GetRootCACertificateRequest. Omitted fields are absent or zero. */
-export function makeGetRootCACertificateRequest(fields: Partial<GetRootCACertificateRequest> = {}): GetRootCACertificateRequest {
-  return {
-
-    ...fields,
-  };
-}
-
-export interface GetRootCACertificateResponse {
-  readonly certificate: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a GetRootCACertificateResponse. Omitted fields are absent or zero. */
-export function makeGetRootCACertificateResponse(fields: Partial<GetRootCACertificateResponse> = {}): GetRootCACertificateResponse {
-  return {
-    certificate: NO_BYTES,
-    ...fields,
-  };
-}
-
-export interface GetUnlockKeyRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a GetUnlockKeyRequest. Omitted fields are absent or zero. */
-export function makeGetUnlockKeyRequest(fields: Partial<GetUnlockKeyRequest> = {}): GetUnlockKeyRequest {
-  return {
-
-    ...fields,
-  };
-}
-
-export interface GetUnlockKeyResponse {
-  readonly unlockKey: Uint8Array;
+export interface Meta {
   readonly version?: Version | undefined;
+  readonly createdAt?: Timestamp | undefined;
+  readonly updatedAt?: Timestamp | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** Creates a GetUnlockKeyResponse. Omitted fields are absent or zero. */
-export function makeGetUnlockKeyResponse(fields: Partial<GetUnlockKeyResponse> = {}): GetUnlockKeyResponse {
+/** Creates a Meta. Omitted fields are absent or zero. */
+export function makeMeta(fields: Partial<Meta> = {}): Meta {
   return {
-    unlockKey: NO_BYTES,
+
+    ...fields,
+  };
+}
+
+export interface Node {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: NodeSpec | undefined;
+  readonly description?: NodeDescription | undefined;
+  readonly status?: NodeStatus | undefined;
+  readonly managerStatus?: ManagerStatus | undefined;
+  /** Deprecated in the protocol. */
+  readonly attachment?: NetworkAttachment | undefined;
+  readonly certificate?: Certificate | undefined;
+  readonly role: NodeRole;
+  readonly attachments: readonly NetworkAttachment[];
+  readonly vxlanUdpPort: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Node. Omitted fields are absent or zero. */
+export function makeNode(fields: Partial<Node> = {}): Node {
+  return {
+    id: "",
+    role: 0,
+    attachments: NOTHING,
+    vxlanUdpPort: 0,
+    ...fields,
+  };
+}
+
+export interface Service {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: ServiceSpec | undefined;
+  readonly specVersion?: Version | undefined;
+  readonly previousSpec?: ServiceSpec | undefined;
+  readonly previousSpecVersion?: Version | undefined;
+  readonly endpoint?: Endpoint | undefined;
+  readonly updateStatus?: UpdateStatus | undefined;
+  readonly jobStatus?: JobStatus | undefined;
+  readonly pendingDelete: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Service. Omitted fields are absent or zero. */
+export function makeService(fields: Partial<Service> = {}): Service {
+  return {
+    id: "",
+    pendingDelete: false,
+    ...fields,
+  };
+}
+
+export interface Endpoint {
+  readonly spec?: EndpointSpec | undefined;
+  readonly ports: readonly PortConfig[];
+  readonly virtualIps: readonly Endpoint_VirtualIP[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Endpoint. Omitted fields are absent or zero. */
+export function makeEndpoint(fields: Partial<Endpoint> = {}): Endpoint {
+  return {
+    ports: NOTHING,
+    virtualIps: NOTHING,
+    ...fields,
+  };
+}
+
+export interface Endpoint_VirtualIP {
+  readonly networkId: string;
+  readonly addr: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Endpoint_VirtualIP. Omitted fields are absent or zero. */
+export function makeEndpoint_VirtualIP(fields: Partial<Endpoint_VirtualIP> = {}): Endpoint_VirtualIP {
+  return {
+    networkId: "",
+    addr: "",
+    ...fields,
+  };
+}
+
+export interface Task {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: TaskSpec | undefined;
+  readonly specVersion?: Version | undefined;
+  readonly serviceId: string;
+  readonly slot: number;
+  readonly nodeId: string;
+  readonly annotations?: Annotations | undefined;
+  readonly serviceAnnotations?: Annotations | undefined;
+  readonly status?: TaskStatus | undefined;
+  readonly desiredState: TaskState;
+  readonly networks: readonly NetworkAttachment[];
+  readonly endpoint?: Endpoint | undefined;
+  readonly logDriver?: Driver | undefined;
+  readonly assignedGenericResources: readonly GenericResource[];
+  readonly jobIteration?: Version | undefined;
+  readonly volumes: readonly VolumeAttachment[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Task. Omitted fields are absent or zero. */
+export function makeTask(fields: Partial<Task> = {}): Task {
+  return {
+    id: "",
+    serviceId: "",
+    slot: 0,
+    nodeId: "",
+    desiredState: 0,
+    networks: NOTHING,
+    assignedGenericResources: NOTHING,
+    volumes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface NetworkAttachment {
+  readonly network?: Network | undefined;
+  readonly addresses: readonly string[];
+  readonly aliases: readonly string[];
+  readonly driverAttachmentOpts: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a NetworkAttachment. Omitted fields are absent or zero. */
+export function makeNetworkAttachment(fields: Partial<NetworkAttachment> = {}): NetworkAttachment {
+  return {
+    addresses: NOTHING,
+    aliases: NOTHING,
+    driverAttachmentOpts: NO_ENTRIES,
+    ...fields,
+  };
+}
+
+export interface Network {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: NetworkSpec | undefined;
+  readonly driverState?: Driver | undefined;
+  readonly ipam?: IPAMOptions | undefined;
+  readonly pendingDelete: boolean;
+  readonly extra?: Any | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Network. Omitted fields are absent or zero. */
+export function makeNetwork(fields: Partial<Network> = {}): Network {
+  return {
+    id: "",
+    pendingDelete: false,
+    ...fields,
+  };
+}
+
+export interface Cluster {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: ClusterSpec | undefined;
+  readonly rootCa?: RootCA | undefined;
+  readonly networkBootstrapKeys: readonly EncryptionKey[];
+  readonly encryptionKeyLamportClock: number;
+  readonly blacklistedCertificates: Readonly<Record<string, BlacklistedCertificate>>;
+  readonly unlockKeys: readonly EncryptionKey[];
+  readonly fips: boolean;
+  readonly defaultAddressPool: readonly string[];
+  readonly subnetSize: number;
+  readonly vxlanUdpPort: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Cluster. Omitted fields are absent or zero. */
+export function makeCluster(fields: Partial<Cluster> = {}): Cluster {
+  return {
+    id: "",
+    networkBootstrapKeys: NOTHING,
+    encryptionKeyLamportClock: 0,
+    blacklistedCertificates: NO_ENTRIES,
+    unlockKeys: NOTHING,
+    fips: false,
+    defaultAddressPool: NOTHING,
+    subnetSize: 0,
+    vxlanUdpPort: 0,
+    ...fields,
+  };
+}
+
+export interface Secret {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: SecretSpec | undefined;
+  readonly internal: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Secret. Omitted fields are absent or zero. */
+export function makeSecret(fields: Partial<Secret> = {}): Secret {
+  return {
+    id: "",
+    internal: false,
+    ...fields,
+  };
+}
+
+export interface Config {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: ConfigSpec | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Config. Omitted fields are absent or zero. */
+export function makeConfig(fields: Partial<Config> = {}): Config {
+  return {
+    id: "",
+    ...fields,
+  };
+}
+
+export interface Resource {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly annotations?: Annotations | undefined;
+  readonly kind: string;
+  readonly payload?: Any | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Resource. Omitted fields are absent or zero. */
+export function makeResource(fields: Partial<Resource> = {}): Resource {
+  return {
+    id: "",
+    kind: "",
+    ...fields,
+  };
+}
+
+export interface Extension {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly annotations?: Annotations | undefined;
+  readonly description: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Extension. Omitted fields are absent or zero. */
+export function makeExtension(fields: Partial<Extension> = {}): Extension {
+  return {
+    id: "",
+    description: "",
+    ...fields,
+  };
+}
+
+export interface Volume {
+  readonly id: string;
+  readonly meta?: Meta | undefined;
+  readonly spec?: VolumeSpec | undefined;
+  readonly publishStatus: readonly VolumePublishStatus[];
+  readonly volumeInfo?: VolumeInfo | undefined;
+  readonly pendingDelete: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Volume. Omitted fields are absent or zero. */
+export function makeVolume(fields: Partial<Volume> = {}): Volume {
+  return {
+    id: "",
+    publishStatus: NOTHING,
+    pendingDelete: false,
     ...fields,
   };
 }
@@ -2822,6 +3060,127 @@ export const VolumeCapability_AccessMode_Mode = {
 } as const;
 export type VolumeCapability_AccessMode_Mode = (typeof VolumeCapability_AccessMode_Mode)[keyof typeof VolumeCapability_AccessMode_Mode];
 
+export interface NodeCertificateStatusRequest {
+  readonly nodeId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a NodeCertificateStatusRequest. Omitted fields are absent or zero. */
+export function makeNodeCertificateStatusRequest(fields: Partial<NodeCertificateStatusRequest> = {}): NodeCertificateStatusRequest {
+  return {
+    nodeId: "",
+    ...fields,
+  };
+}
+
+export interface NodeCertificateStatusResponse {
+  readonly status?: IssuanceStatus | undefined;
+  readonly certificate?: Certificate | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a NodeCertificateStatusResponse. Omitted fields are absent or zero. */
+export function makeNodeCertificateStatusResponse(fields: Partial<NodeCertificateStatusResponse> = {}): NodeCertificateStatusResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface IssueNodeCertificateRequest {
+  /** Deprecated in the protocol. */
+  readonly role: NodeRole;
+  readonly csr: Uint8Array;
+  readonly token: string;
+  readonly availability: NodeSpec_Availability;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a IssueNodeCertificateRequest. Omitted fields are absent or zero. */
+export function makeIssueNodeCertificateRequest(fields: Partial<IssueNodeCertificateRequest> = {}): IssueNodeCertificateRequest {
+  return {
+    role: 0,
+    csr: NO_BYTES,
+    token: "",
+    availability: 0,
+    ...fields,
+  };
+}
+
+export interface IssueNodeCertificateResponse {
+  readonly nodeId: string;
+  readonly nodeMembership: NodeSpec_Membership;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a IssueNodeCertificateResponse. Omitted fields are absent or zero. */
+export function makeIssueNodeCertificateResponse(fields: Partial<IssueNodeCertificateResponse> = {}): IssueNodeCertificateResponse {
+  return {
+    nodeId: "",
+    nodeMembership: 0,
+    ...fields,
+  };
+}
+
+export interface GetRootCACertificateRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetRootCACertificateRequest. Omitted fields are absent or zero. */
+export function makeGetRootCACertificateRequest(fields: Partial<GetRootCACertificateRequest> = {}): GetRootCACertificateRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface GetRootCACertificateResponse {
+  readonly certificate: Uint8Array;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetRootCACertificateResponse. Omitted fields are absent or zero. */
+export function makeGetRootCACertificateResponse(fields: Partial<GetRootCACertificateResponse> = {}): GetRootCACertificateResponse {
+  return {
+    certificate: NO_BYTES,
+    ...fields,
+  };
+}
+
+export interface GetUnlockKeyRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetUnlockKeyRequest. Omitted fields are absent or zero. */
+export function makeGetUnlockKeyRequest(fields: Partial<GetUnlockKeyRequest> = {}): GetUnlockKeyRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface GetUnlockKeyResponse {
+  readonly unlockKey: Uint8Array;
+  readonly version?: Version | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetUnlockKeyResponse. Omitted fields are absent or zero. */
+export function makeGetUnlockKeyResponse(fields: Partial<GetUnlockKeyResponse> = {}): GetUnlockKeyResponse {
+  return {
+    unlockKey: NO_BYTES,
+    ...fields,
+  };
+}
+
 export interface GetNodeRequest {
   readonly nodeId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -4294,309 +4653,6 @@ export interface RemoveVolumeResponse {
 export function makeRemoveVolumeResponse(fields: Partial<RemoveVolumeResponse> = {}): RemoveVolumeResponse {
   return {
 
-    ...fields,
-  };
-}
-
-export interface Meta {
-  readonly version?: Version | undefined;
-  readonly createdAt?: Timestamp | undefined;
-  readonly updatedAt?: Timestamp | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Meta. Omitted fields are absent or zero. */
-export function makeMeta(fields: Partial<Meta> = {}): Meta {
-  return {
-
-    ...fields,
-  };
-}
-
-export interface Node {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: NodeSpec | undefined;
-  readonly description?: NodeDescription | undefined;
-  readonly status?: NodeStatus | undefined;
-  readonly managerStatus?: ManagerStatus | undefined;
-  /** Deprecated in the protocol. */
-  readonly attachment?: NetworkAttachment | undefined;
-  readonly certificate?: Certificate | undefined;
-  readonly role: NodeRole;
-  readonly attachments: readonly NetworkAttachment[];
-  readonly vxlanUdpPort: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Node. Omitted fields are absent or zero. */
-export function makeNode(fields: Partial<Node> = {}): Node {
-  return {
-    id: "",
-    role: 0,
-    attachments: NOTHING,
-    vxlanUdpPort: 0,
-    ...fields,
-  };
-}
-
-export interface Service {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: ServiceSpec | undefined;
-  readonly specVersion?: Version | undefined;
-  readonly previousSpec?: ServiceSpec | undefined;
-  readonly previousSpecVersion?: Version | undefined;
-  readonly endpoint?: Endpoint | undefined;
-  readonly updateStatus?: UpdateStatus | undefined;
-  readonly jobStatus?: JobStatus | undefined;
-  readonly pendingDelete: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Service. Omitted fields are absent or zero. */
-export function makeService(fields: Partial<Service> = {}): Service {
-  return {
-    id: "",
-    pendingDelete: false,
-    ...fields,
-  };
-}
-
-export interface Endpoint {
-  readonly spec?: EndpointSpec | undefined;
-  readonly ports: readonly PortConfig[];
-  readonly virtualIps: readonly Endpoint_VirtualIP[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Endpoint. Omitted fields are absent or zero. */
-export function makeEndpoint(fields: Partial<Endpoint> = {}): Endpoint {
-  return {
-    ports: NOTHING,
-    virtualIps: NOTHING,
-    ...fields,
-  };
-}
-
-export interface Endpoint_VirtualIP {
-  readonly networkId: string;
-  readonly addr: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Endpoint_VirtualIP. Omitted fields are absent or zero. */
-export function makeEndpoint_VirtualIP(fields: Partial<Endpoint_VirtualIP> = {}): Endpoint_VirtualIP {
-  return {
-    networkId: "",
-    addr: "",
-    ...fields,
-  };
-}
-
-export interface Task {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: TaskSpec | undefined;
-  readonly specVersion?: Version | undefined;
-  readonly serviceId: string;
-  readonly slot: number;
-  readonly nodeId: string;
-  readonly annotations?: Annotations | undefined;
-  readonly serviceAnnotations?: Annotations | undefined;
-  readonly status?: TaskStatus | undefined;
-  readonly desiredState: TaskState;
-  readonly networks: readonly NetworkAttachment[];
-  readonly endpoint?: Endpoint | undefined;
-  readonly logDriver?: Driver | undefined;
-  readonly assignedGenericResources: readonly GenericResource[];
-  readonly jobIteration?: Version | undefined;
-  readonly volumes: readonly VolumeAttachment[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Task. Omitted fields are absent or zero. */
-export function makeTask(fields: Partial<Task> = {}): Task {
-  return {
-    id: "",
-    serviceId: "",
-    slot: 0,
-    nodeId: "",
-    desiredState: 0,
-    networks: NOTHING,
-    assignedGenericResources: NOTHING,
-    volumes: NOTHING,
-    ...fields,
-  };
-}
-
-export interface NetworkAttachment {
-  readonly network?: Network | undefined;
-  readonly addresses: readonly string[];
-  readonly aliases: readonly string[];
-  readonly driverAttachmentOpts: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a NetworkAttachment. Omitted fields are absent or zero. */
-export function makeNetworkAttachment(fields: Partial<NetworkAttachment> = {}): NetworkAttachment {
-  return {
-    addresses: NOTHING,
-    aliases: NOTHING,
-    driverAttachmentOpts: NO_ENTRIES,
-    ...fields,
-  };
-}
-
-export interface Network {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: NetworkSpec | undefined;
-  readonly driverState?: Driver | undefined;
-  readonly ipam?: IPAMOptions | undefined;
-  readonly pendingDelete: boolean;
-  readonly extra?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Network. Omitted fields are absent or zero. */
-export function makeNetwork(fields: Partial<Network> = {}): Network {
-  return {
-    id: "",
-    pendingDelete: false,
-    ...fields,
-  };
-}
-
-export interface Cluster {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: ClusterSpec | undefined;
-  readonly rootCa?: RootCA | undefined;
-  readonly networkBootstrapKeys: readonly EncryptionKey[];
-  readonly encryptionKeyLamportClock: number;
-  readonly blacklistedCertificates: Readonly<Record<string, BlacklistedCertificate>>;
-  readonly unlockKeys: readonly EncryptionKey[];
-  readonly fips: boolean;
-  readonly defaultAddressPool: readonly string[];
-  readonly subnetSize: number;
-  readonly vxlanUdpPort: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Cluster. Omitted fields are absent or zero. */
-export function makeCluster(fields: Partial<Cluster> = {}): Cluster {
-  return {
-    id: "",
-    networkBootstrapKeys: NOTHING,
-    encryptionKeyLamportClock: 0,
-    blacklistedCertificates: NO_ENTRIES,
-    unlockKeys: NOTHING,
-    fips: false,
-    defaultAddressPool: NOTHING,
-    subnetSize: 0,
-    vxlanUdpPort: 0,
-    ...fields,
-  };
-}
-
-export interface Secret {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: SecretSpec | undefined;
-  readonly internal: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Secret. Omitted fields are absent or zero. */
-export function makeSecret(fields: Partial<Secret> = {}): Secret {
-  return {
-    id: "",
-    internal: false,
-    ...fields,
-  };
-}
-
-export interface Config {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: ConfigSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Config. Omitted fields are absent or zero. */
-export function makeConfig(fields: Partial<Config> = {}): Config {
-  return {
-    id: "",
-    ...fields,
-  };
-}
-
-export interface Resource {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly annotations?: Annotations | undefined;
-  readonly kind: string;
-  readonly payload?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Resource. Omitted fields are absent or zero. */
-export function makeResource(fields: Partial<Resource> = {}): Resource {
-  return {
-    id: "",
-    kind: "",
-    ...fields,
-  };
-}
-
-export interface Extension {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly annotations?: Annotations | undefined;
-  readonly description: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Extension. Omitted fields are absent or zero. */
-export function makeExtension(fields: Partial<Extension> = {}): Extension {
-  return {
-    id: "",
-    description: "",
-    ...fields,
-  };
-}
-
-export interface Volume {
-  readonly id: string;
-  readonly meta?: Meta | undefined;
-  readonly spec?: VolumeSpec | undefined;
-  readonly publishStatus: readonly VolumePublishStatus[];
-  readonly volumeInfo?: VolumeInfo | undefined;
-  readonly pendingDelete: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a Volume. Omitted fields are absent or zero. */
-export function makeVolume(fields: Partial<Volume> = {}): Volume {
-  return {
-    id: "",
-    publishStatus: NOTHING,
-    pendingDelete: false,
     ...fields,
   };
 }

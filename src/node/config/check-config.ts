@@ -5,19 +5,30 @@ import type { Configuration } from "./configuration.ts";
 
 interface ApiOptions {
   readonly hosts: readonly string[];
+  readonly backup?: { readonly keyFile: string };
   readonly tls?: TlsFiles;
   readonly socketGroup?: string | undefined;
 }
 
-/** Checks addresses, the socket group and the TLS files. Opens no port and writes nothing. */
+/** Checks addresses, the socket group and the key files. Opens no port and writes nothing. */
 export async function checkConfiguration(config: Configuration<ApiOptions>): Promise<void> {
-  const { hosts, tls, socketGroup } = config.options;
+  const { hosts, tls, socketGroup, backup } = config.options;
   try {
     for (const host of hosts) checkHost(host, tls !== undefined);
     if (hosts.some((host) => host.startsWith("unix:"))) await socketGroupId(socketGroup);
     if (tls) await mutualTls(tls);
+    if (backup) await checkBackupKey(backup.keyFile);
   } catch (error) {
     throw config.locate(error);
+  }
+}
+
+async function checkBackupKey(path: string): Promise<void> {
+  const { checkNewPassphrase, readKeyFile } = await import("../../security/backup/passphrase.ts");
+  try {
+    checkNewPassphrase(await readKeyFile(path));
+  } catch (error) {
+    throw new OperationalError("invalidArgument", `--backup-key-file: ${messageOf(error)}`);
   }
 }
 

@@ -74,7 +74,7 @@ export function makeInitialObjects(options: {
   /** Address of the first manager, as `host:port`. */
   readonly advertiseAddress?: string;
 }): InitialObjects {
-  const { clusterId, nodeId, spec, rootCa, certificate, availability } = options;
+  const { clusterId, spec, rootCa } = options;
   const { defaultAddressPool, subnetSize, vxlanUdpPort, unlockKeys = [] } = options;
   return {
     networks: options.networks,
@@ -87,27 +87,38 @@ export function makeInitialObjects(options: {
       vxlanUdpPort,
       unlockKeys,
     }),
-    node: makeNode({
-      id: nodeId,
-      role: NodeRole.MANAGER,
-      spec: makeNodeSpec({
-        annotations: makeAnnotations(),
-        desiredRole: NodeRole.MANAGER,
-        membership: NodeSpec_Membership.ACCEPTED,
-        availability,
-      }),
-      status: makeNodeStatus({
-        state: NodeStatus_State.UNKNOWN,
-        addr: hostOf(options.advertiseAddress ?? ""),
-      }),
-      certificate: makeCertificate({
-        cn: nodeId,
-        role: NodeRole.MANAGER,
-        status: makeIssuanceStatus({ state: IssuanceStatus_State.ISSUED }),
-        certificate,
-      }),
-    }),
+    node: makeFirstNode(options),
   };
+}
+
+/** Returns the node object of a cluster's first manager. */
+export function makeFirstNode(options: {
+  readonly nodeId: string;
+  readonly certificate: Uint8Array;
+  readonly availability: NodeSpec_Availability;
+  readonly advertiseAddress?: string;
+}): Node {
+  const { nodeId, certificate, availability } = options;
+  return makeNode({
+    id: nodeId,
+    role: NodeRole.MANAGER,
+    spec: makeNodeSpec({
+      annotations: makeAnnotations(),
+      desiredRole: NodeRole.MANAGER,
+      membership: NodeSpec_Membership.ACCEPTED,
+      availability,
+    }),
+    status: makeNodeStatus({
+      state: NodeStatus_State.UNKNOWN,
+      addr: hostOf(options.advertiseAddress ?? ""),
+    }),
+    certificate: makeCertificate({
+      cn: nodeId,
+      role: NodeRole.MANAGER,
+      status: makeIssuanceStatus({ state: IssuanceStatus_State.ISSUED }),
+      certificate,
+    }),
+  });
 }
 
 /** Does nothing if the store already has a cluster, so every leader may call it. */

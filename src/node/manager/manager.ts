@@ -243,6 +243,11 @@ export class Manager {
     return this.#deps.raft.newerCluster;
   }
 
+  /** Resolves once this manager's store has every write committed before the call. */
+  readIndex(signal: AbortSignal): Promise<void> {
+    return this.#deps.raft.readIndex(signal);
+  }
+
   status(): RaftStatus {
     return this.#deps.raft.status();
   }

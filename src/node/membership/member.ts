@@ -44,6 +44,8 @@ export class Member implements ManagerHost {
   isEngineMissing = false;
   /** Replaced each time the agent starts. */
   assignedTasks: () => readonly Task[] = () => [];
+  /** Makes the agent try another `host:port`. Undefined until the agent has started. */
+  addManager: ((address: string) => void) | undefined;
   readonly #deps: MemberDeps;
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
   #initialObjects: InitialObjects | undefined;
@@ -131,6 +133,10 @@ export class Member implements ManagerHost {
   get knownManagers(): readonly string[] {
     const members = this.manager?.status().members ?? [];
     return [...members, ...this.#managers].map(({ address }) => address);
+  }
+
+  get hasSession(): boolean {
+    return this.#lastContactMs === Infinity;
   }
 
   /** True if a session is open or ended recently. */

@@ -19,6 +19,7 @@ export async function runMember(
   deps: MemberDeps,
   member: Member,
   parent: AbortSignal,
+  otherLoops: readonly ((signal: AbortSignal) => Promise<void>)[] = [],
 ): Promise<void> {
   const journal = await deps.directory.openTasks();
   const agent = (signal: AbortSignal): Promise<void> =>
@@ -29,6 +30,7 @@ export async function runMember(
       (signal) => member.renewer.run(signal),
       (signal) => member.throwOnDiskFailure(signal),
       (signal) => keepAgentRunning(agent, deps, signal),
+      ...otherLoops,
     ]);
   } finally {
     await journal.close();
@@ -66,6 +68,7 @@ function runMemberAgent(
     ownManager: () => member.manager?.agentChannel() ?? member.dialNewerCluster(),
     storage,
     held: member.dependencies,
+    onManagersLoaded: (add) => (member.addManager = add),
     onTasksLoaded: (tasks) => (member.assignedTasks = tasks),
     describe: (inner) => describe(deps, member, inner),
     describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),

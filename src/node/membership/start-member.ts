@@ -4,6 +4,7 @@ import { gossipCipher } from "../../security/gossip-cipher.ts";
 import type { Context } from "../../system/context.ts";
 import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
+import { recoveryLoops } from "../backup/recovery-loops.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import { openContainers } from "../engine/container-access.ts";
 import { describeNode, describeWithoutEngine, openEngine } from "../engine/engine-choice.ts";
@@ -81,7 +82,7 @@ export function startMember(
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {
-      await runMember(memberDeps, member, controller.signal);
+      await runMember(memberDeps, member, controller.signal, recoveryLoops(deps, member));
       return undefined;
     } catch (error) {
       return error;

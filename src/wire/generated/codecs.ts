@@ -62,6 +62,147 @@ export function readAnnounceStopResponse(r: Reader, end: number, depth: number):
 
 export const AnnounceStopResponseCodec: Codec<model.AnnounceStopResponse> = rt.codec("AnnounceStopResponse", writeAnnounceStopResponse, readAnnounceStopResponse);
 
+export function writeSurveyRequest(w: Writer, m: model.SurveyRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSurveyRequest(r: Reader, end: number, depth: number): model.SurveyRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SurveyRequestCodec: Codec<model.SurveyRequest> = rt.codec("SurveyRequest", writeSurveyRequest, readSurveyRequest);
+
+export function writeSurveyResponse(w: Writer, m: model.SurveyResponse): Writer {
+  if (m.seenEpoch !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.seenEpoch);
+  }
+  for (const item of m.tasks) {
+    w.uint32(18);
+    writeTask(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSurveyResponse(r: Reader, end: number, depth: number): model.SurveyResponse {
+  rt.checkDepth(depth);
+  let seenEpoch: model.SurveyResponse["seenEpoch"] = 0;
+  let tasks: model.SurveyResponse["tasks"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        seenEpoch = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (tasks = rt.grown(tasks)).push(readTask(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    seenEpoch,
+    tasks,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SurveyResponseCodec: Codec<model.SurveyResponse> = rt.codec("SurveyResponse", writeSurveyResponse, readSurveyResponse);
+
+export function writeInviteRequest(w: Writer, m: model.InviteRequest): Writer {
+  if (m.address !== "") {
+    w.uint32(10);
+    w.string(m.address);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readInviteRequest(r: Reader, end: number, depth: number): model.InviteRequest {
+  rt.checkDepth(depth);
+  let address: model.InviteRequest["address"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        address = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    address,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const InviteRequestCodec: Codec<model.InviteRequest> = rt.codec("InviteRequest", writeInviteRequest, readInviteRequest);
+
+export function writeInviteResponse(w: Writer, m: model.InviteResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readInviteResponse(r: Reader, end: number, depth: number): model.InviteResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const InviteResponseCodec: Codec<model.InviteResponse> = rt.codec("InviteResponse", writeInviteResponse, readInviteResponse);
+
 export function writeExplainRequest(w: Writer, m: model.ExplainRequest): Writer {
   if (m.taskId !== "") {
     w.uint32(10);
@@ -2043,331 +2184,48 @@ export function readRaftEpoch(r: Reader, end: number, depth: number): model.Raft
 
 export const RaftEpochCodec: Codec<model.RaftEpoch> = rt.codec("RaftEpoch", writeRaftEpoch, readRaftEpoch);
 
-export function writeNodeCertificateStatusRequest(w: Writer, m: model.NodeCertificateStatusRequest): Writer {
-  if (m.nodeId !== "") {
-    w.uint32(10);
-    w.string(m.nodeId);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readNodeCertificateStatusRequest(r: Reader, end: number, depth: number): model.NodeCertificateStatusRequest {
-  rt.checkDepth(depth);
-  let nodeId: model.NodeCertificateStatusRequest["nodeId"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    nodeId,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const NodeCertificateStatusRequestCodec: Codec<model.NodeCertificateStatusRequest> = rt.codec("NodeCertificateStatusRequest", writeNodeCertificateStatusRequest, readNodeCertificateStatusRequest);
-
-export function writeNodeCertificateStatusResponse(w: Writer, m: model.NodeCertificateStatusResponse): Writer {
-  if (m.status !== undefined) {
-    w.uint32(10);
-    writeIssuanceStatus(w.fork(), m.status).ldelim();
-  }
-  if (m.certificate !== undefined) {
-    w.uint32(18);
-    writeCertificate(w.fork(), m.certificate).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readNodeCertificateStatusResponse(r: Reader, end: number, depth: number): model.NodeCertificateStatusResponse {
-  rt.checkDepth(depth);
-  let status: model.NodeCertificateStatusResponse["status"] = undefined;
-  let certificate: model.NodeCertificateStatusResponse["certificate"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        status = readIssuanceStatus(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        certificate = readCertificate(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    status,
-    certificate,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const NodeCertificateStatusResponseCodec: Codec<model.NodeCertificateStatusResponse> = rt.codec("NodeCertificateStatusResponse", writeNodeCertificateStatusResponse, readNodeCertificateStatusResponse);
-
-export function writeIssueNodeCertificateRequest(w: Writer, m: model.IssueNodeCertificateRequest): Writer {
-  if (m.role !== 0) {
-    w.uint32(8);
-    w.int32(m.role);
-  }
-  if (m.csr.length > 0) {
-    w.uint32(18);
-    w.bytes(m.csr);
-  }
-  if (m.token !== "") {
-    w.uint32(26);
-    w.string(m.token);
-  }
-  if (m.availability !== 0) {
-    w.uint32(32);
-    w.int32(m.availability);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readIssueNodeCertificateRequest(r: Reader, end: number, depth: number): model.IssueNodeCertificateRequest {
-  rt.checkDepth(depth);
-  let role: model.IssueNodeCertificateRequest["role"] = 0;
-  let csr: model.IssueNodeCertificateRequest["csr"] = rt.NO_BYTES;
-  let token: model.IssueNodeCertificateRequest["token"] = "";
-  let availability: model.IssueNodeCertificateRequest["availability"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 0);
-        role = r.int32() as model.NodeRole;
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        csr = rt.readBytes(r);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        token = r.string();
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 0);
-        availability = r.int32() as model.NodeSpec_Availability;
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    role,
-    csr,
-    token,
-    availability,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const IssueNodeCertificateRequestCodec: Codec<model.IssueNodeCertificateRequest> = rt.codec("IssueNodeCertificateRequest", writeIssueNodeCertificateRequest, readIssueNodeCertificateRequest);
-
-export function writeIssueNodeCertificateResponse(w: Writer, m: model.IssueNodeCertificateResponse): Writer {
-  if (m.nodeId !== "") {
-    w.uint32(10);
-    w.string(m.nodeId);
-  }
-  if (m.nodeMembership !== 0) {
-    w.uint32(16);
-    w.int32(m.nodeMembership);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readIssueNodeCertificateResponse(r: Reader, end: number, depth: number): model.IssueNodeCertificateResponse {
-  rt.checkDepth(depth);
-  let nodeId: model.IssueNodeCertificateResponse["nodeId"] = "";
-  let nodeMembership: model.IssueNodeCertificateResponse["nodeMembership"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 0);
-        nodeMembership = r.int32() as model.NodeSpec_Membership;
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    nodeId,
-    nodeMembership,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const IssueNodeCertificateResponseCodec: Codec<model.IssueNodeCertificateResponse> = rt.codec("IssueNodeCertificateResponse", writeIssueNodeCertificateResponse, readIssueNodeCertificateResponse);
-
-export function writeGetRootCACertificateRequest(w: Writer, m: model.GetRootCACertificateRequest): Writer {
-
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readGetRootCACertificateRequest(r: Reader, end: number, depth: number): model.GetRootCACertificateRequest {
-  rt.checkDepth(depth);
-
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const GetRootCACertificateRequestCodec: Codec<model.GetRootCACertificateRequest> = rt.codec("GetRootCACertificateRequest", writeGetRootCACertificateRequest, readGetRootCACertificateRequest);
-
-export function writeGetRootCACertificateResponse(w: Writer, m: model.GetRootCACertificateResponse): Writer {
-  if (m.certificate.length > 0) {
-    w.uint32(10);
-    w.bytes(m.certificate);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readGetRootCACertificateResponse(r: Reader, end: number, depth: number): model.GetRootCACertificateResponse {
-  rt.checkDepth(depth);
-  let certificate: model.GetRootCACertificateResponse["certificate"] = rt.NO_BYTES;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        certificate = rt.readBytes(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    certificate,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const GetRootCACertificateResponseCodec: Codec<model.GetRootCACertificateResponse> = rt.codec("GetRootCACertificateResponse", writeGetRootCACertificateResponse, readGetRootCACertificateResponse);
-
-export function writeGetUnlockKeyRequest(w: Writer, m: model.GetUnlockKeyRequest): Writer {
-
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readGetUnlockKeyRequest(r: Reader, end: number, depth: number): model.GetUnlockKeyRequest {
-  rt.checkDepth(depth);
-
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const GetUnlockKeyRequestCodec: Codec<model.GetUnlockKeyRequest> = rt.codec("GetUnlockKeyRequest", writeGetUnlockKeyRequest, readGetUnlockKeyRequest);
-
-export function writeGetUnlockKeyResponse(w: Writer, m: model.GetUnlockKeyResponse): Writer {
-  if (m.unlockKey.length > 0) {
-    w.uint32(10);
-    w.bytes(m.unlockKey);
-  }
+export function writeMeta(w: Writer, m: model.Meta): Writer {
   if (m.version !== undefined) {
-    w.uint32(18);
+    w.uint32(10);
     writeVersion(w.fork(), m.version).ldelim();
   }
+  if (m.createdAt !== undefined) {
+    w.uint32(18);
+    writeTimestamp(w.fork(), m.createdAt).ldelim();
+  }
+  if (m.updatedAt !== undefined) {
+    w.uint32(26);
+    writeTimestamp(w.fork(), m.updatedAt).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
 
-export function readGetUnlockKeyResponse(r: Reader, end: number, depth: number): model.GetUnlockKeyResponse {
+export function readMeta(r: Reader, end: number, depth: number): model.Meta {
   rt.checkDepth(depth);
-  let unlockKey: model.GetUnlockKeyResponse["unlockKey"] = rt.NO_BYTES;
-  let version: model.GetUnlockKeyResponse["version"] = undefined;
+  let version: model.Meta["version"] = undefined;
+  let createdAt: model.Meta["createdAt"] = undefined;
+  let updatedAt: model.Meta["updatedAt"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        rt.checkWire(tag, 2);
-        unlockKey = rt.readBytes(r);
-        break;
-      }
-      case 2: {
         rt.checkWire(tag, 2);
         version = readVersion(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 2: {
+        rt.checkWire(tag, 2);
+        createdAt = readTimestamp(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        updatedAt = readTimestamp(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2375,13 +2233,1313 @@ export function readGetUnlockKeyResponse(r: Reader, end: number, depth: number):
   }
   rt.checkEnd(r, end);
   return {
-    unlockKey,
     version,
+    createdAt,
+    updatedAt,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
-export const GetUnlockKeyResponseCodec: Codec<model.GetUnlockKeyResponse> = rt.codec("GetUnlockKeyResponse", writeGetUnlockKeyResponse, readGetUnlockKeyResponse);
+export const MetaCodec: Codec<model.Meta> = rt.codec("Meta", writeMeta, readMeta);
+
+export function writeNode(w: Writer, m: model.Node): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeNodeSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.description !== undefined) {
+    w.uint32(34);
+    writeNodeDescription(w.fork(), m.description).ldelim();
+  }
+  if (m.status !== undefined) {
+    w.uint32(42);
+    writeNodeStatus(w.fork(), m.status).ldelim();
+  }
+  if (m.managerStatus !== undefined) {
+    w.uint32(50);
+    writeManagerStatus(w.fork(), m.managerStatus).ldelim();
+  }
+  if (m.attachment !== undefined) {
+    w.uint32(58);
+    writeNetworkAttachment(w.fork(), m.attachment).ldelim();
+  }
+  if (m.certificate !== undefined) {
+    w.uint32(66);
+    writeCertificate(w.fork(), m.certificate).ldelim();
+  }
+  if (m.role !== 0) {
+    w.uint32(72);
+    w.int32(m.role);
+  }
+  for (const item of m.attachments) {
+    w.uint32(82);
+    writeNetworkAttachment(w.fork(), item).ldelim();
+  }
+  if (m.vxlanUdpPort !== 0) {
+    w.uint32(88);
+    w.uint32(m.vxlanUdpPort);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readNode(r: Reader, end: number, depth: number): model.Node {
+  rt.checkDepth(depth);
+  let id: model.Node["id"] = "";
+  let meta: model.Node["meta"] = undefined;
+  let spec: model.Node["spec"] = undefined;
+  let description: model.Node["description"] = undefined;
+  let status: model.Node["status"] = undefined;
+  let managerStatus: model.Node["managerStatus"] = undefined;
+  let attachment: model.Node["attachment"] = undefined;
+  let certificate: model.Node["certificate"] = undefined;
+  let role: model.Node["role"] = 0;
+  let attachments: model.Node["attachments"] = rt.NOTHING;
+  let vxlanUdpPort: model.Node["vxlanUdpPort"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readNodeSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        description = readNodeDescription(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        status = readNodeStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        managerStatus = readManagerStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        attachment = readNetworkAttachment(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        certificate = readCertificate(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        role = r.int32() as model.NodeRole;
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        (attachments = rt.grown(attachments)).push(readNetworkAttachment(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 0);
+        vxlanUdpPort = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    description,
+    status,
+    managerStatus,
+    attachment,
+    certificate,
+    role,
+    attachments,
+    vxlanUdpPort,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const NodeCodec: Codec<model.Node> = rt.codec("Node", writeNode, readNode);
+
+export function writeService(w: Writer, m: model.Service): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeServiceSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.specVersion !== undefined) {
+    w.uint32(82);
+    writeVersion(w.fork(), m.specVersion).ldelim();
+  }
+  if (m.previousSpec !== undefined) {
+    w.uint32(50);
+    writeServiceSpec(w.fork(), m.previousSpec).ldelim();
+  }
+  if (m.previousSpecVersion !== undefined) {
+    w.uint32(90);
+    writeVersion(w.fork(), m.previousSpecVersion).ldelim();
+  }
+  if (m.endpoint !== undefined) {
+    w.uint32(34);
+    writeEndpoint(w.fork(), m.endpoint).ldelim();
+  }
+  if (m.updateStatus !== undefined) {
+    w.uint32(42);
+    writeUpdateStatus(w.fork(), m.updateStatus).ldelim();
+  }
+  if (m.jobStatus !== undefined) {
+    w.uint32(98);
+    writeJobStatus(w.fork(), m.jobStatus).ldelim();
+  }
+  if (m.pendingDelete) {
+    w.uint32(56);
+    w.bool(m.pendingDelete);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readService(r: Reader, end: number, depth: number): model.Service {
+  rt.checkDepth(depth);
+  let id: model.Service["id"] = "";
+  let meta: model.Service["meta"] = undefined;
+  let spec: model.Service["spec"] = undefined;
+  let specVersion: model.Service["specVersion"] = undefined;
+  let previousSpec: model.Service["previousSpec"] = undefined;
+  let previousSpecVersion: model.Service["previousSpecVersion"] = undefined;
+  let endpoint: model.Service["endpoint"] = undefined;
+  let updateStatus: model.Service["updateStatus"] = undefined;
+  let jobStatus: model.Service["jobStatus"] = undefined;
+  let pendingDelete: model.Service["pendingDelete"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readServiceSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        specVersion = readVersion(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        previousSpec = readServiceSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 2);
+        previousSpecVersion = readVersion(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        endpoint = readEndpoint(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        updateStatus = readUpdateStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 2);
+        jobStatus = readJobStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        pendingDelete = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    specVersion,
+    previousSpec,
+    previousSpecVersion,
+    endpoint,
+    updateStatus,
+    jobStatus,
+    pendingDelete,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ServiceCodec: Codec<model.Service> = rt.codec("Service", writeService, readService);
+
+export function writeEndpoint(w: Writer, m: model.Endpoint): Writer {
+  if (m.spec !== undefined) {
+    w.uint32(10);
+    writeEndpointSpec(w.fork(), m.spec).ldelim();
+  }
+  for (const item of m.ports) {
+    w.uint32(18);
+    writePortConfig(w.fork(), item).ldelim();
+  }
+  for (const item of m.virtualIps) {
+    w.uint32(26);
+    writeEndpoint_VirtualIP(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEndpoint(r: Reader, end: number, depth: number): model.Endpoint {
+  rt.checkDepth(depth);
+  let spec: model.Endpoint["spec"] = undefined;
+  let ports: model.Endpoint["ports"] = rt.NOTHING;
+  let virtualIps: model.Endpoint["virtualIps"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        spec = readEndpointSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (ports = rt.grown(ports)).push(readPortConfig(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (virtualIps = rt.grown(virtualIps)).push(readEndpoint_VirtualIP(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    spec,
+    ports,
+    virtualIps,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EndpointCodec: Codec<model.Endpoint> = rt.codec("Endpoint", writeEndpoint, readEndpoint);
+
+export function writeEndpoint_VirtualIP(w: Writer, m: model.Endpoint_VirtualIP): Writer {
+  if (m.networkId !== "") {
+    w.uint32(10);
+    w.string(m.networkId);
+  }
+  if (m.addr !== "") {
+    w.uint32(18);
+    w.string(m.addr);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEndpoint_VirtualIP(r: Reader, end: number, depth: number): model.Endpoint_VirtualIP {
+  rt.checkDepth(depth);
+  let networkId: model.Endpoint_VirtualIP["networkId"] = "";
+  let addr: model.Endpoint_VirtualIP["addr"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        networkId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        addr = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    networkId,
+    addr,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const Endpoint_VirtualIPCodec: Codec<model.Endpoint_VirtualIP> = rt.codec("Endpoint_VirtualIP", writeEndpoint_VirtualIP, readEndpoint_VirtualIP);
+
+export function writeTask(w: Writer, m: model.Task): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeTaskSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.specVersion !== undefined) {
+    w.uint32(114);
+    writeVersion(w.fork(), m.specVersion).ldelim();
+  }
+  if (m.serviceId !== "") {
+    w.uint32(34);
+    w.string(m.serviceId);
+  }
+  if (m.slot !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.slot);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(50);
+    w.string(m.nodeId);
+  }
+  if (m.annotations !== undefined) {
+    w.uint32(58);
+    writeAnnotations(w.fork(), m.annotations).ldelim();
+  }
+  if (m.serviceAnnotations !== undefined) {
+    w.uint32(66);
+    writeAnnotations(w.fork(), m.serviceAnnotations).ldelim();
+  }
+  if (m.status !== undefined) {
+    w.uint32(74);
+    writeTaskStatus(w.fork(), m.status).ldelim();
+  }
+  if (m.desiredState !== 0) {
+    w.uint32(80);
+    w.int32(m.desiredState);
+  }
+  for (const item of m.networks) {
+    w.uint32(90);
+    writeNetworkAttachment(w.fork(), item).ldelim();
+  }
+  if (m.endpoint !== undefined) {
+    w.uint32(98);
+    writeEndpoint(w.fork(), m.endpoint).ldelim();
+  }
+  if (m.logDriver !== undefined) {
+    w.uint32(106);
+    writeDriver(w.fork(), m.logDriver).ldelim();
+  }
+  for (const item of m.assignedGenericResources) {
+    w.uint32(122);
+    writeGenericResource(w.fork(), item).ldelim();
+  }
+  if (m.jobIteration !== undefined) {
+    w.uint32(130);
+    writeVersion(w.fork(), m.jobIteration).ldelim();
+  }
+  for (const item of m.volumes) {
+    w.uint32(138);
+    writeVolumeAttachment(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTask(r: Reader, end: number, depth: number): model.Task {
+  rt.checkDepth(depth);
+  let id: model.Task["id"] = "";
+  let meta: model.Task["meta"] = undefined;
+  let spec: model.Task["spec"] = undefined;
+  let specVersion: model.Task["specVersion"] = undefined;
+  let serviceId: model.Task["serviceId"] = "";
+  let slot: model.Task["slot"] = 0;
+  let nodeId: model.Task["nodeId"] = "";
+  let annotations: model.Task["annotations"] = undefined;
+  let serviceAnnotations: model.Task["serviceAnnotations"] = undefined;
+  let status: model.Task["status"] = undefined;
+  let desiredState: model.Task["desiredState"] = 0;
+  let networks: model.Task["networks"] = rt.NOTHING;
+  let endpoint: model.Task["endpoint"] = undefined;
+  let logDriver: model.Task["logDriver"] = undefined;
+  let assignedGenericResources: model.Task["assignedGenericResources"] = rt.NOTHING;
+  let jobIteration: model.Task["jobIteration"] = undefined;
+  let volumes: model.Task["volumes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readTaskSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 14: {
+        rt.checkWire(tag, 2);
+        specVersion = readVersion(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        slot = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        annotations = readAnnotations(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        serviceAnnotations = readAnnotations(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        status = readTaskStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 0);
+        desiredState = r.int32() as model.TaskState;
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 2);
+        (networks = rt.grown(networks)).push(readNetworkAttachment(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 2);
+        endpoint = readEndpoint(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 13: {
+        rt.checkWire(tag, 2);
+        logDriver = readDriver(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 15: {
+        rt.checkWire(tag, 2);
+        (assignedGenericResources = rt.grown(assignedGenericResources)).push(readGenericResource(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 16: {
+        rt.checkWire(tag, 2);
+        jobIteration = readVersion(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 17: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(readVolumeAttachment(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    specVersion,
+    serviceId,
+    slot,
+    nodeId,
+    annotations,
+    serviceAnnotations,
+    status,
+    desiredState,
+    networks,
+    endpoint,
+    logDriver,
+    assignedGenericResources,
+    jobIteration,
+    volumes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TaskCodec: Codec<model.Task> = rt.codec("Task", writeTask, readTask);
+
+export function writeNetworkAttachment(w: Writer, m: model.NetworkAttachment): Writer {
+  if (m.network !== undefined) {
+    w.uint32(10);
+    writeNetwork(w.fork(), m.network).ldelim();
+  }
+  for (const item of m.addresses) {
+    w.uint32(18);
+    w.string(item);
+  }
+  for (const item of m.aliases) {
+    w.uint32(26);
+    w.string(item);
+  }
+  for (const key of Object.keys(m.driverAttachmentOpts).sort()) {
+    const item = m.driverAttachmentOpts[key];
+    if (item === undefined) continue;
+    w.uint32(34).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readNetworkAttachment(r: Reader, end: number, depth: number): model.NetworkAttachment {
+  rt.checkDepth(depth);
+  let network: model.NetworkAttachment["network"] = undefined;
+  let addresses: model.NetworkAttachment["addresses"] = rt.NOTHING;
+  let aliases: model.NetworkAttachment["aliases"] = rt.NOTHING;
+  let driverAttachmentOpts: model.NetworkAttachment["driverAttachmentOpts"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        network = readNetwork(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (addresses = rt.grown(addresses)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (aliases = rt.grown(aliases)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        driverAttachmentOpts = rt.readEntry(r, driverAttachmentOpts, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    network,
+    addresses,
+    aliases,
+    driverAttachmentOpts,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const NetworkAttachmentCodec: Codec<model.NetworkAttachment> = rt.codec("NetworkAttachment", writeNetworkAttachment, readNetworkAttachment);
+
+export function writeNetwork(w: Writer, m: model.Network): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeNetworkSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.driverState !== undefined) {
+    w.uint32(34);
+    writeDriver(w.fork(), m.driverState).ldelim();
+  }
+  if (m.ipam !== undefined) {
+    w.uint32(42);
+    writeIPAMOptions(w.fork(), m.ipam).ldelim();
+  }
+  if (m.pendingDelete) {
+    w.uint32(48);
+    w.bool(m.pendingDelete);
+  }
+  if (m.extra !== undefined) {
+    w.uint32(58);
+    writeAny(w.fork(), m.extra).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readNetwork(r: Reader, end: number, depth: number): model.Network {
+  rt.checkDepth(depth);
+  let id: model.Network["id"] = "";
+  let meta: model.Network["meta"] = undefined;
+  let spec: model.Network["spec"] = undefined;
+  let driverState: model.Network["driverState"] = undefined;
+  let ipam: model.Network["ipam"] = undefined;
+  let pendingDelete: model.Network["pendingDelete"] = false;
+  let extra: model.Network["extra"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readNetworkSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        driverState = readDriver(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        ipam = readIPAMOptions(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        pendingDelete = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        extra = readAny(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    driverState,
+    ipam,
+    pendingDelete,
+    extra,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const NetworkCodec: Codec<model.Network> = rt.codec("Network", writeNetwork, readNetwork);
+
+export function writeCluster(w: Writer, m: model.Cluster): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeClusterSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.rootCa !== undefined) {
+    w.uint32(34);
+    writeRootCA(w.fork(), m.rootCa).ldelim();
+  }
+  for (const item of m.networkBootstrapKeys) {
+    w.uint32(42);
+    writeEncryptionKey(w.fork(), item).ldelim();
+  }
+  if (m.encryptionKeyLamportClock !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.encryptionKeyLamportClock);
+  }
+  for (const key of Object.keys(m.blacklistedCertificates).sort()) {
+    const item = m.blacklistedCertificates[key];
+    if (item === undefined) continue;
+    w.uint32(66).fork().uint32(10).string(key).uint32(18);
+    writeBlacklistedCertificate(w.fork(), item).ldelim();
+    w.ldelim();
+  }
+  for (const item of m.unlockKeys) {
+    w.uint32(74);
+    writeEncryptionKey(w.fork(), item).ldelim();
+  }
+  if (m.fips) {
+    w.uint32(80);
+    w.bool(m.fips);
+  }
+  for (const item of m.defaultAddressPool) {
+    w.uint32(90);
+    w.string(item);
+  }
+  if (m.subnetSize !== 0) {
+    w.uint32(96);
+    w.uint32(m.subnetSize);
+  }
+  if (m.vxlanUdpPort !== 0) {
+    w.uint32(104);
+    w.uint32(m.vxlanUdpPort);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCluster(r: Reader, end: number, depth: number): model.Cluster {
+  rt.checkDepth(depth);
+  let id: model.Cluster["id"] = "";
+  let meta: model.Cluster["meta"] = undefined;
+  let spec: model.Cluster["spec"] = undefined;
+  let rootCa: model.Cluster["rootCa"] = undefined;
+  let networkBootstrapKeys: model.Cluster["networkBootstrapKeys"] = rt.NOTHING;
+  let encryptionKeyLamportClock: model.Cluster["encryptionKeyLamportClock"] = 0;
+  let blacklistedCertificates: model.Cluster["blacklistedCertificates"] = rt.NO_ENTRIES;
+  let unlockKeys: model.Cluster["unlockKeys"] = rt.NOTHING;
+  let fips: model.Cluster["fips"] = false;
+  let defaultAddressPool: model.Cluster["defaultAddressPool"] = rt.NOTHING;
+  let subnetSize: model.Cluster["subnetSize"] = 0;
+  let vxlanUdpPort: model.Cluster["vxlanUdpPort"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readClusterSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        rootCa = readRootCA(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (networkBootstrapKeys = rt.grown(networkBootstrapKeys)).push(readEncryptionKey(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        encryptionKeyLamportClock = rt.readUint64(r);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        blacklistedCertificates = rt.readEntry(r, blacklistedCertificates, () => readBlacklistedCertificate(r, r.pos, depth), () => readBlacklistedCertificate(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        (unlockKeys = rt.grown(unlockKeys)).push(readEncryptionKey(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 0);
+        fips = r.bool();
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 2);
+        (defaultAddressPool = rt.grown(defaultAddressPool)).push(r.string());
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 0);
+        subnetSize = r.uint32();
+        break;
+      }
+      case 13: {
+        rt.checkWire(tag, 0);
+        vxlanUdpPort = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    rootCa,
+    networkBootstrapKeys,
+    encryptionKeyLamportClock,
+    blacklistedCertificates,
+    unlockKeys,
+    fips,
+    defaultAddressPool,
+    subnetSize,
+    vxlanUdpPort,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ClusterCodec: Codec<model.Cluster> = rt.codec("Cluster", writeCluster, readCluster);
+
+export function writeSecret(w: Writer, m: model.Secret): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeSecretSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.internal) {
+    w.uint32(32);
+    w.bool(m.internal);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSecret(r: Reader, end: number, depth: number): model.Secret {
+  rt.checkDepth(depth);
+  let id: model.Secret["id"] = "";
+  let meta: model.Secret["meta"] = undefined;
+  let spec: model.Secret["spec"] = undefined;
+  let internal: model.Secret["internal"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readSecretSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        internal = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    internal,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SecretCodec: Codec<model.Secret> = rt.codec("Secret", writeSecret, readSecret);
+
+export function writeConfig(w: Writer, m: model.Config): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeConfigSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readConfig(r: Reader, end: number, depth: number): model.Config {
+  rt.checkDepth(depth);
+  let id: model.Config["id"] = "";
+  let meta: model.Config["meta"] = undefined;
+  let spec: model.Config["spec"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readConfigSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ConfigCodec: Codec<model.Config> = rt.codec("Config", writeConfig, readConfig);
+
+export function writeResource(w: Writer, m: model.Resource): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.annotations !== undefined) {
+    w.uint32(26);
+    writeAnnotations(w.fork(), m.annotations).ldelim();
+  }
+  if (m.kind !== "") {
+    w.uint32(34);
+    w.string(m.kind);
+  }
+  if (m.payload !== undefined) {
+    w.uint32(42);
+    writeAny(w.fork(), m.payload).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readResource(r: Reader, end: number, depth: number): model.Resource {
+  rt.checkDepth(depth);
+  let id: model.Resource["id"] = "";
+  let meta: model.Resource["meta"] = undefined;
+  let annotations: model.Resource["annotations"] = undefined;
+  let kind: model.Resource["kind"] = "";
+  let payload: model.Resource["payload"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        annotations = readAnnotations(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        payload = readAny(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    annotations,
+    kind,
+    payload,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ResourceCodec: Codec<model.Resource> = rt.codec("Resource", writeResource, readResource);
+
+export function writeExtension(w: Writer, m: model.Extension): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.annotations !== undefined) {
+    w.uint32(26);
+    writeAnnotations(w.fork(), m.annotations).ldelim();
+  }
+  if (m.description !== "") {
+    w.uint32(34);
+    w.string(m.description);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readExtension(r: Reader, end: number, depth: number): model.Extension {
+  rt.checkDepth(depth);
+  let id: model.Extension["id"] = "";
+  let meta: model.Extension["meta"] = undefined;
+  let annotations: model.Extension["annotations"] = undefined;
+  let description: model.Extension["description"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        annotations = readAnnotations(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        description = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    annotations,
+    description,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ExtensionCodec: Codec<model.Extension> = rt.codec("Extension", writeExtension, readExtension);
+
+export function writeVolume(w: Writer, m: model.Volume): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.meta !== undefined) {
+    w.uint32(18);
+    writeMeta(w.fork(), m.meta).ldelim();
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeVolumeSpec(w.fork(), m.spec).ldelim();
+  }
+  for (const item of m.publishStatus) {
+    w.uint32(34);
+    writeVolumePublishStatus(w.fork(), item).ldelim();
+  }
+  if (m.volumeInfo !== undefined) {
+    w.uint32(42);
+    writeVolumeInfo(w.fork(), m.volumeInfo).ldelim();
+  }
+  if (m.pendingDelete) {
+    w.uint32(48);
+    w.bool(m.pendingDelete);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolume(r: Reader, end: number, depth: number): model.Volume {
+  rt.checkDepth(depth);
+  let id: model.Volume["id"] = "";
+  let meta: model.Volume["meta"] = undefined;
+  let spec: model.Volume["spec"] = undefined;
+  let publishStatus: model.Volume["publishStatus"] = rt.NOTHING;
+  let volumeInfo: model.Volume["volumeInfo"] = undefined;
+  let pendingDelete: model.Volume["pendingDelete"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        meta = readMeta(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readVolumeSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (publishStatus = rt.grown(publishStatus)).push(readVolumePublishStatus(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        volumeInfo = readVolumeInfo(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        pendingDelete = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    meta,
+    spec,
+    publishStatus,
+    volumeInfo,
+    pendingDelete,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeCodec: Codec<model.Volume> = rt.codec("Volume", writeVolume, readVolume);
 
 export function writeNodeSpec(w: Writer, m: model.NodeSpec): Writer {
   if (m.annotations !== undefined) {
@@ -8866,6 +10024,346 @@ export function readVolumeCapability_AccessMode(r: Reader, end: number, depth: n
 
 export const VolumeCapability_AccessModeCodec: Codec<model.VolumeCapability_AccessMode> = rt.codec("VolumeCapability_AccessMode", writeVolumeCapability_AccessMode, readVolumeCapability_AccessMode);
 
+export function writeNodeCertificateStatusRequest(w: Writer, m: model.NodeCertificateStatusRequest): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readNodeCertificateStatusRequest(r: Reader, end: number, depth: number): model.NodeCertificateStatusRequest {
+  rt.checkDepth(depth);
+  let nodeId: model.NodeCertificateStatusRequest["nodeId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const NodeCertificateStatusRequestCodec: Codec<model.NodeCertificateStatusRequest> = rt.codec("NodeCertificateStatusRequest", writeNodeCertificateStatusRequest, readNodeCertificateStatusRequest);
+
+export function writeNodeCertificateStatusResponse(w: Writer, m: model.NodeCertificateStatusResponse): Writer {
+  if (m.status !== undefined) {
+    w.uint32(10);
+    writeIssuanceStatus(w.fork(), m.status).ldelim();
+  }
+  if (m.certificate !== undefined) {
+    w.uint32(18);
+    writeCertificate(w.fork(), m.certificate).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readNodeCertificateStatusResponse(r: Reader, end: number, depth: number): model.NodeCertificateStatusResponse {
+  rt.checkDepth(depth);
+  let status: model.NodeCertificateStatusResponse["status"] = undefined;
+  let certificate: model.NodeCertificateStatusResponse["certificate"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        status = readIssuanceStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        certificate = readCertificate(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    status,
+    certificate,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const NodeCertificateStatusResponseCodec: Codec<model.NodeCertificateStatusResponse> = rt.codec("NodeCertificateStatusResponse", writeNodeCertificateStatusResponse, readNodeCertificateStatusResponse);
+
+export function writeIssueNodeCertificateRequest(w: Writer, m: model.IssueNodeCertificateRequest): Writer {
+  if (m.role !== 0) {
+    w.uint32(8);
+    w.int32(m.role);
+  }
+  if (m.csr.length > 0) {
+    w.uint32(18);
+    w.bytes(m.csr);
+  }
+  if (m.token !== "") {
+    w.uint32(26);
+    w.string(m.token);
+  }
+  if (m.availability !== 0) {
+    w.uint32(32);
+    w.int32(m.availability);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readIssueNodeCertificateRequest(r: Reader, end: number, depth: number): model.IssueNodeCertificateRequest {
+  rt.checkDepth(depth);
+  let role: model.IssueNodeCertificateRequest["role"] = 0;
+  let csr: model.IssueNodeCertificateRequest["csr"] = rt.NO_BYTES;
+  let token: model.IssueNodeCertificateRequest["token"] = "";
+  let availability: model.IssueNodeCertificateRequest["availability"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        role = r.int32() as model.NodeRole;
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        csr = rt.readBytes(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        token = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        availability = r.int32() as model.NodeSpec_Availability;
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    role,
+    csr,
+    token,
+    availability,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const IssueNodeCertificateRequestCodec: Codec<model.IssueNodeCertificateRequest> = rt.codec("IssueNodeCertificateRequest", writeIssueNodeCertificateRequest, readIssueNodeCertificateRequest);
+
+export function writeIssueNodeCertificateResponse(w: Writer, m: model.IssueNodeCertificateResponse): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.nodeMembership !== 0) {
+    w.uint32(16);
+    w.int32(m.nodeMembership);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readIssueNodeCertificateResponse(r: Reader, end: number, depth: number): model.IssueNodeCertificateResponse {
+  rt.checkDepth(depth);
+  let nodeId: model.IssueNodeCertificateResponse["nodeId"] = "";
+  let nodeMembership: model.IssueNodeCertificateResponse["nodeMembership"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        nodeMembership = r.int32() as model.NodeSpec_Membership;
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    nodeMembership,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const IssueNodeCertificateResponseCodec: Codec<model.IssueNodeCertificateResponse> = rt.codec("IssueNodeCertificateResponse", writeIssueNodeCertificateResponse, readIssueNodeCertificateResponse);
+
+export function writeGetRootCACertificateRequest(w: Writer, m: model.GetRootCACertificateRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetRootCACertificateRequest(r: Reader, end: number, depth: number): model.GetRootCACertificateRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetRootCACertificateRequestCodec: Codec<model.GetRootCACertificateRequest> = rt.codec("GetRootCACertificateRequest", writeGetRootCACertificateRequest, readGetRootCACertificateRequest);
+
+export function writeGetRootCACertificateResponse(w: Writer, m: model.GetRootCACertificateResponse): Writer {
+  if (m.certificate.length > 0) {
+    w.uint32(10);
+    w.bytes(m.certificate);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetRootCACertificateResponse(r: Reader, end: number, depth: number): model.GetRootCACertificateResponse {
+  rt.checkDepth(depth);
+  let certificate: model.GetRootCACertificateResponse["certificate"] = rt.NO_BYTES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        certificate = rt.readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    certificate,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetRootCACertificateResponseCodec: Codec<model.GetRootCACertificateResponse> = rt.codec("GetRootCACertificateResponse", writeGetRootCACertificateResponse, readGetRootCACertificateResponse);
+
+export function writeGetUnlockKeyRequest(w: Writer, m: model.GetUnlockKeyRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetUnlockKeyRequest(r: Reader, end: number, depth: number): model.GetUnlockKeyRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetUnlockKeyRequestCodec: Codec<model.GetUnlockKeyRequest> = rt.codec("GetUnlockKeyRequest", writeGetUnlockKeyRequest, readGetUnlockKeyRequest);
+
+export function writeGetUnlockKeyResponse(w: Writer, m: model.GetUnlockKeyResponse): Writer {
+  if (m.unlockKey.length > 0) {
+    w.uint32(10);
+    w.bytes(m.unlockKey);
+  }
+  if (m.version !== undefined) {
+    w.uint32(18);
+    writeVersion(w.fork(), m.version).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetUnlockKeyResponse(r: Reader, end: number, depth: number): model.GetUnlockKeyResponse {
+  rt.checkDepth(depth);
+  let unlockKey: model.GetUnlockKeyResponse["unlockKey"] = rt.NO_BYTES;
+  let version: model.GetUnlockKeyResponse["version"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        unlockKey = rt.readBytes(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        version = readVersion(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    unlockKey,
+    version,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetUnlockKeyResponseCodec: Codec<model.GetUnlockKeyResponse> = rt.codec("GetUnlockKeyResponse", writeGetUnlockKeyResponse, readGetUnlockKeyResponse);
+
 export function writeGetNodeRequest(w: Writer, m: model.GetNodeRequest): Writer {
   if (m.nodeId !== "") {
     w.uint32(10);
@@ -13120,1363 +14618,6 @@ export function readRemoveVolumeResponse(r: Reader, end: number, depth: number):
 }
 
 export const RemoveVolumeResponseCodec: Codec<model.RemoveVolumeResponse> = rt.codec("RemoveVolumeResponse", writeRemoveVolumeResponse, readRemoveVolumeResponse);
-
-export function writeMeta(w: Writer, m: model.Meta): Writer {
-  if (m.version !== undefined) {
-    w.uint32(10);
-    writeVersion(w.fork(), m.version).ldelim();
-  }
-  if (m.createdAt !== undefined) {
-    w.uint32(18);
-    writeTimestamp(w.fork(), m.createdAt).ldelim();
-  }
-  if (m.updatedAt !== undefined) {
-    w.uint32(26);
-    writeTimestamp(w.fork(), m.updatedAt).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readMeta(r: Reader, end: number, depth: number): model.Meta {
-  rt.checkDepth(depth);
-  let version: model.Meta["version"] = undefined;
-  let createdAt: model.Meta["createdAt"] = undefined;
-  let updatedAt: model.Meta["updatedAt"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        version = readVersion(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        createdAt = readTimestamp(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        updatedAt = readTimestamp(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    version,
-    createdAt,
-    updatedAt,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const MetaCodec: Codec<model.Meta> = rt.codec("Meta", writeMeta, readMeta);
-
-export function writeNode(w: Writer, m: model.Node): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeNodeSpec(w.fork(), m.spec).ldelim();
-  }
-  if (m.description !== undefined) {
-    w.uint32(34);
-    writeNodeDescription(w.fork(), m.description).ldelim();
-  }
-  if (m.status !== undefined) {
-    w.uint32(42);
-    writeNodeStatus(w.fork(), m.status).ldelim();
-  }
-  if (m.managerStatus !== undefined) {
-    w.uint32(50);
-    writeManagerStatus(w.fork(), m.managerStatus).ldelim();
-  }
-  if (m.attachment !== undefined) {
-    w.uint32(58);
-    writeNetworkAttachment(w.fork(), m.attachment).ldelim();
-  }
-  if (m.certificate !== undefined) {
-    w.uint32(66);
-    writeCertificate(w.fork(), m.certificate).ldelim();
-  }
-  if (m.role !== 0) {
-    w.uint32(72);
-    w.int32(m.role);
-  }
-  for (const item of m.attachments) {
-    w.uint32(82);
-    writeNetworkAttachment(w.fork(), item).ldelim();
-  }
-  if (m.vxlanUdpPort !== 0) {
-    w.uint32(88);
-    w.uint32(m.vxlanUdpPort);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readNode(r: Reader, end: number, depth: number): model.Node {
-  rt.checkDepth(depth);
-  let id: model.Node["id"] = "";
-  let meta: model.Node["meta"] = undefined;
-  let spec: model.Node["spec"] = undefined;
-  let description: model.Node["description"] = undefined;
-  let status: model.Node["status"] = undefined;
-  let managerStatus: model.Node["managerStatus"] = undefined;
-  let attachment: model.Node["attachment"] = undefined;
-  let certificate: model.Node["certificate"] = undefined;
-  let role: model.Node["role"] = 0;
-  let attachments: model.Node["attachments"] = rt.NOTHING;
-  let vxlanUdpPort: model.Node["vxlanUdpPort"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readNodeSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        description = readNodeDescription(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        status = readNodeStatus(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 2);
-        managerStatus = readManagerStatus(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 2);
-        attachment = readNetworkAttachment(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 8: {
-        rt.checkWire(tag, 2);
-        certificate = readCertificate(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 9: {
-        rt.checkWire(tag, 0);
-        role = r.int32() as model.NodeRole;
-        break;
-      }
-      case 10: {
-        rt.checkWire(tag, 2);
-        (attachments = rt.grown(attachments)).push(readNetworkAttachment(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 11: {
-        rt.checkWire(tag, 0);
-        vxlanUdpPort = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    description,
-    status,
-    managerStatus,
-    attachment,
-    certificate,
-    role,
-    attachments,
-    vxlanUdpPort,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const NodeCodec: Codec<model.Node> = rt.codec("Node", writeNode, readNode);
-
-export function writeService(w: Writer, m: model.Service): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeServiceSpec(w.fork(), m.spec).ldelim();
-  }
-  if (m.specVersion !== undefined) {
-    w.uint32(82);
-    writeVersion(w.fork(), m.specVersion).ldelim();
-  }
-  if (m.previousSpec !== undefined) {
-    w.uint32(50);
-    writeServiceSpec(w.fork(), m.previousSpec).ldelim();
-  }
-  if (m.previousSpecVersion !== undefined) {
-    w.uint32(90);
-    writeVersion(w.fork(), m.previousSpecVersion).ldelim();
-  }
-  if (m.endpoint !== undefined) {
-    w.uint32(34);
-    writeEndpoint(w.fork(), m.endpoint).ldelim();
-  }
-  if (m.updateStatus !== undefined) {
-    w.uint32(42);
-    writeUpdateStatus(w.fork(), m.updateStatus).ldelim();
-  }
-  if (m.jobStatus !== undefined) {
-    w.uint32(98);
-    writeJobStatus(w.fork(), m.jobStatus).ldelim();
-  }
-  if (m.pendingDelete) {
-    w.uint32(56);
-    w.bool(m.pendingDelete);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readService(r: Reader, end: number, depth: number): model.Service {
-  rt.checkDepth(depth);
-  let id: model.Service["id"] = "";
-  let meta: model.Service["meta"] = undefined;
-  let spec: model.Service["spec"] = undefined;
-  let specVersion: model.Service["specVersion"] = undefined;
-  let previousSpec: model.Service["previousSpec"] = undefined;
-  let previousSpecVersion: model.Service["previousSpecVersion"] = undefined;
-  let endpoint: model.Service["endpoint"] = undefined;
-  let updateStatus: model.Service["updateStatus"] = undefined;
-  let jobStatus: model.Service["jobStatus"] = undefined;
-  let pendingDelete: model.Service["pendingDelete"] = false;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readServiceSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 10: {
-        rt.checkWire(tag, 2);
-        specVersion = readVersion(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 2);
-        previousSpec = readServiceSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 11: {
-        rt.checkWire(tag, 2);
-        previousSpecVersion = readVersion(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        endpoint = readEndpoint(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        updateStatus = readUpdateStatus(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 12: {
-        rt.checkWire(tag, 2);
-        jobStatus = readJobStatus(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 0);
-        pendingDelete = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    specVersion,
-    previousSpec,
-    previousSpecVersion,
-    endpoint,
-    updateStatus,
-    jobStatus,
-    pendingDelete,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ServiceCodec: Codec<model.Service> = rt.codec("Service", writeService, readService);
-
-export function writeEndpoint(w: Writer, m: model.Endpoint): Writer {
-  if (m.spec !== undefined) {
-    w.uint32(10);
-    writeEndpointSpec(w.fork(), m.spec).ldelim();
-  }
-  for (const item of m.ports) {
-    w.uint32(18);
-    writePortConfig(w.fork(), item).ldelim();
-  }
-  for (const item of m.virtualIps) {
-    w.uint32(26);
-    writeEndpoint_VirtualIP(w.fork(), item).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readEndpoint(r: Reader, end: number, depth: number): model.Endpoint {
-  rt.checkDepth(depth);
-  let spec: model.Endpoint["spec"] = undefined;
-  let ports: model.Endpoint["ports"] = rt.NOTHING;
-  let virtualIps: model.Endpoint["virtualIps"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        spec = readEndpointSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        (ports = rt.grown(ports)).push(readPortConfig(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        (virtualIps = rt.grown(virtualIps)).push(readEndpoint_VirtualIP(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    spec,
-    ports,
-    virtualIps,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const EndpointCodec: Codec<model.Endpoint> = rt.codec("Endpoint", writeEndpoint, readEndpoint);
-
-export function writeEndpoint_VirtualIP(w: Writer, m: model.Endpoint_VirtualIP): Writer {
-  if (m.networkId !== "") {
-    w.uint32(10);
-    w.string(m.networkId);
-  }
-  if (m.addr !== "") {
-    w.uint32(18);
-    w.string(m.addr);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readEndpoint_VirtualIP(r: Reader, end: number, depth: number): model.Endpoint_VirtualIP {
-  rt.checkDepth(depth);
-  let networkId: model.Endpoint_VirtualIP["networkId"] = "";
-  let addr: model.Endpoint_VirtualIP["addr"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        networkId = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        addr = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    networkId,
-    addr,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const Endpoint_VirtualIPCodec: Codec<model.Endpoint_VirtualIP> = rt.codec("Endpoint_VirtualIP", writeEndpoint_VirtualIP, readEndpoint_VirtualIP);
-
-export function writeTask(w: Writer, m: model.Task): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeTaskSpec(w.fork(), m.spec).ldelim();
-  }
-  if (m.specVersion !== undefined) {
-    w.uint32(114);
-    writeVersion(w.fork(), m.specVersion).ldelim();
-  }
-  if (m.serviceId !== "") {
-    w.uint32(34);
-    w.string(m.serviceId);
-  }
-  if (m.slot !== 0) {
-    w.uint32(40);
-    rt.writeInt64(w, m.slot);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(50);
-    w.string(m.nodeId);
-  }
-  if (m.annotations !== undefined) {
-    w.uint32(58);
-    writeAnnotations(w.fork(), m.annotations).ldelim();
-  }
-  if (m.serviceAnnotations !== undefined) {
-    w.uint32(66);
-    writeAnnotations(w.fork(), m.serviceAnnotations).ldelim();
-  }
-  if (m.status !== undefined) {
-    w.uint32(74);
-    writeTaskStatus(w.fork(), m.status).ldelim();
-  }
-  if (m.desiredState !== 0) {
-    w.uint32(80);
-    w.int32(m.desiredState);
-  }
-  for (const item of m.networks) {
-    w.uint32(90);
-    writeNetworkAttachment(w.fork(), item).ldelim();
-  }
-  if (m.endpoint !== undefined) {
-    w.uint32(98);
-    writeEndpoint(w.fork(), m.endpoint).ldelim();
-  }
-  if (m.logDriver !== undefined) {
-    w.uint32(106);
-    writeDriver(w.fork(), m.logDriver).ldelim();
-  }
-  for (const item of m.assignedGenericResources) {
-    w.uint32(122);
-    writeGenericResource(w.fork(), item).ldelim();
-  }
-  if (m.jobIteration !== undefined) {
-    w.uint32(130);
-    writeVersion(w.fork(), m.jobIteration).ldelim();
-  }
-  for (const item of m.volumes) {
-    w.uint32(138);
-    writeVolumeAttachment(w.fork(), item).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readTask(r: Reader, end: number, depth: number): model.Task {
-  rt.checkDepth(depth);
-  let id: model.Task["id"] = "";
-  let meta: model.Task["meta"] = undefined;
-  let spec: model.Task["spec"] = undefined;
-  let specVersion: model.Task["specVersion"] = undefined;
-  let serviceId: model.Task["serviceId"] = "";
-  let slot: model.Task["slot"] = 0;
-  let nodeId: model.Task["nodeId"] = "";
-  let annotations: model.Task["annotations"] = undefined;
-  let serviceAnnotations: model.Task["serviceAnnotations"] = undefined;
-  let status: model.Task["status"] = undefined;
-  let desiredState: model.Task["desiredState"] = 0;
-  let networks: model.Task["networks"] = rt.NOTHING;
-  let endpoint: model.Task["endpoint"] = undefined;
-  let logDriver: model.Task["logDriver"] = undefined;
-  let assignedGenericResources: model.Task["assignedGenericResources"] = rt.NOTHING;
-  let jobIteration: model.Task["jobIteration"] = undefined;
-  let volumes: model.Task["volumes"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readTaskSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 14: {
-        rt.checkWire(tag, 2);
-        specVersion = readVersion(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        serviceId = r.string();
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 0);
-        slot = rt.readUint64(r);
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 2);
-        annotations = readAnnotations(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 8: {
-        rt.checkWire(tag, 2);
-        serviceAnnotations = readAnnotations(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 9: {
-        rt.checkWire(tag, 2);
-        status = readTaskStatus(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 10: {
-        rt.checkWire(tag, 0);
-        desiredState = r.int32() as model.TaskState;
-        break;
-      }
-      case 11: {
-        rt.checkWire(tag, 2);
-        (networks = rt.grown(networks)).push(readNetworkAttachment(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 12: {
-        rt.checkWire(tag, 2);
-        endpoint = readEndpoint(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 13: {
-        rt.checkWire(tag, 2);
-        logDriver = readDriver(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 15: {
-        rt.checkWire(tag, 2);
-        (assignedGenericResources = rt.grown(assignedGenericResources)).push(readGenericResource(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 16: {
-        rt.checkWire(tag, 2);
-        jobIteration = readVersion(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 17: {
-        rt.checkWire(tag, 2);
-        (volumes = rt.grown(volumes)).push(readVolumeAttachment(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    specVersion,
-    serviceId,
-    slot,
-    nodeId,
-    annotations,
-    serviceAnnotations,
-    status,
-    desiredState,
-    networks,
-    endpoint,
-    logDriver,
-    assignedGenericResources,
-    jobIteration,
-    volumes,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const TaskCodec: Codec<model.Task> = rt.codec("Task", writeTask, readTask);
-
-export function writeNetworkAttachment(w: Writer, m: model.NetworkAttachment): Writer {
-  if (m.network !== undefined) {
-    w.uint32(10);
-    writeNetwork(w.fork(), m.network).ldelim();
-  }
-  for (const item of m.addresses) {
-    w.uint32(18);
-    w.string(item);
-  }
-  for (const item of m.aliases) {
-    w.uint32(26);
-    w.string(item);
-  }
-  for (const key of Object.keys(m.driverAttachmentOpts).sort()) {
-    const item = m.driverAttachmentOpts[key];
-    if (item === undefined) continue;
-    w.uint32(34).fork().uint32(10).string(key).uint32(18);
-    w.string(item);
-    w.ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readNetworkAttachment(r: Reader, end: number, depth: number): model.NetworkAttachment {
-  rt.checkDepth(depth);
-  let network: model.NetworkAttachment["network"] = undefined;
-  let addresses: model.NetworkAttachment["addresses"] = rt.NOTHING;
-  let aliases: model.NetworkAttachment["aliases"] = rt.NOTHING;
-  let driverAttachmentOpts: model.NetworkAttachment["driverAttachmentOpts"] = rt.NO_ENTRIES;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        network = readNetwork(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        (addresses = rt.grown(addresses)).push(r.string());
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        (aliases = rt.grown(aliases)).push(r.string());
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        driverAttachmentOpts = rt.readEntry(r, driverAttachmentOpts, () => "", () => r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    network,
-    addresses,
-    aliases,
-    driverAttachmentOpts,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const NetworkAttachmentCodec: Codec<model.NetworkAttachment> = rt.codec("NetworkAttachment", writeNetworkAttachment, readNetworkAttachment);
-
-export function writeNetwork(w: Writer, m: model.Network): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeNetworkSpec(w.fork(), m.spec).ldelim();
-  }
-  if (m.driverState !== undefined) {
-    w.uint32(34);
-    writeDriver(w.fork(), m.driverState).ldelim();
-  }
-  if (m.ipam !== undefined) {
-    w.uint32(42);
-    writeIPAMOptions(w.fork(), m.ipam).ldelim();
-  }
-  if (m.pendingDelete) {
-    w.uint32(48);
-    w.bool(m.pendingDelete);
-  }
-  if (m.extra !== undefined) {
-    w.uint32(58);
-    writeAny(w.fork(), m.extra).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readNetwork(r: Reader, end: number, depth: number): model.Network {
-  rt.checkDepth(depth);
-  let id: model.Network["id"] = "";
-  let meta: model.Network["meta"] = undefined;
-  let spec: model.Network["spec"] = undefined;
-  let driverState: model.Network["driverState"] = undefined;
-  let ipam: model.Network["ipam"] = undefined;
-  let pendingDelete: model.Network["pendingDelete"] = false;
-  let extra: model.Network["extra"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readNetworkSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        driverState = readDriver(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        ipam = readIPAMOptions(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 0);
-        pendingDelete = r.bool();
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 2);
-        extra = readAny(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    driverState,
-    ipam,
-    pendingDelete,
-    extra,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const NetworkCodec: Codec<model.Network> = rt.codec("Network", writeNetwork, readNetwork);
-
-export function writeCluster(w: Writer, m: model.Cluster): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeClusterSpec(w.fork(), m.spec).ldelim();
-  }
-  if (m.rootCa !== undefined) {
-    w.uint32(34);
-    writeRootCA(w.fork(), m.rootCa).ldelim();
-  }
-  for (const item of m.networkBootstrapKeys) {
-    w.uint32(42);
-    writeEncryptionKey(w.fork(), item).ldelim();
-  }
-  if (m.encryptionKeyLamportClock !== 0) {
-    w.uint32(48);
-    rt.writeInt64(w, m.encryptionKeyLamportClock);
-  }
-  for (const key of Object.keys(m.blacklistedCertificates).sort()) {
-    const item = m.blacklistedCertificates[key];
-    if (item === undefined) continue;
-    w.uint32(66).fork().uint32(10).string(key).uint32(18);
-    writeBlacklistedCertificate(w.fork(), item).ldelim();
-    w.ldelim();
-  }
-  for (const item of m.unlockKeys) {
-    w.uint32(74);
-    writeEncryptionKey(w.fork(), item).ldelim();
-  }
-  if (m.fips) {
-    w.uint32(80);
-    w.bool(m.fips);
-  }
-  for (const item of m.defaultAddressPool) {
-    w.uint32(90);
-    w.string(item);
-  }
-  if (m.subnetSize !== 0) {
-    w.uint32(96);
-    w.uint32(m.subnetSize);
-  }
-  if (m.vxlanUdpPort !== 0) {
-    w.uint32(104);
-    w.uint32(m.vxlanUdpPort);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readCluster(r: Reader, end: number, depth: number): model.Cluster {
-  rt.checkDepth(depth);
-  let id: model.Cluster["id"] = "";
-  let meta: model.Cluster["meta"] = undefined;
-  let spec: model.Cluster["spec"] = undefined;
-  let rootCa: model.Cluster["rootCa"] = undefined;
-  let networkBootstrapKeys: model.Cluster["networkBootstrapKeys"] = rt.NOTHING;
-  let encryptionKeyLamportClock: model.Cluster["encryptionKeyLamportClock"] = 0;
-  let blacklistedCertificates: model.Cluster["blacklistedCertificates"] = rt.NO_ENTRIES;
-  let unlockKeys: model.Cluster["unlockKeys"] = rt.NOTHING;
-  let fips: model.Cluster["fips"] = false;
-  let defaultAddressPool: model.Cluster["defaultAddressPool"] = rt.NOTHING;
-  let subnetSize: model.Cluster["subnetSize"] = 0;
-  let vxlanUdpPort: model.Cluster["vxlanUdpPort"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readClusterSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        rootCa = readRootCA(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        (networkBootstrapKeys = rt.grown(networkBootstrapKeys)).push(readEncryptionKey(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 0);
-        encryptionKeyLamportClock = rt.readUint64(r);
-        break;
-      }
-      case 8: {
-        rt.checkWire(tag, 2);
-        blacklistedCertificates = rt.readEntry(r, blacklistedCertificates, () => readBlacklistedCertificate(r, r.pos, depth), () => readBlacklistedCertificate(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 9: {
-        rt.checkWire(tag, 2);
-        (unlockKeys = rt.grown(unlockKeys)).push(readEncryptionKey(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 10: {
-        rt.checkWire(tag, 0);
-        fips = r.bool();
-        break;
-      }
-      case 11: {
-        rt.checkWire(tag, 2);
-        (defaultAddressPool = rt.grown(defaultAddressPool)).push(r.string());
-        break;
-      }
-      case 12: {
-        rt.checkWire(tag, 0);
-        subnetSize = r.uint32();
-        break;
-      }
-      case 13: {
-        rt.checkWire(tag, 0);
-        vxlanUdpPort = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    rootCa,
-    networkBootstrapKeys,
-    encryptionKeyLamportClock,
-    blacklistedCertificates,
-    unlockKeys,
-    fips,
-    defaultAddressPool,
-    subnetSize,
-    vxlanUdpPort,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ClusterCodec: Codec<model.Cluster> = rt.codec("Cluster", writeCluster, readCluster);
-
-export function writeSecret(w: Writer, m: model.Secret): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeSecretSpec(w.fork(), m.spec).ldelim();
-  }
-  if (m.internal) {
-    w.uint32(32);
-    w.bool(m.internal);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readSecret(r: Reader, end: number, depth: number): model.Secret {
-  rt.checkDepth(depth);
-  let id: model.Secret["id"] = "";
-  let meta: model.Secret["meta"] = undefined;
-  let spec: model.Secret["spec"] = undefined;
-  let internal: model.Secret["internal"] = false;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readSecretSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 0);
-        internal = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    internal,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const SecretCodec: Codec<model.Secret> = rt.codec("Secret", writeSecret, readSecret);
-
-export function writeConfig(w: Writer, m: model.Config): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeConfigSpec(w.fork(), m.spec).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readConfig(r: Reader, end: number, depth: number): model.Config {
-  rt.checkDepth(depth);
-  let id: model.Config["id"] = "";
-  let meta: model.Config["meta"] = undefined;
-  let spec: model.Config["spec"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readConfigSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ConfigCodec: Codec<model.Config> = rt.codec("Config", writeConfig, readConfig);
-
-export function writeResource(w: Writer, m: model.Resource): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.annotations !== undefined) {
-    w.uint32(26);
-    writeAnnotations(w.fork(), m.annotations).ldelim();
-  }
-  if (m.kind !== "") {
-    w.uint32(34);
-    w.string(m.kind);
-  }
-  if (m.payload !== undefined) {
-    w.uint32(42);
-    writeAny(w.fork(), m.payload).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readResource(r: Reader, end: number, depth: number): model.Resource {
-  rt.checkDepth(depth);
-  let id: model.Resource["id"] = "";
-  let meta: model.Resource["meta"] = undefined;
-  let annotations: model.Resource["annotations"] = undefined;
-  let kind: model.Resource["kind"] = "";
-  let payload: model.Resource["payload"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        annotations = readAnnotations(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        kind = r.string();
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        payload = readAny(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    annotations,
-    kind,
-    payload,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ResourceCodec: Codec<model.Resource> = rt.codec("Resource", writeResource, readResource);
-
-export function writeExtension(w: Writer, m: model.Extension): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.annotations !== undefined) {
-    w.uint32(26);
-    writeAnnotations(w.fork(), m.annotations).ldelim();
-  }
-  if (m.description !== "") {
-    w.uint32(34);
-    w.string(m.description);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readExtension(r: Reader, end: number, depth: number): model.Extension {
-  rt.checkDepth(depth);
-  let id: model.Extension["id"] = "";
-  let meta: model.Extension["meta"] = undefined;
-  let annotations: model.Extension["annotations"] = undefined;
-  let description: model.Extension["description"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        annotations = readAnnotations(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        description = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    annotations,
-    description,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ExtensionCodec: Codec<model.Extension> = rt.codec("Extension", writeExtension, readExtension);
-
-export function writeVolume(w: Writer, m: model.Volume): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.meta !== undefined) {
-    w.uint32(18);
-    writeMeta(w.fork(), m.meta).ldelim();
-  }
-  if (m.spec !== undefined) {
-    w.uint32(26);
-    writeVolumeSpec(w.fork(), m.spec).ldelim();
-  }
-  for (const item of m.publishStatus) {
-    w.uint32(34);
-    writeVolumePublishStatus(w.fork(), item).ldelim();
-  }
-  if (m.volumeInfo !== undefined) {
-    w.uint32(42);
-    writeVolumeInfo(w.fork(), m.volumeInfo).ldelim();
-  }
-  if (m.pendingDelete) {
-    w.uint32(48);
-    w.bool(m.pendingDelete);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolume(r: Reader, end: number, depth: number): model.Volume {
-  rt.checkDepth(depth);
-  let id: model.Volume["id"] = "";
-  let meta: model.Volume["meta"] = undefined;
-  let spec: model.Volume["spec"] = undefined;
-  let publishStatus: model.Volume["publishStatus"] = rt.NOTHING;
-  let volumeInfo: model.Volume["volumeInfo"] = undefined;
-  let pendingDelete: model.Volume["pendingDelete"] = false;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        meta = readMeta(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        spec = readVolumeSpec(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        (publishStatus = rt.grown(publishStatus)).push(readVolumePublishStatus(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        volumeInfo = readVolumeInfo(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 0);
-        pendingDelete = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    meta,
-    spec,
-    publishStatus,
-    volumeInfo,
-    pendingDelete,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeCodec: Codec<model.Volume> = rt.codec("Volume", writeVolume, readVolume);
 
 export function writeSessionRequest(w: Writer, m: model.SessionRequest): Writer {
   if (m.description !== undefined) {

@@ -14,6 +14,23 @@ export const AgentsService = {
   } satisfies UnaryMethod<model.AnnounceStopRequest, model.AnnounceStopResponse>,
 } as const;
 
+export const AdoptionService = {
+  Survey: {
+    path: "/skein.v1.Adoption/Survey",
+    kind: "unary",
+    request: codecs.SurveyRequestCodec,
+    response: codecs.SurveyResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.SurveyRequest, model.SurveyResponse>,
+  Invite: {
+    path: "/skein.v1.Adoption/Invite",
+    kind: "unary",
+    request: codecs.InviteRequestCodec,
+    response: codecs.InviteResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.InviteRequest, model.InviteResponse>,
+} as const;
+
 export const ExplanationsService = {
   Explain: {
     path: "/skein.v1.Explanations/Explain",

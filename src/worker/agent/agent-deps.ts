@@ -70,5 +70,7 @@ export interface AgentDeps {
   readonly onNoSession?: (error: unknown) => void;
   /** Called once the journal is read, with a function that returns the current tasks. */
   readonly onTasksLoaded?: (tasks: () => readonly Task[]) => void;
+  /** Called once the journal is read, with a function that adds a manager's `host:port`. */
+  readonly onManagersLoaded?: (add: (address: string) => void) => void;
   readonly options?: Partial<AgentOptions>;
 }

@@ -44,6 +44,9 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const { passages: server } = deps;
   const passages = server && new PassageAcceptor({ server, clock, log, tasks });
   const managers = new KnownManagers([...(await journal.readManagers()), ...deps.managers]);
+  deps.onManagersLoaded?.((address) => {
+    if (managers.add(address)) journal.putManagers(managers.addresses);
+  });
   const journaledTasks = await journal.readTasks();
   await removeLeftoverFiles(engine, journaledTasks, log, signal);
   tasks.adopt(journaledTasks);

@@ -11,6 +11,8 @@ const BIAS = 0.001;
 
 /** Manager addresses, weighted by the outcome of recent calls. */
 export class KnownManagers {
+  /** Set by a search in progress, so that it also probes new addresses. */
+  onAdded: ((address: string) => void) | undefined;
   readonly #weights = new Map<string, number>();
 
   constructor(addresses: Iterable<string>) {
@@ -19,6 +21,14 @@ export class KnownManagers {
 
   get addresses(): readonly string[] {
     return [...this.#weights.keys()].toSorted();
+  }
+
+  /** Returns true if the address is new. */
+  add(address: string): boolean {
+    if (this.#weights.has(address)) return false;
+    this.#weights.set(address, OBSERVATION);
+    this.onAdded?.(address);
+    return true;
   }
 
   /** Replaces the list and returns true if the addresses changed. Ignores an empty list. */

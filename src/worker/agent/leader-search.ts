@@ -64,6 +64,7 @@ export async function findLeader(
   };
   try {
     const probes: Promise<void>[] = [];
+    managers.onAdded = (address) => void probes.push(probe(address, new Wake()));
     for (const address of addresses) {
       if (controller.signal.aborted) break;
       const attemptFailed = new Wake();
@@ -75,6 +76,7 @@ export async function findLeader(
     await Promise.all(probes);
     return found;
   } finally {
+    managers.onAdded = undefined;
     release();
   }
 }

@@ -1,0 +1,55 @@
+import { PASSPHRASE_HEADER } from "../json/backup-json.ts";
+import {
+  DONE,
+  TEXT,
+  booleanParameter,
+  objectOf,
+  stringParameter,
+  type Operations,
+} from "./operation.ts";
+
+const headers = {
+  [PASSPHRASE_HEADER]: stringParameter("The backup's passphrase, in base64. Required."),
+};
+
+const WORKER = objectOf({
+  ID: TEXT,
+  Hostname: TEXT,
+  State: stringParameter("adopted, docker or unreachable."),
+  Error: TEXT,
+  KeptTasks: { type: "integer" },
+  StoppedTasks: { type: "array", items: objectOf({ ID: TEXT, Service: TEXT, Reason: TEXT }) },
+});
+
+const REPORT = objectOf({
+  NodeID: TEXT,
+  Addr: TEXT,
+  BackupCreatedAt: TEXT,
+  Workers: { type: "array", items: WORKER },
+});
+
+export const BACKUP_OPERATIONS: Operations = {
+  "POST /swarm/backup": {
+    summary: "Download an encrypted backup of the swarm, including its secrets and root key.",
+    headers,
+    query: { stale: booleanParameter("Use this manager's state without contacting the leader.") },
+    answers: { 200: { description: "The backup file.", type: "application/octet-stream" } },
+  },
+  "POST /swarm/restore": {
+    summary: "Create a swarm from the backup file in the request body.",
+    headers,
+    query: {
+      listenAddr: stringParameter("Address to listen on for other nodes."),
+      advertiseAddr: stringParameter("Address advertised to other nodes."),
+      availability: stringParameter("Availability of this node: active, pause or drain."),
+      adopt: booleanParameter("Replace the original swarm and take over its workers."),
+      dryRun: booleanParameter("Return the report without changing anything."),
+    },
+    answers: { 200: { description: "The new manager and the workers.", json: () => REPORT } },
+  },
+  "POST /swarm/rejoin": {
+    summary: "Add an address to the managers that this node tries.",
+    query: { addr: stringParameter("The manager's host:port. Required.") },
+    answers: DONE,
+  },
+};

@@ -1,0 +1,25 @@
+/** Carries a backup's passphrase, in base64. Unlike the query, headers are never logged. */
+export const PASSPHRASE_HEADER = "Skein-Passphrase";
+
+/** Response of `POST /swarm/restore`. */
+export interface RestoreReport {
+  readonly NodeID: string;
+  /** Advertised address of the new manager, as `host:port`. */
+  readonly Addr: string;
+  readonly BackupCreatedAt: string;
+  /** Empty unless the restore adopts workers. */
+  readonly Workers: readonly WorkerReport[];
+}
+
+export interface WorkerReport {
+  readonly ID: string;
+  readonly Hostname: string;
+  readonly State: "adopted" | "docker" | "unreachable";
+  readonly Error: string;
+  readonly KeptTasks: number;
+  readonly StoppedTasks: readonly {
+    readonly ID: string;
+    readonly Service: string;
+    readonly Reason: string;
+  }[];
+}

@@ -1,0 +1,75 @@
+import { ApiError, badRequest } from "../api-error.ts";
+import {
+  OK,
+  json,
+  strictFlag,
+  type ApiRequest,
+  type ApiResponse,
+  type ApiRoute,
+} from "../http/request.ts";
+import { PASSPHRASE_HEADER } from "../json/backup-json.ts";
+import { choice } from "../json/codec/values.ts";
+import { AVAILABILITIES } from "../json/node-json.ts";
+import type { NodeControl } from "../node-control.ts";
+
+const availability = choice(AVAILABILITIES, {
+  empty: AVAILABILITIES.active,
+  unknown: (word) =>
+    badRequest(`invalid availability ${JSON.stringify(word)}: use active, pause or drain`),
+});
+
+/** Routes of `skein backup`, `restore` and `rejoin`. All use POST, which read-only proxies block. */
+export function backupRoutes(node: NodeControl): readonly ApiRoute[] {
+  return [
+    { method: "POST", path: "/swarm/backup", handle: (request) => backup(node, request) },
+    { method: "POST", path: "/swarm/restore", handle: (request) => restore(node, request) },
+    {
+      method: "POST",
+      path: "/swarm/rejoin",
+      handle: async ({ query }) => {
+        const address = query.get("addr") ?? badRequest("addr is required: a manager's host:port");
+        if (!node.rejoin) throw unsupported();
+        node.rejoin(address);
+        return OK;
+      },
+    },
+  ];
+}
+
+async function backup(node: NodeControl, request: ApiRequest): Promise<ApiResponse> {
+  const options = { passphrase: passphraseOf(request), allowStale: strictFlag(request, "stale") };
+  if (!node.backup) throw unsupported();
+  const chunks = await node.backup(options, request.signal);
+  return { kind: "bytes", contentType: "application/octet-stream", chunks };
+}
+
+async function restore(node: NodeControl, request: ApiRequest): Promise<ApiResponse> {
+  const { query, bytes, signal } = request;
+  try {
+    const options = {
+      passphrase: passphraseOf(request),
+      listenAddress: query.get("listenAddr") ?? "0.0.0.0:2377",
+      advertiseAddress: query.get("advertiseAddr") ?? "",
+      availability: availability.read(query.get("availability") ?? "", "availability"),
+      adopt: strictFlag(request, "adopt"),
+      dryRun: strictFlag(request, "dryRun"),
+    };
+    if (!node.restore || !bytes) throw unsupported();
+    return json(await node.restore({ ...options, file: bytes() }, signal));
+  } catch (error) {
+    // A client that is still sending would get a broken pipe instead of the error.
+    for await (const _chunk of bytes?.() ?? []) continue;
+    throw error;
+  }
+}
+
+function passphraseOf({ headers }: ApiRequest): Uint8Array {
+  const value = headers[PASSPHRASE_HEADER.toLowerCase()];
+  if (typeof value === "string" && /^[A-Za-z0-9+/]+={0,2}$/.test(value))
+    return Buffer.from(value, "base64");
+  return badRequest(`the header ${PASSPHRASE_HEADER} must contain the passphrase in base64`);
+}
+
+function unsupported(): ApiError {
+  return new ApiError(501, "This node does not support backups");
+}

@@ -1,0 +1,97 @@
+import { resolve } from "node:path";
+import type { RestoreReport, WorkerReport } from "../../../api/json/backup-json.ts";
+import { readBackupFile } from "../../../security/backup/backup-file.ts";
+import { defineCommand, orRefuse } from "../../command.ts";
+import type { Swarm } from "../../engine-api/swarm.ts";
+import { switchFlag } from "../../flags/flag.ts";
+import { ADDRESS_FLAGS } from "../../flags/swarm-flags.ts";
+import { parseManagerAddress } from "../../notation/node-address.ts";
+import { adviseAddress } from "../swarm/advise-address.ts";
+import { printUnlockKey } from "../swarm/unlock-key.ts";
+import { KEY_FILE_FLAG, passphraseHeaders, readPassphrase } from "./backup-passphrase.ts";
+
+export const restore = defineCommand({
+  name: "restore",
+  usage: "[OPTIONS] FILE",
+  summary: "Create a swarm from a backup",
+  details:
+    "Run it on one machine that is not in a swarm, at any address. It becomes the only manager. " +
+    "Without --adopt, the result is an independent copy that starts all services again.",
+  examples: [
+    ["skein restore --adopt --dry-run swarm.backup", "List the workers that can be adopted"],
+    ["skein restore --adopt swarm.backup", "Recover from the loss of all managers"],
+    ["skein restore --availability drain swarm.backup", "Test a backup without starting tasks"],
+  ],
+  seeAlso: [
+    "skein backup   write or verify a backup",
+    "skein rejoin   give a worker the new manager's address",
+  ],
+  arity: { least: 1, most: 1 },
+  flags: {
+    keyFile: KEY_FILE_FLAG,
+    adopt: switchFlag("adopt", "Take over the workers that still run, and keep their containers"),
+    dryRun: switchFlag("dry-run", "Print the outcome without changing anything"),
+    advertiseAddr: ADDRESS_FLAGS.advertiseAddr,
+    listenAddr: ADDRESS_FLAGS.listenAddr,
+    availability: ADDRESS_FLAGS.availability,
+  },
+  run: async (context, { keyFile, ...query }, [file = ""]) => {
+    const { client, stdout, folder, program } = context;
+    const headers = passphraseHeaders(await readPassphrase(context, keyFile));
+    const upload = readBackupFile(resolve(folder, file));
+    const report = await client
+      .post<RestoreReport>("/swarm/restore", undefined, { query, headers, upload })
+      .catch(adviseAddress);
+    const source = `the backup of ${report.BackupCreatedAt}`;
+    stdout.write(
+      query.dryRun === true
+        ? `Dry run: ${source} can be restored. Nothing was changed.\n`
+        : `Restored ${source}: current node (${report.NodeID}) is now the only manager.\n`,
+    );
+    for (const worker of report.Workers) {
+      stdout.write(`  ${worker.Hostname}: ${describeWorker(worker, report.Addr, program)}\n`);
+    }
+    if (query.dryRun === true) return;
+    stdout.write(`\nTo add managers, run '${program} join-token manager'.\n`);
+    if (query.adopt === true)
+      stdout.write(`To remove lost machines, run '${program} node rm NODE'.\n`);
+    const { Spec: spec } = await client.get<Swarm>("/swarm");
+    if (spec.EncryptionConfig?.AutoLockManagers !== true) return;
+    stdout.write("\n");
+    await printUnlockKey(context);
+  },
+});
+
+function describeWorker(worker: WorkerReport, address: string, program: string): string {
+  switch (worker.State) {
+    case "docker":
+      return `Docker Engine. Redirect the old managers' addresses to ${address} there (docs/backup.md)`;
+    case "unreachable":
+      return `no response. If it is up, run '${program} rejoin ${address}' there\n    ${worker.Error}`.trimEnd();
+    case "adopted":
+      return [
+        `keeps ${worker.KeptTasks} of ${worker.KeptTasks + worker.StoppedTasks.length} tasks`,
+        ...worker.StoppedTasks.map(
+          ({ ID, Service, Reason }) => `stops ${Service} (${ID}): ${Reason}`,
+        ),
+      ].join("\n    ");
+  }
+}
+
+export const rejoin = defineCommand({
+  name: "rejoin",
+  usage: "HOST:PORT",
+  summary: "Give this worker the new address of a manager",
+  details:
+    "For a worker that a restored manager cannot reach. The worker keeps its identity and tries " +
+    "the address until a manager of its swarm responds, so this can run before the restore.",
+  examples: [["skein rejoin 192.168.1.20:2377", "Connect to a restored manager"]],
+  seeAlso: ["skein restore   create a swarm from a backup"],
+  arity: { least: 1, most: 1 },
+  flags: {},
+  run: async ({ client, stdout }, _flags, [manager = ""]) => {
+    const addr = orRefuse(parseManagerAddress(manager));
+    await client.post("/swarm/rejoin", undefined, { query: { addr } });
+    stdout.write(`This node tries ${addr} until it reaches a manager of its swarm.\n`);
+  },
+});

@@ -1,0 +1,77 @@
+import {
+  NodeRole,
+  NodeStatus_State,
+  makeNodeStatus,
+  type Node,
+  type StoreSnapshot,
+  type Task,
+} from "../../model/generated/types.ts";
+import { isDockerEngine } from "../../model/labels/engine-kind.ts";
+import { AWAITING_ADOPTION } from "../../model/reconnect.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
+import { isDown } from "../orchestrator/node-fitness.ts";
+import { stateOf } from "../orchestrator/task-order.ts";
+import { adoptTasks, byId, slotKey, type RejectedTask } from "./adopt-tasks.ts";
+
+export interface RestoredStore {
+  readonly store: StoreSnapshot;
+  readonly rejected: readonly RejectedTask[];
+}
+
+/**
+ * Returns the store of an independent copy, with `manager` as its only node. Certificates name the
+ * cluster id, so with a new id the copy and the original reject each other's nodes.
+ */
+export function copiedStore(
+  backup: StoreSnapshot,
+  manager: Node,
+  clusterId: string,
+): RestoredStore {
+  const services = byId(backup.services);
+  const slotOf = (task: Task): string => slotKey(task, services.get(task.serviceId));
+  const active = new Set(backup.tasks.filter((task) => !isTerminal(stateOf(task))).map(slotOf));
+  // Finished slots stay, so that completed jobs do not run again.
+  const tasks = backup.tasks.filter(
+    (task) => services.has(task.serviceId) && !active.has(slotOf(task)),
+  );
+  const clusters = backup.clusters.map((cluster) => ({
+    ...cluster,
+    id: clusterId,
+    networkBootstrapKeys: [],
+  }));
+  return { store: { ...backup, clusters, nodes: [manager], tasks }, rejected: [] };
+}
+
+/**
+ * Returns the store of a cluster that replaces the original, with `manager` as its only manager.
+ * `surveys` has the running tasks of each worker that responded, by node id.
+ */
+export function adoptingStore(
+  backup: StoreSnapshot,
+  manager: Node,
+  surveys: ReadonlyMap<string, { readonly tasks: readonly Task[] }>,
+): RestoredStore {
+  const running = [...surveys].flatMap(([id, { tasks }]) =>
+    tasks.filter(({ nodeId }) => nodeId === id),
+  );
+  const { tasks, rejected } = adoptTasks(backup, running);
+  const workers = backup.nodes.map((node) => ({
+    ...node,
+    role: NodeRole.WORKER,
+    spec: node.spec && { ...node.spec, desiredRole: NodeRole.WORKER },
+    managerStatus: undefined,
+    status: makeNodeStatus({ ...node.status, ...statusOf(node, surveys) }),
+  }));
+  return { store: { ...backup, nodes: [...workers, manager], tasks }, rejected };
+}
+
+function statusOf(node: Node, surveys: ReadonlyMap<string, unknown>): Partial<Node["status"]> {
+  const { READY, DOWN, UNKNOWN } = NodeStatus_State;
+  if (surveys.has(node.id)) return { state: READY, message: AWAITING_ADOPTION };
+  if (isDown(node)) return {};
+  if (node.role === NodeRole.MANAGER)
+    return { state: DOWN, message: "manager lost before the restore" };
+  // Docker Engines cannot respond to a survey.
+  const message = isDockerEngine(node) ? AWAITING_ADOPTION : "no response during the restore";
+  return { state: UNKNOWN, message };
+}

@@ -1,0 +1,129 @@
+import { withoutPullOptions } from "../../manager/restore/adopt-tasks.ts";
+import { isLive, isWanted } from "../../manager/orchestrator/task-order.ts";
+import {
+  NodeStatus_State,
+  makeInviteRequest,
+  makeInviteResponse,
+  makeSurveyResponse,
+  type Node,
+} from "../../model/generated/types.ts";
+import { AWAITING_ADOPTION } from "../../model/reconnect.ts";
+import { epochOf } from "../../raft/core/epoch.ts";
+import { grpcTransport } from "../../rpc/rpc-transport.ts";
+import { Semaphore } from "../../system/async/semaphore.ts";
+import type { Context } from "../../system/context.ts";
+import { serve, type Route } from "../../system/rpc.ts";
+import { AdoptionService } from "../../wire/generated/services.ts";
+import { hostOf, isUnspecified, sourceAddressFor } from "../addresses.ts";
+import type { Member } from "../membership/member.ts";
+import { MAX_CALLS, callWorker, canCall, portOf } from "./call-worker.ts";
+
+/** Two polls without a session open a worker's port, so an election does not. */
+const POLL_MS = 2000;
+/** The port must be free soon after a session opens, because a promotion may follow. */
+const CLOSE_POLL_MS = 100;
+const RETRY_MS = 30_000;
+
+/**
+ * Reconnects workers to managers at new addresses. A worker without a session listens on its cluster
+ * port, and the leader of a restored or forced cluster calls the nodes that are missing.
+ */
+export async function runAdoption(
+  context: Context,
+  member: Member,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, log } = context;
+  while (!signal.aborted) {
+    const wasStranded = isStranded(member);
+    await clock.sleep(POLL_MS, signal);
+    if (signal.aborted) return;
+    try {
+      if (wasStranded && isStranded(member)) await awaitInvitation(context, member, signal);
+      else await inviteMissing(context, member, signal);
+    } catch (error) {
+      log.warn("cannot listen for managers at new addresses", { error, retryInMs: RETRY_MS });
+      await clock.sleep(RETRY_MS, signal);
+    }
+  }
+}
+
+function isStranded(member: Member): boolean {
+  return !member.hasManagerRole && !member.hasSession;
+}
+
+async function awaitInvitation(
+  { clock, log }: Context,
+  member: Member,
+  signal: AbortSignal,
+): Promise<void> {
+  const { listenAddress, clusterId } = member.state;
+  const managers = member.knownManagers.length > 0 ? member.knownManagers : member.state.managers;
+  if (await isPortOfManager(listenAddress, managers)) return;
+  const server = await grpcTransport.listen(listenAddress, {
+    credentials: member.credentials,
+    organization: clusterId,
+    routes: adoptionRoutes(member),
+    isRemoved: () => false, // Only managers have the list of removed nodes.
+    log: log.child("rpc"),
+    clock,
+  });
+  log.info("listening for managers at new addresses", { address: listenAddress });
+  while (!signal.aborted && isStranded(member)) await clock.sleep(CLOSE_POLL_MS, signal);
+  await server.close();
+}
+
+/** A worker on the same machine as a manager must leave the port free for that manager's restart. */
+export async function isPortOfManager(
+  listenAddress: string,
+  managers: readonly string[],
+): Promise<boolean> {
+  if (!isUnspecified(hostOf(listenAddress))) return managers.includes(listenAddress);
+  for (const manager of managers.filter((each) => portOf(each) === portOf(listenAddress))) {
+    const source = await sourceAddressFor([manager]);
+    if (source === hostOf(manager) || source === "127.0.0.1") return true;
+  }
+  return false;
+}
+
+function adoptionRoutes(member: Member): readonly Route[] {
+  return [
+    serve(AdoptionService.Survey, async () =>
+      makeSurveyResponse({
+        seenEpoch: member.state.seenEpoch ?? 0,
+        tasks: member
+          .assignedTasks()
+          .filter((task) => task.serviceId !== "" && isWanted(task) && isLive(task))
+          .map((task) => ({ ...task, spec: withoutPullOptions(task.spec) })),
+      }),
+    ),
+    // The agent checks the certificate and epoch at this address, as it does for every manager.
+    serve(AdoptionService.Invite, async ({ address }) => {
+      member.addManager?.(address);
+      return makeInviteResponse();
+    }),
+  ];
+}
+
+async function inviteMissing(
+  { clock, log }: Context,
+  member: Member,
+  signal: AbortSignal,
+): Promise<void> {
+  const { manager, credentials, state } = member;
+  const status = manager?.status();
+  if (!manager || status?.leading !== true || epochOf(status.term) === 0) return;
+  const { advertiseAddress } = state;
+  const call = [AdoptionService.Invite, makeInviteRequest({ address: advertiseAddress })] as const;
+  const permits = new Semaphore(MAX_CALLS);
+  const invite = (node: Node): Promise<unknown> =>
+    permits
+      .run(signal, () => callWorker({ clock, credentials, advertiseAddress }, node, call, signal))
+      .catch((error: unknown) => log.debug("node not invited", { nodeId: node.id, error }));
+  const nodes = manager.store.view((tx) => tx.nodes.all());
+  await Promise.all(nodes.filter((node) => isMissing(node) && canCall(node)).map(invite));
+}
+
+function isMissing({ status }: Node): boolean {
+  return status?.state !== NodeStatus_State.READY || status.message === AWAITING_ADOPTION;
+}

@@ -1,0 +1,46 @@
+import { signingRoot, validityMs } from "../../manager/ca/signer.ts";
+import {
+  NodeRole,
+  makeMeta,
+  makeVersion,
+  type Node,
+  type NodeSpec_Availability,
+} from "../../model/generated/types.ts";
+import { timestampOf } from "../../model/time.ts";
+import type { Context } from "../../system/context.ts";
+import { newId } from "../../system/entropy.ts";
+import { makeFirstNode } from "../manager/initial-objects.ts";
+import type { MemberOptions } from "../membership/member-deps.ts";
+import type { Backup } from "./read-backup.ts";
+
+interface Settings {
+  readonly clusterId: string;
+  readonly advertiseAddress: string;
+  readonly availability: NodeSpec_Availability;
+}
+
+/** Creates the restoring node's identity, signed as the backup's CA would, also during a root rotation. */
+export async function createFirstManager(
+  { cluster, store, manifest }: Backup,
+  settings: Settings,
+  context: Context,
+): Promise<Pick<MemberOptions, "credentials" | "facts"> & { readonly node: Node }> {
+  const { certificates, entropy, clock } = context;
+  const nodeId = newId(entropy);
+  const { csr, key } = await certificates.createRequest();
+  const authority = await signingRoot(context, cluster, store.nodes);
+  const subject = { nodeId, role: NodeRole.MANAGER, organization: settings.clusterId };
+  const leaf = await certificates.sign(authority.root, csr, subject, validityMs(cluster));
+  const certificate = leaf + authority.intermediates;
+  const root = new TextDecoder().decode(cluster.rootCa?.caCert);
+  const now = timestampOf(clock.wallMs());
+  const version = makeVersion({ index: manifest.index });
+  return {
+    credentials: { root, certificate, key },
+    facts: await certificates.inspect(certificate, root),
+    node: {
+      ...makeFirstNode({ ...settings, nodeId, certificate: new TextEncoder().encode(certificate) }),
+      meta: makeMeta({ version, createdAt: now, updatedAt: now }),
+    },
+  };
+}

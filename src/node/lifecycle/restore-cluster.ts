@@ -1,0 +1,41 @@
+import type { RestoreReport } from "../../api/json/backup-json.ts";
+import type { RestoreRequest } from "../../api/node-control.ts";
+import { errorCodeOf } from "../../base/errors.ts";
+import { prepareRestore } from "../backup/restore.ts";
+import { leadsNewCluster } from "../membership/create-cluster.ts";
+import { checkOutside } from "../membership/phase.ts";
+import type { DaemonDeps } from "../membership/start-member.ts";
+import type { Supervisor } from "./supervisor.ts";
+
+/** Makes this node the only manager of a cluster with the contents of a backup. */
+export async function restoreCluster(
+  supervisor: Supervisor,
+  deps: DaemonDeps,
+  request: RestoreRequest,
+  signal: AbortSignal,
+): Promise<RestoreReport> {
+  // Outside the queue, so that a stalled upload does not block other membership changes.
+  const { options, report, commit } = await prepareRestore(request, deps, signal);
+  if (request.dryRun) return report;
+  await supervisor.transitions.run(async () => {
+    checkOutside(supervisor.phase);
+    await supervisor.withRollback(options, async () => {
+      // Commit before starting: workers must never follow a cluster that a crash would discard.
+      supervisor.start(await commit(deps.directory));
+      await untilLeading(supervisor, signal);
+    });
+  });
+  return report;
+}
+
+/** Has no deadline, because the time to load the store depends on its size. */
+async function untilLeading(supervisor: Supervisor, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    try {
+      await supervisor.until(leadsNewCluster, signal);
+      return;
+    } catch (error) {
+      if (signal.aborted || errorCodeOf(error) !== "deadlineExceeded") throw error;
+    }
+  }
+}
