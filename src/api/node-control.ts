@@ -116,6 +116,8 @@ export interface NodeControl {
   restore?(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport>;
   /** Adds `host:port` to the managers that this node's agent tries. */
   rejoin?(address: string): void;
+  /** Like `watch`, for created and updated tasks of services. */
+  watchTasks?(listener: (change: TaskChange) => void): () => void;
   /** Tasks of this node, from its journal. Available without a manager. */
   assignedTasks?(): readonly Task[];
   /** Socket path of the Docker Engine; undefined if the node has none. */
@@ -127,7 +129,15 @@ export interface NodeControl {
   ): Promise<Readonly<Record<string, unknown>> | undefined>;
 }
 
-/** Object kinds that produce events. Tasks are covered by the engines' container events. */
+export interface TaskChange {
+  readonly task: Task;
+  /** Undefined for a new task. */
+  readonly previous: Task | undefined;
+  /** Hostname of the task's node. */
+  readonly hostname: string | undefined;
+}
+
+/** Object kinds that produce the same events as in Docker. */
 interface EventObjects {
   readonly service: Service;
   readonly node: Node;

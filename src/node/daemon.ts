@@ -9,6 +9,7 @@ import type {
   NodeControl,
   NodeStatus,
   RestoreRequest,
+  TaskChange,
 } from "../api/node-control.ts";
 import { OperationalError } from "../base/errors.ts";
 import { NodeRole, type ClusterSpec, type Task } from "../model/generated/types.ts";
@@ -25,6 +26,7 @@ import type { Manager } from "./manager/manager.ts";
 import { leadsNewCluster, prepareInit } from "./membership/create-cluster.ts";
 import { NO_SWARM, notManagerMessage } from "./membership/docker-errors.ts";
 import { isVoter, prepareJoin } from "./membership/enrol.ts";
+import type { Member } from "./membership/member.ts";
 import { checkOutside } from "./membership/phase.ts";
 import type { DaemonDeps } from "./membership/start-member.ts";
 import type { NodeState } from "./state/state-file.ts";
@@ -49,6 +51,10 @@ export class Daemon implements NodeControl {
 
   stop(): Promise<void> {
     return this.#supervisor.stop();
+  }
+
+  get member(): Member | undefined {
+    return this.#supervisor.running?.member;
   }
 
   status(): NodeStatus {
@@ -86,6 +92,10 @@ export class Daemon implements NodeControl {
 
   watch(listener: (change: ClusterChange) => void): () => void {
     return this.#supervisor.changes.listen(listener);
+  }
+
+  watchTasks(listener: (change: TaskChange) => void): () => void {
+    return this.#supervisor.changes.listenToTasks(listener);
   }
 
   assignedTasks(): readonly Task[] {

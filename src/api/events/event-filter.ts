@@ -5,7 +5,7 @@ import type { SwarmEvent } from "./swarm-event.ts";
 /** Filters that match a prefix of an object's id or name. */
 const OBJECTS = [
   ...["container", "plugin", "volume", "network", "daemon"],
-  ...["node", "service", "secret", "config", "image"],
+  ...["node", "service", "secret", "config", "image", "task"],
 ];
 
 /** Source: moby daemon/events/filter.go. */
@@ -18,8 +18,12 @@ export function matchesFilters(event: SwarmEvent, filters: Filters): boolean {
   const matchesObject = (key: string): boolean => {
     const values = valuesOf(filters, key);
     if (values.length === 0) return true;
-    const name = attributes["name"] ?? "";
-    return key === type && values.some((value) => id.startsWith(value) || name.startsWith(value));
+    // A task event also matches the filters for its service and its node.
+    const names =
+      key === type
+        ? [id, attributes["name"]]
+        : [attributes[`${key}.id`], attributes[`${key}.name`]];
+    return values.some((value) => names.some((name) => name?.startsWith(value)));
   };
   const labels = Object.entries(labelsIn(filters, "label"));
   return (

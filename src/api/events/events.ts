@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
+import { setImmediate } from "node:timers/promises";
 import { timestampMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
@@ -7,12 +8,13 @@ import { Wake } from "../../system/async/wake.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
 import { pathForEngine } from "../engine/pass-through.ts";
-import { parseFilters, type Filters } from "../http/filters.ts";
+import { parseFilters, valuesOf, type Filters } from "../http/filters.ts";
 import type { ApiRequest, ApiRoute } from "../http/request.ts";
 import { matchesFilters } from "./event-filter.ts";
 import { eventResponse } from "./event-format.ts";
+import { EventQueue } from "./event-queue.ts";
 import type { EventRing } from "./event-ring.ts";
-import { eventLine, type SwarmEvent } from "./swarm-event.ts";
+import type { SwarmEvent } from "./swarm-event.ts";
 
 /** Queue length at which reading from the engine pauses. */
 const MAX_QUEUED = 1024;
@@ -32,7 +34,9 @@ export function eventRoutes(deps: Deps): readonly ApiRoute[] {
       path: "/events",
       handle: async (request) => {
         const query = readEventQuery(request, deps.clock);
-        const engine = await openEngine(deps.engine, request);
+        // The engine would ignore this filter and send all its events.
+        const tasksOnly = valuesOf(query.filters, "task").length > 0;
+        const engine = tasksOnly ? undefined : await openEngine(deps.engine, request);
         const chunks = mergeEvents(deps, query, engine, request.signal);
         return eventResponse(request, chunks);
       },
@@ -103,7 +107,7 @@ async function* mergeEvents(
   engine: IncomingMessage | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const queue: (Uint8Array | string)[] = [];
+  const queue = new EventQueue();
   const wake = new Wake();
   const { controller, release } = childController(signal);
   const isInRange = ({ time }: SwarmEvent): boolean => {
@@ -111,10 +115,11 @@ async function* mergeEvents(
     return (sinceMs === undefined || atMs >= sinceMs) && (untilMs === undefined || atMs <= untilMs);
   };
   const enqueue = (event: SwarmEvent): void => {
+    if (controller.signal.aborted) return;
     if (!isInRange(event) || !matchesFilters(event, filters)) return;
-    queue.push(eventLine(event));
+    queue.push(event);
     // Disconnect a slow client instead of silently dropping events.
-    if (queue.length > 2 * MAX_QUEUED) controller.abort();
+    if (queue.isFull) controller.abort();
     wake.set();
   };
   if (sinceMs !== undefined) ring.last.forEach(enqueue);
@@ -130,9 +135,9 @@ async function* mergeEvents(
   wake.set();
   try {
     while (!controller.signal.aborted || (queue.length > 0 && !signal.aborted)) {
-      const next = queue.shift();
-      if (next !== undefined) {
-        yield typeof next === "string" ? Buffer.from(next) : next;
+      if (queue.length > 0) {
+        yield* queue.take();
+        await setImmediate(); // A long backlog must not delay heartbeats.
         continue;
       }
       lines?.resume();
@@ -149,7 +154,7 @@ async function* mergeEvents(
 /** Queues complete lines from the engine, with backpressure. */
 function readLines(
   engine: IncomingMessage,
-  queue: (Uint8Array | string)[],
+  queue: EventQueue,
   wake: Wake,
   onEnd: () => void,
 ): IncomingMessage {

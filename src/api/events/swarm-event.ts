@@ -12,8 +12,8 @@ import {
 
 /** An event as `docker events` shows it. */
 export interface SwarmEvent {
-  readonly type: ClusterChange["kind"];
-  readonly action: ClusterChange["action"];
+  readonly type: ClusterChange["kind"] | "task";
+  readonly action: string;
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;
   readonly time: Timestamp;

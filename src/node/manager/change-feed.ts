@@ -1,9 +1,9 @@
-import type { ClusterChange } from "../../api/node-control.ts";
-import type { Change, Commit, Store } from "../../manager/store/store.ts";
+import type { ClusterChange, TaskChange } from "../../api/node-control.ts";
+import type { Change, ChangeOf, Commit, Store } from "../../manager/store/store.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 
 interface ChangeSource {
-  readonly store: Pick<Store, "onCommit">;
+  readonly store: Pick<Store, "onCommit"> & Partial<Pick<Store, "view">>;
   status(): Pick<RaftStatus, "leaderId" | "commitIndex">;
 }
 
@@ -12,11 +12,17 @@ type Listener = (change: ClusterChange) => void;
 /** Publishes cluster changes. Subscriptions survive restarts of this node's manager. */
 export class ChangeFeed {
   readonly #listeners = new Set<Listener>();
+  readonly #taskListeners = new Set<(change: TaskChange) => void>();
 
   /** Returns a function that unsubscribes. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  listenToTasks(listener: (change: TaskChange) => void): () => void {
+    this.#taskListeners.add(listener);
+    return () => this.#taskListeners.delete(listener);
   }
 
   /** Forwards the manager's commits once it has caught up. Returns a function that unsubscribes. */
@@ -26,10 +32,19 @@ export class ChangeFeed {
       caughtUp ||= isNew(manager, commit);
       if (!caughtUp) return;
       for (const change of commit.changes) {
+        if (change.kind === "task") this.#publishTask(manager, change);
         if (!isPublished(change)) continue;
         for (const listener of this.#listeners) listener(change);
       }
     });
+  }
+
+  #publishTask({ store }: ChangeSource, change: ChangeOf<"task">): void {
+    const task = change.object;
+    if (change.action === "remove" || task.serviceId === "") return;
+    const previous = change.action === "update" ? change.previous : undefined;
+    const hostname = store.view?.((tx) => tx.nodes.get(task.nodeId)?.description?.hostname);
+    for (const listener of this.#taskListeners) listener({ task, previous, hostname });
   }
 }
 

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
 import test from "ava";
+import { task } from "../../support/build.ts";
 import { ApiScene } from "../support/api-scene.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 
@@ -152,4 +153,21 @@ test("events: from API 1.52 on, the format follows the Accept header", async (t)
     await read("1.53", "application/json-seq;q=0.5, application/jsonl"),
     "application/jsonl {}\n{}\n",
   );
+});
+
+test("events: a burst of tasks neither disconnects a client nor evicts service events", async (t) => {
+  await using scene = await ApiScene.managing();
+  const { ID } = (await scene.post("/services/create", spec("app:1", 0))).json() as { ID: string };
+  const events = await openEvents(scene, `?${filters({ type: ["task"], event: ["create"] })}`);
+  await scene.node.store.update(
+    (tx) => {
+      for (let slot = 1; slot <= 5000; slot++)
+        tx.create("task", task(`t${slot}`, { serviceId: ID, slot }));
+    },
+    { divisible: true },
+  );
+
+  t.is((await take(events, 5000)).length, 5000);
+  const history = await openEvents(scene, `?since=1&${filters({ service: [ID] })}`);
+  t.like(await take(history, 2), [{ Type: "service" }, { Type: "task" }]);
 });

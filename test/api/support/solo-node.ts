@@ -5,6 +5,7 @@ import type {
   JoinRequest,
   NodeControl,
   NodeStatus,
+  TaskChange,
   ClusterChange,
 } from "../../../src/api/node-control.ts";
 import { controlRoutes } from "../../../src/manager/control-api/control.ts";
@@ -236,6 +237,10 @@ export class SoloNode implements NodeControl {
 
   watch(listener: (change: ClusterChange) => void): () => void {
     return this.#changes.listen(listener);
+  }
+
+  watchTasks(listener: (change: TaskChange) => void): () => void {
+    return this.#changes.listenToTasks(listener);
   }
 
   engineSocket(): string | undefined {

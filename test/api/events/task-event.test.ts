@@ -1,0 +1,31 @@
+import test from "ava";
+import { taskEventOf } from "../../../src/api/events/task-event.ts";
+import { TaskState } from "../../../src/model/generated/types.ts";
+import { STOPPED_BECAUSE, withCause } from "../../../src/model/labels/task-cause.ts";
+import { timestampOf } from "../../../src/model/time.ts";
+import { task } from "../../support/build.ts";
+
+test("task events: a drained task reports each notable step once, with its reason", (t) => {
+  const { NEW, PENDING, ASSIGNED, PREPARING, RUNNING, SHUTDOWN } = TaskState;
+  const versions = [
+    ...[NEW, PENDING, ASSIGNED, PREPARING, RUNNING, RUNNING].map((state) => task("t", { state })),
+    ...[RUNNING, SHUTDOWN, SHUTDOWN].map((state) =>
+      withCause(task("t", { state, desired: SHUTDOWN }), STOPPED_BECAUSE, "host1 is drained"),
+    ),
+  ];
+  const events = versions.flatMap(
+    (each, at) =>
+      taskEventOf({ task: each, previous: versions[at - 1], hostname: "host1" }, timestampOf(0)) ??
+      [],
+  );
+  t.deepEqual(
+    events.map(({ action, attributes }) => `${action}: ${attributes["reason"]}`),
+    [
+      "create: the service needs another replica",
+      "assigned: the service needs another replica",
+      "running: the service needs another replica",
+      "stopping: host1 is drained",
+      "shutdown: host1 is drained",
+    ],
+  );
+});
