@@ -3,6 +3,7 @@ import { benchApi } from "./api.ts";
 import { benchConverge } from "./converge.ts";
 import { benchFailover } from "./failover.ts";
 import { benchIdle } from "./idle.ts";
+import { benchMetrics } from "./metrics.ts";
 import { benchNetwork } from "./network.ts";
 import { benchOrchestrate } from "./orchestrate.ts";
 import { benchRaft, benchRaftSoak } from "./raft.ts";
@@ -14,6 +15,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   converge: benchConverge,
   failover: benchFailover,
   idle: benchIdle,
+  metrics: benchMetrics,
   network: benchNetwork,
   orchestrate: benchOrchestrate,
   raft: benchRaft,

@@ -1,6 +1,7 @@
 import type { Clock } from "../system/clock.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
+import type { Metrics } from "../system/metrics.ts";
 import type { NodeControl } from "./node-control.ts";
 import { configRoutes } from "./objects/configs.ts";
 import { controlOf, withElectionRetry } from "./control-client.ts";
@@ -17,6 +18,7 @@ import { nodeRoutes } from "./objects/nodes.ts";
 import { json, type ApiRoute } from "./http/request.ts";
 import { secretRoutes } from "./objects/secrets.ts";
 import { serviceRoutes } from "./objects/services.ts";
+import { monitoringRoutes, type NodeMonitor } from "./swarm/monitoring.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
 import { taskRoutes } from "./objects/tasks.ts";
@@ -26,6 +28,8 @@ export interface ApiDeps {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
+  readonly metrics?: Metrics | undefined;
+  readonly monitor?: NodeMonitor;
   /** Host names, besides loopback, that clients may use over plain TCP. */
   readonly allowedHosts?: readonly string[] | undefined;
   /** Name or id of the group that may use the Unix socket. Defaults to `docker` if that exists. */
@@ -36,7 +40,7 @@ export interface ApiDeps {
 
 /** Lists all routes. The first match wins. */
 export function apiRoutes(
-  { node, clock, entropy }: Pick<ApiDeps, "node" | "clock" | "entropy">,
+  { node, clock, entropy, monitor }: Pick<ApiDeps, "monitor" | "node" | "clock" | "entropy">,
   engine: LocalEngine | undefined,
   ring: EventRing,
 ): readonly ApiRoute[] {
@@ -44,6 +48,7 @@ export function apiRoutes(
   return [
     ...systemRoutes({ node, clock, engine }),
     ...eventRoutes({ ring, engine, clock }),
+    ...monitoringRoutes(monitor),
     ...swarmRoutes({ node, control }),
     ...backupRoutes(node),
     ...serviceRoutes({ control, entropy, engine }),

@@ -34,6 +34,8 @@ const MAX_HEADER_BYTES = 1024 * 1024;
 const DRAIN_MS = 3_000;
 /** Longer than the clients' idle timeouts, so that they close first. */
 const KEEP_ALIVE_MS = 5 * 60_000;
+/** Status recorded for a request that ends before its response starts, as in nginx. */
+const CLIENT_CLOSED = 499;
 
 type AnyServer = Server | TlsServer;
 
@@ -180,6 +182,7 @@ export class ApiServer {
     const queryAt = url.indexOf("?");
     const path = queryAt < 0 ? url : url.slice(0, queryAt);
     const match = this.#router.find(request.method ?? "", path);
+    this.#countRequest(response, match ? `${match.route.method} ${match.route.path}` : "other");
     if (!match) {
       await this.#forwardToEngine(request, response, path, controller);
       return;
@@ -202,6 +205,15 @@ export class ApiServer {
     });
     if (result.kind === "lines" || result.kind === "bytes") this.#streams.add(controller);
     await writeResponse(response, result, controller.signal);
+  }
+
+  #countRequest(response: ServerResponse, route: string): void {
+    const { metrics, clock } = this.#deps;
+    const startMs = clock.monotonicMs();
+    response.once("close", () => {
+      const status = response.headersSent ? response.statusCode : CLIENT_CLOSED;
+      metrics?.countRequest(route, status, clock.monotonicMs() - startMs);
+    });
   }
 
   /** Handles requests that match no route. */

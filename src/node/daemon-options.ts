@@ -33,6 +33,8 @@ export interface DaemonOptions {
   readonly labels: Readonly<Record<string, string>>;
   readonly logLevel: string;
   readonly logFormat?: LogFormat;
+  /** `host:port` for metrics and health checks without authentication. Default: off. */
+  readonly metricsAddress?: string | undefined;
   /** The leader demotes managers that are unreachable for this long. Default: never. */
   readonly deadManagerMinutes?: number | undefined;
   /** Allows managers to access task containers on this host. Default: true. */
@@ -161,6 +163,11 @@ function addAccessOptions(command: Command): Command {
       collect,
       [],
     )
+    .option(
+      "--metrics-addr <host:port>",
+      "also serve /metrics, /livez and /readyz here, without authentication (default: off)",
+      hostAndPort,
+    )
     .option("--tlsverify", "require TCP clients to present a certificate signed by --tlscacert")
     .option("--tlscacert <file>", "CA for client certificates, in PEM")
     .option("--tlscert <file>", "the daemon's certificate for clients over TCP, in PEM")
@@ -194,6 +201,7 @@ interface RawOptions {
   readonly label: readonly string[];
   readonly logLevel: string;
   readonly logFormat: LogFormat;
+  readonly metricsAddr?: string;
   readonly raftTick: number;
   readonly raftHeartbeatTicks: number;
   readonly raftElectionTicks: number;
@@ -225,6 +233,7 @@ function readOptions(command: Command): DaemonOptions {
     labels: Object.fromEntries(raw.label.map((text) => parseLabel(text, command))),
     logLevel: raw.logLevel,
     logFormat: raw.logFormat,
+    metricsAddress: raw.metricsAddr,
     deadManagerMinutes: raw.deadManagerMinutes,
     remoteContainers: raw.remoteContainers,
     raft: {
@@ -252,6 +261,12 @@ function parseLabel(text: string, command: Command): readonly [string, string] {
   const at = text.indexOf("=");
   if (at < 1) command.error(`error: --label "${text}" must have the form key=value`);
   return [text.slice(0, at), text.slice(at + 1)];
+}
+
+function hostAndPort(text: string): string {
+  const port = Number(/^(?:\[[\da-f:.]+\]|[\w.-]*):(\d{1,5})$/i.exec(text)?.[1]);
+  if (port >= 1 && port <= 65_535) return text;
+  throw new InvalidArgumentError("It must have the form host:port, such as 127.0.0.1:9324.");
 }
 
 function collect(value: string, previous: readonly string[]): readonly string[] {

@@ -10,6 +10,7 @@ import { realClock } from "../system/real/clock.ts";
 import { realEntropy } from "../system/real/entropy.ts";
 import { makeDirectories } from "../system/real/files.ts";
 import { realLog } from "../system/real/log.ts";
+import { PrometheusMetrics } from "../system/real/metrics.ts";
 import { notifyReady } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
 import { checkConfiguration } from "./config/check-config.ts";
@@ -22,6 +23,7 @@ import { ENGINE_MISSING_HINT } from "./engine/engine-choice.ts";
 import { chooseEngine, writeEngine, type EngineKind } from "./engine/engine-kind.ts";
 import { checkOverlaySupport } from "./engine/host-networks.ts";
 import { captureLibraryLogs } from "./library-logs.ts";
+import { Monitor } from "./monitor/monitor.ts";
 import { StateDirectory } from "./state/state-directory.ts";
 
 /**
@@ -38,13 +40,9 @@ export async function runDaemon(
   const log = realLog({ level: options.logLevel, format: options.logFormat });
   exitOnUncaught(log);
   captureLibraryLogs(log);
-  const reloader = config && new ConfigReloader(config, log.child("config"));
-  reloader?.listen(
-    async (next) => log.configure({ level: next.logLevel, format: next.logFormat }),
-    signal,
-  );
+  const metrics = new PrometheusMetrics();
   const certificates = x509Certificates(realClock);
-  const context: Context = { clock: realClock, entropy: realEntropy, log, certificates };
+  const context: Context = { clock: realClock, entropy: realEntropy, log, certificates, metrics };
   await createParentDirectories(options);
   const directory = await StateDirectory.open(options.stateDirectory);
   try {
@@ -54,9 +52,10 @@ export async function runDaemon(
     if (engineKind === "docker" && networkLack !== undefined) {
       log.warn("this node does not support overlay networks", { reason: networkLack });
     }
+    const live = { ...options }; // A reload replaces its labels.
     const daemon = new Daemon({
       ...context,
-      options,
+      options: live,
       environment,
       directory,
       engineKind,
@@ -66,30 +65,51 @@ export async function runDaemon(
           void clearEngineChange(options.stateDirectory, engineKind, log),
       }),
     });
-    const tls = options.tls && (await mutualTls(options.tls));
-    const { allowedHosts, socketGroup } = options;
-    let markStarted = (): void => undefined;
-    const started = new Promise<void>((resolve) => (markStarted = resolve));
-    // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
-    // cluster.
-    const api = await ApiServer.open(
-      { ...context, node: daemon, started, allowedHosts, socketGroup },
-      options.hosts,
-      tls,
-    );
-    try {
-      await daemon.resume();
-      markStarted();
-      log.info("ready", { path: options.hosts.join(", ") });
-      await notifyReady(log);
-      await untilAborted(signal);
-      log.info("stopping");
-    } finally {
-      await api.close();
-    }
+    const reloader = config && new ConfigReloader(config, log.child("config"));
+    const settings = reloader?.values ?? options;
+    const monitor = new Monitor({ ...context, log, metrics, daemon, settings });
+    await monitor.listen(options.metricsAddress);
+    reloader?.listen(async (next) => {
+      await monitor.listen(next.metricsAddress); // First, because only this step can fail.
+      log.configure({ level: next.logLevel, format: next.logFormat });
+      live.labels = next.labels;
+      daemon.member?.descriptionChanged.set();
+    }, signal);
+    await serveApi({ ...context, monitor }, daemon, options, signal).finally(() => monitor.close());
     await daemon.stop();
   } finally {
     await directory.close();
+  }
+}
+
+/** Resumes the membership and serves the API until `signal` aborts. */
+async function serveApi(
+  context: Context & { readonly monitor: Monitor },
+  daemon: Daemon,
+  options: DaemonOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const { log } = context;
+  const tls = options.tls && (await mutualTls(options.tls));
+  const { allowedHosts, socketGroup } = options;
+  let markStarted = (): void => undefined;
+  const started = new Promise<void>((resolve) => (markStarted = resolve));
+  // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
+  // cluster.
+  const api = await ApiServer.open(
+    { ...context, node: daemon, started, allowedHosts, socketGroup },
+    options.hosts,
+    tls,
+  );
+  try {
+    await daemon.resume();
+    markStarted();
+    log.info("ready", { path: options.hosts.join(", ") });
+    await notifyReady(log);
+    await untilAborted(signal);
+    log.info("stopping");
+  } finally {
+    await api.close();
   }
 }
 

@@ -10,7 +10,7 @@ const AFTER_INIT = [
   "servce ls",
   "run -d nginx",
   "exec -it web sh",
-  "events --since 1h",
+  "events --until yesterday",
   "rm -f web",
   "service restart web",
   "ps",

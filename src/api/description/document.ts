@@ -2,6 +2,7 @@ import { NEWEST } from "../http/api-version.ts";
 import type { JsonSchema } from "../json/codec/schema.ts";
 import { BACKUP_OPERATIONS } from "./backup-operations.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
+import { MONITORING_OPERATIONS } from "./monitoring-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
 import {
   TEXT,
@@ -16,6 +17,7 @@ export const OPERATIONS: Operations = {
   ...CLUSTER_OPERATIONS,
   ...OBJECT_OPERATIONS,
   ...BACKUP_OPERATIONS,
+  ...MONITORING_OPERATIONS,
 };
 
 type Json = Readonly<Record<string, unknown>>;

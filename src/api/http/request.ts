@@ -29,6 +29,8 @@ export type ApiResponse =
   | {
       readonly kind: "text";
       readonly text: string;
+      readonly status?: number;
+      readonly contentType?: string;
       readonly headers: Readonly<Record<string, string>>;
     }
   /** Stream of newline-delimited JSON. */

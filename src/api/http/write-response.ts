@@ -14,6 +14,7 @@ const VERSION_HEADERS: Readonly<Record<string, string>> = {
   Server: `Skein/${SKEIN_VERSION} (linux)`,
 };
 
+const TEXT_TYPE = "text/plain; charset=utf-8";
 const JSON_TYPE = "application/json";
 /** Long lists yield to the event loop after each chunk of this size. */
 const CHUNK_CHARS = 2 ** 17;
@@ -40,7 +41,7 @@ export async function writeResponse(
       return;
     case "text":
       for (const [name, value] of Object.entries(result.headers)) response.setHeader(name, value);
-      writeText(response, 200, result.text, "text/plain; charset=utf-8");
+      writeText(response, result.status ?? 200, result.text, result.contentType ?? TEXT_TYPE);
       return;
     case "lines":
       await writeStream(response, JSON_TYPE, result.objects, signal, jsonLine);

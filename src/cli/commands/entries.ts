@@ -68,6 +68,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./explain.ts")).explain,
   },
   {
+    name: "events",
+    summary: "Follow changes of tasks, services and nodes",
+    heading: RUN,
+    load: async () => (await import("./operations/events.ts")).events,
+  },
+  {
     name: "secret",
     summary: "Manage passwords and keys for services",
     heading: RUN,
@@ -126,6 +132,12 @@ export const ENTRIES: readonly Entry[] = [
     summary: "Print the client and daemon versions",
     heading: OTHER,
     load: async () => (await import("./version.ts")).version,
+  },
+  {
+    name: "support",
+    summary: "Collect diagnostics for a bug report",
+    heading: OTHER,
+    load: async () => (await import("./operations/support.ts")).support,
   },
   {
     name: "completion",

@@ -74,6 +74,10 @@ export class AddressAllocator {
     return this.#pools.get(networkId)?.freeCount ?? 0;
   }
 
+  scarcestFreeCount(networkId: string): number {
+    return this.#pools.get(networkId)?.scarcestFreeCount ?? 0;
+  }
+
   /** Networks on which the node's tasks have addresses. */
   networksUsedOn(nodeId: string): ReadonlySet<string> {
     return this.#nodeNetworks.networksOf(nodeId);

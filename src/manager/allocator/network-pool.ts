@@ -25,6 +25,15 @@ export class NetworkPool {
     return this.#bitmaps.reduce((sum, { freeCount }) => sum + freeCount, 0);
   }
 
+  /** Free addresses of the IP family that runs out first. A task needs one of each. */
+  get scarcestFreeCount(): number {
+    const free = new Map<boolean, number>();
+    for (const { isIpv4, freeCount } of this.#bitmaps) {
+      free.set(isIpv4, (free.get(isIpv4) ?? 0) + freeCount);
+    }
+    return free.size === 0 ? 0 : Math.min(...free.values());
+  }
+
   /**
    * Allocates one address per IP family, in CIDR notation, leaving `reserveCount` addresses free.
    * Errors are shown to users.

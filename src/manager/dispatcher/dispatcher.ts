@@ -17,6 +17,7 @@ import { assignmentMessages, sessionMessages, taskLists } from "./streams.ts";
 export interface Dispatcher {
   /** Calls fail with `unavailable` unless `run` is active. */
   readonly routes: readonly Route[];
+  sessionCount?(): number;
   /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -34,6 +35,7 @@ export function createDispatcher(
   };
   return {
     routes: sessionRoutes(deps, options, current),
+    sessionCount: () => leading?.sessionCount ?? 0,
     run: async (signal) => {
       leading = new LeadingDispatcher(deps, options);
       try {

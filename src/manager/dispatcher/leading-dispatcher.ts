@@ -79,6 +79,10 @@ export class LeadingDispatcher {
     return this.#clusterUpdates;
   }
 
+  get sessionCount(): number {
+    return this.#sessions.size;
+  }
+
   /** Runs until `signal` aborts, then ends all sessions. */
   async run(signal: AbortSignal): Promise<void> {
     const { store, stops } = this.#deps;

@@ -88,6 +88,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
   ];
   // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
   const { allocator, stop } = watchAddresses(leaderDeps.store);
+  leaderDeps.onAllocator?.(allocator);
   const deps: LoopDeps = { ...leaderDeps, allocator };
   const supervise = (name: string, run: (loopDeps: LoopDeps) => Promise<void>): Promise<void> =>
     keepRunning(name, run, deps, signal);
@@ -105,6 +106,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     running.push(supervise("scheduling", (loopDeps) => runScheduling(loopDeps, signal)));
     await Promise.all(running);
   } finally {
+    leaderDeps.onAllocator?.(undefined);
     stop();
   }
 }

@@ -9,6 +9,8 @@ export interface LeaderDeps {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
+  /** Called with the allocator when the loops start, and with undefined when they end. */
+  readonly onAllocator?: (allocator: AddressAllocator | undefined) => void;
 }
 
 export interface LoopDeps extends LeaderDeps {

@@ -3,6 +3,7 @@ import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { newRaftId, type Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
+import type { Metrics, TIMINGS } from "../../system/metrics.ts";
 import type { Action } from "../store/action.ts";
 import { StoreState } from "../store/store-state.ts";
 import type { Change, Commit, ReadTx, Store, UpdateOptions, WriteTx } from "../store/store.ts";
@@ -38,6 +39,7 @@ export class ReplicatedStore implements Store {
   readonly #clock: Clock;
   readonly #entropy: Entropy;
   readonly #log: Log;
+  readonly #metrics: Metrics | undefined;
   readonly #state = new StoreState();
   readonly #listeners = new Set<(commit: Commit) => void>();
   #appliedIndex = 0;
@@ -45,7 +47,13 @@ export class ReplicatedStore implements Store {
   #waiting: QueuedTransaction[] = [];
   #draining: Promise<void> | undefined;
 
-  constructor(deps: { readonly clock: Clock; readonly entropy: Entropy; readonly log: Log }) {
+  constructor(deps: {
+    readonly clock: Clock;
+    readonly entropy: Entropy;
+    readonly log: Log;
+    readonly metrics?: Metrics | undefined;
+  }) {
+    this.#metrics = deps.metrics;
     this.#clock = deps.clock;
     this.#entropy = deps.entropy;
     this.#log = deps.log;
@@ -74,11 +82,15 @@ export class ReplicatedStore implements Store {
         reject(new OperationalError("resourceExhausted", text));
         return;
       }
+      const stopTimer = this.#startTimer("write");
       this.#waiting.push({
         divisible,
         run: (tx) => {
           const result = change(tx);
-          return () => resolve(result);
+          return () => {
+            stopTimer?.();
+            resolve(result);
+          };
         },
         reject,
       });
@@ -114,7 +126,19 @@ export class ReplicatedStore implements Store {
    * Called by Raft. Captures the current state and `membership`, and encodes them lazily in chunks.
    */
   snapshot(membership: RaftMembership): Iterable<Uint8Array> {
-    return encodeSnapshot(this.#state.toSnapshot(), membership);
+    return this.#timeSnapshot(encodeSnapshot(this.#state.toSnapshot(), membership));
+  }
+
+  *#timeSnapshot(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+    const stopTimer = this.#startTimer("snapshot");
+    yield* chunks;
+    stopTimer?.();
+  }
+
+  #startTimer(timing: keyof typeof TIMINGS): (() => void) | undefined {
+    if (!this.#metrics) return undefined;
+    const startMs = this.#clock.monotonicMs();
+    return () => this.#metrics?.observe(timing, this.#clock.monotonicMs() - startMs);
   }
 
   /**
@@ -160,11 +184,13 @@ export class ReplicatedStore implements Store {
         for (const waiting of refused) waiting.reject(catchingUp());
         continue;
       }
+      const stopTimer = this.#startTimer("batch");
       const stamp = { version: this.#appliedIndex, at: timestampOf(this.#clock.wallMs()) };
       const group = new GroupCommit(this.#state.beginBatch(), stamp);
       const count = group.runAll(this.#waiting);
       this.#waiting = this.#waiting.slice(count);
       await this.#propose(group);
+      stopTimer?.();
     }
     this.#draining = undefined;
   }
@@ -206,7 +232,9 @@ export class ReplicatedStore implements Store {
     }
     const { proposer, signal } = this.#raft;
     const entry = new LocalEntry(actions, base);
+    const stopTimer = this.#startTimer("proposal");
     const index = await proposer.propose(joinEntry(newRaftId(this.#entropy), data), entry, signal);
+    stopTimer?.();
     if (entry.refusal !== undefined) {
       throw new OperationalError("aborted", "The store changed during the transaction; try again", {
         cause: entry.refusal,

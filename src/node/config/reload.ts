@@ -5,7 +5,7 @@ import type { DaemonOptions } from "../daemon-options.ts";
 import { checkConfiguration } from "./check-config.ts";
 import type { Configuration } from "./configuration.ts";
 
-const RELOADABLE = ["log-level", "log-format"];
+const RELOADABLE = ["log-level", "log-format", "label", "metrics-addr"];
 
 /** Reloads the configuration on SIGHUP. An invalid file changes nothing. */
 export class ConfigReloader {

@@ -9,9 +9,12 @@ import type { RpcListener } from "../../rpc/rpc-transport.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Wake } from "../../system/async/wake.ts";
+import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
 import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import { runEngineGossip } from "../engine/engine-gossip.ts";
+import { RaftMetrics } from "../monitor/raft-metrics.ts";
+import { StoreMetrics } from "../monitor/store-metrics.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { followAutolock } from "./autolock.ts";
 import { followCompactionSettings } from "./compaction-settings.ts";
@@ -168,6 +171,8 @@ export class Manager {
   readonly #link: LeaderLink;
   readonly #services: ManagerServices;
   readonly #demotions: Demotions;
+  readonly #raftMetrics = new RaftMetrics();
+  readonly #storeMetrics: StoreMetrics;
   /** True until a forced cluster has demoted the former managers in the store. */
   #mustDemoteOthers: boolean;
 
@@ -178,6 +183,7 @@ export class Manager {
     this.#link = new LeaderLink(raft, dialer, clock);
     this.#services = new ManagerServices(deps, this.#link);
     this.#demotions = new Demotions({ store, clock, isLeader: () => raft.leading });
+    this.#storeMetrics = new StoreMetrics(store);
     this.routes = this.#services.routes;
   }
 
@@ -252,6 +258,19 @@ export class Manager {
     return this.#deps.raft.status();
   }
 
+  /** Resolves once this manager has applied every entry that was committed before the call. */
+  async untilApplied(signal: AbortSignal): Promise<void> {
+    await this.#deps.raft.readIndex(signal);
+  }
+
+  collectMetrics(): readonly MetricFamily[] {
+    return [
+      ...this.#raftMetrics.collect(this.status()),
+      ...this.#storeMetrics.collect(),
+      gauge("skein_dispatcher_sessions", "Open agent sessions.", this.#services.sessionCount),
+    ];
+  }
+
   /** Runs until `parent` aborts, this member is removed or its cluster is replaced. */
   async run(parent: AbortSignal): Promise<RunOutcome> {
     const { raft, store, clusterId, limits = {}, onRevoked, onStatusChange } = this.#deps;
@@ -262,6 +281,8 @@ export class Manager {
       followCompactionSettings(store, clusterId, raft, limits),
       this.#demotions.watch(onRevoked),
       raft.observe(({ leaderId }) => this.#services.outage.observe(leaderId)),
+      raft.observe((status) => this.#raftMetrics.observe(status)),
+      ...(this.#deps.metrics ? [this.#storeMetrics.watch(this.#deps.metrics)] : []),
       ...(onStatusChange ? [raft.observe(onStatusChange), store.onCommit(onStatusChange)] : []),
     ];
     const leadership = {
@@ -304,7 +325,11 @@ export class Manager {
     this.#deps.onStatusChange?.();
     await runConcurrently(leaderSignal, [
       ...this.#services.leaderLoops(),
-      (signal) => runLeader(this.#deps, signal),
+      (signal) =>
+        runLeader(
+          { ...this.#deps, onAllocator: (each) => (this.#storeMetrics.allocator = each) },
+          signal,
+        ),
     ]);
   }
 

@@ -101,6 +101,10 @@ export class ManagerServices {
     this.agentChannel = localChannel(this.routes, self);
   }
 
+  get sessionCount(): number {
+    return this.#dispatcher.sessionCount?.() ?? 0;
+  }
+
   /** Returns the service loops that run only on the leader, in start order. */
   leaderLoops(): readonly ((signal: AbortSignal) => Promise<void>)[] {
     return [

@@ -1,5 +1,6 @@
 import { pino, type Logger } from "pino";
 import { OperationalError, messageOf } from "../../base/errors.ts";
+import { RingBuffer } from "../../base/object/ring-buffer.ts";
 import type { Log, LogFields } from "../log.ts";
 import { LogWriter } from "./log-writer.ts";
 
@@ -17,6 +18,8 @@ export type LogFormat = "json" | "text";
 export interface RootLog extends Log {
   /** Also applies to all existing children. */
   configure(options: Pick<LogOptions, "level" | "format">): void;
+  /** Returns the latest lines as JSON, oldest first. */
+  recentLines(): readonly string[];
 }
 
 export interface LogOptions {
@@ -27,6 +30,10 @@ export interface LogOptions {
   readonly descriptor?: number;
 }
 
+/** Limits of the lines kept in memory for support dumps. Longer lines are not kept. */
+const RECENT_LINES = 2000;
+const MAX_RECENT_CHARS = 8192;
+
 const STANDARD_ERROR = 2;
 let standardError: LogWriter | undefined;
 
@@ -34,8 +41,12 @@ let standardError: LogWriter | undefined;
 export function realLog({ descriptor = STANDARD_ERROR, ...initial }: LogOptions): RootLog {
   let settings = initial;
   const writer = writerOf(descriptor);
+  const recent = new RingBuffer<string>(RECENT_LINES);
   const destination = {
-    write: (line: string) => writer.write(settings.format === "text" ? textLine(line) : line),
+    write: (line: string) => {
+      if (line.length <= MAX_RECENT_CHARS) recent.add(line);
+      writer.write(settings.format === "text" ? textLine(line) : line);
+    },
   };
   const logger = pino(
     {
@@ -53,6 +64,7 @@ export function realLog({ descriptor = STANDARD_ERROR, ...initial }: LogOptions)
   const rank = (level: string): number => logger.levels.values[level] ?? Infinity;
   return {
     ...wrap(logger, (level) => rank(level) >= rank(settings.level)),
+    recentLines: () => recent.list(),
     configure: (next) => void (settings = next),
   };
 }

@@ -11,7 +11,6 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
     `${DOCKER} \\`,
     "  exec -it SERVICE.SLOT.ID sh",
   ],
-  ["events", "To follow events, use Docker's client", `${DOCKER} events`],
   ["rm remove delete", "To remove a service", "skein service rm SERVICE"],
   ["run create", "To run a service", "skein service create --name NAME IMAGE"],
   ["stop kill", "To stop the tasks of a service", "skein service scale SERVICE=0"],

@@ -1,4 +1,5 @@
 import { NodeSpec_Availability, type Task } from "../../../model/generated/types.ts";
+import { createdBecause } from "../../../model/labels/task-cause.ts";
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { availabilityOf, isDown } from "../node-fitness.ts";
@@ -31,4 +32,9 @@ export function replacementCause(
   const count = countRestarts(task, slotTasks) + 1;
   const maxAttempts = task.spec?.restart?.maxAttempts ?? 0;
   return `${summary}: restart ${count}${maxAttempts > 0 ? ` of ${maxAttempts}` : ""}`;
+}
+
+/** True if `replacementCause` recorded that the task's predecessor ended, as opposed to moved. */
+export function isRestart(task: Task): boolean {
+  return /^task \S+ ended/.test(createdBecause(task) ?? "");
 }

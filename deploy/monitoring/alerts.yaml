@@ -1,0 +1,94 @@
+# Prometheus alert rules. They assume the job name "skein" and node certificates of 90 days.
+groups:
+  - name: skein
+    rules:
+      - alert: SkeinDaemonDown
+        expr: up{job="skein"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. Check systemctl status skeind."
+      - alert: SkeinNodeFailed
+        expr: skein_node_state{state=~"error|locked"} == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is in state {{ $labels.state }}. Run skein info there."
+      - alert: SkeinNoLeader
+        expr: skein_raft_has_leader == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader. Check the other managers."
+      - alert: SkeinFrequentElections
+        expr: increase(skein_raft_elections_total[15m]) > 4
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} sees frequent elections. Check the managers' load and network."
+      - alert: SkeinManagerUnreachable
+        expr: skein_raft_member_reachable == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The leader cannot reach manager {{ $labels.node_id }}."
+      - alert: SkeinManagerLagging
+        expr: skein_raft_member_lag_entries > 1000
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Manager {{ $labels.node_id }} is {{ $value }} entries behind."
+      - alert: SkeinSlowCommits
+        expr: histogram_quantile(0.99, rate(swarm_raft_transaction_latency_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Commits are slow. Check the managers' disks."
+      - alert: SkeinEventLoopStalls
+        expr: histogram_quantile(0.99, rate(skein_event_loop_delay_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} stalls. Check its CPU load and swap."
+      - alert: SkeinNodesDown
+        expr: swarm_manager_nodes{state="down"} > 0 and on (instance) swarm_manager_leader == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} nodes are down. Run skein node ls."
+      - alert: SkeinEngineDown
+        expr: skein_engine_up == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The engine of {{ $labels.instance }} does not answer."
+      - alert: SkeinTasksPending
+        expr: skein_pending_tasks > 0 and on (instance) swarm_manager_leader == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} tasks are pending ({{ $labels.reason }}). Run skein explain SERVICE."
+      - alert: SkeinServiceRestarting
+        expr: sum by (job, service) (increase(skein_service_restarts_total[15m])) > 5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Tasks keep restarting. Run skein explain {{ $labels.service }}."
+      - alert: SkeinNetworkAlmostFull
+        expr: skein_network_free_addresses < 10
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Network {{ $labels.network }} has {{ $value }} free addresses."
+      - alert: SkeinCertificateExpiring
+        expr: skein_certificate_expiry_days{certificate="node"} < 7
+        for: 1h
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has not renewed its certificate. Check its log."
+      - alert: SkeinRootExpiring
+        expr: skein_certificate_expiry_days{certificate="root"} < 400 and on (instance) swarm_manager_leader == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The root certificate expires soon. Run skein swarm ca --rotate."

@@ -1,0 +1,44 @@
+import { X509Certificate } from "node:crypto";
+import { SKEIN_VERSION } from "../../base/version.ts";
+import { gauge, type MetricFamily } from "../../system/metrics.ts";
+import type { Daemon } from "../daemon.ts";
+import type { Member } from "../membership/member.ts";
+
+const DAY_MS = 86_400_000;
+const STATES = ["inactive", "pending", "active", "error", "locked"] as const;
+
+/** Reads only local state, so it also works without a quorum. */
+export function nodeMetrics(daemon: Daemon, nowMs: number): readonly MetricFamily[] {
+  const { member } = daemon;
+  const manager = member?.manager;
+  const { localState } = daemon.status();
+  return [
+    gauge("skein_build_info", "Version of the daemon.", [[{ version: SKEIN_VERSION }, 1]]),
+    gauge(
+      "skein_node_state",
+      "1 for the current membership state.",
+      STATES.map((state) => [{ state }, Number(state === localState)]),
+    ),
+    gauge("swarm_node_manager", "1 if this node runs a manager.", manager !== undefined),
+    gauge("swarm_manager_leader", "1 on the leader.", manager?.status().leading === true),
+    ...(member ? memberMetrics(member, nowMs) : []),
+    ...(manager?.collectMetrics() ?? []),
+  ];
+}
+
+function memberMetrics(member: Member, nowMs: number): readonly MetricFamily[] {
+  const { state, facts, credentials } = member;
+  // `Certificates.inspectRoot` would reject a root that expires soon.
+  const rootExpiryMs = Date.parse(new X509Certificate(credentials.root).validTo);
+  return [
+    gauge("swarm_node_info", "Identity of this node.", [
+      [{ swarm_id: state.clusterId, node_id: state.nodeId }, 1],
+    ]),
+    gauge("skein_agent_session_open", "1 if the agent has a session.", member.hasSession),
+    gauge("skein_engine_up", "1 if the engine answers.", !member.isEngineMissing),
+    gauge("skein_certificate_expiry_days", "Days until a certificate expires.", [
+      [{ certificate: "node" }, (facts.notAfterMs - nowMs) / DAY_MS],
+      [{ certificate: "root" }, (rootExpiryMs - nowMs) / DAY_MS],
+    ]),
+  ];
+}

@@ -1,0 +1,108 @@
+import type { AddressAllocator } from "../../manager/allocator/address-allocator.ts";
+import { isRestart } from "../../manager/orchestrator/explain/cause.ts";
+import { stateOf } from "../../manager/orchestrator/task-order.ts";
+import type { ChangeOf, ReadTx, Store } from "../../manager/store/store.ts";
+import { NodeStatus_State, TaskState } from "../../model/generated/types.ts";
+import { taskStateName } from "../../model/task/task-state.ts";
+import { timestampMs } from "../../model/time.ts";
+import {
+  counter,
+  gauge,
+  type MetricFamily,
+  type Metrics,
+  type Sample,
+} from "../../system/metrics.ts";
+import { TaskCounts } from "./task-counts.ts";
+
+/** Limit of series per metric with a service or network label. The most alarming are kept. */
+const MAX_SERIES = 1000;
+
+/** Metrics of the cluster's objects. Source of the `swarm_` names: swarmkit manager/metrics. */
+export class StoreMetrics {
+  /** Set while this manager leads. Only then are events counted, which excludes log replay. */
+  allocator: AddressAllocator | undefined;
+  readonly #store: Store;
+  readonly #tasks = new TaskCounts();
+  readonly #restarts = new Map<string, number>();
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  /** Call once. Returns a function that unsubscribes. */
+  watch(metrics: Metrics): () => void {
+    for (const task of this.#store.view((tx) => tx.tasks.all())) this.#tasks.add(task, 1);
+    return this.#store.onCommit(({ changes }) => {
+      for (const change of changes) {
+        const { kind, action, object } = change;
+        if (kind === "service" && action === "remove") this.#restarts.delete(object.id);
+        if (change.kind !== "task") continue;
+        if (change.action === "update") this.#tasks.add(change.previous, -1);
+        this.#tasks.add(change.object, action === "remove" ? -1 : 1);
+        if (this.allocator) this.#recordEvent(change, metrics);
+      }
+    });
+  }
+
+  collect(): readonly MetricFamily[] {
+    const { byState, pendingByReason } = this.#tasks;
+    const tasks = [...byState].map(([state, count]): Sample => [
+      { state: taskStateName(state) },
+      count,
+    ]);
+    const pending = [...pendingByReason].map(([reason, count]): Sample => [{ reason }, count]);
+    return this.#store.view((tx) => [
+      gauge("swarm_manager_nodes", "Nodes by state.", nodesByState(tx)),
+      gauge("swarm_manager_tasks_total", "Tasks by state, including ended ones.", tasks),
+      ...(["services", "networks", "secrets", "configs"] as const).map((table) =>
+        gauge(`swarm_manager_${table}_total`, `Number of ${table}.`, tx[table].size),
+      ),
+      gauge("skein_pending_tasks", "Tasks that wait for a node or an address.", pending),
+      ...(this.allocator ? this.#collectAsLeader(tx, this.allocator) : []),
+    ]);
+  }
+
+  #collectAsLeader(tx: ReadTx, allocator: AddressAllocator): readonly MetricFamily[] {
+    const restarts = tx.services
+      .all()
+      .map(({ id, spec }): Sample => [
+        { service: spec?.annotations?.name ?? id },
+        this.#restarts.get(id) ?? 0,
+      ])
+      .sort((a, b) => b[1] - a[1])
+      .slice(0, MAX_SERIES);
+    const free = tx.networks
+      .all()
+      .filter(({ id }) => allocator.has(id))
+      .map(({ id, spec }): Sample => [
+        { network: spec?.annotations?.name ?? id },
+        allocator.scarcestFreeCount(id),
+      ])
+      .sort((a, b) => a[1] - b[1])
+      .slice(0, MAX_SERIES);
+    return [
+      counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),
+      gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),
+    ];
+  }
+
+  #recordEvent(change: ChangeOf<"task">, metrics: Metrics): void {
+    const { serviceId, meta } = change.object;
+    if (change.action === "create" && isRestart(change.object)) {
+      this.#restarts.set(serviceId, (this.#restarts.get(serviceId) ?? 0) + 1);
+    }
+    const state = stateOf(change.object);
+    if (change.action !== "update" || stateOf(change.previous) === state) return;
+    const ageMs = timestampMs(meta?.updatedAt) - timestampMs(meta?.createdAt);
+    if (state === TaskState.ASSIGNED) metrics.observe("placement", ageMs);
+    if (state === TaskState.RUNNING) metrics.observe("taskStart", ageMs);
+  }
+}
+
+function nodesByState(tx: ReadTx): readonly Sample[] {
+  const states = tx.nodes.all().map(({ status }) => status?.state ?? NodeStatus_State.UNKNOWN);
+  return Object.entries(NodeStatus_State).map(([name, state]) => [
+    { state: name.toLowerCase() },
+    states.filter((each) => each === state).length,
+  ]);
+}
