@@ -1,6 +1,7 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
 import type { Log } from "../../system/log.ts";
+import { onHangup } from "../../system/real/runtime.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import { checkConfiguration } from "./check-config.ts";
 import type { Configuration } from "./configuration.ts";
@@ -28,14 +29,13 @@ export class ConfigReloader {
   /** `apply` must adopt all reloadable options, or throw and adopt none. */
   listen(apply: (options: DaemonOptions) => Promise<void>, signal: AbortSignal): void {
     const reloads = new SerialQueue();
-    process.on("SIGHUP", () => {
-      if (signal.aborted) return;
+    onHangup(() => {
       reloads
         .run(() => this.#reload(apply))
         .catch((error: unknown) => {
           this.#log.error("reload failed, keeping the previous configuration", { error });
         });
-    });
+    }, signal);
   }
 
   async #reload(apply: (options: DaemonOptions) => Promise<void>): Promise<void> {

@@ -9,6 +9,7 @@ import { SKEIN_VERSION } from "../../base/version.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { RootLog } from "../../system/real/log.ts";
+import { NODE_VERSION } from "../../system/real/runtime.ts";
 import { outputOf, realPrograms } from "../../worker/network/kernel/programs.ts";
 import type { Daemon } from "../daemon.ts";
 import type { Manager } from "../manager/manager.ts";
@@ -56,7 +57,7 @@ export async function supportDump(
   const files: Files = {
     "versions.json": async () => ({
       skein: SKEIN_VERSION,
-      node: process.version,
+      node: NODE_VERSION,
       host: daemon.host(),
       engine: await daemon.askEngine("/version", signal),
     }),
