@@ -5,6 +5,7 @@ import { SimCluster } from "../sim/cluster.ts";
 import type { SimMachine } from "../sim/machine.ts";
 import { ALL_FAULTS, drawClimate, runFaults, type FaultKind } from "../sim/faults.ts";
 import { guideStranded } from "../sim/stranded.ts";
+import { countCoverage } from "../simulation/coverage.ts";
 import type { SimRun } from "../simulation/run.ts";
 import { GLOBAL, MIXED, type Workload } from "../simulation/workloads.ts";
 
@@ -41,6 +42,7 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
   const { sim, operator } = cluster;
   const finalCheck = options.watch?.(cluster);
   const faultMix = drawClimate(sim.fork("climate"), faults);
+  countCoverage(sim, run);
   run.kinds = faultMix.kinds;
 
   const faultPhase = new AbortController();

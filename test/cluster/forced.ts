@@ -16,6 +16,7 @@ import { ControlService } from "../../src/wire/generated/services.ts";
 import { SimCluster } from "../sim/cluster.ts";
 import type { SimMachine } from "../sim/machine.ts";
 import { guideStranded } from "../sim/stranded.ts";
+import { countCoverage } from "../simulation/coverage.ts";
 import type { SimRun } from "../simulation/run.ts";
 
 const ELECTION_MS = 10_000;
@@ -36,6 +37,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   await cluster.converge(20_000);
   const managers = cluster.machines.filter(({ name }) => name.startsWith("m"));
   const forcing = prng.shuffle(managers).slice(0, prng.between(1, 2));
+  countCoverage(sim, run);
   run.kinds = forcing.map(({ name }) => `force ${name}`);
 
   const { links } = network;

@@ -6,7 +6,7 @@ import { NodeSim } from "./support/node-sim.ts";
 test.serial(
   "raft: acknowledged writes survive faults, and members converge afterwards",
   async (t) => {
-    await forSeeds(t, 12, async (seed) => {
+    await forSeeds(t, 50, async (seed) => {
       await new NodeSim(seed).run(new SimRun({ seed }));
     });
   },

@@ -80,8 +80,7 @@ export class Endpoint {
   }
 
   send(frame: Frame): void {
-    if (!this.#open) return;
-    this.#transmit(frame);
+    if (this.#open && this.process.step("a send")) this.#transmit(frame);
   }
 
   /** Closes this end and sends a reset to the peer. */

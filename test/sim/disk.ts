@@ -1,17 +1,15 @@
 import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
-import { FailStop } from "../../src/system/storage/fail-stop.ts";
 import {
   StorageFailure,
   type Storage,
   type StorageChange,
-  type StorageRange,
 } from "../../src/system/storage/storage.ts";
-import { SerialQueue } from "../../src/system/async/serial-queue.ts";
-import { LevelFiles, select } from "./level-files.ts";
+import { LevelFiles } from "./level-files.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
+import { SimStorage, type Kind } from "./storage.ts";
 
 export interface DiskOptions {
   /** Maximum duration of a read or an unsynced write. */
@@ -32,8 +30,6 @@ const MAX_COMPACTION_MS = 200;
 
 export const CALM_DISK: DiskOptions = { accessMs: 0.2, syncMs: 2, stallProbability: 0 };
 
-type Kind = "database" | "files";
-
 interface Write {
   readonly kind: Kind;
   readonly changes: readonly StorageChange[];
@@ -47,7 +43,7 @@ type Contents = ReadonlyMap<string, Uint8Array>;
  * A LevelDB database on a simulated disk. It outlives processes: pass the same disk to the next
  * incarnation. The durability of a write depends on its state:
  *
- *   in flight   survives a crash or a power loss entirely or not at all
+ *   in flight   survives a crash entirely or not at all; a power loss can tear it
  *   unsynced    survives a process crash; see `LevelFiles` for a power loss
  *   synced      always survives, along with earlier writes to the same log file only
  */
@@ -56,6 +52,7 @@ export class SimDisk {
   options: DiskOptions;
   readonly #sim: Simulation;
   readonly #prng: Prng;
+  readonly #sectorPrng: Prng;
   readonly #files = new LevelFiles();
   #submitted: Write[] = [];
   #failure: StorageFailure | undefined;
@@ -67,6 +64,9 @@ export class SimDisk {
   #owner: SimProcess | undefined;
   /** Completion time of the last submitted write. Writes complete in order. */
   #writesDoneAtMs = 0;
+  #answerDelayMs = 0;
+  /** Time of the last answer to a read or write. */
+  #busyUntilMs = 0;
   readonly #damaged = new Set<string>();
 
   constructor(sim: Simulation, name: string, options: DiskOptions = CALM_DISK) {
@@ -74,6 +74,7 @@ export class SimDisk {
     this.name = name;
     this.options = options;
     this.#prng = sim.fork(`disk ${name}`);
+    this.#sectorPrng = sim.fork(`sectors ${name}`);
   }
 
   /**
@@ -122,6 +123,11 @@ export class SimDisk {
     return this.#submitted.length > 0;
   }
 
+  /** True while any read or write is unanswered. */
+  get isBusy(): boolean {
+    return this.isWriting || this.#sim.nowMs <= this.#busyUntilMs;
+  }
+
   /** True once any operation has failed. */
   get hasFailed(): boolean {
     return this.#hasFailed;
@@ -142,7 +148,20 @@ export class SimDisk {
   /** Simulates a power loss. Kill the owning process first. */
   losePower(): void {
     assert(this.#owner?.isAlive !== true, `Kill ${this.#owner?.name} before its power`);
-    this.#sim.note(`disk ${this.name}: ${this.#files.losePower(this.#prng)} unsynced survive`);
+    const survivors = this.#files.losePower(this.#prng, this.#sectorPrng, ({ spansBlocks }) =>
+      this.#sim.note(`torn write: ${spansBlocks ? "several blocks" : "one block"}`),
+    );
+    this.#sim.note(`disk ${this.name}: ${survivors} unsynced survive`);
+  }
+
+  /** Writes that are submitted within the next `ms` start only after that time. */
+  hang(ms: number): void {
+    this.#writesDoneAtMs = Math.max(this.#writesDoneAtMs, this.#sim.nowMs + ms);
+  }
+
+  /** The next write takes effect on time, but its caller is notified `ms` later. */
+  delayNextAnswer(ms: number): void {
+    this.#answerDelayMs = ms;
   }
 
   /** Every operation fails until `repair`. */
@@ -194,6 +213,7 @@ export class SimDisk {
   /** Internal: called by SimStorage. */
   write(write: Write): Promise<void> {
     const { changes, sync, process } = write;
+    if (!process.step("a write")) return deferred().promise;
     const durationMs = this.#durationMs(sync ? this.options.syncMs : this.options.accessMs);
     this.#writesDoneAtMs = Math.max(this.#writesDoneAtMs, this.#sim.nowMs) + durationMs;
     this.#submitted.push(write);
@@ -207,9 +227,17 @@ export class SimDisk {
       this.#hasFailed ||= failure !== undefined;
       if (failure === undefined) this.#applyWrite(write);
       else if (failure !== this.#compactionFailure) this.#fail(write);
-      process.post(() => (failure === undefined ? resolve() : reject(failure)));
+      this.#answer(() => process.post(() => (failure === undefined ? resolve() : reject(failure))));
     });
     return promise;
+  }
+
+  #answer(notify: () => void): void {
+    const delayMs = this.#answerDelayMs;
+    this.#answerDelayMs = 0;
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, this.#sim.nowMs + delayMs);
+    if (delayMs > 0) this.#sim.schedule(delayMs, notify);
+    else notify();
   }
 
   damagedKeys(): ReadonlySet<string> {
@@ -253,6 +281,7 @@ export class SimDisk {
   }
 
   #perform<T>(process: SimProcess, atMs: number, work: () => T): Promise<T> {
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, atMs);
     return new Promise((resolve) => {
       this.#sim.schedule(atMs - this.#sim.nowMs, () => process.post(() => resolve(attempt(work))));
     });
@@ -280,85 +309,6 @@ export class SimDisk {
   #store(key: string, value: Uint8Array): void {
     this.#files.edit((contents) => contents.set(key, value));
   }
-}
-
-/** A disk opened by one process. */
-class SimStorage implements Storage {
-  readonly #disk: SimDisk;
-  readonly #kind: Kind;
-  readonly #process: SimProcess;
-  readonly #release: () => void;
-  /** Serializes writes, like `openLevelStorage`. */
-  readonly #writes = new SerialQueue();
-  readonly #failStop = new FailStop();
-  #closed = false;
-
-  constructor(disk: SimDisk, kind: Kind, process: SimProcess, release: () => void) {
-    this.#disk = disk;
-    this.#kind = kind;
-    this.#process = process;
-    this.#release = release;
-  }
-
-  async get(key: string): Promise<Uint8Array | undefined> {
-    this.#checkOpen();
-    return this.#disk.read(this.#process, (contents) => {
-      this.#checkDamage(key);
-      const value = contents.get(key);
-      return value === undefined ? undefined : Uint8Array.from(value);
-    });
-  }
-
-  async batch(
-    changes: readonly StorageChange[],
-    options: { readonly sync: boolean },
-  ): Promise<void> {
-    this.#checkOpen();
-    const write = {
-      changes: changes.map(copyOf),
-      sync: options.sync,
-      kind: this.#kind,
-      process: this.#process,
-    };
-    const work = (): Promise<void> => this.#disk.write(write);
-    await this.#writes.run(() => (this.#kind === "files" ? work() : this.#failStop.write(work)));
-  }
-
-  async *range(range: StorageRange): AsyncIterable<readonly [string, Uint8Array]> {
-    this.#checkOpen();
-    // Reads from a snapshot, like a LevelDB iterator.
-    const found = await this.#disk.read(this.#process, (contents) => select(contents, range));
-    for (const [key, value] of found) {
-      this.#checkDamage(key);
-      yield [key, Uint8Array.from(value)];
-    }
-  }
-
-  /** The simulated disk exposes no overwritten data, so there is nothing to purge. */
-  async purge(): Promise<void> {
-    this.#checkOpen();
-  }
-
-  async close(): Promise<void> {
-    if (this.#closed) return;
-    this.#closed = true;
-    await this.#writes.idle();
-    this.#release();
-  }
-
-  #checkOpen(): void {
-    if (this.#closed) throw new OperationalError("unavailable", `${this.#disk.name} is closed`);
-  }
-
-  #checkDamage(key: string): void {
-    if (!this.#disk.damagedKeys().has(key)) return;
-    throw new OperationalError("dataLoss", `Disk ${this.#disk.name}: checksum mismatch at ${key}`);
-  }
-}
-
-/** The caller may reuse its buffer as soon as the call returns. */
-function copyOf(change: StorageChange): StorageChange {
-  return change.type === "put" ? { ...change, value: Uint8Array.from(change.value) } : change;
 }
 
 /** Turns an exception from `work` into a rejection. */

@@ -2,6 +2,7 @@ import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import type { StorageChange, StorageRange } from "../../src/system/storage/storage.ts";
+import { recoverTornLog, type TornLog } from "./log-image.ts";
 
 type Batch = readonly StorageChange[];
 
@@ -24,6 +25,8 @@ export class LevelFiles {
   #logs: LogFile[] = [newLog()];
   /** Contents as seen by the process that has the database open. */
   #visible = new Map<string, Uint8Array>();
+  /** Set if recovery took a torn write for corruption. */
+  #corruption: string | undefined;
 
   get visible(): ReadonlyMap<string, Uint8Array> {
     return this.#visible;
@@ -77,6 +80,7 @@ export class LevelFiles {
    * does.
    */
   open(syncs = true): void {
+    if (this.#corruption !== undefined) throw new OperationalError("dataLoss", this.#corruption);
     if (this.#logs.some(({ hasLostBatches }) => hasLostBatches)) {
       throw new OperationalError("dataLoss", "Sound records follow a truncated one");
     }
@@ -87,13 +91,24 @@ export class LevelFiles {
     this.#logs = [newLog()];
   }
 
-  /** Drops a random suffix of each log's unsynced batches. */
-  losePower(prng: Prng): string {
+  /**
+   * Drops a random suffix of each log's unsynced batches. The first of them is written in part, and
+   * the daemon's recovery code decides which batches remain.
+   */
+  losePower(prng: Prng, sectorPrng = prng, onTorn?: (log: TornLog) => void): string {
     let [survivors, unsynced] = [0, 0];
     for (const log of this.#logs) {
       const count = log.batches.length - log.synced;
       const survivorCount = prng.below(count + 1);
-      log.batches.length = log.synced + survivorCount;
+      const complete = log.batches.slice(0, log.synced + survivorCount);
+      const partial = log.batches[complete.length];
+      if (partial) {
+        const torn = recoverTornLog(complete, partial, sectorPrng);
+        log.batches.length = torn.recovered;
+        if (torn.end.kind === "torn") onTorn?.(torn);
+        if (torn.end.kind === "damaged")
+          this.#corruption = `Recovery rejected a torn record: ${torn.end.problem}`;
+      }
       survivors += survivorCount;
       unsynced += count;
     }

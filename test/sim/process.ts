@@ -4,6 +4,9 @@ import { SimEntropy } from "./entropy.ts";
 import type { SimLog } from "./log.ts";
 import type { Simulation } from "./simulation.ts";
 
+/** An interaction of a process with its environment. */
+export type Step = "an event" | "a send" | "a write";
+
 /**
  * A simulated process. All its events (timers, messages, disk I/O) go through `post`, which defers
  * them while it is paused (SIGSTOP) and drops them once it is dead (SIGKILL).
@@ -17,6 +20,8 @@ export class SimProcess {
   readonly clock: SimClock;
   readonly entropy: SimEntropy;
   readonly log: SimLog;
+  /** May kill the process. Its current turn then runs to the end, but cannot send or write. */
+  beforeStep: ((step: Step) => void) | undefined;
   #state: "running" | "paused" | "dead" = "running";
   #deferred: (() => void)[] = [];
   #releasing = false;
@@ -38,6 +43,12 @@ export class SimProcess {
 
   get isPaused(): boolean {
     return this.#state === "paused";
+  }
+
+  /** Announces a step. Returns false if the process is dead, and the step must be dropped. */
+  step(step: Step): boolean {
+    if (this.isAlive) this.beforeStep?.(step);
+    return this.isAlive;
   }
 
   /** Runs `work` now, defers it if the process is paused, or drops it if the process is dead. */
@@ -99,7 +110,7 @@ export class SimProcess {
 
   #perform(work: () => void): void {
     try {
-      work();
+      if (this.step("an event")) work();
     } catch (error) {
       this.sim.fail(error);
     }

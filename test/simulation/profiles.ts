@@ -83,7 +83,8 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "raft-only",
-    about: "one to seven raft nodes with membership changes and leadership transfers",
+    about:
+      "one to seven raft nodes under power cuts, torn writes, removals, transfers and forced clusters",
     run: (run) => new NodeSim(run.seed).run(run),
   },
   {

@@ -4,15 +4,21 @@ import type { Profile } from "./profiles.ts";
 import type { SimRun } from "./run.ts";
 
 export function formatRun(profile: Profile, run: SimRun): string {
-  const counts = Object.entries(run.counts).map(([what, count]) => `${count} ${what}`);
   return [
     `profile      ${profile.name}`,
     `seed         ${run.seed}`,
     `faults drawn ${run.kinds.join(", ")}`,
     `steps        ${run.steps}`,
-    `counts       ${counts.join(", ")}`,
     `fingerprint  ${run.fingerprint}`,
+    formatCounts(run.counts),
   ].join("\n");
+}
+
+export function formatCounts(counts: Readonly<Record<string, number>>): string {
+  return Object.entries(counts)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, n]) => `${String(n).padStart(11)}  ${name}${n === 0 ? " (never reached)" : ""}`)
+    .join("\n");
 }
 
 /** Formats the violation, the faults that led to it and the replay command. */

@@ -1,6 +1,7 @@
 import { fork } from "node:child_process";
 import { attempt, violationOf } from "./attempt.ts";
 import { profileOf } from "./profiles.ts";
+import { formatCounts } from "./report.ts";
 
 /** Seeds from..from+count-1 of one profile. */
 export interface SeedSweep {
@@ -14,13 +15,14 @@ export interface SeedSweep {
 /** Message that a worker process sends after each seed. */
 interface SeedResult {
   readonly seed: number;
+  readonly counts: Readonly<Record<string, number>>;
   readonly violation?: string;
 }
 
 const PROGRESS_MS = 10_000;
 
 /**
- * Runs the seeds in `jobs` processes and prints progress. Returns the failed seeds with their
+ * Runs the seeds in `jobs` processes and prints progress and total counts. Returns the failed seeds with their
  * violations.
  */
 export async function runSweep(
@@ -30,6 +32,7 @@ export async function runSweep(
 ): Promise<readonly SeedResult[]> {
   const failed: SeedResult[] = [];
   const started = performance.now();
+  const totals: Record<string, number> = {};
   let done = 0;
   const progress = (): void => {
     const seconds = (performance.now() - started) / 1000;
@@ -45,6 +48,8 @@ export async function runSweep(
     worker.on("message", (message) => {
       const result = message as SeedResult; // Sent by `runSeedRange`.
       done++;
+      for (const [name, count] of Object.entries(result.counts))
+        totals[name] = (totals[name] ?? 0) + count;
       if (result.violation === undefined) return;
       failed.push(result);
       report(`seed ${result.seed}: ${result.violation}`);
@@ -59,6 +64,7 @@ export async function runSweep(
   });
   await Promise.all(ended).finally(() => clearInterval(timer));
   progress();
+  report(formatCounts(totals));
   return failed;
 }
 
@@ -74,7 +80,7 @@ function startWorker(
     {
       // Simulations allocate many short-lived objects. A larger young generation saves 10 % of the
       // time.
-      execArgv: ["--enable-source-maps", "--max-semi-space-size=64"],
+      execArgv: ["--max-semi-space-size=64"],
     },
   );
 }
@@ -90,9 +96,10 @@ export async function runSeedRange(
 ): Promise<void> {
   const profile = profileOf(name);
   for (let seed = first; seed <= last; seed += stride) {
-    const { error } = await attempt(profile, { seed });
+    const { run, error } = await attempt(profile, { seed });
+    const { counts } = run;
     const result: SeedResult =
-      error === undefined ? { seed } : { seed, violation: violationOf(error) };
+      error === undefined ? { seed, counts } : { seed, counts, violation: violationOf(error) };
     process.send?.(result);
   }
 }

@@ -33,12 +33,14 @@ export class StatusTracker {
       leading: this.leading,
       commitIndex,
       appliedIndex,
-      members: this.#registry.membership().members.map((member) => ({
-        ...member,
-        leader: member.raftId === leader,
-        reachable: this.#isReachable(member.raftId),
-        learner: !isVoter(configuration, member.raftId),
-        matchIndex: this.#matchIndexOf(member.raftId),
+      members: this.#registry.membership().members.map(({ raftId, nodeId, address }) => ({
+        raftId,
+        nodeId,
+        address,
+        leader: raftId === leader,
+        reachable: this.#isReachable(raftId),
+        learner: !isVoter(configuration, raftId),
+        matchIndex: this.#matchIndexOf(raftId),
       })),
       removed: this.#driver.removed,
     };

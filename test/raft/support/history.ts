@@ -1,5 +1,8 @@
-import { assert } from "../../../src/base/assert.ts";
-import type { RaftCluster, RaftHost } from "./raft-cluster.ts";
+import { assert, must } from "../../../src/base/assert.ts";
+import type { Message } from "../../../src/raft/core/messages.ts";
+import { KEYS } from "../../../src/raft/disk/record-keys.ts";
+import { unpackHardState } from "../../../src/raft/disk/records.ts";
+import type { RaftHost } from "./raft-cluster.ts";
 
 /** Checks that applied entries agree with the results returned to proposers. */
 export class History {
@@ -38,11 +41,16 @@ export class History {
     this.#refused.add(payload);
   }
 
-  check(cluster: RaftCluster): void {
-    for (const host of cluster.alive()) {
-      this.#checkLedger(host);
-      this.#checkStatus(host);
-    }
+  checkHost(host: RaftHost): void {
+    this.#checkLedger(host);
+    this.#checkStatus(host);
+  }
+
+  /** Detects an entry that was replaced by a no-op, which leaves no conflicting ledger line. */
+  checkComplete({ ledger, name }: RaftHost): void {
+    const lines = new Set(ledger.lines);
+    for (const [index, payload] of this.#applied)
+      assert(lines.has(`${index}:${payload}`), `${name} has lost the entry at ${index}`);
   }
 
   /** After convergence, all acknowledged proposals and no rejected ones must be applied. */
@@ -79,11 +87,24 @@ export class History {
     assert(term >= minTerm, `${name}: its term went back`);
     this.#terms.set(running, term);
     // A crash may lose a term whose write has not finished, but never a leader's term.
-    const mayBeUnwritten = disk.isWriting || process?.isPaused === true;
+    const mayBeUnwritten = disk.isBusy || process?.isPaused === true;
     if (role === "leader" || !mayBeUnwritten) this.#durableTerms.set(raftId, term);
     if (role !== "leader") return;
     const known = this.#leaders.get(term);
     assert(known === undefined || known === raftId, `term ${term} has two leaders`);
     this.#leaders.set(term, raftId);
   }
+}
+
+/** Checks the rule itself: a lost entry would take several more faults in the right order. */
+export function checkVoteIsDurable(message: Message, { disk, name }: RaftHost): void {
+  const isRequest = message.type === "voteRequest";
+  if (!isRequest && !(message.type === "voteResponse" && message.granted)) return;
+  const stored = must(disk.durableContents.get(KEYS.hardState), `${name} has no hard state`);
+  const { term, vote } = unpackHardState(stored, name);
+  const candidate = isRequest ? message.from : message.to;
+  assert(
+    term > message.term || (term === message.term && vote === candidate),
+    `${name} sent a ${message.type} before its vote in term ${message.term} was durable`,
+  );
 }

@@ -1,277 +1,249 @@
+import { assert } from "../../../src/base/assert.ts";
 import { errorCodeOf, messageOf } from "../../../src/base/errors.ts";
 import type { Prng } from "../../../src/base/prng.ts";
-import { FAST_TIMING } from "../../../src/raft/options.ts";
-import type { SimRun } from "../../simulation/run.ts";
+import { epochOf } from "../../../src/raft/core/epoch.ts";
+import { DOCKER_TIMING, FAST_TIMING, type RaftTiming } from "../../../src/raft/options.ts";
+import type { LogLine } from "../../sim/log.ts";
 import { Simulation } from "../../sim/simulation.ts";
-import { History } from "./history.ts";
+import { countCoverage } from "../../simulation/coverage.ts";
+import type { SimRun } from "../../simulation/run.ts";
+import { checkVoteIsDurable, History } from "./history.ts";
+import { MAX_FAULTS, NodeFaults, type FaultKind } from "./node-faults.ts";
 import { RaftCluster, type RaftHost } from "./raft-cluster.ts";
 
-/** Fault rates per second of virtual time, drawn from the seed. */
-interface FaultRates {
-  readonly kill: number;
-  readonly powerCut: number;
-  readonly pause: number;
-  readonly partition: number;
-  readonly reset: number;
-  readonly churn: number;
-  readonly transfer: number;
-  readonly skew: boolean;
-  readonly lossProbability: number;
-  readonly stallProbability: number;
-  readonly proposalEveryMs: number;
-}
-
-function drawFaultRates(prng: Prng): FaultRates {
-  const maybe = (max: number): number => (prng.chance(0.4) ? 0 : prng.unit() * max);
-  return {
-    kill: maybe(0.5),
-    powerCut: maybe(1),
-    pause: maybe(0.5),
-    partition: maybe(0.5),
-    reset: maybe(0.5),
-    churn: maybe(0.3),
-    transfer: maybe(0.3),
-    skew: prng.chance(0.5),
-    lossProbability: maybe(0.1),
-    stallProbability: maybe(0.05),
-    proposalEveryMs: 5 + prng.below(100),
-  };
-}
-
-const STEP_MS = 10;
 /** Length of the fault phase. */
-const STEPS = 800;
-const MAX_HOSTS = 7;
-const FAULTS = ["kill", "powerCut", "pause", "partition", "reset", "churn", "transfer"] as const;
+const STEPS = 200;
+const STEPS_PER_ELECTION_TIMEOUT = 10;
+/** In election timeouts. Stalls raise a member's timeout up to eightfold, and votes can split. */
+const RECOVERY_LIMIT = 200;
+/** Spans three blocks of the log file. */
+const LARGE_PAYLOAD_BYTES = 70_000;
+/** Log messages that start a short, critical phase. Faults at random times rarely hit one. */
+const TRANSITIONS = new Set([
+  "role changed",
+  "voted",
+  "elected leader",
+  "membership changed",
+  "snapshot received",
+  "log compacted",
+]);
 
 /** Simulates full members on faulty disks and networks, followed by a fault-free phase. */
 export class NodeSim {
   readonly sim: Simulation;
   readonly cluster: RaftCluster;
-  readonly history = new History();
-  /** Forked per step, so that skipping a step does not affect the others. */
-  #prng: Prng;
-  readonly #rates: FaultRates;
-  readonly #pending = new Set<Promise<void>>();
+  readonly #prng: Prng;
+  readonly #timing: RaftTiming;
+  readonly #electionMs: number;
+  /** By epoch: a forced cluster has its own history. */
+  readonly #histories = new Map<number, History>();
+  /** Faults that wait for the next transition of any member. */
+  readonly #armed: ((host: RaftHost) => void)[] = [];
+  readonly #removed = new Set<string>();
   #proposals = 0;
-  #stale: string | undefined;
-  #recovering = false;
   readsAnswered = 0;
 
   constructor(seed: number) {
     this.sim = new Simulation(seed);
-    this.#prng = this.sim.fork("weather");
-    this.#rates = drawFaultRates(this.#prng);
+    const prng = (this.#prng = this.sim.fork("weather"));
     const limits = {
-      snapshotInterval: this.#prng.pick([20, 100, 10_000]),
-      keptEntries: this.#prng.pick([0, 5, 50]),
-      maxMessageBytes: this.#prng.pick([10, 1000, 1 << 20]),
-      maxInflightMessages: this.#prng.pick([1, 4, 256]),
+      snapshotInterval: prng.pick([5, 20, 10_000]),
+      keptEntries: prng.pick([0, 2, 20]),
+      maxMessageBytes: prng.pick([10, 1000, 1 << 20]),
+      maxInflightMessages: prng.pick([1, 4, 256]),
     };
-    const timing = { ...FAST_TIMING, preVote: this.#prng.chance(0.5) };
-    this.cluster = new RaftCluster(this.sim, { limits, timing });
+    const preVote = prng.chance(0.5);
+    const timing = { ...(prng.chance(0.2) ? DOCKER_TIMING : FAST_TIMING), preVote };
+    this.#timing = timing;
+    this.#electionMs = timing.tickMs * timing.electionTicks;
+    // A daemon gets these addresses from its agent and its store.
+    const managers = (): string[] => this.cluster.alive().map(({ address }) => address);
+    const epochs = { lostNodes: managers };
+    this.cluster = new RaftCluster(this.sim, { limits, timing, managers, epochs });
+    this.cluster.onMessage = (message) => {
+      try {
+        checkVoteIsDurable(message, this.cluster.host(Number(message.from)));
+      } catch (error) {
+        this.sim.fail(error);
+      }
+    };
+    this.sim.logBook.onLine((line) => this.#onLine(line));
   }
 
   async run(run: SimRun): Promise<void> {
-    await this.cluster.form(this.#prng.pick([1, 2, 2, 3, 3, 4, 5]));
-    run.kinds = FAULTS.filter((kind) => this.#rates[kind] > 0);
-    this.#enableFaults();
-    for (let step = run.nextStep(); step !== undefined && step <= STEPS; step = run.nextStep()) {
-      this.#prng = this.sim.fork(`step ${step}`);
-      this.#injectEvents(run, step);
-      await this.sim.advance(STEP_MS);
-      this.history.check(this.cluster);
-      this.#checkAlive();
-      if (this.#stale !== undefined) throw new Error(`stale read: ${this.#stale}`);
-    }
-    await this.#recover();
-    await this.cluster.converge(30_000);
-    await this.#proposeUntilDone("last");
-    await this.cluster.converge(30_000);
-    this.history.check(this.cluster);
-    this.history.checkOutcomes();
-    run.count("proposals", this.#proposals);
-    run.count("members", this.cluster.hosts.length);
+    const size = this.#prng.pick([1, 2, 2, 2, 3, 3, 3, 4, 5]);
+    run.count(`runs: size ${size}`);
+    run.count(`runs: ${this.#timing.tickMs} ms ticks`);
+    run.count(`runs: pre-vote ${this.#timing.preVote ? "on" : "off"}`);
+    countCoverage(this.sim, run);
+    await this.cluster.form(size);
+    const faults = new NodeFaults(this.cluster, run, this.#electionMs);
+    this.#degrade();
+    await this.#runFaults(run, faults);
+    faults.heal(this.#prng);
+    await this.#recover(faults);
+    run.count("requests: proposals", this.#proposals);
+    for (const { acknowledgedCount } of this.#histories.values())
+      run.count("requests: proposals acknowledged", acknowledgedCount);
+    run.count("requests: reads answered", this.readsAnswered);
     run.fingerprint = this.sim.trace.fingerprint;
   }
 
-  #enableFaults(): void {
-    const { lossProbability, stallProbability, skew } = this.#rates;
+  #drawRate(max: number): number {
+    return this.#prng.chance(0.4) ? 0 : this.#prng.unit() * max;
+  }
+
+  #degrade(): void {
     const { links } = this.cluster.network;
-    links.options = { ...links.options, lossProbability };
-    for (const host of this.cluster.hosts) {
-      host.disk.options = { ...host.disk.options, stallProbability };
-      if (skew) host.process?.clock.skew(0.8 + this.#prng.unit() * 0.4);
+    links.options = { ...links.options, lossProbability: this.#drawRate(0.1) };
+    const [stallProbability, skews] = [this.#drawRate(0.05), this.#prng.chance(0.5)];
+    for (const { disk, process } of this.cluster.hosts) {
+      // A sync that outlasts a round trip exposes messages that are sent too early.
+      disk.options = { ...disk.options, stallProbability, syncMs: this.#prng.pick([2, 2, 20]) };
+      if (skews) process?.clock.skew(0.8 + this.#prng.unit() * 0.4);
     }
   }
 
-  #injectEvents(run: SimRun, step: number): void {
-    const prng = this.#prng;
-    const host = prng.pick(this.cluster.hosts);
-    const faults: Readonly<Record<(typeof FAULTS)[number], () => void>> = {
-      kill: () => this.#kill(host),
-      powerCut: () => this.#cutPowerOnChange(host),
-      pause: () => this.#pause(host),
-      partition: () => this.#partition(),
-      reset: () => this.cluster.network.reset(host.name),
-      churn: () => this.#change(),
-      transfer: () => this.#transfer(host),
-    };
-    for (const kind of FAULTS) {
-      if (!prng.chance((this.#rates[kind] * STEP_MS) / 1000)) continue;
-      if (!run.allows(step, kind)) continue;
-      run.happened(step, this.sim.nowMs, `${kind} ${host.name}`);
-      run.count(kind);
-      faults[kind]();
-    }
-    if (prng.chance(STEP_MS / this.#rates.proposalEveryMs)) this.#propose(host);
-    if (prng.chance(STEP_MS / this.#rates.proposalEveryMs)) this.#read(host);
-  }
-
-  #propose(host: RaftHost): void {
-    if (!host.node) return;
-    const payload = `p${this.#proposals++}`;
-    this.#runInBackground(
-      this.cluster.propose(host, payload).then(
-        (index) => this.history.acknowledge(payload, index),
-        (error: unknown) => {
-          const unknown = /unknown|may still be committed/.test(messageOf(error));
-          if (errorCodeOf(error) === "unavailable" || !unknown) this.history.refuse(payload);
-        },
-      ),
-    );
-  }
-
-  /** A read on any member must cover every write acknowledged before it. */
-  #read(host: RaftHost): void {
-    const { node } = host;
-    if (!node) return;
-    const minIndex = this.history.newestAcknowledged;
-    this.#runInBackground(
-      node.readIndex(this.cluster.signal).then(() => {
-        const { appliedIndex } = node.status();
-        if (appliedIndex < minIndex)
-          this.#stale ??= `${host.name} shows ${appliedIndex} of ${minIndex}`;
-        else this.readsAnswered++;
-      }),
-    );
-  }
-
-  /** Kills the host, sometimes with a power failure, and schedules its restart. */
-  #kill(host: RaftHost): void {
-    if (!host.node) return;
-    this.cluster.kill(host);
-    if (this.#prng.chance(0.5)) host.disk.losePower();
-    this.sim.schedule(this.#prng.below(3000), () => this.#restart(host));
-  }
-
-  /** Cuts the power during the write of the next role or membership change, which `kill` rarely hits. */
-  #cutPowerOnChange(host: RaftHost): void {
-    const { node } = host;
-    if (!node) return;
-    const [delayMs, downMs] = [this.#prng.unit(), this.#prng.below(3000)];
-    const unsubscribe = node.observe(() => {
-      unsubscribe();
-      this.sim.schedule(delayMs, () => {
-        if (host.node !== node || this.#recovering) return;
-        this.cluster.kill(host);
-        host.disk.losePower();
-        this.sim.schedule(downMs, () => this.#restart(host));
-      });
-    });
-  }
-
-  #restart(host: RaftHost): void {
-    if (host.node || host.outcome === "removed") return;
-    this.#runInBackground(this.cluster.start(host, "restart"));
-  }
-
-  #pause(host: RaftHost): void {
-    const { process } = host;
-    if (!process?.isAlive || process.isPaused) return;
-    process.pause();
-    this.sim.schedule(this.#prng.below(2000), () => {
-      if (process.isPaused) process.resume();
-    });
-  }
-
-  #partition(): void {
-    const { links } = this.cluster.network;
-    links.heal();
-    if (this.#prng.chance(0.4)) return;
-    const names = this.#prng.shuffle(this.cluster.hosts.map(({ name }) => name));
-    const cut = this.#prng.below(names.length + 1);
-    const [one, other] = [names.slice(0, cut), names.slice(cut)];
-    if (this.#prng.chance(0.3)) {
-      for (const a of one) for (const b of other) links.block(a, b);
-    } else {
-      links.partition(one, other);
-    }
-  }
-
-  #transfer(host: RaftHost): void {
-    if (!host.node) return;
-    this.#runInBackground(host.node.transferLeadership(this.cluster.signal));
-  }
-
-  #change(): void {
-    if (!this.cluster.hasLeader()) return;
-    const leader = this.cluster.leader();
-    const members = leader.running.status().members;
-    if (this.#prng.chance(0.5) && members.length > 1) {
-      const { raftId } = this.#prng.pick(members);
-      this.#runInBackground(leader.running.removeMember(raftId, this.cluster.signal));
-    } else if (this.cluster.hosts.length < MAX_HOSTS) {
-      const host = this.cluster.add(this.cluster.hosts.length + 1);
-      const admit = async (): Promise<void> => {
-        await this.cluster.start(host, "join");
-        await leader.running.addMember(host.member, this.cluster.signal);
-      };
-      this.#runInBackground(admit());
-    }
-  }
-
-  /** Runs `work` in the background. Rejections are expected under faults. */
-  #runInBackground(work: Promise<void>): void {
-    const handled = work.catch(() => undefined);
-    this.#pending.add(handled);
-    void handled.then(() => this.#pending.delete(handled));
-  }
-
-  /** Throws if a live member stopped for any reason other than removal. */
-  #checkAlive(): void {
-    for (const { outcome, name, process } of this.cluster.hosts) {
-      if (outcome === undefined || outcome === "removed" || process?.isAlive === false) continue;
-      const reason = typeof outcome === "string" ? outcome : messageOf(outcome.error);
-      throw new Error(`${name} has stopped: ${reason}`);
-    }
-  }
-
-  async #recover(): Promise<void> {
-    const { cluster } = this;
-    this.#recovering = true;
-    cluster.network.links.heal();
-    cluster.network.links.options = { ...cluster.network.links.options, lossProbability: 0 };
-    for (const host of cluster.hosts) {
-      host.disk.options = { ...host.disk.options, stallProbability: 0 };
-      host.process?.clock.skew(1);
-      if (host.process?.isPaused === true) host.process.resume();
-      this.#restart(host);
-    }
-    await this.sim.advance(5000);
-  }
-
-  async #proposeUntilDone(payload: string): Promise<void> {
-    for (let attempt = 0; attempt < 20; attempt++) {
-      const name = `${payload}${attempt}`;
-      try {
-        const index = await this.sim.finish(this.cluster.propose(this.cluster.leader(), name));
-        this.history.acknowledge(name, index);
-        return;
-      } catch {
-        await this.sim.advance(500); // Retry after the election.
+  async #runFaults(run: SimRun, faults: NodeFaults): Promise<void> {
+    const rates = Object.entries(MAX_FAULTS)
+      .map(([kind, max]) => ({ kind: kind as FaultKind, rate: this.#drawRate(max / STEPS) }))
+      .filter(({ rate }) => rate > 0);
+    run.kinds = rates.map(({ kind }) => kind);
+    for (const kind of Object.keys(MAX_FAULTS)) run.count(`faults: ${kind}`, 0);
+    const requestRate = this.#prng.pick([0.05, 0.15, 0.4]);
+    await this.#stepUntil(faults, "the end of the faults", () => {
+      const step = run.steps < STEPS ? run.nextStep() : undefined;
+      if (step === undefined) return true;
+      // Forked per step and fault, so that skipping one does not affect the others.
+      const prng = this.sim.fork(`step ${step}`);
+      for (const { kind, rate } of rates) {
+        if (!prng.chance(rate) || !run.allows(step, kind)) continue;
+        const own = this.sim.fork(`${kind} ${step}`);
+        const inject = (host: RaftHost): void => {
+          run.happened(step, this.sim.nowMs, `${kind} ${host.name}`);
+          faults.inject(kind, host, own);
+        };
+        if (own.chance(0.4)) this.#armed.push(inject);
+        else inject(own.pick(this.cluster.hosts));
       }
+      this.#sendRequests(prng, requestRate);
+      return false;
+    });
+    this.#armed.length = 0;
+  }
+
+  #onLine({ source, message, fields }: LogLine): void {
+    if (message === "membership changed" && fields.reason === "remove")
+      this.#removed.add(String(fields.peer));
+    if (this.#armed.length === 0 || !TRANSITIONS.has(message) || this.#prng.chance(0.5)) return;
+    const host = this.cluster.hosts.find(({ name }) => source.startsWith(`${name}#`));
+    const inject = this.#armed.shift();
+    if (host && inject) this.sim.schedule(0, () => inject(host));
+  }
+
+  /** Checks the invariants and calls `step` at every step, until it returns true. */
+  async #stepUntil(faults: NodeFaults, what: string, step: () => boolean): Promise<void> {
+    let done = false;
+    const next = (): void => {
+      try {
+        this.#check(faults);
+        done = step();
+      } catch (error) {
+        this.sim.fail(error);
+      }
+      // The jitter keeps steps out of phase with the members' ticks.
+      const stepMs = (this.#electionMs / STEPS_PER_ELECTION_TIMEOUT) * (0.5 + this.sim.prng.unit());
+      if (!done) this.sim.schedule(stepMs, next);
+    };
+    this.sim.schedule(this.sim.prng.unit(), next);
+    await this.sim.runUntil(() => done, RECOVERY_LIMIT * this.#electionMs, what);
+  }
+
+  #check(faults: NodeFaults): void {
+    for (const host of this.cluster.hosts) {
+      const { node, outcome, name, raftId } = host;
+      if (!node) continue;
+      if (outcome === undefined) {
+        this.#historyOf(host).checkHost(host);
+        continue;
+      }
+      const reason = typeof outcome === "string" ? outcome : messageOf(outcome.error);
+      const wasRemoved = outcome === "removed" && this.#removed.has(String(raftId));
+      assert(wasRemoved || outcome === "replaced", `${name} has stopped: ${reason}`);
+      faults.retire(host);
     }
-    throw new Error("no proposal gets through");
+  }
+
+  #historyOf({ running }: RaftHost): History {
+    const epoch = epochOf(running.status().term);
+    const history = this.#histories.get(epoch) ?? new History();
+    this.#histories.set(epoch, history);
+    return history;
+  }
+
+  #sendRequests(prng: Prng, rate: number): void {
+    for (const host of this.cluster.alive()) {
+      if (host.process?.isPaused === true) continue;
+      const share = host.running.leading ? rate : rate / 8;
+      if (prng.chance(share / 2)) this.#read(host);
+      if (!prng.chance(share)) continue;
+      for (let count = prng.pick([1, 1, 4]); count > 0; count--)
+        void this.#propose(host, prng.chance(0.002) ? LARGE_PAYLOAD_BYTES : 0);
+    }
+  }
+
+  /** Resolves with true if the proposal was acknowledged. */
+  async #propose(host: RaftHost, bytes = 0): Promise<boolean> {
+    const history = this.#historyOf(host);
+    const payload = `p${this.#proposals++}`.padEnd(bytes, ".");
+    try {
+      history.acknowledge(payload, await this.cluster.propose(host, payload));
+      return true;
+    } catch (error) {
+      const unknown = /unknown|may still be committed/.test(messageOf(error));
+      if (errorCodeOf(error) === "unavailable" || !unknown) history.refuse(payload);
+      return false;
+    }
+  }
+
+  /** A read on any member must cover every write that its cluster acknowledged before it. */
+  #read(host: RaftHost): void {
+    const { running, name } = host;
+    if (running.status().term === 0) return; // Not in a cluster yet.
+    const minIndex = this.#historyOf(host).newestAcknowledged;
+    running.readIndex(this.cluster.signal).then(
+      () => {
+        const { appliedIndex } = running.status();
+        if (appliedIndex >= minIndex) this.readsAnswered++;
+        else this.sim.fail(new Error(`stale read: ${name} shows ${appliedIndex} of ${minIndex}`));
+      },
+      () => undefined,
+    );
+  }
+
+  /** One cluster must remain, accept a write, and have its whole history on every member. */
+  async #recover(faults: NodeFaults): Promise<void> {
+    const { cluster } = this;
+    let write: "due" | "pending" | "done" = "due";
+    await this.#stepUntil(faults, "convergence and a last write", () => {
+      if (!cluster.hasConverged() || !this.#haveFormerMembersStopped()) return false;
+      if (write !== "due") return write === "done";
+      write = "pending";
+      void this.#propose(cluster.leader()).then((ok) => (write = ok ? "done" : "due"));
+      return false;
+    });
+    const history = this.#historyOf(cluster.leader());
+    history.checkOutcomes();
+    for (const { raftId } of cluster.leader().running.status().members)
+      history.checkComplete(cluster.host(Number(raftId)));
+  }
+
+  #haveFormerMembersStopped(): boolean {
+    const leader = this.cluster.leader().running;
+    return this.cluster.hosts.every(({ process, node, raftId }) => {
+      if (!node) return process?.isAlive !== true;
+      const wasNeverAdmitted = node.status().term === 0 && !leader.isRemoved(raftId);
+      return wasNeverAdmitted || leader.memberOf(raftId) !== undefined;
+    });
   }
 }

@@ -1,5 +1,6 @@
 import { must } from "../../../src/base/assert.ts";
 import { NodeRole } from "../../../src/model/generated/types.ts";
+import type { Message } from "../../../src/raft/core/messages.ts";
 import type { RunOutcome } from "../../../src/raft/driver/driver.ts";
 import { RaftNode } from "../../../src/raft/node.ts";
 import type { RaftNodeOptions } from "../../../src/raft/options.ts";
@@ -90,6 +91,8 @@ export class RaftCluster {
   readonly hosts: RaftHost[] = [];
   /** If set, newly started members do not serve CompareEpochs, like the first release. */
   isOfFirstRelease = false;
+  /** Observes the messages that reach members started from now on. */
+  onMessage: ((message: Message) => void) | undefined;
   readonly #options: Partial<RaftNodeOptions>;
   readonly #extraRoutes: ExtraRoutes;
 
@@ -168,7 +171,16 @@ export class RaftCluster {
       ...overrides,
     };
     const node = await this.#make(host, mode, options);
+    if (!process.isAlive) return;
     host.node = node;
+    const { onMessage } = this;
+    if (onMessage) {
+      const step = node.step.bind(node);
+      node.step = (message) => {
+        onMessage(message);
+        step(message);
+      };
+    }
     this.network.listen(process, host.member.address, {
       routes: [...this.#routesOf(node), ...this.#extraRoutes(host, process, identity)],
       identity: () => identity,
@@ -211,14 +223,14 @@ export class RaftCluster {
   }
 
   leader(): RaftHost {
-    const leaders = this.alive().filter(({ running }) => running.status().leading);
+    const leaders = this.alive().filter(({ running }) => running.leading);
     // A deposed leader may not have stepped down yet, so pick the highest term.
     const [newest] = leaders.sort((a, b) => b.running.status().term - a.running.status().term);
     return must(newest, "no leader");
   }
 
   hasLeader(): boolean {
-    return this.alive().some(({ running }) => running.status().leading);
+    return this.alive().some(({ running }) => running.leading);
   }
 
   alive(): RaftHost[] {
@@ -234,21 +246,18 @@ export class RaftCluster {
     return host.running.propose(text(payload), local, this.signal);
   }
 
-  /** Waits until every member has applied the leader's commit index. */
+  /** True if every member has applied the leader's commit index. */
+  hasConverged(): boolean {
+    if (!this.hasLeader()) return false;
+    const { appliedIndex, commitIndex, members } = this.leader().running.status();
+    if (appliedIndex !== commitIndex) return false;
+    return members.every(({ raftId }) => {
+      const { node, outcome } = this.host(Number(raftId));
+      return outcome === undefined && node?.status().appliedIndex === appliedIndex;
+    });
+  }
+
   async converge(limitMs = 20_000): Promise<void> {
-    await this.sim.runUntil(
-      () => {
-        if (!this.hasLeader()) return false;
-        const leader = this.leader();
-        const { appliedIndex, commitIndex, members } = leader.running.status();
-        if (appliedIndex !== commitIndex) return false;
-        return members.every(({ raftId }) => {
-          const { node, outcome } = this.host(Number(raftId));
-          return outcome === undefined && node?.status().appliedIndex === appliedIndex;
-        });
-      },
-      limitMs,
-      "convergence",
-    );
+    await this.sim.runUntil(() => this.hasConverged(), limitMs, "convergence");
   }
 }
