@@ -6,6 +6,7 @@ import { Level } from "level";
 import { assert } from "../../src/base/assert.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { logsOf } from "../../src/system/real/leveldb/level-check.ts";
+import { readLog } from "../../src/system/real/leveldb/level-log.ts";
 import type { StorageChange } from "../../src/system/storage/storage.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { LogImage, recoverTornLog } from "./log-image.ts";
@@ -41,4 +42,13 @@ test("log recovery: with any sectors of the last batch missing, keeps the earlie
     const { end, recovered } = recoverTornLog([batchOf(100)], torn, prng);
     assert(end.kind !== "damaged" && recovered >= 1, JSON.stringify(end));
   });
+});
+
+test("log recovery: a record whose last few bytes are in an unwritten sector is torn", (t) => {
+  for (let count = 1; count <= 8; count++) {
+    const image = new LogImage();
+    image.appendRecord(Buffer.alloc(505 + count, "value"));
+    t.is(readLog(image.bytes().fill(0, 512)).end.kind, "torn");
+    t.is(readLog(image.bytes().fill(1, 512)).end.kind, "damaged");
+  }
 });

@@ -126,7 +126,9 @@ const MIN_ZERO_RUN = 8;
 function hasUnwrittenSector(bytes: Uint8Array, start: number, end: number): boolean {
   for (let from = start, to = start; from < end; from = to) {
     to = Math.min(from - (from % SECTOR_BYTES) + SECTOR_BYTES, bytes.length);
-    if (to - from >= MIN_ZERO_RUN && isZero(bytes, from, to)) return true;
+    // A record that grows the file can end just after the start of a sector.
+    const isLongEnough = to - from >= MIN_ZERO_RUN || to === bytes.length;
+    if (isLongEnough && isZero(bytes, from, to)) return true;
   }
   return false;
 }
