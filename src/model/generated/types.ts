@@ -680,6 +680,7 @@ export function makeRaftProbeAnswer(fields: Partial<RaftProbeAnswer> = {}): Raft
 export interface RaftEpoch {
   readonly epoch: number;
   readonly address: string;
+  readonly committed?: RaftEntryId | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -689,6 +690,22 @@ export function makeRaftEpoch(fields: Partial<RaftEpoch> = {}): RaftEpoch {
   return {
     epoch: 0,
     address: "",
+    ...fields,
+  };
+}
+
+export interface RaftEntryId {
+  readonly term: number;
+  readonly index: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RaftEntryId. Omitted fields are absent or zero. */
+export function makeRaftEntryId(fields: Partial<RaftEntryId> = {}): RaftEntryId {
+  return {
+    term: 0,
+    index: 0,
     ...fields,
   };
 }

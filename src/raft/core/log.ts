@@ -34,7 +34,14 @@ export interface Unstable {
 
 export type LogView = Pick<
   RaftLog,
-  "termAt" | "firstIndex" | "lastIndex" | "stableIndex" | "snapshot" | "hasMembershipChangeAfter"
+  | "termAt"
+  | "last"
+  | "lastCommitted"
+  | "firstIndex"
+  | "lastIndex"
+  | "stableIndex"
+  | "snapshot"
+  | "hasMembershipChangeAfter"
 >;
 
 /**
@@ -88,6 +95,10 @@ export class RaftLog {
 
   get stableIndex(): LogIndex {
     return this.#stable;
+  }
+
+  get lastCommitted(): EntryId {
+    return { term: must(this.termAt(this.#commit), "Log: missing entry"), index: this.#commit };
   }
 
   get commitIndex(): LogIndex {

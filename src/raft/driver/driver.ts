@@ -6,7 +6,7 @@ import { Wake } from "../../system/async/wake.ts";
 import { Compaction } from "../disk/compaction.ts";
 import { Applier } from "./applier.ts";
 import { coreOptions } from "./core-options.ts";
-import type { Message, Outgoing, RaftId, StoredChunks } from "../core/messages.ts";
+import type { EntryId, Message, Outgoing, RaftId, StoredChunks } from "../core/messages.ts";
 import { isInConf, votersOf } from "../core/membership.ts";
 import { Raft } from "../core/raft.ts";
 import type { Ready, Write } from "../core/ready.ts";
@@ -143,6 +143,7 @@ export class Driver {
       log,
       term: store.hardState.term,
       epochs: options.epochs ?? {},
+      lastCommitted: () => this.raft.log.lastCommitted,
       onReplaced: () => this.#onReplaced(),
     });
   }
@@ -379,8 +380,8 @@ export class Driver {
       snapshot: (member, outcome) => later(() => this.raft.reportSnapshot(member, outcome)),
       formerManagers: (addresses) => this.epochs.former.learn(addresses),
       removed: (address) => {
-        const onConfirmed = (sameEpoch: boolean): void =>
-          later(() => this.#removal.onReport(address, sameEpoch));
+        const onConfirmed = (committed?: EntryId): void =>
+          later(() => this.#removal.onReport(address, committed));
         this.#background.start(this.epochs.confirmRemoval(address, onConfirmed));
       },
     };

@@ -1,7 +1,7 @@
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import { isVoter } from "../core/membership.ts";
-import type { RaftId } from "../core/messages.ts";
+import { isOlder, type EntryId, type RaftId } from "../core/messages.ts";
 import { majorityOf } from "../core/quorum.ts";
 import type { Raft } from "../core/raft.ts";
 import type { Peers } from "../peers/peers.ts";
@@ -21,6 +21,7 @@ export interface OwnRemovalDeps {
 export class OwnRemoval {
   readonly #deps: OwnRemovalDeps;
   readonly #reporters = new Set<RaftId>();
+  readonly #warnedAbout = new Set<string>();
   #reportAccepted = false;
   #voteReleased = false;
 
@@ -40,21 +41,24 @@ export class OwnRemoval {
   /**
    * Handles a peer's report of the removal. Docker and the first release force a new cluster without
    * changing the epoch, so one of their managers may report a removal that was never committed here.
+   * `committed` is the reporter's last committed entry, which those managers do not send.
    */
-  onReport(address: string, sameEpoch: boolean): void {
+  onReport(address: string, committed: EntryId | undefined): void {
     const { raft, book, log } = this.#deps;
     const reporter = [...book.members.values()].find((member) => member.address === address);
-    const isNew = reporter !== undefined && !this.#reporters.has(reporter.raftId);
-    if (reporter) this.#reporters.add(reporter.raftId);
+    const isStale = committed !== undefined && isOlder(committed, raft.log.last);
+    if (reporter && !isStale) this.#reporters.add(reporter.raftId);
     const voters = this.#otherVoters();
     const agreeing = voters.filter(({ raftId }) => this.#reporters.has(raftId));
-    // A member that is not a voter may have too little of the log to know the voters.
-    const oneSuffices = !raft.holdsLease && (sameEpoch || !this.#isVoter(raft.id));
-    if (oneSuffices || agreeing.length >= majorityOf(voters.length)) {
+    // Until its admission is applied, a member has too little of the log to know the voters.
+    const oneSuffices = committed === undefined ? !book.members.has(raft.id) : !isStale;
+    // A cluster that was forced before an upgrade has the same epoch, and may have a higher term.
+    if ((oneSuffices && !raft.holdsLease) || agreeing.length >= majorityOf(voters.length)) {
       this.#reportAccepted = true;
       // A learner can know of the commit before it is durable on the last voter.
       this.#voteReleased ||= !reporter || this.#isVoter(reporter.raftId);
-    } else if (isNew && !this.removed) {
+    } else if (!this.#warnedAbout.has(address) && !this.removed) {
+      this.#warnedAbout.add(address);
       log.warn("ignoring an unconfirmed report of this member's removal", { address });
     }
   }

@@ -8,7 +8,7 @@ import { WaitGroup } from "../../system/async/wait-group.ts";
 import { FormerManagers } from "./former-managers.ts";
 import type { EpochOptions } from "../options.ts";
 import { compareEpochs, epochOf, type Epoch, type EpochOrder } from "../core/epoch.ts";
-import type { Term } from "../core/messages.ts";
+import type { EntryId, Term } from "../core/messages.ts";
 
 /** A more recently forced cluster that replaces this member's cluster. */
 export interface NewerCluster {
@@ -24,12 +24,17 @@ export interface EpochWatchOptions {
   /** Term from the hard state. 0 until the first contact with a leader. */
   readonly term: Term;
   readonly epochs: Partial<EpochOptions>;
+  readonly lastCommitted: () => EntryId;
   /** Called once: this member must stop. */
   readonly onReplaced: () => void;
 }
 
 /** Result of an epoch exchange. Docker's managers and older releases are "unsupported". */
-export type Comparison = EpochOrder | "unsupported" | "unreachable";
+export interface Comparison {
+  readonly order: EpochOrder | "unsupported" | "unreachable";
+  /** The other manager's last committed entry. */
+  readonly committed?: EntryId | undefined;
+}
 
 const COMPARE_TIMEOUT_MS = 2000;
 /** Bounds how long a reconnected former manager takes to learn that its cluster was replaced. */
@@ -87,15 +92,15 @@ export class EpochWatch {
    * "unreachable" if a call to that address is already in flight.
    */
   async compareWith(address: string): Promise<Comparison> {
-    if (this.#comparing.has(address)) return "unreachable";
+    if (this.#comparing.has(address)) return { order: "unreachable" };
     this.#comparing.add(address);
     try {
-      const { epoch } = await this.#exchange(address, this.#ownEpoch());
+      const { epoch, committed } = await this.#exchange(address, this.#ownEpoch());
       const order = compareEpochs(epoch, this.#epoch ?? epoch);
       if (order === "newer") this.#replacedBy({ epoch, address });
-      return order;
+      return { order, committed };
     } catch (error) {
-      return errorCodeOf(error) === "unimplemented" ? "unsupported" : "unreachable";
+      return { order: errorCodeOf(error) === "unimplemented" ? "unsupported" : "unreachable" };
     } finally {
       this.#comparing.delete(address);
     }
@@ -104,11 +109,11 @@ export class EpochWatch {
   /**
    * Calls `onConfirmed` if the manager that reported this member's removal is in the same cluster.
    * Reports from other epochs are ignored, since each side of a split may remove the other's
-   * members. `sameEpoch` is false for a manager without epochs, whose cluster is unknown.
+   * members. `committed` is absent for a manager without epochs, whose cluster is unknown.
    */
-  async confirmRemoval(address: string, onConfirmed: (sameEpoch: boolean) => void): Promise<void> {
-    const order = await this.compareWith(address);
-    if (order === "same" || order === "unsupported") onConfirmed(order === "same");
+  async confirmRemoval(address: string, onConfirmed: (committed?: EntryId) => void): Promise<void> {
+    const { order, committed } = await this.compareWith(address);
+    if (order === "same" || order === "unsupported") onConfirmed(committed);
   }
 
   /** Notifies a peer of the newer cluster, so that it does not keep the old one running. */
@@ -145,7 +150,7 @@ export class EpochWatch {
       do {
         await Promise.all(
           addresses.splice(0, MAX_CALLS).map(async (address) => {
-            if ((await this.compareWith(address)) === "same") rejoined.add(address);
+            if ((await this.compareWith(address)).order === "same") rejoined.add(address);
           }),
         );
         await clock.sleep(POLL_MS, signal);
@@ -163,7 +168,11 @@ export class EpochWatch {
       this.#checkCaller(caller);
       // A worker must not be able to stop a manager.
       if (caller?.role === NodeRole.MANAGER) this.learn(remote);
-      return this.#ownEpoch();
+      const own = this.#ownEpoch();
+      // Log positions are comparable only within one cluster.
+      return remote.epoch === own.epoch
+        ? { ...own, committed: this.#options.lastCommitted() }
+        : own;
     });
   }
 

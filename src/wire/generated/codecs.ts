@@ -2146,6 +2146,10 @@ export function writeRaftEpoch(w: Writer, m: model.RaftEpoch): Writer {
     w.uint32(18);
     w.string(m.address);
   }
+  if (m.committed !== undefined) {
+    w.uint32(26);
+    writeRaftEntryId(w.fork(), m.committed).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -2154,6 +2158,7 @@ export function readRaftEpoch(r: Reader, end: number, depth: number): model.Raft
   rt.checkDepth(depth);
   let epoch: model.RaftEpoch["epoch"] = 0;
   let address: model.RaftEpoch["address"] = "";
+  let committed: model.RaftEpoch["committed"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -2169,6 +2174,11 @@ export function readRaftEpoch(r: Reader, end: number, depth: number): model.Raft
         address = r.string();
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 2);
+        committed = readRaftEntryId(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2178,11 +2188,59 @@ export function readRaftEpoch(r: Reader, end: number, depth: number): model.Raft
   return {
     epoch,
     address,
+    committed,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const RaftEpochCodec: Codec<model.RaftEpoch> = rt.codec("RaftEpoch", writeRaftEpoch, readRaftEpoch);
+
+export function writeRaftEntryId(w: Writer, m: model.RaftEntryId): Writer {
+  if (m.term !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.term);
+  }
+  if (m.index !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.index);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRaftEntryId(r: Reader, end: number, depth: number): model.RaftEntryId {
+  rt.checkDepth(depth);
+  let term: model.RaftEntryId["term"] = 0;
+  let index: model.RaftEntryId["index"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        term = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        index = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    term,
+    index,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RaftEntryIdCodec: Codec<model.RaftEntryId> = rt.codec("RaftEntryId", writeRaftEntryId, readRaftEntryId);
 
 export function writeMeta(w: Writer, m: model.Meta): Writer {
   if (m.version !== undefined) {

@@ -97,3 +97,48 @@ for (const upgraded of [false, true]) {
     t.true(healthy.some(({ running }) => running.leading));
   });
 }
+
+test.serial("removal: a report from an older log does not stop a leaderless member", async (t) => {
+  const sim = new Simulation(1);
+  const cluster = new RaftCluster(sim);
+  await cluster.form(3);
+  const [first, second, forced] = [cluster.host(1), cluster.host(2), cluster.host(3)];
+  cluster.isolate(forced);
+  await sim.finish(forceWithoutEpoch(cluster, forced));
+  for (let election = 0; election < 4; election++) {
+    for (const host of [first, second]) await cluster.restart(host);
+    await sim.runUntil(() => first.running.leading || second.running.leading, 5000, "a leader");
+  }
+  cluster.kill(second);
+  await cluster.restart(first);
+
+  cluster.network.links.heal();
+  await sim.advance(10_000);
+
+  t.false(first.running.status().removed);
+  t.true(sim.logBook.lines.some(({ message }) => message.startsWith("ignoring an unconfirmed")));
+});
+
+for (const hasProof of [true, false]) {
+  const rule = hasProof
+    ? "one report with proof suffices"
+    : "reports without proof need a majority";
+  test.serial(`removal while offline: ${rule}`, async (t) => {
+    const sim = new Simulation(1);
+    const cluster = new RaftCluster(sim);
+    cluster.isOfFirstRelease = !hasProof;
+    await cluster.form(3);
+    const target = cluster.host(3);
+    await sim.advance(100); // Its admission becomes durable.
+    cluster.kill(target);
+    await sim.finish(cluster.leader().running.removeMember(target.raftId, cluster.signal));
+    cluster.network.links.partition(["m1"], ["m3"]);
+
+    await cluster.restart(target);
+    await sim.advance(10_000);
+
+    t.is(target.outcome, hasProof ? "removed" : undefined);
+    cluster.network.links.heal();
+    await sim.runUntil(() => target.outcome === "removed", 20_000, "the member to stop");
+  });
+}
