@@ -56,10 +56,11 @@ export interface RaftOptions {
    * can be silently lost or appended twice.
    */
   readonly forwardProposals?: boolean;
-  /** Serves reads without a heartbeat round while the lease is valid. See roles/lease.ts. */
+  /**
+   * Honours the read lease of a leader of the first release, also after a restart. This member's own
+   * reads always take a heartbeat round.
+   */
   readonly leaseReads?: boolean;
-  /** Monotonic time in ticks, including pauses. Without it, a pause can make a lease read stale. */
-  readonly leaseClock?: () => number;
   /** Jitter of the election timeout. */
   readonly prng: Prng;
   /** Receives events for logs, invariant checkers and test transcripts. */

@@ -153,13 +153,15 @@ function electRestarted(lab: Lab): LabMember {
   return lab.elect(1);
 }
 
-test("lease reads: are served immediately until the lease expires", (t) => {
+test("lease reads: need a heartbeat round even directly after a confirmed one", (t) => {
   const lab = new Lab(3, { leaseReads: true });
   const leader = electRestarted(lab);
   lab.tick(1, 1);
   lab.settle();
   read(leader, "r");
-  leader.turn();
+  lab.collect(1);
+  t.deepEqual(answers(leader), []);
+  lab.settle();
   t.deepEqual(answers(leader), ["r@2"]);
 
   lab.isolate(1);
@@ -169,7 +171,7 @@ test("lease reads: are served immediately until the lease expires", (t) => {
   t.deepEqual(answers(leader), []);
 });
 
-test("lease reads: missed ticks and leadership transfers invalidate the lease", (t) => {
+test("lease reads: need a heartbeat round after missed ticks and during a transfer", (t) => {
   const lab = new Lab(3, { leaseReads: true });
   const leader = electRestarted(lab);
   lab.tick(1, 1);
@@ -212,16 +214,19 @@ test("lease reads: require checkQuorum", (t) => {
   });
 });
 
-test("lease reads: with leaseClock, the lease expires during an unreported pause", (t) => {
-  let now = 0;
-  const lab = new Lab(3, { leaseReads: true, leaseClock: () => now });
+test("lease reads: a leader that was replaced during an unreported pause serves none", (t) => {
+  const lab = new Lab(3, { leaseReads: true });
   const leader = electRestarted(lab);
   lab.tick(1, 1);
   lab.settle();
   lab.isolate(1);
+  lab.tick(3, 10);
+  lab.inFlight = [];
+  lab.elect(2);
 
-  for (now of [4, 5]) read(leader, `at ${now}`);
+  read(leader, "stale");
   lab.settle();
 
-  t.deepEqual(answers(leader), ["at 4@2"]);
+  t.is(lab.member(2).raft.view().commitIndex, 3);
+  t.deepEqual(answers(leader), []);
 });

@@ -151,11 +151,8 @@ export class CoreSim {
     this.#now++;
     this.#injectEvents();
     this.#deliver();
-    // Leases assume that all clocks run at the same rate.
-    const allTick = this.#prng.chance(0.1);
     for (const member of this.#members.values()) {
-      const ticks = this.#options.leaseReads === true ? allTick : this.#prng.chance(0.1);
-      if (ticks) member.raft.tick();
+      if (this.#prng.chance(0.1)) member.raft.tick();
       if (this.#prng.chance(0.1)) member.raft.flushDeferred();
       this.#work(member);
       this.#checker.checkMember(member);

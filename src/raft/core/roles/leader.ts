@@ -13,7 +13,6 @@ import {
 } from "../messages.ts";
 import { isJointQuorum, jointIndex } from "../quorum.ts";
 import { nextConfiguration, type JointChange, type MembershipChange } from "../reconfiguration.ts";
-import { Lease } from "./lease.ts";
 import { LeaderReads, type ReadRequest } from "../reads.ts";
 import { Replicator } from "./replicator.ts";
 import {
@@ -44,7 +43,6 @@ export class Leader implements RoleBehaviour {
   readonly reason: CampaignReason;
   readonly #ctx: RoleContext;
   readonly #reads: LeaderReads;
-  readonly #lease: Lease;
   /** Membership changes are rejected until this index is applied. */
   #pendingChangeIndex: LogIndex;
   #uncommittedBytes = 0;
@@ -61,7 +59,6 @@ export class Leader implements RoleBehaviour {
     this.startIndex = ctx.log.lastIndex + 1;
     this.replicator = new Replicator(ctx);
     this.#reads = new LeaderReads((read, index) => this.#answerRead(read, index));
-    this.#lease = new Lease(ctx.options);
     // Entries of earlier terms can be committed only through an entry of this term.
     this.#append([{ type: "normal", data: new Uint8Array(0) }]);
   }
@@ -98,7 +95,6 @@ export class Leader implements RoleBehaviour {
 
   /** Keeps heartbeats at the normal rate while the election timeout is raised. */
   tickHeartbeat(): void {
-    this.#lease.tick();
     this.#heartbeatElapsed++;
     if (this.#heartbeatElapsed >= this.#ctx.options.heartbeatTicks) this.sendHeartbeats();
   }
@@ -116,12 +112,11 @@ export class Leader implements RoleBehaviour {
   }
 
   /**
-   * Discards the lease and follower activity, which are stale after a stall. The leader steps down
+   * Discards follower activity, which is stale after a stall. The leader steps down
    * unless a majority responds within half an election timeout.
    */
   recheckQuorum(): void {
     const { electionTicks } = this.#ctx.options;
-    this.#lease.reset();
     this.replicator.resetRecentlyActive();
     this.#electionElapsed = Math.floor(electionTicks / 2);
     this.sendHeartbeats();
@@ -129,8 +124,7 @@ export class Leader implements RoleBehaviour {
 
   sendHeartbeats(): void {
     this.#heartbeatElapsed = 0;
-    const context = this.#reads.startRound({ marked: this.#lease.enabled });
-    this.#lease.onRound(this.#reads.round);
+    const context = this.#reads.startRound({ marked: false });
     this.replicator.sendHeartbeats(
       (_follower, match) => this.#removal?.contextFor(match) ?? context,
     );
@@ -165,7 +159,6 @@ export class Leader implements RoleBehaviour {
     // The commit index may be stale until an entry of this term is committed. This also applies to
     // a single voter, which can lose its commit index in a crash. Source: etcd-io/etcd#7331.
     if (commitIndex < this.startIndex) this.#reads.deferUntilCommit(read);
-    else if (this.#lease.isValid) this.#answerRead(read, commitIndex);
     else this.#reads.add(read, commitIndex);
     return ok(undefined);
   }
@@ -308,7 +301,6 @@ export class Leader implements RoleBehaviour {
 
   #releaseReads(): void {
     const { configuration, id } = this.#ctx;
-    this.#lease.onConfirmed(this.#reads.confirmedRound(configuration, id));
     this.#reads.release(configuration, id);
   }
 
@@ -326,8 +318,6 @@ export class Leader implements RoleBehaviour {
     const to = this.#transferee;
     if (to === undefined) return;
     if (this.replicator.matchOf(to) !== this.#ctx.log.lastIndex) return;
-    // The successor's election bypasses leases, however late this message arrives.
-    this.#lease.revoke();
     this.#ctx.send({ ...this.#ctx.envelope(to), type: "timeoutNow" });
   }
 

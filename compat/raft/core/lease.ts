@@ -1,18 +1,10 @@
-import type { RaftOptions } from "../role-context.ts";
+import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
 
-/**
- * Leader lease for local reads. After acknowledging a heartbeat, a follower ignores candidates for
- * an election timeout (thesis §6.4.1), so no other leader can be elected in that time.
- *
- * Off by default. The lease lasts half an election timeout on `leaseClock`, as a margin for clock
- * drift. Without that clock it counts ticks, which stop during a pause. All members must enable the
- * option, so that a restarted follower honours a lease it may have granted.
- */
+/** The released read lease. The core does not use it: it counts ticks, which stop during a pause. */
 export class Lease {
   readonly enabled: boolean;
   readonly #lengthTicks: number;
-  readonly #clock: (() => number) | undefined;
-  #ticks = 0;
+  #now = 0;
   #expiresAt = 0;
   #revoked = false;
   /** Send times of unconfirmed heartbeat rounds. A lease is measured from the send time. */
@@ -21,11 +13,6 @@ export class Lease {
   constructor(options: RaftOptions) {
     this.enabled = options.leaseReads === true;
     this.#lengthTicks = Math.floor(options.electionTicks / 2);
-    this.#clock = options.leaseClock;
-  }
-
-  get #now(): number {
-    return this.#clock?.() ?? this.#ticks;
   }
 
   get isValid(): boolean {
@@ -33,7 +20,7 @@ export class Lease {
   }
 
   tick(): void {
-    this.#ticks++;
+    this.#now++;
   }
 
   onRound(round: number): void {
