@@ -55,8 +55,10 @@ export class OwnRemoval {
     // A cluster that was forced before an upgrade has the same epoch, and may have a higher term.
     if ((oneSuffices && !raft.holdsLease) || agreeing.length >= majorityOf(voters.length)) {
       this.#reportAccepted = true;
-      // A learner can know of the commit before it is durable on the last voter.
-      this.#voteReleased ||= !reporter || this.#isVoter(reporter.raftId);
+      // A learner, or this member itself, can know of the commit before it is durable on the last
+      // voter. An entry that was committed without this member shows that it is no longer needed.
+      const hasMovedOn = committed ? isOlder(raft.log.last, committed) : !reporter;
+      this.#voteReleased ||= hasMovedOn || (!!reporter && this.#isVoter(reporter.raftId));
     } else if (!this.#warnedAbout.has(address) && !this.removed) {
       this.#warnedAbout.add(address);
       log.warn("ignoring an unconfirmed report of this member's removal", { address });

@@ -10,7 +10,7 @@ for (const role of ["leader", "follower"]) {
   test.serial(`removal of the ${role} of two: the other leads after a power loss`, async (t) => {
     await forSeeds(t, 12, async (seed) => {
       const sim = new Simulation(seed);
-      const cluster = new RaftCluster(sim);
+      const cluster = new RaftCluster(sim, { managers: () => ["m1:2377", "m2:2377"] });
       await cluster.form(2);
       const [leader, follower] = [cluster.leader(), cluster.followers()[0]!];
       const [target, survivor] = role === "leader" ? [leader, follower] : [follower, leader];
@@ -23,7 +23,7 @@ for (const role of ["leader", "follower"]) {
 
       cluster.kill(survivor);
       survivor.disk.losePower();
-      await sim.advance(3000);
+      await sim.advance(8000); // The removed member queries all managers, including itself.
       if (seed % 2 === 0) {
         target.controller.abort();
         await sim.runUntil(() => target.outcome === "stopped", 1000, "a stop that keeps the log");
