@@ -49,7 +49,7 @@ async function measureThroughput(rounds: number, print: Print): Promise<object> 
   const raw = await RawProcesses.form();
   const cluster = await RaftProcesses.form();
   const etcd = hasEtcd() ? await EtcdProcesses.form() : undefined;
-  if (!etcd) print("etcd is not installed (Debian: etcd-server): no ratios");
+  if (!etcd) print("etcd is not installed (Debian: etcd-server): skipping the comparison");
   const client = new Child<typeof clientCommands>("client.js");
   try {
     const all = new Map<string, Series>();
@@ -105,7 +105,7 @@ function summary(all: ReadonlyMap<string, Series>): object {
   }
   return {
     ofRawLimit: ratios(all.get("raft"), all.get("joined")),
-    ofEtcd: ratios(all.get("raftGrpc"), all.get("etcdGrpc")),
+    ...(all.has("etcdGrpc") && { ofEtcd: ratios(all.get("raftGrpc"), all.get("etcdGrpc")) }),
     figures,
   };
 }

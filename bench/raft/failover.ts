@@ -4,10 +4,15 @@ import { sleep, percentiles } from "./load.ts";
 
 type Print = (text: string) => void;
 
+const STALL_MS = 1000;
+
 export interface Outage {
   readonly kill9: { readonly p50Ms: number; readonly p99Ms: number };
+  readonly kill9AfterDiskStall: { readonly p50Ms: number; readonly p99Ms: number };
   readonly plannedLeave: { readonly p50Ms: number; readonly p99Ms: number };
-  readonly timesMs: { readonly kill9: readonly number[]; readonly plannedLeave: readonly number[] };
+  readonly timesMs: Readonly<
+    Record<"kill9" | "kill9AfterDiskStall" | "plannedLeave", readonly number[]>
+  >;
 }
 
 /** Measures the write outage after killing the leader and after a leadership transfer. */
@@ -23,10 +28,20 @@ export async function measureFailover(rounds: number, print: Print): Promise<Out
         `failover: leave ${leaves.at(-1)?.toFixed(1)} ms, kill -9 ${kills.at(-1)?.toFixed(1)} ms`,
       );
     }
+    const stalls: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      stalls.push(await killAfterStall(cluster, round % 2));
+      print(`failover: kill -9 after a disk stall ${stalls.at(-1)?.toFixed(1)} ms`);
+    }
     return {
       kill9: percentiles(kills),
+      kill9AfterDiskStall: percentiles(stalls),
       plannedLeave: percentiles(leaves),
-      timesMs: { kill9: kills.map(Math.round), plannedLeave: leaves.map(Math.round) },
+      timesMs: {
+        kill9: kills.map(Math.round),
+        kill9AfterDiskStall: stalls.map(Math.round),
+        plannedLeave: leaves.map(Math.round),
+      },
     };
   } finally {
     await cluster.end();
@@ -46,6 +61,19 @@ async function kill(cluster: RaftProcesses): Promise<number> {
   const tookMs = performance.now() - startMs;
   await dead;
   await cluster.start(leader, "restart");
+  return tookMs;
+}
+
+/** Kills the leader once one follower has recovered from a stalled write. */
+async function killAfterStall(cluster: RaftProcesses, nthFollower: number): Promise<number> {
+  await caughtUp(cluster);
+  const follower = others(await cluster.leader())[nthFollower] ?? 0;
+  await cluster.child(follower).call("stallDisk", { ms: STALL_MS });
+  await firstCommit(cluster, [...cluster.members.keys()]);
+  const tookMs = await kill(cluster);
+  // Resets its raised election timeout, so that the next round has one slow follower again.
+  await cluster.child(follower).kill();
+  await cluster.start(follower, "restart");
   return tookMs;
 }
 

@@ -11,9 +11,10 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import { openLevelStorage } from "../../src/system/real/storage.ts";
 import { serve } from "../../src/system/rpc.ts";
+import type { Storage } from "../../src/system/storage/storage.ts";
 import { serveCommands } from "./child.ts";
 import { ORGANIZATION } from "./credentials.ts";
-import { closedLoop, VALUE_BYTES, type LoadResult, type LoadOptions } from "./load.ts";
+import { closedLoop, sleep, VALUE_BYTES, type LoadResult, type LoadOptions } from "./load.ts";
 import { PUT, putResponse } from "./put.ts";
 import { Sink } from "./sink.ts";
 
@@ -41,6 +42,7 @@ export interface MemberStatus {
 const never = new AbortController().signal;
 const value = new Uint8Array(VALUE_BYTES).fill(7);
 let node: RaftNode | undefined;
+let disk: Storage | undefined;
 let sink = new Sink(0, []);
 let stopDriving = new AbortController();
 
@@ -67,6 +69,7 @@ export const commands = {
       create: mode !== "restart",
       reserve: true,
     });
+    disk = storage;
     sink = new Sink(tasks, members);
     const options: RaftNodeOptions = {
       storage,
@@ -158,6 +161,18 @@ export const commands = {
 
   async stopDriving(_options: undefined): Promise<void> {
     stopDriving.abort();
+  },
+
+  /** Delays the next write by `ms`. Other writes are unaffected. */
+  async stallDisk({ ms }: { readonly ms: number }): Promise<void> {
+    const storage = disk;
+    if (!storage) throw new Error("This member was not started");
+    const batch = storage.batch.bind(storage);
+    storage.batch = async (changes, options) => {
+      storage.batch = batch;
+      await sleep(ms);
+      await batch(changes, options);
+    };
   },
 
   async transfer(_options: undefined): Promise<void> {
