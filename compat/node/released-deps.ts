@@ -52,9 +52,12 @@ export function adaptFiles(files: ReleasedFiles | MemberFiles): MemberFiles {
     setUnlockKey: (key) => files.setUnlockKey(key),
     rotateDataKeys: () => files.rotateRaftKey(),
     removeRaftLog: () => files.forgetRaft(),
-    archiveRaftLog: () =>
-      Promise.reject(
-        new OperationalError("unimplemented", "This directory cannot archive a raft log"),
-      ),
+    async archiveRaftLog({ wasRemoved }, next) {
+      if (wasRemoved !== true)
+        throw new OperationalError("unimplemented", "This directory cannot archive a raft log");
+      await files.save(next);
+      await files.forgetRaft();
+      return "";
+    },
   };
 }

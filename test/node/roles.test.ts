@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import test from "ava";
 import {
   NodeRole,
@@ -43,8 +45,10 @@ test.serial("roles: promotion and demotion take effect without a restart", async
     }
   });
   await until("both are ready", () => ready(first, 2));
+  await until("its log is deleted", () => !existsSync(join(second.path, "raft")));
 
   await second.stop();
+  t.false(existsSync(join(second.path, "replaced")));
   await second.start();
   await until("the second is ready after a restart", () => ready(first, 2));
   await first.promote(second);
@@ -112,5 +116,14 @@ test.serial(
     });
     await until("all are ready", () => ready(first, 3));
     t.is((await first.managers()).length, 2);
+
+    await until("its log is archived", () => third.daemon.status().warning !== undefined);
+    t.regex(third.daemon.status().warning ?? "", /kept in .*replaced\/0-removed.*node promote/);
+    for (const machine of [first, second]) await machine.stop();
+    await until("it has restored the log", () =>
+      third.init({ forceNewCluster: true, advertiseAddress: "" }).then(() => true),
+    );
+    t.true(await third.leads());
+    t.is((await third.nodes()).length, 3);
   },
 );

@@ -1,4 +1,5 @@
 import { epochOf } from "../../raft/core/epoch.ts";
+import { isMemberOfOwnLog } from "../../raft/disk/force-new-cluster.ts";
 import { LogStore } from "../../raft/disk/log-store.ts";
 import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -44,22 +45,33 @@ export async function epochOfCluster(
  * Returns the epoch of a former manager's log, or Infinity if it is unreadable and so not worth
  * keeping.
  */
-export async function epochOfLog({
-  directory,
-  log,
-}: {
+export async function epochOfLog(deps: LogDeps): Promise<number> {
+  return (await inspectLog(deps, ({ hardState }) => epochOf(hardState.term))) ?? Infinity;
+}
+
+/** True if a new cluster could be forced from this node's closed log. */
+export async function isLogRestorable(deps: LogDeps): Promise<boolean> {
+  return (await inspectLog(deps, isMemberOfOwnLog)) ?? false;
+}
+
+interface LogDeps {
   readonly directory: MemberFiles;
   readonly log: Log;
-}): Promise<number> {
+}
+
+async function inspectLog<T>(
+  { directory, log }: LogDeps,
+  query: (store: LogStore) => T,
+): Promise<T | undefined> {
   try {
     const storage = await directory.openRaft({ begun: true, log });
     try {
-      return epochOf((await LogStore.open(storage)).hardState.term);
+      return query(await LogStore.open(storage));
     } finally {
       await storage.close();
     }
   } catch (error) {
     log.warn("the log of this node's former manager cannot be read", { error });
-    return Infinity;
+    return undefined;
   }
 }

@@ -2,6 +2,7 @@ import { SerialQueue } from "../../system/async/serial-queue.ts";
 import type { Log } from "../../system/log.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { isLogRestorable } from "./epochs.ts";
 import type { MemberDeps } from "./member-deps.ts";
 
 /** A member's state file, and the raft log that belongs to it. Changes are visible at once and written in order. */
@@ -37,11 +38,24 @@ export class MemberState {
     }
   }
 
-  /** Removes the log of a membership that has ended. */
+  /**
+   * Ends the raft membership. A log that lacks this member's removal is archived: the removal may
+   * come from a cluster that was forced without an epoch. Any other log is deleted, with its secrets.
+   */
   async removeRaftLog(): Promise<void> {
     if (this.#current.raftId === undefined) return;
+    const isKept = await isLogRestorable({ directory: this.#directory, log: this.#log });
+    const archivedState = { ...this.#current, wasRemoved: true };
     const { raftId: _raftId, ...rest } = this.#current;
     this.#current = rest;
+    if (isKept) {
+      const path = await this.#archive(archivedState);
+      this.#log.warn(
+        "removed from the managers while out of contact: the log is kept; promote this node to return",
+        { path },
+      );
+      return;
+    }
     // Saved first: the log of a member with a raft id must exist.
     await this.change({});
     await this.#directory.removeRaftLog();
@@ -55,10 +69,14 @@ export class MemberState {
     const { raftId: _raftId, formerManagers: _former, ...rest } = this.#current;
     const archivedState = { ...this.#current, seenEpoch: epoch, formerManagers: managers };
     this.#current = { ...rest, seenEpoch: epoch, managers };
+    return this.#archive(archivedState);
+  }
+
+  async #archive(archivedState: NodeState): Promise<string> {
     const replacedLog = await this.#writes.run(() =>
       this.#directory.archiveRaftLog(archivedState, this.#current),
     );
-    await this.change({ replacedLog });
+    if (replacedLog !== "") await this.change({ replacedLog });
     return replacedLog;
   }
 }

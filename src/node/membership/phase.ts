@@ -1,5 +1,6 @@
 import type { NodeStatus } from "../../api/node-control.ts";
 import { OperationalError } from "../../base/errors.ts";
+import { REMOVED_SUFFIX } from "../state/replaced-logs.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { IN_SWARM, LOCKED } from "./docker-errors.ts";
 import type { Member } from "./member.ts";
@@ -76,8 +77,14 @@ export function memberStatus(member: Member, error: string): NodeStatus {
 }
 
 function replacedWarning(path: string): string {
+  if (path.endsWith(REMOVED_SUFFIX)) {
+    return (
+      `this node was removed from the managers while it was out of contact. Its log, with the swarm's secrets, is kept in ${path}. ` +
+      'To return, run "skein node promote" on a manager. Remove that directory unless you need to restore it: see docs/troubleshooting-managers.md'
+    );
+  }
   return (
     "a new cluster was forced while this node was a manager of the old one. Writes that only the old one had are kept " +
-    `in ${path}: docs/operations.md explains how to restore them. Otherwise remove that directory`
+    `in ${path}: docs/troubleshooting-managers.md explains how to restore them. Otherwise remove that directory`
   );
 }

@@ -13,8 +13,8 @@ export interface MemberFiles {
   rotateDataKeys(): Promise<void>;
   removeRaftLog(): Promise<void>;
   /**
-   * Archives the closed log of a replaced cluster with its keys, credentials and `archivedState`.
-   * Saves `next` as the node's state and returns the archive's folder.
+   * Archives the closed log with its keys, credentials and `archivedState`.
+   * Saves `next` as the node's state and returns the archive's folder, or "" if none is kept.
    */
   archiveRaftLog(archivedState: NodeState, next: NodeState): Promise<string>;
   /**

@@ -12,6 +12,7 @@ import { formatNodeState, parseNodeState, type NodeState } from "./state-file.ts
 const FOLDER = "replaced";
 /** Staging folder, renamed once the archive is complete. */
 const STAGING = "replaced.new";
+export const REMOVED_SUFFIX = "-removed";
 const CERTIFICATES = "certificates";
 /** Holds the previous certificates during a restore. */
 const OLD_CERTIFICATES = "certificates.old";
@@ -21,8 +22,9 @@ const STATE = "state.json";
 const MAX_ARCHIVES = 2;
 
 /**
- * Archives the logs of replaced clusters in `replaced/<epoch of the newer cluster>/`. Each archive
- * has everything needed to restore the manager: log, keys, certificate and state.
+ * Archives the logs of replaced clusters in `replaced/<epoch of the newer cluster>/`, and those of
+ * removed members in `replaced/<epoch>-removed/`. Each archive has everything needed to restore the
+ * manager: log, keys, certificate and state.
  */
 export class ReplacedLogs {
   readonly #root: string;
@@ -106,8 +108,11 @@ export class ReplacedLogs {
 
   async #finish(): Promise<string> {
     const path = join(this.#root, STAGING, STATE);
-    const { seenEpoch = 0 } = parseNodeState((await readFileIfExists(path)) ?? "", path);
-    const folder = join(this.#root, FOLDER, String(seenEpoch));
+    const { seenEpoch = 0, wasRemoved } = parseNodeState(
+      (await readFileIfExists(path)) ?? "",
+      path,
+    );
+    const folder = join(this.#root, FOLDER, `${seenEpoch}${wasRemoved ? REMOVED_SUFFIX : ""}`);
     await mkdir(join(this.#root, FOLDER), { recursive: true, mode: 0o700 });
     await rm(folder, { recursive: true, force: true });
     await rename(join(this.#root, STAGING), folder);
@@ -123,6 +128,8 @@ export class ReplacedLogs {
   async #names(): Promise<readonly string[]> {
     const folder = join(this.#root, FOLDER);
     const names = (await exists(folder)) ? await readdir(folder) : [];
-    return names.filter((name) => /^\d+$/.test(name)).sort((a, b) => Number(a) - Number(b));
+    return names
+      .filter((name) => /^\d+$/.test(name.replace(REMOVED_SUFFIX, "")))
+      .sort((a, b) => Number.parseInt(a) - Number.parseInt(b) || a.length - b.length);
   }
 }

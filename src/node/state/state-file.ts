@@ -25,7 +25,9 @@ export interface NodeState {
   readonly formerManagers?: readonly string[];
   /** Forces a new cluster from this manager's log at the next start. */
   readonly forcesNewCluster?: boolean;
-  /** Folder with the archived log of a replaced cluster. */
+  /** Only in an archive: the log is that of a removed member, not of a replaced cluster. */
+  readonly wasRemoved?: boolean;
+  /** Folder of the newest archived log. */
   readonly replacedLog?: string;
 }
 

@@ -59,6 +59,13 @@ export async function forceNewCluster(
   });
 }
 
+/** False if the log contains this member's removal, or lacks its admission. */
+export function isMemberOfOwnLog(store: LogStore): boolean {
+  const { snapshot, entries } = store.peekLog();
+  const members = membersOf(configurationAfter(snapshot, entries));
+  return store.identity !== undefined && members.includes(store.identity.raftId);
+}
+
 function entryOf(
   change: MembershipChange | JointChange,
   self: Member,

@@ -213,3 +213,18 @@ test("replaced log: only the last two archives are kept, and leaving removes the
   t.false(existsSync(join(path, "replaced")));
   await directory.close();
 });
+
+test("replaced log: a later removal in the same epoch does not overwrite it", async (t) => {
+  const { directory, path } = await manager(t);
+  await directory.archiveRaftLog({ ...STATE, seenEpoch: 9 }, WORKER);
+  await writeValue(directory, VALUE);
+
+  const folder = await directory.archiveRaftLog(
+    { ...STATE, seenEpoch: 9, wasRemoved: true },
+    WORKER,
+  );
+
+  t.deepEqual(readdirSync(join(path, "replaced")).sort(), ["9", "9-removed"]);
+  t.is((await directory.load())?.replacedLog, folder);
+  await directory.close();
+});
