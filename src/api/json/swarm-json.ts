@@ -22,7 +22,7 @@ import {
   type RaftConfig,
   type TaskDefaults,
 } from "../../model/generated/types.ts";
-import { tlsInfoOf } from "../tls-info.ts";
+import { tlsInfoOf } from "./tls-info.ts";
 import { driver } from "./driver-json.ts";
 import { always, named, nullable, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
 import { metaFields, metaShape, type MetaShape } from "./meta-json.ts";

@@ -11,7 +11,7 @@ import {
   type Mount_TmpfsOptions,
   type Mount_VolumeOptions,
 } from "../../../model/generated/types.ts";
-import { tmpfsOptionsOf } from "../../../model/tmpfs-options.ts";
+import { tmpfsOptionsOf } from "../../../model/task/tmpfs-options.ts";
 import { driver } from "../driver-json.ts";
 import { mapped, named, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
 import { choice, flag, int64, listOf, text, textMap, uint32 } from "../codec/values.ts";

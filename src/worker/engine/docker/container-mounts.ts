@@ -10,7 +10,7 @@ import type {
   Mount_TmpfsOptions,
   Mount_VolumeOptions,
 } from "../../../model/generated/types.ts";
-import { tmpfsOptionsOf } from "../../../model/tmpfs-options.ts";
+import { tmpfsOptionsOf } from "../../../model/task/tmpfs-options.ts";
 import { omitUndefined, omitEmpty, omitZero } from "./omit-empty.ts";
 
 const TYPE_NAMES: Readonly<Record<Mount_Type, string>> = {

@@ -1,7 +1,7 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import type { Driver, Mount, Task } from "../../../model/generated/types.ts";
-import { tmpfsOptionsOf } from "../../../model/tmpfs-options.ts";
+import { tmpfsOptionsOf } from "../../../model/task/tmpfs-options.ts";
 import type { JsonView } from "../json-view.ts";
 import type { DockerHttp } from "./docker-http.ts";
 

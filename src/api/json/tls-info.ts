@@ -1,5 +1,5 @@
-import { subjectAndKey } from "../base/der.ts";
-import { makeNodeTLSInfo, type NodeTLSInfo, type RootCA } from "../model/generated/types.ts";
+import { subjectAndKey } from "../../base/der.ts";
+import { makeNodeTLSInfo, type NodeTLSInfo, type RootCA } from "../../model/generated/types.ts";
 
 const BEGIN = "-----BEGIN CERTIFICATE-----";
 const END = "-----END CERTIFICATE-----";
