@@ -1,0 +1,134 @@
+import type { BoardManager, BoardNode, Problem } from "../../model/board/messages.ts";
+import { ageText, bytesText, counted, figure } from "../../model/board/text.ts";
+import { timestampMs } from "../../model/time.ts";
+import { nodeName } from "../orchestrator/explain/cluster-view.ts";
+import { nodeArgument } from "./rows.ts";
+import type { Situation } from "./situation.ts";
+
+export const NO_LEADER_KEY = "no-leader";
+
+/** Disks and subnets are reported when less than this share is free. */
+const LOW_SHARE = 0.1;
+/** Nodes renew well before only this share of a certificate's lifetime is left. */
+const OVERDUE_SHARE = 0.08;
+const ROOT_WARNING_MS = 90 * 86_400_000;
+
+/** Returns how many more managers may fail before the quorum is lost. */
+export function spareManagers(managers: readonly BoardManager[]): number {
+  const reachable = managers.filter(({ isReachable }) => isReachable).length;
+  return Math.max(0, reachable - Math.floor(managers.length / 2) - 1);
+}
+
+export function quorumProblems(
+  { tx }: Situation,
+  managers: readonly BoardManager[],
+): readonly Problem[] {
+  if (!managers.some(({ isLeader }) => isLeader)) {
+    const detail = `An election needs ${Math.floor(managers.length / 2) + 1} of ${counted(managers.length, "manager")}. Start the others, or restore the network between them.`;
+    return [{ key: NO_LEADER_KEY, tone: "failed", title: "This manager has no quorum", detail }];
+  }
+  if (managers.length === 1 || spareManagers(managers) > 0) return [];
+  const nodeIds = managers.flatMap(({ nodeId, isReachable }) => (isReachable ? [] : nodeId));
+  const problem = {
+    key: "quorum",
+    tone: "waiting",
+    title: "The cluster cannot lose another manager",
+  } as const;
+  if (nodeIds.length === 0) {
+    return [
+      {
+        ...problem,
+        title: "The cluster cannot lose a manager",
+        detail: "With two managers, both are needed for any change.",
+        advice: "To add a third:",
+        command: "skein join-token manager",
+      },
+    ];
+  }
+  const names = nodeIds.map((id) => nodeName(tx, id)).join(", ");
+  const detail = `${names} cannot be reached. After one more failure, no task could be started or moved.`;
+  return [
+    { ...problem, detail, nodeIds, advice: `On ${names}:`, command: "systemctl restart skeind" },
+  ];
+}
+
+export function nodeProblems(situation: Situation, node: BoardNode): readonly Problem[] {
+  if (node.state === "down") return [downProblem(situation, node)];
+  const { tx, facts, nowMs } = situation;
+  const { id, name } = node;
+  const problems: Problem[] = [];
+  const disk = facts.disk(id);
+  if (disk && disk.free < disk.total * LOW_SHARE) {
+    problems.push({
+      key: `disk/${id}`,
+      tone: "waiting",
+      nodeIds: [id],
+      title: `The disk of ${name} is ${Math.floor(100 - (100 * disk.free) / disk.total)} % full`,
+      detail: `${bytesText(disk.free)} of ${bytesText(disk.total)} are free for its state directory.`,
+      advice: `To see what can be removed, on ${name}:`,
+      command: "docker system df",
+    });
+  }
+  const validity = facts.validity(tx.nodes.get(id)?.certificate?.certificate);
+  if (validity && validity.toMs - nowMs < (validity.toMs - validity.fromMs) * OVERDUE_SHARE) {
+    problems.push({
+      key: `certificate/${id}`,
+      tone: "waiting",
+      nodeIds: [id],
+      title: `The certificate of ${name} ${expiryText(validity.toMs - nowMs)}`,
+      detail: "Its renewal is overdue. A node with an expired certificate must join again.",
+      advice: `Check the clock and disk, on ${name}:`,
+      command: "skein doctor",
+    });
+  }
+  return problems;
+}
+
+export function expiryText(remainingMs: number): string {
+  return remainingMs > 0 ? `expires in ${ageText(remainingMs)}` : "has expired";
+}
+
+function downProblem(
+  { tx, projection, nowMs }: Situation,
+  { id, name, isManager }: BoardNode,
+): Problem {
+  const targets = projection.suspectsOf(id).flatMap(({ movedTo }) => movedTo ?? []);
+  const waiting = targets.filter((nodeId) => nodeId === "").length;
+  const moved = ` ${figure(targets.length - waiting)} of its tasks moved${waiting > 0 ? `, ${counted(waiting, "waits", "wait")}` : " to other nodes"}.`;
+  // The store has only the time of the node's latest change.
+  const age = ageText(nowMs - timestampMs(tx.nodes.get(id)?.meta?.updatedAt));
+  const argument = nodeArgument(tx, id);
+  return {
+    key: `down/${id}`,
+    tone: "lost",
+    nodeIds: [id],
+    title: `${name} is down`,
+    detail: `Silent for at least ${age}.${targets.length > 0 ? moved : ""}`,
+    advice: "If the machine will not return:",
+    command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
+  };
+}
+
+export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[] {
+  const validity = facts.validity(tx.clusters.all()[0]?.rootCa?.caCert);
+  if (!validity || validity.toMs - nowMs > ROOT_WARNING_MS) return [];
+  const title = `The root certificate ${expiryText(validity.toMs - nowMs)}`;
+  const detail = "Nodes cannot connect to each other without a valid root.";
+  return [{ key: "root", tone: "waiting", title, detail, command: "skein swarm ca --rotate" }];
+}
+
+export function networkProblems({ tx, facts }: Situation): readonly Problem[] {
+  return tx.networks.all().flatMap((network): readonly Problem[] => {
+    const { free, total } = facts.addresses(network);
+    if (free >= total * LOW_SHARE) return [];
+    const subnets = network.ipam?.configs.map(({ subnet }) => subnet).join(", ") ?? "";
+    return [
+      {
+        key: `addresses/${network.id}`,
+        tone: "waiting",
+        title: `Network ${network.spec?.annotations?.name ?? network.id} is short of addresses`,
+        detail: `${figure(free)} of ${figure(total)} are free in ${subnets}. A subnet cannot grow: move services to a larger network, or run fewer tasks.`,
+      },
+    ];
+  });
+}

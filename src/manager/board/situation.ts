@@ -1,0 +1,33 @@
+import type { BoardManager } from "../../model/board/messages.ts";
+import type { Network, Service } from "../../model/generated/types.ts";
+import type { ReadTx } from "../store/store.ts";
+import type { Projection } from "./projection.ts";
+
+export interface Capacity {
+  readonly free: number;
+  readonly total: number;
+}
+
+export interface Validity {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Facts from outside the store. Undefined means not known yet. */
+export interface Facts {
+  managers(): readonly BoardManager[];
+  disk(nodeId: string): Capacity | undefined;
+  addresses(network: Network): Capacity;
+  validity(certificate: Uint8Array | undefined): Validity | undefined;
+  lastOutput(taskId: string): readonly string[] | undefined;
+  /** True if the scheduler would place every task after a rollback. */
+  previousSpecFits(service: Service): boolean | undefined;
+}
+
+/** Input of the functions that find problems. */
+export interface Situation {
+  readonly tx: ReadTx;
+  readonly projection: Projection;
+  readonly facts: Facts;
+  readonly nowMs: number;
+}

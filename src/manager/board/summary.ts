@@ -1,0 +1,61 @@
+import type { BoardService, Problem, Summary } from "../../model/board/messages.ts";
+import { capitalized, counted, figure, spelled } from "../../model/board/text.ts";
+import {
+  networkProblems,
+  nodeProblems,
+  quorumProblems,
+  rootProblems,
+  spareManagers,
+} from "./cluster-problems.ts";
+import { serviceProblems } from "./service-problems.ts";
+import type { Situation } from "./situation.ts";
+
+/** Describes the cluster and its problems, those that affect users most first. */
+export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
+  const { tx, projection, facts } = situation;
+  const managers = facts.managers();
+  const nodes = [...projection.nodes.values()];
+  const quorum = quorumProblems(situation, managers);
+  const services = [...projection.services.values()]
+    .sort((left, right) => severity(right) - severity(left))
+    .flatMap((service) => serviceProblems(situation, service));
+  const others = [
+    ...nodes
+      .flatMap((node) => nodeProblems(situation, node))
+      .sort((a, b) => Number(b.tone === "lost") - Number(a.tone === "lost")),
+    ...networkProblems(situation),
+    ...rootProblems(situation),
+  ];
+  const cluster = tx.clusters.all()[0]?.spec?.annotations?.labels["name"] ?? "Skein";
+  if (!managers.some(({ isLeader }) => isLeader)) {
+    const detail =
+      "Running tasks keep running, but nothing can be changed or restarted. This is the last known state.";
+    const problems = [...quorum, ...services, ...others].map(withoutRemedy);
+    return { cluster, headline: "There is no leader", detail, managers, problems };
+  }
+  const problems = [...services, ...quorum, ...others];
+  const running = nodes.reduce((sum, node) => sum + node.running, 0);
+  const up = nodes.filter(({ state }) => state !== "down").length;
+  const spare = spareManagers(managers);
+  const tolerance = spare > 0 ? `can lose ${spelled(spare, "manager")}` : "has no spare manager";
+  return {
+    cluster,
+    headline:
+      problems.length === 0
+        ? "Nothing is wrong"
+        : `${capitalized(spelled(problems.length, "thing is", "things are"))} wrong`,
+    detail: `${counted(running, "task runs", "tasks run")} on ${up < nodes.length ? `${figure(up)} of ` : ""}${counted(nodes.length, "node")}. The cluster ${tolerance}.`,
+    managers,
+    problems,
+  };
+}
+
+/** Coarse, so that a single restarting task rarely reorders the list. */
+function severity({ running, desired }: BoardService): number {
+  return running === 0 ? 2 : Number(desired - running > 1);
+}
+
+function withoutRemedy(problem: Problem): Problem {
+  const { advice: _advice, command: _command, action: _action, ...rest } = problem;
+  return rest;
+}

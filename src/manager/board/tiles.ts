@@ -1,0 +1,76 @@
+import type { BoardTask, Health } from "../../model/board/messages.ts";
+import { TaskState, type Task } from "../../model/generated/types.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
+import type { ClusterView } from "../orchestrator/explain/cluster-view.ts";
+import { isCompletedJobTask } from "../orchestrator/mode.ts";
+import { isDown } from "../orchestrator/node-fitness.ts";
+import { completedOrFailed } from "../orchestrator/restart.ts";
+import {
+  byAge,
+  createdAtMs,
+  hasSpecVersion,
+  isUnassigned,
+  isWanted,
+  newestOf,
+  reachedAtMs,
+  stateOf,
+} from "../orchestrator/task-order.ts";
+
+/** Returns the task as the board draws it, or undefined if it is only history. */
+export function tileOf(
+  view: ClusterView,
+  task: Task,
+  slotTasks: readonly Task[],
+): BoardTask | undefined {
+  const health = healthOf(view, task, slotTasks);
+  if (health === undefined) return undefined;
+  const reserved = isTerminal(stateOf(task)) ? undefined : task.spec?.resources?.reservations;
+  const successor = health === "lost" ? newestOf(slotTasks.filter(isWanted)) : undefined;
+  const failures =
+    health === "lost" || health === "stopping" ? 0 : failuresOf(task, slotTasks).length;
+  return {
+    id: task.id,
+    serviceId: task.serviceId,
+    service: task.serviceAnnotations?.name ?? task.serviceId,
+    slot: task.slot,
+    nodeId: health === "waiting" ? "" : task.nodeId,
+    health,
+    sinceMs: Math.round(health === "waiting" ? createdAtMs(task) : reachedAtMs(task)),
+    memory: Number(reserved?.memoryBytes ?? 0),
+    cpus: Number(reserved?.nanoCpus ?? 0) / 1e9,
+    ...(successor && successor !== task && { movedTo: successor.nodeId }),
+    ...(failures > 0 && { failures }),
+  };
+}
+
+/** Returns the slot's tasks with the same spec that ended unasked, oldest first. */
+export function failuresOf(task: Task, slotTasks: readonly Task[]): readonly Task[] {
+  return slotTasks
+    .filter((other) => completedOrFailed(other) && !isCompletedJobTask(other))
+    .filter((other) => hasSpecVersion(other, task.specVersion))
+    .sort(byAge);
+}
+
+export function hasFailed(task: Task): boolean {
+  return completedOrFailed(task) && stateOf(task) !== TaskState.COMPLETE;
+}
+
+export function healthOf(
+  view: ClusterView,
+  task: Task,
+  slotTasks: readonly Task[],
+): Health | undefined {
+  if (isTerminal(stateOf(task))) {
+    const isCurrent = task.desiredState < TaskState.REMOVE && newestOf(slotTasks) === task;
+    return isCurrent && hasFailed(task) ? "failed" : undefined;
+  }
+  if (isUnassigned(task)) return isWanted(task) ? "waiting" : undefined;
+  const node = view.nodes.get(task.nodeId);
+  if (node === undefined) return undefined;
+  if (isDown(node)) return "lost";
+  if (!isWanted(task)) return "stopping";
+  if (stateOf(task) === TaskState.RUNNING) return "running";
+  const previous = newestOf(slotTasks.filter((other) => other !== task));
+  const isRetry = previous && hasFailed(previous) && hasSpecVersion(previous, task.specVersion);
+  return isRetry === true ? "failed" : "starting";
+}

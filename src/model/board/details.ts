@@ -1,0 +1,69 @@
+// Responses that the board requests for one service, node or action.
+import { HEALTH } from "./messages.ts";
+import { described, flag, list, number, object, text, type TypeOf } from "./shape.ts";
+
+const SAMPLE = object({
+  atMs: number,
+  tasks: number,
+  memory: described(number, "Sum over the tasks."),
+  cpus: described(number, "Sum over the tasks."),
+  maxMemory: number,
+  maxCpus: number,
+});
+export type UsageSample = TypeOf<typeof SAMPLE>;
+
+const SPAN = object(
+  { taskId: text, node: text, health: HEALTH, fromMs: number, note: text },
+  { toMs: number },
+);
+export type Span = TypeOf<typeof SPAN>;
+
+const LANE = object({ name: text, spans: list(SPAN), waitsFor: text });
+export type Lane = TypeOf<typeof LANE>;
+
+const SPEC_ROW = object(
+  { name: text, value: text },
+  { previous: described(text, "Present if the last change affected this field.") },
+);
+export type SpecRow = TypeOf<typeof SPEC_ROW>;
+
+export const SERVICE_DETAILS = object({
+  rollout: text,
+  lanes: list(LANE),
+  omittedLanes: number,
+  spec: list(SPEC_ROW),
+  usage: list(SAMPLE),
+});
+export type ServiceDetails = TypeOf<typeof SERVICE_DETAILS>;
+
+export const NODE_DETAILS = object({
+  facts: list(SPEC_ROW),
+  tasks: list(object({ id: text, image: text }, { usedMemory: number })),
+  usage: list(SAMPLE),
+});
+export type NodeDetails = TypeOf<typeof NODE_DETAILS>;
+
+const MOVE = object(
+  { name: text },
+  {
+    stoppedId: described(text, "Task that would stop."),
+    nodeId: described(text, "Node of the new task."),
+    reason: described(text, "Present if the new task would wait."),
+  },
+);
+export type Move = TypeOf<typeof MOVE>;
+
+export const PLAN = object({ effect: text, command: text, version: number, moves: list(MOVE) });
+export type BoardPlan = TypeOf<typeof PLAN>;
+
+export const LOG_LINE = object({ atMs: number, taskId: text, isError: flag, text });
+export type BoardLogLine = TypeOf<typeof LOG_LINE>;
+
+export const LINK = object({ url: text, expiresMs: number });
+export type BoardLink = TypeOf<typeof LINK>;
+
+export const SHELL_OUTPUT = object({ shellId: text, text });
+export type ShellOutput = TypeOf<typeof SHELL_OUTPUT>;
+
+export const SHELL_INPUT = object({}, { text, columns: number, rows: number });
+export type ShellInput = TypeOf<typeof SHELL_INPUT>;

@@ -1,0 +1,107 @@
+// The board's event stream. Memory is in bytes, and times are Unix milliseconds.
+import { described, flag, list, number, object, oneOf, text, type TypeOf } from "./shape.ts";
+
+export const HEALTH = oneOf("running", "starting", "stopping", "waiting", "failed", "lost");
+export type Health = TypeOf<typeof HEALTH>;
+
+const TASK = object(
+  {
+    id: text,
+    serviceId: text,
+    service: text,
+    slot: described(number, "0 for a global task."),
+    nodeId: described(text, "Empty while the task waits for a node."),
+    health: HEALTH,
+    sinceMs: number,
+    memory: described(number, "Reservation."),
+    cpus: described(number, "Reservation."),
+  },
+  {
+    movedTo: described(text, "Node of a lost task's replacement; empty while that waits."),
+    failures: described(number, "Stored failures of this slot and spec."),
+  },
+);
+export type BoardTask = TypeOf<typeof TASK>;
+
+const NODE = object({
+  id: text,
+  name: text,
+  isManager: flag,
+  state: oneOf("ready", "paused", "drained", "unknown", "down"),
+  zone: described(text, "Value of the label zone."),
+  memory: number,
+  cpus: number,
+  reservedMemory: number,
+  reservedCpus: number,
+  running: number,
+});
+export type BoardNode = TypeOf<typeof NODE>;
+
+const SERVICE = object({
+  id: text,
+  name: text,
+  mode: oneOf("replicated", "global", "job"),
+  image: text,
+  running: number,
+  desired: number,
+  memory: described(number, "Reservation of each task."),
+  cpus: described(number, "Reservation of each task."),
+  changedMs: number,
+});
+export type BoardService = TypeOf<typeof SERVICE>;
+
+export const ACTION_KINDS = ["scale", "rollback", "restart", "drain"] as const;
+export const ACTION = object(
+  { kind: oneOf(...ACTION_KINDS), id: described(text, "Id of the service or node.") },
+  { replicas: number, version: described(number, "From the plan. Required to run the action.") },
+);
+export type BoardAction = TypeOf<typeof ACTION>;
+
+const PROBLEM = object(
+  {
+    key: described(text, "Stays the same while the cause lasts."),
+    tone: oneOf("failed", "waiting", "lost"),
+    title: text,
+    detail: text,
+  },
+  {
+    output: described(list(text), "Last log lines of the failed task."),
+    advice: text,
+    command: text,
+    action: ACTION,
+    serviceId: text,
+    nodeIds: list(text),
+    taskIds: list(text),
+  },
+);
+export type Problem = TypeOf<typeof PROBLEM>;
+
+const MANAGER = object({ nodeId: text, address: text, isLeader: flag, isReachable: flag });
+export type BoardManager = TypeOf<typeof MANAGER>;
+
+const SUMMARY = object({
+  cluster: text,
+  headline: text,
+  detail: text,
+  isWritable: flag,
+  managers: list(MANAGER),
+  problems: described(list(PROBLEM), "Worst first."),
+});
+export type Summary = TypeOf<typeof SUMMARY>;
+
+export const OVERVIEW = object({ summary: SUMMARY, nodes: list(NODE) });
+export type Overview = TypeOf<typeof OVERVIEW>;
+
+export const UPDATE = object(
+  { nowMs: number },
+  {
+    isReset: described(flag, "Discards the earlier state."),
+    isPartial: described(flag, "The next update continues this one."),
+    summary: SUMMARY,
+    nodes: list(NODE),
+    services: list(SERVICE),
+    tasks: list(TASK),
+    removedIds: list(text),
+  },
+);
+export type BoardUpdate = TypeOf<typeof UPDATE>;
