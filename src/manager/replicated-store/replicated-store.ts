@@ -7,6 +7,7 @@ import type { Metrics, TIMINGS } from "../../system/metrics.ts";
 import type { Action } from "../store/action.ts";
 import { StoreState } from "../store/store-state.ts";
 import type { Change, Commit, ReadTx, Store, UpdateOptions, WriteTx } from "../store/store.ts";
+import type { Batch } from "../store/batch.ts";
 import { decodeActions, joinEntry } from "./entry.ts";
 import { GroupCommit, type QueuedTransaction } from "./group-commit.ts";
 import type { Proposer, RaftMembership } from "./raft-seam.ts";
@@ -73,6 +74,11 @@ export class ReplicatedStore implements Store {
 
   view<T>(read: (tx: ReadTx) => T): T {
     return read(this.#state.view);
+  }
+
+  /** Returns a scratch layer over the committed state. It is valid until the next commit. */
+  beginBatch(): Batch {
+    return this.#state.beginBatch();
   }
 
   update<T>(change: (tx: WriteTx) => T, { divisible = false }: UpdateOptions = {}): Promise<T> {
