@@ -710,6 +710,108 @@ export function makeRaftEntryId(fields: Partial<RaftEntryId> = {}): RaftEntryId 
   };
 }
 
+export interface UsageReport {
+  readonly tasks: readonly TaskUsage[];
+  readonly disk?: DiskUsage | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UsageReport. Omitted fields are absent or zero. */
+export function makeUsageReport(fields: Partial<UsageReport> = {}): UsageReport {
+  return {
+    tasks: NOTHING,
+    ...fields,
+  };
+}
+
+export interface TaskUsage {
+  readonly taskId: string;
+  readonly memory: number;
+  readonly cpus: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TaskUsage. Omitted fields are absent or zero. */
+export function makeTaskUsage(fields: Partial<TaskUsage> = {}): TaskUsage {
+  return {
+    taskId: "",
+    memory: 0,
+    cpus: 0,
+    ...fields,
+  };
+}
+
+export interface DiskUsage {
+  readonly free: number;
+  readonly total: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DiskUsage. Omitted fields are absent or zero. */
+export function makeDiskUsage(fields: Partial<DiskUsage> = {}): DiskUsage {
+  return {
+    free: 0,
+    total: 0,
+    ...fields,
+  };
+}
+
+export interface UsageTotals {
+  readonly totals: readonly UsageTotal[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UsageTotals. Omitted fields are absent or zero. */
+export function makeUsageTotals(fields: Partial<UsageTotals> = {}): UsageTotals {
+  return {
+    totals: NOTHING,
+    ...fields,
+  };
+}
+
+export interface UsageTotal {
+  readonly id: string;
+  readonly tasks: number;
+  readonly memory: number;
+  readonly cpus: number;
+  readonly maxMemory: number;
+  readonly maxCpus: number;
+  readonly disk?: DiskUsage | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UsageTotal. Omitted fields are absent or zero. */
+export function makeUsageTotal(fields: Partial<UsageTotal> = {}): UsageTotal {
+  return {
+    id: "",
+    tasks: 0,
+    memory: 0,
+    cpus: 0,
+    maxMemory: 0,
+    maxCpus: 0,
+    ...fields,
+  };
+}
+
+export interface GetUsageReportRequest {
+  readonly nodeId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetUsageReportRequest. Omitted fields are absent or zero. */
+export function makeGetUsageReportRequest(fields: Partial<GetUsageReportRequest> = {}): GetUsageReportRequest {
+  return {
+    nodeId: "",
+    ...fields,
+  };
+}
+
 export interface Meta {
   readonly version?: Version | undefined;
   readonly createdAt?: Timestamp | undefined;

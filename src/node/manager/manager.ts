@@ -16,6 +16,7 @@ import { runEngineGossip } from "../engine/engine-gossip.ts";
 import { RaftMetrics } from "../monitor/raft-metrics.ts";
 import { StoreMetrics } from "../monitor/store-metrics.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { UsageHistory } from "../../manager/dispatcher/usage/usage-history.ts";
 import { followAutolock } from "./autolock.ts";
 import { followCompactionSettings } from "./compaction-settings.ts";
 import { demoteOthers } from "./force-new-cluster.ts";
@@ -167,6 +168,7 @@ export async function openManager(
 export class Manager {
   /** Routes of the cluster port. */
   readonly routes: readonly Route[];
+  readonly usage = new UsageHistory();
   readonly #deps: ManagerDeps;
   readonly #link: LeaderLink;
   readonly #services: ManagerServices;

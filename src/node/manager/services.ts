@@ -25,6 +25,7 @@ import type { RaftStatus } from "../../raft/status.ts";
 import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
 import { StallMonitor } from "../../system/async/stall-monitor.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
+import { usageRoutes } from "../../manager/dispatcher/usage/usage-routes.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { healthRoutes } from "./health.ts";
 import type { LeaderLink } from "./leader-link.ts";
@@ -62,10 +63,12 @@ export class ManagerServices {
     this.#passages = createPassages({ store, clock, entropy });
     const members = (): RaftStatus["members"] => raft.status().members;
     const control = controlRoutes({ store, clock, entropy, certificates, members });
+    const usage = usageRoutes(deps);
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     this.local = localChannel(
       [
         ...control,
+        ...usage,
         ...this.#logs.readerRoutes,
         ...this.#overlays.readerRoutes,
         ...this.#passages.openerRoutes,
@@ -74,6 +77,7 @@ export class ManagerServices {
       self,
     );
     const leaderRoutes = [
+      ...usage,
       ...this.#dispatcher.routes,
       ...this.#overlays.routes,
       ...this.#logs.readerRoutes,

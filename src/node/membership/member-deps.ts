@@ -8,6 +8,7 @@ import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { ManagerContext } from "../manager/manager-deps.ts";
 import type { Manager } from "../manager/manager.ts";
 import type { NodeState } from "../state/state-file.ts";
+import type { Channel } from "../../system/rpc.ts";
 
 export interface MemberDeps extends ManagerContext {
   readonly engine: Engine;
@@ -15,6 +16,8 @@ export interface MemberDeps extends ManagerContext {
   readonly networks?: AgentNetworks | undefined;
   /** Absent if managers may not access this host's containers. */
   readonly passages?: PassageServer | undefined;
+  /** Reports resource usage for the duration of a session. */
+  readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
   /** Fallback description while the engine is down. Absent for in-process engines. */
   readonly describeWithoutEngine?: () => NodeDescription;

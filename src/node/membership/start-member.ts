@@ -12,6 +12,7 @@ import type { EngineKind } from "../engine/engine-kind.ts";
 import { openNetworks, type HostNetworks } from "../engine/host-networks.ts";
 import type { StateDirectory } from "../state/state-directory.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
 import { runMember } from "./run-member.ts";
@@ -69,6 +70,7 @@ export function startMember(
     deadManagerMs: deadManagerMinutes === undefined ? undefined : deadManagerMinutes * 60_000,
     networks: hostNetworks?.networks,
     passages: containers?.server,
+    reportUsage: (channel, signal) => reportUsage(usageDeps(deps, member), channel, signal),
     gossip: { network: gossipSockets, cipher: gossipCipher },
     describe: async (signal) => {
       const encryption = await hostNetworks?.networks.encryption(signal);
@@ -92,6 +94,17 @@ export function startMember(
     }
   };
   return { member, engine, hostNetworks, controller, ended: run() };
+}
+
+function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Member): UsageDeps {
+  return {
+    clock,
+    log,
+    tasks: () => member.assignedTasks(),
+    dockerSocket: engineKind === "docker" ? options.dockerSocket : undefined,
+    stateDirectory: options.stateDirectory,
+    onTotals: (totals) => member.manager?.usage.add(clock.wallMs(), totals),
+  };
 }
 
 export async function stopMember({ controller, ended, engine }: RunningMember): Promise<void> {

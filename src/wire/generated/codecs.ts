@@ -2242,6 +2242,332 @@ export function readRaftEntryId(r: Reader, end: number, depth: number): model.Ra
 
 export const RaftEntryIdCodec: Codec<model.RaftEntryId> = rt.codec("RaftEntryId", writeRaftEntryId, readRaftEntryId);
 
+export function writeUsageReport(w: Writer, m: model.UsageReport): Writer {
+  for (const item of m.tasks) {
+    w.uint32(10);
+    writeTaskUsage(w.fork(), item).ldelim();
+  }
+  if (m.disk !== undefined) {
+    w.uint32(18);
+    writeDiskUsage(w.fork(), m.disk).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUsageReport(r: Reader, end: number, depth: number): model.UsageReport {
+  rt.checkDepth(depth);
+  let tasks: model.UsageReport["tasks"] = rt.NOTHING;
+  let disk: model.UsageReport["disk"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (tasks = rt.grown(tasks)).push(readTaskUsage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    tasks,
+    disk,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UsageReportCodec: Codec<model.UsageReport> = rt.codec("UsageReport", writeUsageReport, readUsageReport);
+
+export function writeTaskUsage(w: Writer, m: model.TaskUsage): Writer {
+  if (m.taskId !== "") {
+    w.uint32(10);
+    w.string(m.taskId);
+  }
+  if (m.memory !== 0) {
+    w.uint32(21);
+    w.float(m.memory);
+  }
+  if (m.cpus !== 0) {
+    w.uint32(29);
+    w.float(m.cpus);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTaskUsage(r: Reader, end: number, depth: number): model.TaskUsage {
+  rt.checkDepth(depth);
+  let taskId: model.TaskUsage["taskId"] = "";
+  let memory: model.TaskUsage["memory"] = 0;
+  let cpus: model.TaskUsage["cpus"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 5);
+        memory = r.float();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 5);
+        cpus = r.float();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskId,
+    memory,
+    cpus,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TaskUsageCodec: Codec<model.TaskUsage> = rt.codec("TaskUsage", writeTaskUsage, readTaskUsage);
+
+export function writeDiskUsage(w: Writer, m: model.DiskUsage): Writer {
+  if (m.free !== 0) {
+    w.uint32(13);
+    w.float(m.free);
+  }
+  if (m.total !== 0) {
+    w.uint32(21);
+    w.float(m.total);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDiskUsage(r: Reader, end: number, depth: number): model.DiskUsage {
+  rt.checkDepth(depth);
+  let free: model.DiskUsage["free"] = 0;
+  let total: model.DiskUsage["total"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 5);
+        free = r.float();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 5);
+        total = r.float();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    free,
+    total,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DiskUsageCodec: Codec<model.DiskUsage> = rt.codec("DiskUsage", writeDiskUsage, readDiskUsage);
+
+export function writeUsageTotals(w: Writer, m: model.UsageTotals): Writer {
+  for (const item of m.totals) {
+    w.uint32(10);
+    writeUsageTotal(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUsageTotals(r: Reader, end: number, depth: number): model.UsageTotals {
+  rt.checkDepth(depth);
+  let totals: model.UsageTotals["totals"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (totals = rt.grown(totals)).push(readUsageTotal(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    totals,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UsageTotalsCodec: Codec<model.UsageTotals> = rt.codec("UsageTotals", writeUsageTotals, readUsageTotals);
+
+export function writeUsageTotal(w: Writer, m: model.UsageTotal): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.tasks !== 0) {
+    w.uint32(16);
+    w.uint32(m.tasks);
+  }
+  if (m.memory !== 0) {
+    w.uint32(29);
+    w.float(m.memory);
+  }
+  if (m.cpus !== 0) {
+    w.uint32(37);
+    w.float(m.cpus);
+  }
+  if (m.maxMemory !== 0) {
+    w.uint32(45);
+    w.float(m.maxMemory);
+  }
+  if (m.maxCpus !== 0) {
+    w.uint32(53);
+    w.float(m.maxCpus);
+  }
+  if (m.disk !== undefined) {
+    w.uint32(58);
+    writeDiskUsage(w.fork(), m.disk).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUsageTotal(r: Reader, end: number, depth: number): model.UsageTotal {
+  rt.checkDepth(depth);
+  let id: model.UsageTotal["id"] = "";
+  let tasks: model.UsageTotal["tasks"] = 0;
+  let memory: model.UsageTotal["memory"] = 0;
+  let cpus: model.UsageTotal["cpus"] = 0;
+  let maxMemory: model.UsageTotal["maxMemory"] = 0;
+  let maxCpus: model.UsageTotal["maxCpus"] = 0;
+  let disk: model.UsageTotal["disk"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        tasks = r.uint32();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 5);
+        memory = r.float();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 5);
+        cpus = r.float();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 5);
+        maxMemory = r.float();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 5);
+        maxCpus = r.float();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    tasks,
+    memory,
+    cpus,
+    maxMemory,
+    maxCpus,
+    disk,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UsageTotalCodec: Codec<model.UsageTotal> = rt.codec("UsageTotal", writeUsageTotal, readUsageTotal);
+
+export function writeGetUsageReportRequest(w: Writer, m: model.GetUsageReportRequest): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetUsageReportRequest(r: Reader, end: number, depth: number): model.GetUsageReportRequest {
+  rt.checkDepth(depth);
+  let nodeId: model.GetUsageReportRequest["nodeId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetUsageReportRequestCodec: Codec<model.GetUsageReportRequest> = rt.codec("GetUsageReportRequest", writeGetUsageReportRequest, readGetUsageReportRequest);
+
 export function writeMeta(w: Writer, m: model.Meta): Writer {
   if (m.version !== undefined) {
     w.uint32(10);

@@ -144,6 +144,23 @@ export const RaftTransportService = {
   } satisfies UnaryMethod<model.RaftEpoch, model.RaftEpoch>,
 } as const;
 
+export const UsageService = {
+  Report: {
+    path: "/skein.v1.Usage/Report",
+    kind: "unary",
+    request: codecs.UsageReportCodec,
+    response: codecs.UsageTotalsCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.UsageReport, model.UsageTotals>,
+  GetReport: {
+    path: "/skein.v1.Usage/GetReport",
+    kind: "unary",
+    request: codecs.GetUsageReportRequestCodec,
+    response: codecs.UsageReportCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.GetUsageReportRequest, model.UsageReport>,
+} as const;
+
 export const CAService = {
   GetRootCACertificate: {
     path: "/docker.swarmkit.v1.CA/GetRootCACertificate",

@@ -48,6 +48,8 @@ export interface AgentDeps {
   readonly networks?: AgentNetworks | undefined;
   /** Absent if remote access to this host's containers is disabled. */
   readonly passages?: PassageServer | undefined;
+  /** Reports resource usage for the duration of a session. */
+  readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly held: DependencyStore;
   readonly clock: Clock;
   readonly entropy: Entropy;

@@ -205,6 +205,7 @@ class Sessions {
           onMessage,
           onAssignments: (message) => tasks.apply(message),
           answerLogs: (inner) => logs.run(channel, inner),
+          reportUsage: this.#deps.reportUsage,
           answerPassages: async (inner) => passages?.run(channel, inner),
           followNetworks: async (sessionId, inner) => {
             const { networks, clock, log } = this.#deps;

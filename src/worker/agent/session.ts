@@ -47,6 +47,7 @@ export interface SessionCall {
   readonly answerLogs: (signal: AbortSignal) => Promise<void>;
   /** Accepts passages until `signal` aborts. Returns immediately if remote access is disabled. */
   readonly answerPassages: (signal: AbortSignal) => Promise<void>;
+  readonly reportUsage?: ((channel: Channel, signal: AbortSignal) => Promise<void>) | undefined;
   /**
    * Receives network changes until `signal` aborts. Returns immediately if overlays are
    * unsupported.
@@ -127,6 +128,7 @@ async function runOpenSession(
     }),
     (inner) => call.followNetworks(sessionId, inner),
     (inner) => call.answerPassages(inner),
+    async (inner) => call.reportUsage?.(call.channel, inner),
     endingSession((inner) => watchDescription(call, inner)),
     endingSession((inner) => call.report(sessionId, inner)),
   ]);

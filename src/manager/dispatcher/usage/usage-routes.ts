@@ -1,0 +1,97 @@
+import {
+  NodeRole,
+  NodeStatus_State,
+  makeUsageReport,
+  makeUsageTotal,
+  makeUsageTotals,
+  type UsageReport,
+  type UsageTotal,
+} from "../../../model/generated/types.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
+import { UsageService } from "../../../wire/generated/services.ts";
+import type { ReadTx, Store } from "../../store/store.ts";
+
+/** More than twice the longest interval between an agent's reports. */
+const MAX_AGE_MS = 150_000;
+
+interface NodeUsage {
+  readonly report: UsageReport;
+  readonly totals: readonly UsageTotal[];
+}
+
+/** Collects the latest report of each node on the leader. */
+export function usageRoutes({
+  store,
+  clock,
+}: {
+  readonly store: Store;
+  readonly clock: Clock;
+}): readonly Route[] {
+  const latest = new Map<string, NodeUsage & { readonly atMs: number }>();
+  const dropStale = (tx: ReadTx): void => {
+    const { DOWN } = NodeStatus_State;
+    for (const [nodeId, { atMs }] of latest) {
+      const isGone = (tx.nodes.get(nodeId)?.status?.state ?? DOWN) === DOWN;
+      if (isGone || clock.monotonicMs() - atMs > MAX_AGE_MS) latest.delete(nodeId);
+    }
+  };
+  return [
+    serve(UsageService.Report, async (report, context) => {
+      const nodeId = callerIdOf(context);
+      latest.set(nodeId, {
+        ...store.view((tx) => accept(tx, nodeId, report)),
+        atMs: clock.monotonicMs(),
+      });
+      if (context.caller?.role !== NodeRole.MANAGER) return makeUsageTotals();
+      store.view(dropStale);
+      return makeUsageTotals({
+        totals: sumById([...latest.values()].flatMap(({ totals }) => totals)),
+      });
+    }),
+    serve(UsageService.GetReport, async ({ nodeId }) => {
+      store.view(dropStale);
+      return latest.get(nodeId)?.report ?? makeUsageReport();
+    }),
+  ];
+}
+
+/** Drops invalid figures, duplicates and the tasks of other nodes. */
+function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
+  const areValid = (...values: number[]): boolean =>
+    values.every((value) => value >= 0 && value < 2 ** 64);
+  const tasks = [...new Map(report.tasks.map((usage) => [usage.taskId, usage])).values()].filter(
+    ({ taskId, memory, cpus }) => tx.tasks.get(taskId)?.nodeId === nodeId && areValid(memory, cpus),
+  );
+  const disk =
+    report.disk && areValid(report.disk.free, report.disk.total - 1) ? report.disk : undefined;
+  const parts = tasks.flatMap(({ taskId, memory, cpus }) =>
+    [nodeId, tx.tasks.get(taskId)?.serviceId ?? ""].map((id) =>
+      makeUsageTotal({ id, tasks: 1, memory, cpus, maxMemory: memory, maxCpus: cpus }),
+    ),
+  );
+  return {
+    report: makeUsageReport({ tasks, disk }),
+    totals: sumById([makeUsageTotal({ id: nodeId, disk }), ...parts]),
+  };
+}
+
+function sumById(parts: readonly UsageTotal[]): readonly UsageTotal[] {
+  const sums = new Map<string, UsageTotal>();
+  for (const part of parts) {
+    const sum = sums.get(part.id);
+    sums.set(part.id, sum ? add(sum, part) : part);
+  }
+  return [...sums.values()];
+}
+
+function add(sum: UsageTotal, part: UsageTotal): UsageTotal {
+  return {
+    ...sum,
+    tasks: sum.tasks + part.tasks,
+    memory: sum.memory + part.memory,
+    cpus: sum.cpus + part.cpus,
+    maxMemory: Math.max(sum.maxMemory, part.maxMemory),
+    maxCpus: Math.max(sum.maxCpus, part.maxCpus),
+  };
+}

@@ -1,0 +1,54 @@
+import { readFile } from "node:fs/promises";
+import type { DockerHttp } from "../engine/docker/docker-http.ts";
+
+export interface Counters {
+  readonly memory: number;
+  /** CPU time since the task started. */
+  readonly cpuMs: number;
+}
+
+/** USER_HZ is 100 on every architecture that Node.js supports. */
+const MS_PER_TICK = 10;
+
+/** Counts memory as `docker stats` does. Returns undefined if the engine has no figures. */
+export async function containerCounters(
+  http: DockerHttp,
+  containerId: string,
+  signal: AbortSignal,
+): Promise<Counters | undefined> {
+  const stats = await http.call(
+    { path: `/containers/${containerId}/stats?stream=false&one-shot=true` },
+    signal,
+  );
+  const memory = stats.at("memory_stats");
+  if (!memory.at("usage").exists) return undefined;
+  // The first field exists with cgroup v1 only.
+  const cache =
+    memory.at("stats", "total_inactive_file").number() ||
+    memory.at("stats", "inactive_file").number();
+  return {
+    memory: Math.max(0, memory.at("usage").number() - cache),
+    cpuMs: stats.at("cpu_stats", "cpu_usage", "total_usage").number() / 1e6,
+  };
+}
+
+/** Sums a process and its descendants. Returns undefined if it has exited. Source: proc(5). */
+export async function processCounters(pid: number): Promise<Counters | undefined> {
+  const read = (name: string): Promise<string> =>
+    readFile(`/proc/${pid}/${name}`, "utf8").catch(() => "");
+  const stat = await read("stat");
+  if (stat === "") return undefined;
+  // Fields 14 to 17: user and system time of the process and of its reaped children.
+  const ticks = stat
+    .slice(stat.lastIndexOf(")") + 2)
+    .split(" ")
+    .slice(11, 15);
+  let cpuMs = ticks.reduce((sum, text) => sum + Number(text) * MS_PER_TICK, 0);
+  let memory = Number(/^VmRSS:\s*(\d+)/m.exec(await read("status"))?.[1] ?? 0) * 1024;
+  for (const [childPid] of (await read(`task/${pid}/children`)).matchAll(/\d+/g)) {
+    const child = await processCounters(Number(childPid));
+    cpuMs += child?.cpuMs ?? 0;
+    memory += child?.memory ?? 0;
+  }
+  return { memory, cpuMs };
+}
