@@ -84,7 +84,7 @@ export default tseslint.config(
   },
   {
     files: ["src/**/*.ts"],
-    ignores: ["src/system/real/**"],
+    ignores: ["src/system/real/**", "src/board/**"],
     rules: {
       "no-restricted-globals": [
         "error",

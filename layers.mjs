@@ -14,6 +14,7 @@ export const PURE = {
   "manager/assignment": ["base", "model", "manager/store", "manager/allocator"],
   "manager/validation": ["base", "model", "manager/store"],
   "manager/restore": ["base", "model", "manager/orchestrator", "manager/allocator"],
+  "manager/board": ["base", "model", "manager/store", "manager/orchestrator"],
   "worker/task": ["base", "model"],
   "worker/overlay": ["base", "model"],
   "worker/diagnosis": [],
@@ -29,7 +30,7 @@ export const SEAMS = { system: ["base", "model"] };
 export const CODEC = { wire: ["base", "model", "system"], "api/json": ["base", "model"] };
 
 /** Modules that belong to a layer although they are outside its folder. */
-export const MEMBERS = { "api/json": ["api/api-error", "api/tls-info"] };
+export const MEMBERS = { "api/json": ["api/api-error"] };
 
 /** Shells: own the sockets, disks, timers and loops; the pure layers make the decisions. */
 export const SHELL = {
@@ -80,6 +81,7 @@ export const SHELL = {
     "worker/engine",
     "worker/network",
   ],
+  "worker/usage": ["base", "model", "system", "wire", "worker/engine"],
   "worker/agent": [
     "base",
     "model",
@@ -92,6 +94,7 @@ export const SHELL = {
   ],
   gossip: ["base", "model", "system", "wire", "gossip/core"],
   node: ["*"],
+  board: ["base", "model"],
   api: ["base", "model", "system", "wire", "api/json"],
   cli: [
     "base",
@@ -115,7 +118,9 @@ export const EDGE = [
   "worker/engine",
   "worker/network",
   "worker/doctor",
+  "worker/usage",
   "node",
   "api",
   "cli",
+  "board",
 ];

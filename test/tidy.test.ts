@@ -19,7 +19,7 @@ const sources = execFileSync(
   },
 )
   .split("\n")
-  .filter((path) => path.endsWith(".ts") && !path.includes("/generated/"));
+  .filter((path) => /\.(tsx?|css)$/.test(path) && !path.includes("/generated/"));
 
 test("tidy: tsconfig.pure.json includes exactly the pure layers", (t) => {
   const config = readFileSync("tsconfig.pure.json", "utf8").replace(/^\s*\/\/.*$/gm, "");

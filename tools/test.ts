@@ -16,6 +16,7 @@ interface Check {
 
 const STATIC: readonly Check[] = [
   { name: "types of the pure layers", command: ["tsc", "-p", "tsconfig.pure.json"] },
+  { name: "types of the board", command: ["tsc", "-p", "src/board"] },
   { name: "lint", command: ["eslint", "."] },
   { name: "format", command: ["prettier", "--check", "--log-level", "warn", "."] },
   { name: "layers", command: ["depcruise", "--config", ".dependency-cruiser.mjs", "src", "bin"] },

@@ -1,0 +1,83 @@
+import type { VNode } from "preact";
+import { useMemo, useState } from "preact/hooks";
+import { compareNodes, type BoardState } from "../../model/board/state.ts";
+import { ageText, capitalized } from "../../model/board/text.ts";
+import { useBrowserValue } from "../data/hooks.ts";
+import type { ViewProps } from "../data/scene.ts";
+import { Command, Problems } from "../parts/problems.tsx";
+import { Legend, PreviewStrip, WaitingStrip } from "../parts/strips.tsx";
+import { pictureArea } from "./layout.ts";
+import { NodeGrid } from "./node-grid.tsx";
+import { Room, SizePicker } from "./room.tsx";
+import { ServiceList } from "./service-list.tsx";
+
+const RECENT_CHANGES = 4;
+
+export function ClusterView({ scene, lens }: ViewProps & { lens: string }): VNode {
+  const { state } = scene;
+  const { headline, detail, problems } = state.summary;
+  const area = useBrowserValue(window, "resize", pictureArea);
+  const nodes = useMemo(() => [...state.nodes.values()].sort(compareNodes), [state.nodes]);
+  const waitingSize = state.byNode.get("")?.find(({ memory }) => memory > 0)?.memory;
+  const [size, setSize] = useState(waitingSize ?? 2 ** 30);
+  return (
+    <main>
+      <section class="words" aria-label="Summary" tabIndex={0}>
+        <h1 aria-live="polite">{headline}</h1>
+        <p class="lead">{detail}</p>
+        <Problems scene={scene} problems={problems} />
+        {state.services.size > 0 ? <RecentChanges state={state} /> : scene.isLive && <FirstSteps />}
+      </section>
+      <section class="picture" aria-label="Cluster">
+        <div class="bar">
+          <nav aria-label="Views" class="tabs">
+            {["nodes", "services", "room"].map((name) => (
+              <a href={`#/${name}`} aria-current={name === lens && "page"}>
+                {capitalized(name)}
+              </a>
+            ))}
+          </nav>
+          {lens === "room" ? (
+            <SizePicker nodes={nodes} size={size} setSize={setSize} />
+          ) : (
+            <Legend tasks={state.tasks.values()} />
+          )}
+        </div>
+        {lens !== "room" && <WaitingStrip scene={scene} />}
+        <PreviewStrip scene={scene} />
+        {lens === "room" && <Room scene={scene} nodes={nodes} area={area} size={size} />}
+        {lens === "services" && <ServiceList scene={scene} />}
+        {lens !== "room" && lens !== "services" && (
+          <NodeGrid scene={scene} nodes={nodes} area={area} />
+        )}
+      </section>
+    </main>
+  );
+}
+
+function FirstSteps(): VNode {
+  return (
+    <>
+      <h2 class="caption">Run a service</h2>
+      <Command text="skein service create --name web nginx" />
+      <h2 class="caption">Add a machine</h2>
+      <Command text="skein join-token worker" />
+    </>
+  );
+}
+
+function RecentChanges({ state }: { state: BoardState }): VNode {
+  const services = [...state.services.values()].sort(
+    (left, right) => right.changedMs - left.changedMs,
+  );
+  return (
+    <>
+      <h2 class="caption">Recent changes</h2>
+      {services.slice(0, RECENT_CHANGES).map(({ id, name, image, changedMs }) => (
+        <a class="change" href={`#/services/${id}`}>
+          <span>{ageText(state.nowMs - changedMs)} ago</span> <b>{name}</b> {image}
+        </a>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,107 @@
+import type { VNode } from "preact";
+import type { BoardPlan, NodeDetails } from "../../model/board/details.ts";
+import type { BoardNode, Problem } from "../../model/board/messages.ts";
+import type { BoardState } from "../../model/board/state.ts";
+import { bytesText, cpusText, spelled } from "../../model/board/text.ts";
+import { usePolled } from "../data/hooks.ts";
+import type { ViewProps } from "../data/scene.ts";
+import { Problems } from "../parts/problems.tsx";
+import { PreviewStrip } from "../parts/strips.tsx";
+import { AxisLabels, Chart, axisOf } from "./charts.tsx";
+import { Facts } from "./facts.tsx";
+import { NodeTasks } from "./node-tasks.tsx";
+
+const POLL_MS = 3000;
+/** A plan reads every task, so larger clusters are planned less often. */
+const PLAN_MS_PER_TASK = 2;
+const LOADING: NodeDetails = { facts: [], tasks: [], usage: [] };
+
+export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNode {
+  const { state } = scene;
+  const { id, name } = node;
+  const { value: details = LOADING, error } = usePolled<NodeDetails>(`nodes/${id}`, POLL_MS);
+  const { value: plan } = usePolled<BoardPlan>(
+    "plan",
+    POLL_MS + PLAN_MS_PER_TASK * state.tasks.size,
+    { kind: "drain", id },
+  );
+  const problems = state.summary.problems
+    .filter(({ nodeIds }) => nodeIds?.includes(id))
+    .map((problem) =>
+      problem.key === `down/${id}` ? { ...problem, title: "It sends no heartbeats" } : problem,
+    );
+  if (plan && node.state !== "down" && node.state !== "drained") problems.push(drainItem(id, plan));
+  const axis = axisOf(
+    state.nowMs,
+    details.usage.map(({ atMs }) => atMs),
+  );
+  const shared = { axis, samples: details.usage, limitName: "installed" };
+  const isReady = node.state === "ready";
+  return (
+    <main>
+      <section class="words" aria-label="Summary" tabIndex={0}>
+        <h1>
+          {name}{" "}
+          {isReady
+            ? `has room for ${bytesText(node.memory - node.reservedMemory)}`
+            : node.state === "unknown"
+              ? "is not connected"
+              : `is ${node.state}`}
+        </h1>
+        <p class="lead">
+          {error ?? (isReady ? roomText(state, node) : "It receives no new tasks.")}
+        </p>
+        <Problems scene={scene} problems={problems} />
+        <Facts title="The machine" rows={details.facts} />
+      </section>
+      <section class="picture timeline" aria-label="Tasks" tabIndex={0}>
+        <div class="bar">
+          <h2>What runs here</h2>
+        </div>
+        <PreviewStrip scene={scene} />
+        <NodeTasks scene={scene} node={node} details={details} plan={plan} />
+        <Chart
+          {...shared}
+          name="Memory"
+          format={bytesText}
+          limit={node.memory}
+          value={({ memory }) => memory}
+        />
+        <Chart
+          {...shared}
+          name="CPU"
+          format={cpusText}
+          limit={node.cpus}
+          value={({ cpus }) => cpus}
+        />
+        <AxisLabels axis={axis} />
+      </section>
+    </main>
+  );
+}
+
+function roomText({ services }: BoardState, node: BoardNode): string {
+  const free = node.memory - node.reservedMemory;
+  const [largest] = [...services.values()]
+    .filter(({ mode, memory }) => mode === "replicated" && memory > 0 && memory <= free)
+    .sort((left, right) => right.memory - left.memory);
+  const example = largest
+    ? `Enough memory for ${spelled(Math.floor(free / largest.memory), `more ${largest.name} task`)}. `
+    : "";
+  return `${example}${cpusText(node.cpus - node.reservedCpus)} of ${cpusText(node.cpus)} CPUs are free.`;
+}
+
+function drainItem(id: string, { moves, effect, command }: BoardPlan): Problem {
+  const stuck = moves.filter(({ reason }) => reason !== undefined).length;
+  return {
+    key: "drain",
+    tone: stuck > 0 ? "waiting" : "lost",
+    title:
+      stuck === 0
+        ? "It can be drained"
+        : `Draining it would leave ${spelled(stuck, "task")} without a node`,
+    detail: effect,
+    command,
+    action: { kind: "drain", id },
+  };
+}
