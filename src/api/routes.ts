@@ -1,3 +1,4 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Clock } from "../system/clock.ts";
 import type { Entropy } from "../system/entropy.ts";
 import type { Log } from "../system/log.ts";
@@ -23,6 +24,12 @@ import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
 import { taskRoutes } from "./objects/tasks.ts";
 
+export type BoardHandler = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  signal: AbortSignal,
+) => Promise<void>;
+
 export interface ApiDeps {
   readonly node: NodeControl;
   readonly clock: Clock;
@@ -36,6 +43,8 @@ export interface ApiDeps {
   readonly socketGroup?: string | undefined;
   /** Resolves once the node has loaded its swarm state. Requests wait for it. */
   readonly started?: Promise<void>;
+  /** Serves `/board` and the paths below it. */
+  readonly board?: BoardHandler;
 }
 
 /** Lists all routes. The first match wins. */
@@ -65,7 +74,7 @@ export function apiRoutes(
 }
 
 const CLUSTER_PATH =
-  /^(\/v[0-9.]+)?\/(swarm|services|nodes|tasks|secrets|configs|explanations)(\/|$)/;
+  /^(\/v[0-9.]+)?\/(swarm|services|nodes|tasks|secrets|configs|explanations|board)(\/|$)/;
 
 /** True for paths that must never reach the engine, which may belong to a different swarm. */
 export function isClusterPath(path: string): boolean {

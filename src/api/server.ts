@@ -37,6 +37,8 @@ const KEEP_ALIVE_MS = 5 * 60_000;
 /** Status recorded for a request that ends before its response starts, as in nginx. */
 const CLIENT_CLOSED = 499;
 
+const BOARD_PATH = /^(\/v[0-9.]+)?\/board(\/|$)/;
+
 type AnyServer = Server | TlsServer;
 
 /** Docker-compatible HTTP API. An unexpected exception fails only the request that caused it. */
@@ -223,6 +225,10 @@ export class ApiServer {
     path: string,
     controller: AbortController,
   ): Promise<void> {
+    if (this.#deps.board && BOARD_PATH.test(path)) {
+      this.#streams.add(controller);
+      return this.#deps.board(request, response, controller.signal);
+    }
     if (isClusterPath(path)) throw new ApiError(404, "page not found", { reason: "unknownRoute" });
     const route = this.#containerRoute(request);
     if (route !== undefined) {

@@ -6,12 +6,13 @@ import {
   backupScheduleOf,
   type BackupSchedule,
 } from "./backup/schedule-options.ts";
+import { addBoardOptions, readBoardOptions, type BoardOptions } from "./board/board-options.ts";
 import { checkConfiguration } from "./config/check-config.ts";
 import { DEFAULT_CONFIG, loadConfiguration, type Configuration } from "./config/configuration.ts";
 import type { EngineOption } from "./engine/engine-kind.ts";
 
 /** Settings of one daemon. Cluster-wide settings are in the cluster spec. */
-export interface DaemonOptions {
+export interface DaemonOptions extends BoardOptions {
   readonly stateDirectory: string;
   /** API listen addresses: `unix:///path` or `tcp://host:port`. */
   readonly hosts: readonly string[];
@@ -121,6 +122,7 @@ export function daemonCommand(version: string, run: Run): Command {
     .addHelpText("after", HELP);
   addConfigOptions(command);
   addBackupOptions(command, wholeNumber(1, 10_000));
+  addBoardOptions(command);
   return addAccessOptions(command).action(() => runConfigured(command, run));
 }
 
@@ -222,6 +224,7 @@ function readOptions(command: Command): DaemonOptions {
   return {
     ...(tls && { tls }),
     ...(backup && { backup }),
+    ...readBoardOptions(command, tls !== undefined),
     stateDirectory: raw.stateDir,
     hosts: raw.host.length > 0 ? raw.host : ["unix:///run/skein/skein.sock"],
     allowedHosts: raw.allowHost.map((name) => name.toLowerCase()),

@@ -13,6 +13,7 @@ import { realLog } from "../system/real/log.ts";
 import { PrometheusMetrics } from "../system/real/metrics.ts";
 import { notifyReady } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
+import { lazyBoard } from "./board/lazy-board.ts";
 import { checkConfiguration } from "./config/check-config.ts";
 import type { Configuration } from "./config/configuration.ts";
 import { ConfigReloader } from "./config/reload.ts";
@@ -91,13 +92,14 @@ async function serveApi(
 ): Promise<void> {
   const { log } = context;
   const tls = options.tls && (await mutualTls(options.tls));
-  const { allowedHosts, socketGroup } = options;
+  using board = await lazyBoard({ ...context, daemon, options, tls });
+const { allowedHosts, socketGroup } = options;
   let markStarted = (): void => undefined;
   const started = new Promise<void>((resolve) => (markStarted = resolve));
   // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
   // cluster.
   const api = await ApiServer.open(
-    { ...context, node: daemon, started, allowedHosts, socketGroup },
+    { ...context, node: daemon, started, board: board.serve, allowedHosts, socketGroup },
     options.hosts,
     tls,
   );

@@ -1,6 +1,7 @@
 import { NEWEST } from "../http/api-version.ts";
 import type { JsonSchema } from "../json/codec/schema.ts";
 import { BACKUP_OPERATIONS } from "./backup-operations.ts";
+import { BOARD_OPERATIONS } from "./board-operations.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { MONITORING_OPERATIONS } from "./monitoring-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
@@ -39,7 +40,7 @@ export function apiDocument(): Json {
   };
   const content = ({ json, type }: ResponseDescription): Json =>
     json
-      ? { content: { [JSON_TYPE]: { schema: json(registry) } } }
+      ? { content: { [type ?? JSON_TYPE]: { schema: json(registry) } } }
       : type === undefined
         ? {}
         : { content: { [type]: {} } };
@@ -62,7 +63,7 @@ export function apiDocument(): Json {
     },
   });
   const paths: Record<string, Record<string, Json>> = {};
-  for (const [key, each] of Object.entries(OPERATIONS)) {
+  for (const [key, each] of Object.entries({ ...OPERATIONS, ...BOARD_OPERATIONS })) {
     const [method = "", path = ""] = key.split(" ");
     (paths[pathOf(path)] ??= {})[method.toLowerCase()] = operation(key, each);
   }

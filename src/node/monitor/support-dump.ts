@@ -26,7 +26,7 @@ export interface DumpDeps {
   readonly daemon: Daemon;
   readonly clock: Clock;
   readonly log: RootLog;
-  /** Daemon options in effect. They name key files but contain no keys. */
+  /** Daemon options in effect. The only secret among them is the URL of the webhook. */
   readonly settings: object;
 }
 
@@ -61,7 +61,7 @@ export async function supportDump(
       host: daemon.host(),
       engine: await daemon.askEngine("/version", signal),
     }),
-    "configuration.json": () => settings,
+    "configuration.json": () => withoutWebhook(settings),
     "status.json": async () => ({ ...daemon.status(), checks: await monitor.readiness(signal) }),
     "metrics.txt": () => monitor.metrics(),
     ...localFiles(daemon, log, redactor),
@@ -141,4 +141,13 @@ function textOf(content: unknown): string {
   const replacer = (_: string, value: unknown): unknown =>
     typeof value === "bigint" ? String(value) : value;
   return `${JSON.stringify(content, replacer, 2)}\n`;
+}
+
+function withoutWebhook(settings: object): object {
+  return Object.fromEntries(
+    Object.entries(settings).map(([name, value]: [string, unknown]) => [
+      name,
+      /webhook/i.test(name) && value !== undefined ? REDACTED : value,
+    ]),
+  );
 }

@@ -136,7 +136,11 @@ test.serial("metrics port: serves only probes, and follows the file like the lab
 });
 
 test.serial("support dump: has the diagnostics and none of the planted secrets", async (t) => {
-  const { skeind, folder } = startIn(t, "log-level: debug");
+  // The webhook points at this node's own cluster port, which rejects it.
+  const { skeind, folder } = startIn(
+    t,
+    `log-level: debug\nboard-webhook: http://${address}/planted-hook`,
+  );
   await init(skeind);
   for (const kind of ["secrets", "configs"]) {
     await call(skeind, "POST", `/${kind}/create`, { Name: "one", Data: btoa(`planted-${kind}`) });

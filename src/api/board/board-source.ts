@@ -1,0 +1,26 @@
+import type { BoardPlan, NodeDetails, ServiceDetails } from "../../model/board/details.ts";
+import type { BoardAction, Overview } from "../../model/board/messages.ts";
+import type { Context } from "../../system/context.ts";
+import type { Channel } from "../../system/rpc.ts";
+
+/** The board's view of this node's manager. Reads work without a leader. */
+export interface BoardSource {
+  control(): Channel;
+  overview(signal: AbortSignal): Promise<Overview>;
+  /** Yields encoded server-sent events. */
+  events(signal: AbortSignal): AsyncIterable<Uint8Array>;
+  service(id: string): ServiceDetails;
+  node(id: string, signal: AbortSignal): Promise<NodeDetails>;
+  plan(action: BoardAction, signal: AbortSignal): Promise<BoardPlan>;
+  /** Returns the equivalent command, for the audit log. */
+  run(action: BoardAction, signal: AbortSignal): Promise<string>;
+  /** Secret shared by all managers. It changes with the manager join token and the root. */
+  linkKey(): Uint8Array;
+}
+
+export interface BoardApiDeps extends Pick<Context, "clock" | "entropy" | "log"> {
+  /** Throws `unavailable` unless this node is a running manager. */
+  readonly source: () => BoardSource;
+  readonly isWritable: boolean;
+  readonly nodeAddress: () => string;
+}

@@ -1,0 +1,20 @@
+import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
+import type { UsageHistory } from "../../manager/dispatcher/usage/usage-history.ts";
+import type { RaftStatus } from "../../raft/status.ts";
+import type { Context } from "../../system/context.ts";
+import type { Channel } from "../../system/rpc.ts";
+
+/** The part of `Manager` that the board uses. */
+export interface BoardHost {
+  readonly store: ReplicatedStore;
+  readonly usage: UsageHistory;
+  status(): Pick<RaftStatus, "leading" | "members">;
+  control(): Channel;
+}
+
+export interface BoardDeps extends Pick<Context, "clock" | "entropy" | "log"> {
+  readonly manager: BoardHost;
+  readonly isWritable: boolean;
+  /** Turns false when this manager stops. */
+  readonly isCurrent: () => boolean;
+}

@@ -1,0 +1,110 @@
+import { X509Certificate } from "node:crypto";
+import { logLines } from "../../api/board/log-lines.ts";
+import { NetworkPool } from "../../manager/allocator/network-pool.ts";
+import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
+import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
+import type { BoardManager } from "../../model/board/messages.ts";
+import { NodeStatus_State, type Network, type Service } from "../../model/generated/types.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import { planAction } from "./actions.ts";
+import type { BoardDeps } from "./board-deps.ts";
+
+const OUTPUT_LINES = 3;
+const OUTPUT_REFRESH_MS = 10_000;
+const PLAN_REFRESH_MS = 60_000;
+const LOOKUP_TIMEOUT_MS = 5000;
+
+const validities = new WeakMap<Uint8Array, Validity | undefined>();
+
+/** Returns undefined if the certificate is missing or cannot be parsed. */
+export function validityOf(pem: Uint8Array | undefined): Validity | undefined {
+  if (!pem) return undefined;
+  if (!validities.has(pem)) {
+    try {
+      const { validFrom, validTo } = new X509Certificate(pem);
+      validities.set(pem, { fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) });
+    } catch {
+      validities.set(pem, undefined); // Not issued yet.
+    }
+  }
+  return validities.get(pem);
+}
+
+/** Gathers facts on a running manager until `signal` aborts. */
+export function liveFacts(deps: BoardDeps, signal: AbortSignal): Facts {
+  const { manager, clock } = deps;
+  const { allocator, stop } = watchAddresses(manager.store);
+  signal.addEventListener("abort", stop);
+  const sizes = new WeakMap<Network, number>();
+  const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
+  const fits = backgroundCache<boolean>(deps, PLAN_REFRESH_MS, signal);
+  return {
+    managers: () => managersOf(deps),
+    disk: (nodeId) => manager.usage.disk(nodeId),
+    validity: validityOf,
+    addresses: (network): Capacity => {
+      const total = sizes.get(network) ?? new NetworkPool(network).freeCount;
+      sizes.set(network, total);
+      return { free: allocator.freeCount(network.id), total };
+    },
+    lastOutput: (taskId) =>
+      // Cached per service, so that a fast restart loop neither flickers nor floods its nodes.
+      outputs(
+        manager.store.view((tx) => tx.tasks.get(taskId)?.serviceId ?? ""),
+        async (deadline) => {
+          const lines: string[] = [];
+          const query = { selector: { taskIds: [taskId] }, tail: OUTPUT_LINES, follow: false };
+          for await (const { text } of logLines({ node: manager, clock }, query, deadline)) {
+            if (lines.push(text) === OUTPUT_LINES) break;
+          }
+          return lines;
+        },
+      ),
+    previousSpecFits: ({ id, specVersion }: Service) =>
+      fits(`${id}/${specVersion?.index ?? 0}`, async (deadline) => {
+        const { moves } = await planAction(deps, { kind: "rollback", id }, deadline);
+        return moves.length > 0 && moves.every(({ reason }) => reason === undefined);
+      }),
+  };
+}
+
+function managersOf({ manager }: BoardDeps): readonly BoardManager[] {
+  const { members, leading } = manager.status();
+  const isUp = (id: string): boolean =>
+    manager.store.view((tx) => tx.nodes.get(id)?.status?.state !== NodeStatus_State.DOWN);
+  return members
+    .filter(({ learner }) => !learner)
+    .map(({ nodeId, address, leader, reachable }) => ({
+      nodeId,
+      address,
+      isLeader: leader,
+      // Followers do not contact each other, so they rely on the node's state.
+      isReachable: leading ? reachable : leader || isUp(nodeId),
+    }));
+}
+
+/** Returns the cached value immediately, and refreshes one key at a time in the background. */
+function backgroundCache<T>(
+  { clock, log }: BoardDeps,
+  refreshMs: number,
+  signal: AbortSignal,
+): (key: string, load: (signal: AbortSignal) => Promise<T>) => T | undefined {
+  const entries = new Map<string, { readonly atMs: number; value: T | undefined }>();
+  let isLoading = false;
+  return (key, load) => {
+    const nowMs = clock.monotonicMs();
+    const cached = entries.get(key);
+    // The interval grows with the number of keys, so that each gets its turn.
+    const maxAgeMs = refreshMs + entries.size * 2000;
+    if (isLoading || (cached && nowMs - cached.atMs < maxAgeMs)) return cached?.value;
+    for (const [other, { atMs }] of entries) if (nowMs - atMs > 3 * maxAgeMs) entries.delete(other);
+    const entry = { atMs: nowMs, value: entries.get(key)?.value };
+    entries.set(key, entry);
+    isLoading = true;
+    void withDeadline(clock, LOOKUP_TIMEOUT_MS, signal, load)
+      .then((value) => (entry.value = value))
+      .catch((error: unknown) => log.debug("a lookup for the board failed", { error }))
+      .finally(() => (isLoading = false));
+    return entry.value;
+  };
+}

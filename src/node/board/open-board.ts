@@ -1,0 +1,63 @@
+import type { ServerOptions } from "node:https";
+import { BoardServer } from "../../api/board/board-server.ts";
+import type { BoardSource } from "../../api/board/board-source.ts";
+import { OperationalError } from "../../base/errors.ts";
+import { NO_LEADER_KEY } from "../../manager/board/cluster-problems.ts";
+import type { Context } from "../../system/context.ts";
+import type { DaemonOptions } from "../daemon-options.ts";
+import type { Daemon } from "../daemon.ts";
+import type { BoardHost } from "./board-deps.ts";
+import { boardSource } from "./source.ts";
+import { postJson, runWebhook, type WebhookDeps } from "./webhook.ts";
+
+export interface OpenBoardDeps extends Context {
+  readonly daemon: Daemon;
+  readonly options: Pick<DaemonOptions, "boardListen" | "boardWrite" | "boardWebhook">;
+  readonly tls: ServerOptions | undefined;
+}
+
+/** Connects the board to the daemon's current manager, until `signal` aborts. */
+export async function openBoard(deps: OpenBoardDeps, signal: AbortSignal): Promise<BoardServer> {
+  const { daemon, tls } = deps;
+  const { boardListen, boardWrite: isWritable = false, boardWebhook } = deps.options;
+  const log = deps.log.child("board");
+  const sources = new WeakMap<BoardHost, BoardSource>();
+  const source = (): BoardSource => {
+    const manager = daemon.member?.manager;
+    if (!manager) {
+      daemon.control(); // Throws a more specific error.
+      throw new OperationalError("unavailable", "Only a manager serves the board");
+    }
+    const isCurrent = (): boolean => daemon.member?.manager === manager && !signal.aborted;
+    const found =
+      sources.get(manager) ?? boardSource({ ...deps, log, manager, isWritable, isCurrent });
+    sources.set(manager, found);
+    return found;
+  };
+  const server = new BoardServer({
+    ...deps,
+    log,
+    source,
+    isWritable,
+    nodeAddress: () => daemon.status().nodeAddress,
+  });
+  if (boardListen !== undefined && tls) await server.listen(boardListen, tls, signal);
+  if (boardWebhook !== undefined) {
+    // The leader sends all problems. Any manager reports that there is no leader.
+    const read: WebhookDeps["read"] = async (inner) => {
+      const status = daemon.member?.manager?.status();
+      if (!status || (!status.leading && status.leaderId !== undefined))
+        return { cluster: "", problems: [] };
+      const { cluster, problems } = (await source().overview(inner)).summary;
+      return {
+        cluster,
+        problems: problems.filter(({ key }) => status.leading || key === NO_LEADER_KEY),
+      };
+    };
+    void runWebhook(
+      { ...deps, log, read, send: (body, inner) => postJson(boardWebhook, body, inner) },
+      signal,
+    );
+  }
+  return server;
+}

@@ -1,0 +1,91 @@
+import type { BoardSource } from "../../api/board/board-source.ts";
+import { controlOf } from "../../api/control-client.ts";
+import { OperationalError } from "../../base/errors.ts";
+import { expiryText } from "../../manager/board/cluster-problems.ts";
+import { lanesOf } from "../../manager/board/lanes.ts";
+import { imageOf } from "../../manager/board/rows.ts";
+import { missing } from "../../manager/store/batch.ts";
+import type { NodeDetails } from "../../model/board/details.ts";
+import { bytesText } from "../../model/board/text.ts";
+import { UsageService } from "../../wire/generated/services.ts";
+import { planAction, runAction } from "./actions.ts";
+import type { BoardDeps } from "./board-deps.ts";
+import { Feed } from "./feed.ts";
+import { validityOf } from "./live-facts.ts";
+import { specRows } from "./spec-rows.ts";
+
+const USAGE_TIMEOUT_MS = 2000;
+
+/** Answers the board's requests from one running manager. */
+export function boardSource(deps: BoardDeps): BoardSource {
+  const { store, usage } = deps.manager;
+  // A weak reference lets an ended feed's projection be collected.
+  let latest: WeakRef<Feed> | undefined;
+  const feed = (): Feed => {
+    const running = latest?.deref();
+    if (running && !running.hasEnded) return running;
+    const started = new Feed(deps);
+    latest = new WeakRef(started);
+    return started;
+  };
+  return {
+    control: () => deps.manager.control(),
+    overview: (signal) => feed().overview(signal),
+    events: (signal) => feed().events(signal),
+    plan: (action, signal) => planAction(deps, action, signal),
+    run: (action, signal) => runAction(deps, action, signal),
+    node: (id, signal) => nodeDetails(deps, id, signal),
+    service: (id) =>
+      store.view((tx) => {
+        const service = tx.services.get(id);
+        if (!service) throw missing("service", id);
+        return { ...lanesOf(tx, service), spec: specRows(tx, service), usage: usage.samples(id) };
+      }),
+    linkKey: () => {
+      const root = store.view((tx) => tx.clusters.all()[0]?.rootCa);
+      if (root?.joinTokens)
+        return Buffer.concat([root.caKey, Buffer.from(root.joinTokens.manager)]);
+      throw new OperationalError(
+        "unavailable",
+        "This manager has not loaded the cluster's state yet",
+      );
+    },
+  };
+}
+
+async function nodeDetails(
+  { manager, clock }: BoardDeps,
+  nodeId: string,
+  signal: AbortSignal,
+): Promise<NodeDetails> {
+  const { store, usage } = manager;
+  const node = store.view((tx) => tx.nodes.get(nodeId));
+  if (!node) throw missing("node", nodeId);
+  const control = controlOf(manager, clock, USAGE_TIMEOUT_MS);
+  // The other details are still useful without a leader.
+  const report = await control(UsageService.GetReport, { nodeId }, signal).catch(() => undefined);
+  const used = new Map(report?.tasks.map(({ taskId, memory }) => [taskId, { usedMemory: memory }]));
+  const { platform, engine } = node.description ?? {};
+  const disk = report?.disk ?? usage.disk(nodeId);
+  const validity = validityOf(node.certificate?.certificate);
+  const facts = {
+    Address: node.status?.addr,
+    Platform: platform && `${platform.os}/${platform.architecture}`,
+    Engine: engine?.engineVersion,
+    Labels: Object.entries(node.spec?.annotations?.labels ?? {})
+      .map((pair) => pair.join("="))
+      .join(", "),
+    Disk:
+      disk && `${Math.floor(100 - (100 * disk.free) / disk.total)} % of ${bytesText(disk.total)}`,
+    Certificate: validity && expiryText(validity.toMs - clock.wallMs()),
+  };
+  return {
+    facts: Object.entries(facts).flatMap(([name, value = ""]) =>
+      value === "" ? [] : { name, value },
+    ),
+    tasks: store
+      .view((tx) => tx.tasks.onNode(nodeId))
+      .map(({ id, spec }) => ({ id, image: imageOf(spec), ...used.get(id) })),
+    usage: usage.samples(nodeId),
+  };
+}
