@@ -27,6 +27,9 @@ function textOutput(stream: NodeJS.WriteStream): TextOutput {
     get columns() {
       return stream.isTTY && stream.columns > 0 ? stream.columns : 80;
     },
+    get rows() {
+      return stream.rows || undefined;
+    },
   };
 }
 

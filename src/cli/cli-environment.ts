@@ -7,6 +7,8 @@ export interface TextOutput {
   readonly isTerminal: boolean;
   /** Terminal width in characters, or 80 if this is not a terminal. */
   readonly columns: number;
+  /** Terminal height in lines, if known. */
+  readonly rows?: number | undefined;
 }
 
 /** The subset of `Clock` that the CLI needs. */

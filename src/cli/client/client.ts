@@ -55,6 +55,7 @@ export class EngineClient {
   readonly #tls: ClientTls | undefined;
   readonly #agent: Agent;
   readonly #newAgent: AgentFactory;
+  #tunnelAgent: Agent | undefined;
   #version: Promise<string> | undefined;
 
   /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. */
@@ -127,9 +128,16 @@ export class EngineClient {
     }
   }
 
+  /** Returns the raw response. Connections are reused and unlimited, because many carry streams. */
+  forward(call: ApiRequest): Promise<IncomingMessage> {
+    this.#tunnelAgent ??= Object.assign(this.#newAgent(true), { maxSockets: Infinity });
+    return this.#openOn(this.#tunnelAgent, call);
+  }
+
   /** Closes idle connections so that the process can exit. */
   close(): void {
     this.#agent.destroy();
+    this.#tunnelAgent?.destroy();
   }
 
   async #json<T>(call: ApiRequest): Promise<T> {

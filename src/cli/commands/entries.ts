@@ -74,6 +74,18 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./operations/events.ts")).events,
   },
   {
+    name: "board",
+    summary: "Open a live view of the cluster in the browser",
+    heading: RUN,
+    load: async () => (await import("./operations/board.ts")).board,
+  },
+  {
+    name: "top",
+    summary: "Show the cluster's problems and nodes, live",
+    heading: RUN,
+    load: async () => (await import("./operations/top.ts")).top,
+  },
+  {
     name: "secret",
     summary: "Manage passwords and keys for services",
     heading: RUN,

@@ -63,6 +63,9 @@ export function safeOutput(output: TextOutput): TextOutput {
     get columns() {
       return output.columns;
     },
+    get rows() {
+      return output.rows;
+    },
   };
 }
 
