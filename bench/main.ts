@@ -12,6 +12,7 @@ import { benchScheduler } from "./scheduler.ts";
 type Bench = (rounds: number, print: (text: string) => void) => Promise<unknown>;
 const BENCHES: Readonly<Record<string, Bench>> = {
   api: benchApi,
+  board: async (...args) => (await import("./board.ts")).benchBoard(...args),
   converge: benchConverge,
   failover: benchFailover,
   idle: benchIdle,

@@ -1,0 +1,114 @@
+import test from "ava";
+import { Prng } from "../../src/base/prng.ts";
+import type { Problem } from "../../src/model/board/messages.ts";
+import type { BoardState } from "../../src/model/board/state.ts";
+import { TaskState, makeGlobalService } from "../../src/model/generated/types.ts";
+import { runWebhook } from "../../src/node/board/webhook.ts";
+import { webService, withImage, withReplicas } from "../manager/support/cluster.ts";
+import { node } from "../support/build.ts";
+import { BoardScene, GIB, never, reserving } from "./scene.ts";
+
+function contents({ nodes, services, tasks, byNode, byService }: BoardState): unknown {
+  return [nodes, services, tasks, byNode, byService].map((map) => Object.fromEntries<unknown>(map));
+}
+
+test.serial(
+  "board feed: after random changes, fast and stalled viewers match a new snapshot",
+  async (t) => {
+    for (let seed = 1; seed <= 4; seed++) {
+      const prng = new Prng(seed);
+      const ids = ["n1", "n2", "n3"];
+      const scene = new BoardScene(
+        seed,
+        ids.map((id) => node(id)),
+      );
+      const stallsMs = [0, 0, 0, 70_000];
+      const [fast, stalled] = [scene.view(), scene.view(scene.board, () => stallsMs.shift() ?? 0)];
+      await scene.createService(webService(4, { spec: reserving(2 * GIB) }));
+      await scene.createService(webService(3, { id: "old" }));
+      await scene.createService(
+        webService(0, {
+          id: "agent",
+          spec: { replicated: undefined, global: makeGlobalService() },
+        }),
+      );
+      scene.agents.exitState = () => (prng.unit() < 0.2 ? TaskState.FAILED : undefined);
+      for (let step = 0; step < 25; step++) {
+        await prng.pick([
+          () => scene.killNode(prng.pick(ids)),
+          () => scene.reviveNode(prng.pick(ids)),
+          () => scene.updateService("web", withReplicas(prng.pick([0, 3, 14]))),
+          () => scene.updateService(prng.pick(["web", "agent"]), withImage(`app:${step}`)),
+        ])();
+        await scene.sim.advance(prng.pick([10, 300, 3000]));
+      }
+      await scene.sim.finish(
+        scene.store.update((tx) => {
+          tx.remove("service", "old");
+          tx.remove("node", "n3");
+        }),
+      );
+      await scene.sim.advance(70_000);
+      await scene.depose();
+      await scene.sim.advance(1000);
+      const fresh = scene.view(scene.openBoard());
+      await scene.sim.advance(1000);
+
+      t.is(fresh.state.services.size, 2);
+      t.deepEqual(contents(fast.state), contents(fresh.state));
+      t.deepEqual(contents(stalled.state), contents(fresh.state));
+      t.deepEqual([fast.snapshots, stalled.snapshots], [1, 2]);
+    }
+  },
+);
+
+test.serial("board feed: stops working soon after its last reader", async (t) => {
+  const scene = new BoardScene(1, [node("n1")]);
+  await scene.problems();
+  await scene.sim.advance(31_000);
+  let reads = 0;
+  Object.defineProperty(scene, "members", { get: () => (reads++, []) });
+  await scene.sim.advance(10_000);
+  t.is(reads, 0);
+  await scene.problems();
+  t.true(reads > 0);
+});
+
+test.serial("webhook: retries, sends a lasting problem once, and skips a short one", async (t) => {
+  const { sim, process } = new BoardScene(1, []);
+  const problem = (key: string): Problem => ({
+    key,
+    tone: "failed",
+    title: key,
+    detail: "<!all>",
+    output: ["secret"],
+  });
+  let problems = [problem("short"), problem("long")];
+  const bodies: object[] = [];
+  const send = async (body: object): Promise<void> => {
+    if (bodies.push(body) === 1) throw new Error("The receiver is down");
+  };
+  void runWebhook(
+    {
+      clock: process.clock,
+      log: process.log,
+      read: async () => ({ cluster: "eu", problems }),
+      send,
+    },
+    never,
+  );
+  const hold = async (keys: readonly string[], ms: number): Promise<number> => {
+    problems = keys.map(problem);
+    await sim.advance(ms);
+    return bodies.length;
+  };
+
+  t.is(await hold(["short", "long"], 2000), 0);
+  t.is(await hold(["long"], 60_000), 2);
+  t.like(bodies[1], { text: "eu: long. &lt;!all&gt;", key: "long" });
+  t.notRegex(JSON.stringify(bodies), /secret/);
+  await hold([], 20_000);
+  t.is(await hold(["long"], 20_000), 2);
+  await hold([], 310_000);
+  t.is(await hold(["long"], 20_000), 3);
+});

@@ -1,0 +1,223 @@
+import test from "ava";
+import {
+  NodeSpec_Availability,
+  TaskState,
+  makeAnnotations,
+  makeCertificate,
+  makeContainerStatus,
+  makeIPAMConfig,
+  makeIPAMOptions,
+  makeNetwork,
+  makeNetworkAttachmentConfig,
+  makeNetworkSpec,
+  makePlacement,
+  makeResourceRequirements,
+  makeResources,
+  makeRestartPolicy,
+  makeRootCA,
+  RestartPolicy_RestartCondition,
+  makeUsageTotal,
+  NodeRole,
+} from "../../src/model/generated/types.ts";
+import { x509Certificates } from "../../src/security/certificates.ts";
+import { webService, withImage } from "../manager/support/cluster.ts";
+import { FROZEN_CLOCK } from "../manager/support/test-store.ts";
+import { node } from "../support/build.ts";
+import { BoardScene, GIB, member, never, reserving } from "./scene.ts";
+
+test.serial(
+  "board: a waiting task names the closest node, and the previous spec if that fits",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1"), node("n2", { memoryBytes: 7 * GIB })]);
+    await scene.createService(webService(1, { spec: reserving(3 * GIB) }));
+    t.deepEqual(await scene.problems(), []);
+
+    await scene.updateService("web", (spec) => ({ ...spec, ...reserving(9 * GIB) }));
+    const [problem] = await scene.problems();
+    t.like(problem, { title: "web runs 0 of 1 replica", command: "skein service rollback web" });
+    t.regex(problem!.detail, /with 9 GiB free\. host-n1 comes closest: it lacks 1 GiB\.$/);
+    t.regex(problem!.advice!, /reserved 3 GiB/);
+
+    await scene.updateService("web", (spec) => ({ ...spec, ...reserving(10 * GIB) }));
+    t.like(await scene.problems(), [{ command: "skein join-token worker" }]);
+  },
+);
+
+test.serial(
+  "board: an unmet constraint and a drained node each have their own command",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1", { availability: NodeSpec_Availability.DRAIN })]);
+    const placement = makePlacement({ constraints: ["node.labels.disk == ssd"] });
+    await scene.createService(webService(2, { id: "db", spec: reserving(0, { placement }) }));
+    await scene.createService(webService(2));
+
+    t.deepEqual(
+      (await scene.problems()).map(({ command }) => command),
+      [
+        "skein service update --constraint-rm 'node.labels.disk == ssd' db",
+        "skein node update --availability active host-n1",
+      ],
+    );
+  },
+);
+
+test.serial(
+  "board: a dead node is one problem, and its hostname cannot inject a command",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1"), node("n2")]);
+    await scene.createService(webService(20));
+    await scene.setNode("n2", (old) => ({
+      ...old,
+      description: { ...old.description!, hostname: "a; b" },
+    }));
+    await scene.waitForRunning("web", 20);
+    await scene.killNode("n2");
+    const problems = await scene.problems();
+
+    t.is(problems.length, 1);
+    t.like(problems, [{ title: "a; b is down", command: "skein node rm n2" }]);
+    t.regex(problems[0]!.detail, /10 of its tasks moved to other nodes/);
+  },
+);
+
+test.serial(
+  "board: a restart loop is reported from the second failure until it has ended",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1")]);
+    const resources = makeResourceRequirements({ limits: makeResources({ memoryBytes: GIB / 4 }) });
+    await scene.createService(webService(1, { spec: reserving(0, { resources }) }));
+    const crash = async (): Promise<void> => {
+      await scene.waitForRunning("web", 1);
+      const task = scene.running("web")[0]!;
+      const status = {
+        ...task.status!,
+        state: TaskState.FAILED,
+        err: "task: non-zero exit (137): out of memory",
+        container: makeContainerStatus({ exitCode: 137 }),
+      };
+      await scene.sim.finish(scene.store.update((tx) => tx.update("task", { ...task, status })));
+    };
+    await crash();
+    t.deepEqual(await scene.problems(), []);
+    t.like(scene.board.service("web").lanes, [{ waitsFor: "waits for its restart delay" }]);
+
+    await crash();
+    await scene.waitForRunning("web", 1);
+    const [problem] = await scene.problems();
+    t.like(problem, {
+      title: "web.1 keeps restarting",
+      command: "skein service update --limit-memory 512M web",
+    });
+    t.regex(problem!.detail, /limit of 256 MiB \(exit 137\)/);
+
+    await scene.sim.advance(60_000);
+    t.deepEqual(await scene.problems(), []);
+  },
+);
+
+test.serial("board: a drained task that may not be replaced is a problem", async (t) => {
+  const scene = new BoardScene(1, [node("n1")]);
+  const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.NONE });
+  await scene.createService(webService(1, { spec: reserving(0, { restart }) }));
+  await scene.waitForRunning("web", 1);
+  await scene.setNode("n1", (old) => ({
+    ...old,
+    spec: { ...old.spec!, availability: NodeSpec_Availability.DRAIN },
+  }));
+
+  t.like(await scene.problems(), [{ command: "skein service update --force web" }]);
+});
+
+test.serial("board: a paused update and its failing task are one problem", async (t) => {
+  const scene = new BoardScene(1, [node("n1")]);
+  await scene.createService(webService(3));
+  await scene.waitForRunning("web", 3);
+  scene.agents.shouldReject = ({ spec }) => spec?.container?.image === "app:2";
+  await scene.updateService("web", withImage("app:2"));
+  await scene.sim.advance(20_000);
+  const { lanes, spec } = scene.board.service("web");
+
+  t.deepEqual(
+    (await scene.problems()).map(({ title, command }) => [title, command]),
+    [["The update of web is paused", "skein service rollback web"]],
+  );
+  t.true(lanes.some(({ waitsFor }) => waitsFor === "old spec; the update is paused"));
+  t.deepEqual(
+    spec.filter((row) => "previous" in row),
+    [{ name: "Image", value: "app:2", previous: "app:1" }],
+  );
+});
+
+test.serial("board: counts spare managers, and offers no command without a leader", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2"), node("n3")]);
+  scene.members.push(
+    member("n2"),
+    member("n3"),
+    member("n4", { learner: true }),
+    member("n5", { learner: true }),
+  );
+  t.regex(
+    (await scene.sim.finish(scene.board.overview(never))).summary.detail,
+    /can lose one manager/,
+  );
+
+  scene.members[2] = member("n3", { reachable: false });
+  await scene.killNode("n3");
+  t.like(await scene.problems(), [{ title: "The cluster cannot lose another manager" }]);
+
+  scene.members[0] = member("n1");
+  t.like(await scene.problems(), [{ key: "no-leader" }, { key: "down/n3", command: undefined }]);
+});
+
+test.serial("board: reports a full disk, expiring certificates and a full subnet", async (t) => {
+  const scene = new BoardScene(1, [node("n1")]);
+  const issuedMs = scene.process.clock.wallMs() - (20 * 365 - 30) * 86_400_000;
+  const certificates = x509Certificates({ ...FROZEN_CLOCK, wallMs: () => issuedMs });
+  const root = await certificates.createRoot();
+  const subject = { nodeId: "n1", role: NodeRole.WORKER, organization: "cluster" };
+  const pem = await certificates.sign(
+    root,
+    (await certificates.createRequest()).csr,
+    subject,
+    86_400_000,
+  );
+  await scene.setNode("n1", (old) => ({
+    ...old,
+    certificate: makeCertificate({ certificate: Buffer.from(pem) }),
+  }));
+  await scene.sim.finish(
+    scene.store.update((tx) => {
+      const ipam = makeIPAMOptions({
+        configs: [makeIPAMConfig({ subnet: "10.0.0.0/28", gateway: "10.0.0.1" })],
+      });
+      tx.create(
+        "network",
+        makeNetwork({
+          id: "back",
+          ipam,
+          spec: makeNetworkSpec({ annotations: makeAnnotations({ name: "back" }) }),
+        }),
+      );
+      tx.update("cluster", {
+        ...tx.clusters.all()[0]!,
+        rootCa: makeRootCA({ caCert: Buffer.from(root.certificate) }),
+      });
+    }),
+  );
+  await scene.createService(
+    webService(11, {
+      spec: reserving(0, { networks: [makeNetworkAttachmentConfig({ target: "back" })] }),
+    }),
+  );
+  scene.usage.add(0, [makeUsageTotal({ id: "n1", disk: { free: 5 * GIB, total: 100 * GIB } })]);
+
+  t.deepEqual(
+    (await scene.problems()).map(({ title }) => title.replace(/[23]\d days/, "a month")),
+    [
+      "The disk of host-n1 is 95 % full",
+      "The certificate of host-n1 has expired",
+      "Network back is short of addresses",
+      "The root certificate expires in a month",
+    ],
+  );
+});
