@@ -37,6 +37,8 @@ export interface InitRequest {
   readonly listenAddress: string;
   /** Same format. If empty, the address is detected, provided that it is unambiguous. */
   readonly advertiseAddress: string;
+  /** IP address or interface for overlay traffic. Defaults to the advertised address. */
+  readonly dataPathAddress?: string;
   readonly availability: NodeSpec_Availability;
   /** Already merged with the defaults. */
   readonly spec: ClusterSpec;
@@ -51,8 +53,9 @@ export interface InitRequest {
 export interface JoinRequest {
   readonly listenAddress: string;
   readonly advertiseAddress: string;
+  readonly dataPathAddress?: string;
   readonly availability: NodeSpec_Availability;
-  /** Managers to try, `host:port` each, in order. */
+  /** Managers to try, in order, as `host` or `host:port`. */
   readonly remoteAddresses: readonly string[];
   readonly joinToken: string;
 }

@@ -77,6 +77,12 @@ export function formatIp(address: IpAddress): string {
   return `${hex(groups.slice(0, start))}::${hex(groups.slice(start + length))}`;
 }
 
+/** Returns the spelling that the kernel prints, or undefined if the address is invalid. */
+export function canonicalIp(text: string): string | undefined {
+  const address = parseIpAddress(text);
+  return address && formatIp(address);
+}
+
 /** Formats CIDR notation with the host bits cleared, such as `10.0.0.0/24`. */
 export function formatSubnet(subnet: IpSubnet): string {
   const base = baseOf(subnet);

@@ -1,18 +1,18 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { isIPv6 } from "node:net";
-import { networkInterfaces } from "node:os";
-import { OperationalError, type Reason } from "../base/errors.ts";
+import { isIP, isIPv6 } from "node:net";
+import { machineAddresses, type MachineAddress } from "./addresses/machine.ts";
+import {
+  CLUSTER_PORT,
+  formatAddress,
+  isLinkLocal,
+  parseNodeIp,
+  refuse,
+  splitOptionalPort,
+  withoutScheme,
+} from "./addresses/notation.ts";
 
-export const CLUSTER_PORT = 2377;
-
-/** One IPv4 or IPv6 address of this machine. */
-export interface MachineAddress {
-  readonly interface: string;
-  readonly address: string;
-  readonly family: "IPv4" | "IPv6";
-  readonly internal: boolean;
-}
+export { CLUSTER_PORT, type MachineAddress };
 
 export interface ClusterAddresses {
   /** Listen address of the cluster port, as `host:port`. */
@@ -24,9 +24,8 @@ export interface ClusterAddresses {
 }
 
 /**
- * Resolves the listen and advertise addresses. If the machine has several addresses, uses
- * `towardManager` (the source address of the route to the cluster) or throws. The error texts are
- * Docker's; its CLI appends the remedy.
+ * Resolves the listen and advertise addresses. `towardManager` is the source address of a joining
+ * node's route to the cluster. The error texts are Docker's; its CLI appends the remedy.
  */
 export function resolveAddresses(
   listenText: string,
@@ -35,100 +34,86 @@ export function resolveAddresses(
   towardManager?: string,
 ): ClusterAddresses {
   if (listenText === "") refuse('invalid ListenAddr "": invalid empty address');
-  if (/[^\w.:%[\]-]/.test(listenText)) refuse(`could not parse listen address ${listenText}`);
-  const listen = splitOptionalPort(listenText);
-  const listenHost = addressOf(listen.host, machine, "listen");
-  const advertise = splitOptionalPort(advertiseText === "" ? listenText : advertiseText);
-  const port = advertiseText === "" ? listen.port : (advertise.port ?? listen.port);
-  const formatAddress = (host: string, chosen: number | undefined): string =>
-    `${host.includes(":") ? `[${host}]` : host}:${chosen ?? CLUSTER_PORT}`;
-  const result = { listen: formatAddress(listenHost, listen.port) };
+  const bare = withoutScheme(listenText);
+  if (!/^[\w.:%[\]-]+$/.test(bare)) refuse(`could not parse listen address ${listenText}`);
+  const { host, port } = splitOptionalPort(bare);
+  const listenHost = host === "" ? "0.0.0.0" : resolveHost(host, machine, "listen");
+  const listen = formatAddress(listenHost, port);
   if (advertiseText !== "") {
-    const host = addressOf(advertise.host, machine, "advertise");
-    if (isUnspecified(host)) {
-      refuse(
-        "advertise address must be a non-zero IP address or network interface (with optional port number)",
-      );
-    }
-    return { ...result, advertise: formatAddress(host, port) };
+    const wanted = splitOptionalPort(advertiseText);
+    const advertiseHost = resolveHost(wanted.host, machine, "advertise", towardManager);
+    return { listen, advertise: formatAddress(advertiseHost, wanted.port ?? port) };
   }
-  if (!isUnspecified(listenHost)) return { ...result, advertise: formatAddress(listenHost, port) };
-  return { ...result, advertise: formatAddress(onlyAddress(machine, towardManager), port) };
+  if (!isUnspecified(listenHost)) return { listen, advertise: listen };
+  return { listen, advertise: formatAddress(defaultAddress(machine, towardManager), port) };
 }
 
-/** Docker's own bridges, which other machines cannot reach. */
-const ENGINE_BRIDGE = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
+/** Interfaces of Docker and Skein, which other machines cannot reach. */
+const CONTAINER_INTERFACE = /^(docker0|docker_gwbridge|br-[0-9a-f]{12}|sk[bw]\w+)$/;
 
-/** Returns the only external IPv4 address, or else `towardManager`. Throws if neither exists. */
-function onlyAddress(machine: readonly MachineAddress[], towardManager?: string): string {
+/** Returns `towardManager`, or else the only external address. Throws if neither exists. */
+function defaultAddress(machine: readonly MachineAddress[], towardManager?: string): string {
   const external = machine.filter(
-    ({ internal, family, interface: name }) =>
-      !internal && family === "IPv4" && !ENGINE_BRIDGE.test(name),
+    ({ internal, address, interface: name }) =>
+      !internal && !address.startsWith("169.254.") && !CONTAINER_INTERFACE.test(name),
   );
-  const [first, second] = external;
+  const [first, second] = ofPreferredFamily(external, towardManager);
+  // A single address is the better choice if the route uses a loopback or privacy address.
   if (towardManager !== undefined && (!first || second)) return towardManager;
   if (!first) refuse("could not find the system's IP address", "noAddress");
-  if (second) {
-    const describe = ({ address, interface: name }: MachineAddress): string =>
-      `${address} on ${name}`;
-    refuse(
-      "could not choose an IP address to advertise since this system has multiple addresses on " +
-        `different interfaces (${describe(first)} and ${describe(second)})`,
-      "noAddress",
-    );
-  }
-  return first.address;
+  if (!second) return first.address;
+  const where =
+    first.interface === second.interface
+      ? `interface ${first.interface} (${first.address} and ${second.address})`
+      : `different interfaces (${first.address} on ${first.interface} and ${second.address} on ${second.interface})`;
+  return refuse(
+    `could not choose an IP address to advertise since this system has multiple addresses on ${where}`,
+    "noAddress",
+  );
 }
 
-function addressOf(
+/** Prefers the family in which the node reaches its managers, by default IPv4. */
+function ofPreferredFamily(
+  addresses: readonly MachineAddress[],
+  towardManager = "",
+): readonly MachineAddress[] {
+  const usable = addresses.filter(
+    ({ address }) => !isLinkLocal(address) && !isUnspecified(address),
+  );
+  const preferred = usable.filter(({ family }) => (family === "IPv6") === isIPv6(towardManager));
+  return preferred.length > 0 ? preferred : usable;
+}
+
+const INVALID_HOST = {
+  listen: "listen address must be an IP address or network interface (with optional port number)",
+  advertise:
+    "advertise address must be a non-zero IP address or network interface (with optional port number)",
+  dataPath:
+    "data path address must be a non-zero IP address or network interface (without a port number)",
+};
+
+/** Resolves an IP address or interface name to an IP address in canonical form. */
+export function resolveHost(
   host: string,
   machine: readonly MachineAddress[],
-  purpose: "listen" | "advertise",
+  purpose: keyof typeof INVALID_HOST,
+  towardManager?: string,
 ): string {
-  if (isAddress(host)) return host;
-  const matches = machine.filter((each) => each.interface === host && each.family === "IPv4");
-  const [first, second] = matches;
-  if (!first) {
-    refuse(
-      purpose === "listen"
-        ? "listen address must be an IP address or network interface (with optional port number)"
-        : "advertise address must be a non-zero IP address or network interface (with optional port number)",
-    );
-  }
+  const ip = parseNodeIp(host);
+  if (ip !== undefined && (purpose === "listen" || !isUnspecified(ip))) return ip;
+  const ofInterface = machine.filter((each) => each.interface === host);
+  const [first, second] = ofPreferredFamily(ofInterface, towardManager);
+  if (!first) refuse(INVALID_HOST[purpose]);
   if (second) {
     refuse(
-      `interface ${host} has more than one IPv4 address (${first.address} and ${second.address})`,
+      `interface ${host} has more than one ${first.family} address (${first.address} and ${second.address})`,
     );
   }
   return first.address;
-}
-
-function splitOptionalPort(text: string): { readonly host: string; readonly port?: number } {
-  const bracketed = /^\[(.+)\](?::(\d+))?$/.exec(text);
-  const plain = /^([^:]*)(?::(\d+))?$/.exec(text);
-  const [, host = "", port] = bracketed ?? plain ?? [undefined, text];
-  if (port === undefined) return { host };
-  const number = Number(port);
-  if (number < 1 || number > 65_535)
-    refuse(`invalid port "${port}" in address "${text}": it must be from 1 to 65535`);
-  return { host, port: number };
-}
-
-function isAddress(host: string): boolean {
-  return isIpv4(host) || host.includes(":");
-}
-
-function isIpv4(host: string): boolean {
-  const parts = host.split(".");
-  return parts.length === 4 && parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) <= 255);
 }
 
 export function isUnspecified(host: string): boolean {
   return host === "0.0.0.0" || host === "::";
-}
-
-function refuse(message: string, reason?: Reason): never {
-  throw new OperationalError("invalidArgument", message, { reason });
 }
 
 /** Returns the host of `host:port` without IPv6 brackets, or "" if there is no port. */
@@ -154,7 +139,7 @@ export async function joinAddresses(
   advertiseText: string,
   managers: readonly string[],
 ): Promise<{ readonly listen: string; readonly advertise: string }> {
-  const sourceAddress = advertiseText === "" ? await sourceAddressFor(managers) : undefined;
+  const sourceAddress = await sourceAddressFor(managers);
   const machine = machineAddresses();
   const { listen, advertise } = resolveAddresses(listenText, advertiseText, machine, sourceAddress);
   return { listen, advertise: advertise ?? listen };
@@ -167,25 +152,25 @@ export async function joinAddresses(
 export async function sourceAddressFor(managers: readonly string[]): Promise<string | undefined> {
   for (const manager of managers) {
     const host = hostOf(manager) || manager; // The port may be left out.
-    const socket = createSocket(isIPv6(host) ? "udp6" : "udp4");
-    try {
-      const connected = once(socket, "connect");
-      socket.connect(CLUSTER_PORT, host);
-      await connected;
-      return socket.address().address;
-    } catch {
-      // Joining through this manager will also fail, and that reports the error.
-    } finally {
-      socket.close();
+    // A host name may resolve in either family.
+    for (const version of isIP(host) === 0 ? [4, 6] : [isIP(host)]) {
+      const address = await routeSource(host, version === 4 ? "udp4" : "udp6");
+      if (address !== undefined && !isLinkLocal(address)) return address;
     }
   }
   return undefined;
 }
 
-function machineAddresses(): readonly MachineAddress[] {
-  return Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
-    addresses
-      .filter(({ address }) => !isUnspecified(address))
-      .map(({ address, family, internal }) => ({ interface: name, address, family, internal })),
-  );
+async function routeSource(host: string, type: "udp4" | "udp6"): Promise<string | undefined> {
+  const socket = createSocket(type);
+  try {
+    const connected = once(socket, "connect");
+    socket.connect(CLUSTER_PORT, host);
+    await connected;
+    return socket.address().address;
+  } catch {
+    return undefined; // Joining through this manager will also fail, and that reports the error.
+  } finally {
+    socket.close();
+  }
 }

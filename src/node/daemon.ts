@@ -16,6 +16,7 @@ import { NodeRole, type ClusterSpec, type Task } from "../model/generated/types.
 import { splitAddress } from "../raft/address.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
+import { parseRemoteAddress } from "./addresses/notation.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
 import { engineWarning } from "./engine/engine-choice.ts";
 import { withNetworkWarning } from "./engine/host-networks.ts";
@@ -24,7 +25,7 @@ import { Supervisor } from "./lifecycle/supervisor.ts";
 import { DEFAULT_CLUSTER_SPEC } from "./manager/initial-objects.ts";
 import type { Manager } from "./manager/manager.ts";
 import { leadsNewCluster, prepareInit } from "./membership/create-cluster.ts";
-import { NO_SWARM, notManagerMessage } from "./membership/docker-errors.ts";
+import { NO_SWARM, notManagerMessage, NO_TOKEN } from "./membership/docker-errors.ts";
 import { isVoter, prepareJoin } from "./membership/enrol.ts";
 import type { Member } from "./membership/member.ts";
 import { checkOutside } from "./membership/phase.ts";
@@ -139,12 +140,19 @@ export class Daemon implements NodeControl {
   join(request: JoinRequest, signal: AbortSignal): Promise<void> {
     return this.#supervisor.transitions.run(async () => {
       checkOutside(this.#supervisor.phase);
+      const remoteAddresses = request.remoteAddresses.map(parseRemoteAddress);
+      if (request.joinToken === "") throw new OperationalError("invalidArgument", NO_TOKEN);
       const { digest } = parseJoinToken(request.joinToken);
-      if (request.remoteAddresses.length === 0) {
+      if (remoteAddresses.length === 0) {
         throw new OperationalError("invalidArgument", "at least 1 RemoteAddr is required to join");
       }
       await this.#checkEngine(signal);
-      const options = await prepareJoin(request, digest, this.#deps, signal);
+      const options = await prepareJoin(
+        { ...request, remoteAddresses },
+        digest,
+        this.#deps,
+        signal,
+      );
       await this.#supervisor.withRollback(options, async () => {
         // Commit before starting: a manager that is admitted and then discards its membership
         // would count towards the quorum but never vote.

@@ -140,7 +140,8 @@ export class RpcServer {
     await new Promise<void>((resolve, reject) => {
       const refuse = (error: Error): void => reject(describeListenError(error, address));
       tls.once("error", refuse);
-      tls.listen({ host, port }, () => {
+      // As in Go, 0.0.0.0 includes IPv6. Without a host, Node.js binds :: if the kernel supports it.
+      tls.listen(host === "0.0.0.0" ? { port } : { host, port }, () => {
         tls.off("error", refuse);
         resolve();
       });
@@ -234,7 +235,7 @@ function describeListenError(error: Error, address: string): OperationalError {
   const code = "code" in error ? String(error.code) : "";
   const advice =
     code === "EADDRINUSE"
-      ? `the port is in use by another program: stop that (ss -ltnp shows it), or choose another with --listen-addr`
+      ? `the port is in use by another program (address already in use): stop that (ss -ltnp shows it), or choose another with --listen-addr`
       : code === "EADDRNOTAVAIL"
         ? `this machine has no such address: choose one of its own with --listen-addr`
         : code === "EACCES"

@@ -211,7 +211,6 @@ test("swarm: init rejects unsupported options by name", async (t) => {
   const cases: readonly (readonly [object, RegExp])[] = [
     [{ Spec: { CAConfig: external } }, /^CAConfig.ExternalCAs: /],
     [{ Spec: { CAConfig: { SigningCACert: "x" } } }, /^CAConfig.SigningCACert: /],
-    [{ DataPathAddr: "eth1" }, /^DataPathAddr: /],
   ];
 
   for (const [fields, text] of cases) {
@@ -232,6 +231,7 @@ test("swarm: join passes its options to the node and maps a timeout to 503", asy
   const body = {
     ListenAddr: "0.0.0.0:2377",
     AdvertiseAddr: "eth0",
+    DataPathAddr: "eth1",
     JoinToken: "token",
     RemoteAddrs: ["10.0.0.1:2377"],
     Availability: "drain",
@@ -246,6 +246,7 @@ test("swarm: join passes its options to the node and maps a timeout to 503", asy
   t.deepEqual(scene.node.joins[0], {
     listenAddress: "0.0.0.0:2377",
     advertiseAddress: "eth0",
+    dataPathAddress: "eth1",
     availability: 2,
     remoteAddresses: ["10.0.0.1:2377"],
     joinToken: "token",

@@ -1,5 +1,6 @@
 import { messageOf } from "../../base/errors.ts";
-import { makeListNodesRequest } from "../../model/generated/types.ts";
+import { makeListNodesRequest, NodeStatus_State, type Node } from "../../model/generated/types.ts";
+import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { controlOf } from "../control-client.ts";
@@ -77,15 +78,29 @@ async function clusterSection(
       control(ControlService.ListNodes, makeListNodesRequest(), signal),
     ]);
     const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined).length;
+    const warnings = [...(managers === 2 ? [TWO_MANAGERS] : []), ...familyWarnings(nodes)];
     return {
       ...(nodes.length > 0 && { Nodes: nodes.length }),
       ...(managers > 0 && { Managers: managers }),
       Cluster: clusterInfo(cluster),
-      ...(managers === 2 && { Warnings: [TWO_MANAGERS] }),
+      ...(warnings.length > 0 && { Warnings: warnings }),
     };
   } catch (error) {
     return { Error: messageOf(error) };
   }
+}
+
+/** A tunnel has one IP version. Names the nodes that use the less common one. */
+function familyWarnings(nodes: readonly Node[]): readonly string[] {
+  const ready = nodes.filter(({ status }) => status?.state === NodeStatus_State.READY);
+  const ipv4 = ready.filter((node) => dataPathAddressOf(node).includes("."));
+  const ipv6 = ready.filter((node) => dataPathAddressOf(node).includes(":"));
+  const [minority, family] = ipv4.length < ipv6.length ? [ipv4, "IPv6"] : [ipv6, "IPv4"];
+  if (minority.length === 0) return [];
+  const names = minority.map(({ id, description }) => description?.hostname ?? id).join(", ");
+  return [
+    `WARNING: overlay networks do not reach ${names}, because the other nodes use ${family}: join again with an ${family} --data-path-addr`,
+  ];
 }
 
 /** Replaces the engine's response on nodes without a Docker Engine. */

@@ -97,6 +97,7 @@ export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSp
     listenAddress: fields.listenAddr,
     advertiseAddress: fields.advertiseAddr,
     availability: fields.availability,
+    ...(fields.dataPathAddr !== "" && { dataPathAddress: fields.dataPathAddr }),
     forceNewCluster: fields.forceNewCluster,
     spec: merged,
     dataPathPort: checkedDataPathPort(dataPathPort),
@@ -107,7 +108,7 @@ export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSp
   };
 }
 
-function refuseUnsupported({ spec, ...fields }: InitShape): void {
+function refuseUnsupported({ spec }: InitShape): void {
   const unsupported: readonly (readonly [boolean, string])[] = [
     [
       (spec.caConfig?.externalCas?.length ?? 0) > 0,
@@ -116,10 +117,6 @@ function refuseUnsupported({ spec, ...fields }: InitShape): void {
     [
       spec.caConfig?.signingCaCert !== undefined || spec.caConfig?.signingCaKey !== undefined,
       "CAConfig.SigningCACert: a root certificate of your own is not supported yet",
-    ],
-    [
-      fields.dataPathAddr !== "",
-      "DataPathAddr: a separate address for container traffic is not supported yet",
     ],
   ];
   const found = unsupported.find(([isUsed]) => isUsed);
@@ -194,16 +191,11 @@ export const joinBody = joinShape.schema;
 export function readJoin(body: unknown): JoinRequest {
   const fields = joinShape.read(body, "");
   if (fields.remoteAddrs.length === 0) badRequest("at least 1 RemoteAddr is required to join");
-  if (fields.dataPathAddr !== "") {
-    throw new ApiError(
-      501,
-      "DataPathAddr: a separate address for container traffic is not supported yet",
-    );
-  }
   return {
     listenAddress: fields.listenAddr,
     advertiseAddress: fields.advertiseAddr,
     availability: fields.availability,
+    ...(fields.dataPathAddr !== "" && { dataPathAddress: fields.dataPathAddr }),
     remoteAddresses: fields.remoteAddrs,
     joinToken: fields.joinToken,
   };

@@ -21,6 +21,7 @@ import {
   plusIp,
   type IpSubnet,
 } from "../../model/ip-address.ts";
+import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { vxlanIdsOf, VXLAN_IDS_OPTION } from "../../model/overlay-options.ts";
 import { isNodeLocal } from "./attachments.ts";
 
@@ -54,7 +55,7 @@ export function allocateNetwork(
   }
   const usedSubnets = [
     ...others.flatMap((other) => (other.id === network.id ? [] : subnetsOf(other))),
-    ...nodes.flatMap(addressOfNode),
+    ...nodes.flatMap(addressesOfNode),
   ];
   const configs = chooseConfigs(network, usedSubnets, cluster);
   if (!configs.ok) return configs;
@@ -84,11 +85,12 @@ interface UsedSubnet {
   readonly isNode?: true;
 }
 
-function addressOfNode({ id, description, status }: Node): readonly UsedSubnet[] {
-  const address = parseIpAddress(status?.addr ?? "");
-  if (!address) return [];
-  const owner = nonEmpty(description?.hostname) ?? id;
-  return [{ subnet: { address, prefixBits: 128 }, owner, isNode: true }];
+function addressesOfNode(node: Node): readonly UsedSubnet[] {
+  const owner = nonEmpty(node.description?.hostname) ?? node.id;
+  return [...new Set([node.status?.addr ?? "", dataPathAddressOf(node)])].flatMap((text) => {
+    const address = parseIpAddress(text);
+    return address ? [{ subnet: { address, prefixBits: 128 }, owner, isNode: true }] : [];
+  });
 }
 
 function subnetsOf({ id, spec, ipam }: Network): readonly UsedSubnet[] {

@@ -18,6 +18,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { containsIp, parseIpAddress, parseIpSubnet } from "../../model/ip-address.ts";
+import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { isEncrypted, mtuOf, vxlanIdsOf } from "../../model/overlay-options.ts";
 import {
   affinitySeconds,
@@ -87,7 +88,7 @@ export function describePeer(
 ): OverlayPeer | undefined {
   const node = tx.nodes.get(nodeId);
   const gateways = addressesOf(node, networkId);
-  const nodeAddress = node?.status?.addr ?? "";
+  const nodeAddress = dataPathAddressOf(node);
   if (gateways.length === 0 || nodeAddress === "") return undefined;
   const encrypted = isEncrypted(tx.networks.get(networkId)?.driverState);
   const publicKey = encrypted ? wireGuardKeyOf(node) : "";
@@ -112,7 +113,7 @@ export function describeEndpoint(
     taskName: taskName(task),
     serviceId: task.serviceId,
     nodeId: task.nodeId,
-    nodeAddress: node?.status?.addr ?? "",
+    nodeAddress: dataPathAddressOf(node),
     addresses: attachment.addresses,
     aliases: attachment.aliases,
     // Only the task's node can expand a templated hostname.

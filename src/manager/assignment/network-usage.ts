@@ -1,4 +1,5 @@
 import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
+import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
@@ -80,7 +81,7 @@ export class NetworkUsage {
     const [left, joined] = [nodeNetworks(before), nodeNetworks(after)];
     if (before?.attachments !== after?.attachments)
       this.#updateMembership("nodes", id, left, joined);
-    const addressChanged = before?.status?.addr !== after?.status?.addr;
+    const addressChanged = dataPathAddressOf(before) !== dataPathAddressOf(after);
     const stateChanged = before?.status?.state !== after?.status?.state;
     const rekeyed = wireGuardKeyOf(before) !== wireGuardKeyOf(after);
     const changed = addressChanged || rekeyed || before?.attachments !== after?.attachments;

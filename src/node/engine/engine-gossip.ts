@@ -1,4 +1,4 @@
-import { hostOf } from "../addresses.ts";
+import { hostOf, isUnspecified } from "../addresses.ts";
 import { messageOf } from "../../base/errors.ts";
 import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";
@@ -91,10 +91,7 @@ async function runGossip(deps: EngineGossipDeps, signal: AbortSignal): Promise<v
     });
     const unsubscribe = published.subscribe(() => gossip.schedulePublish());
     try {
-      const port = await seams.network.open(
-        { host: hostOf(deps.listenAddress), port: PORT },
-        gossip,
-      );
+      const port = await seams.network.open({ host: listenHostOf(deps), port: PORT }, gossip);
       log.info("joined the Docker Engine gossip", { address: address.host });
       lastReason = "";
       try {
@@ -164,6 +161,13 @@ function keysOf(store: ReplicatedStore): readonly Uint8Array[] {
     .filter(({ subsystem }) => subsystem === SUBSYSTEM)
     .sort((left, right) => left.lamportTime - right.lamportTime)
     .map(({ key }) => key);
+}
+
+/** A UDP socket has one IP version, so the wildcard follows the advertised address. */
+function listenHostOf({ listenAddress, advertiseAddress }: EngineGossipDeps): string {
+  const host = hostOf(listenAddress);
+  if (!isUnspecified(host)) return host;
+  return hostOf(advertiseAddress).includes(":") ? "::" : "0.0.0.0";
 }
 
 function peersOf({ store, managers, advertiseAddress }: EngineGossipDeps): GossipAddress[] {

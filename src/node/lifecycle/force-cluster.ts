@@ -2,6 +2,7 @@ import type { InitRequest } from "../../api/node-control.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import { initAddresses } from "../addresses.ts";
+import { resolveDataPath } from "../addresses/data-path.ts";
 import {
   checkManagersDown,
   checkQuorumLost,
@@ -30,15 +31,13 @@ export async function forceNewCluster(
   supervisor: Supervisor,
   deps: DaemonDeps,
   { state, facts, credentials }: MemberOptions,
-  { listenAddress, advertiseAddress }: InitRequest,
+  request: InitRequest,
   signal: AbortSignal,
 ): Promise<void> {
   const { directory, log } = deps;
   const member = supervisor.running?.member;
   if (member?.manager) checkQuorumLost(member.manager.status());
-  const addresses =
-    advertiseAddress === "" ? undefined : initAddresses(listenAddress, advertiseAddress);
-  const next = forcedClusterState(state, member?.knownManagers ?? [], addresses);
+  const next = nextState(state, member?.knownManagers ?? [], request);
   const isReplaced = state.raftId === undefined && state.replacedLog !== undefined;
   if (facts.role !== NodeRole.MANAGER || isReplaced)
     return restoreReplaced(supervisor, deps, next, signal);
@@ -54,6 +53,19 @@ export async function forceNewCluster(
     await directory.save(state).finally(() => supervisor.resume());
     throw error;
   }
+}
+
+/** Keeps the addresses that `request` omits. A default data path follows the advertised address. */
+function nextState(
+  state: NodeState,
+  knownManagers: readonly string[],
+  { listenAddress, advertiseAddress, dataPathAddress }: InitRequest,
+): NodeState {
+  const addresses =
+    advertiseAddress === "" ? undefined : initAddresses(listenAddress, advertiseAddress);
+  const next = forcedClusterState(state, knownManagers, addresses);
+  if (dataPathAddress === undefined && state.dataPath?.isExplicit !== false) return next;
+  return { ...next, dataPath: resolveDataPath(dataPathAddress, next.advertiseAddress) };
 }
 
 /** Forces a new cluster from the log that this node archived when its cluster was replaced. */

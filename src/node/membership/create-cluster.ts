@@ -7,6 +7,7 @@ import type { Context } from "../../system/context.ts";
 import { newId } from "../../system/entropy.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
 import { initAddresses } from "../addresses.ts";
+import { resolveDataPath } from "../addresses/data-path.ts";
 import { makeInitialObjects, type InitialObjects } from "../manager/initial-objects.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { initialNetworks } from "./initial-networks.ts";
@@ -57,6 +58,7 @@ export async function createCluster(
 /** Resolves the node's addresses and creates a cluster in memory. */
 export async function prepareInit(request: InitRequest, context: Context): Promise<MemberOptions> {
   const { listen, advertise } = initAddresses(request.listenAddress, request.advertiseAddress);
+  const dataPath = resolveDataPath(request.dataPathAddress, advertise);
   const { nodeId, clusterId, ...cluster } = await createCluster(
     { ...request, advertiseAddress: advertise },
     context,
@@ -68,6 +70,7 @@ export async function prepareInit(request: InitRequest, context: Context): Promi
     clusterId,
     listenAddress: listen,
     advertiseAddress: advertise,
+    dataPath,
     managers: [advertise],
   };
   return { ...cluster, state };

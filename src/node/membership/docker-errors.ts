@@ -13,6 +13,9 @@ export const PREPARING =
 export const IN_SWARM =
   'This node is already part of a swarm. Use "docker swarm leave" to leave this swarm and join another one.';
 
+export const NO_TOKEN =
+  "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster";
+
 export const LOCKED =
   "Swarm is encrypted and needs to be unlocked before it can be used. " +
   'Please use "docker swarm unlock" to unlock it.';

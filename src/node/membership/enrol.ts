@@ -17,6 +17,7 @@ import { digestText } from "../../system/join-token.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
 import { joinAddresses } from "../addresses.ts";
+import { resolveDataPath } from "../addresses/data-path.ts";
 import type { NodeState } from "../state/state-file.ts";
 import type { MemberOptions } from "./member-deps.ts";
 import type { Member } from "./member.ts";
@@ -54,6 +55,7 @@ export async function prepareJoin(
 ): Promise<MemberOptions> {
   const { listenAddress, advertiseAddress, remoteAddresses: managers } = request;
   const { listen, advertise } = await joinAddresses(listenAddress, advertiseAddress, managers);
+  const dataPath = resolveDataPath(request.dataPathAddress, advertise);
   const { csr, key } = await certificates.createRequest();
   const deps = { clock, certificates, dialer: { anonymous: dialAnonymously } };
   const result = await enrolWithAny(request, rootDigest, csr, deps, signal);
@@ -66,6 +68,7 @@ export async function prepareJoin(
     clusterId: facts.organization,
     listenAddress: listen,
     advertiseAddress: advertise,
+    dataPath,
     managers,
   };
   return { state, credentials, facts };

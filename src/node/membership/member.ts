@@ -1,6 +1,7 @@
 import { OperationalError, errorCodeOf, reasonOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
 import { NodeRole, type SessionMessage, type Task } from "../../model/generated/types.ts";
+import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -119,7 +120,7 @@ export class Member implements ManagerHost {
     return this.#isRemoved ? REMOVED : this.#fault;
   }
 
-  /** This node's IP address as seen by the managers. Undefined before the first session. */
+  /** Tunnel address that the managers have recorded. Undefined before the first session. */
   get address(): string | undefined {
     return this.#address;
   }
@@ -257,7 +258,7 @@ export class Member implements ManagerHost {
     this.#isRemoved = false;
     this.#lastContactMs = Infinity;
     if (!this.#managerHandle) this.#newerCluster = undefined;
-    const address = message.node?.status?.addr ?? "";
+    const address = dataPathAddressOf(message.node);
     if (address !== "") this.#address = address;
     this.#managers = message.managers.flatMap(({ peer }) =>
       peer ? [{ nodeId: peer.nodeId, address: peer.addr }] : [],

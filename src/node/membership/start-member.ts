@@ -5,6 +5,7 @@ import type { Context } from "../../system/context.ts";
 import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import { recoveryLoops } from "../backup/recovery-loops.ts";
+import { isBehindNat, withDataPath } from "../addresses/data-path.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import { openContainers } from "../engine/container-access.ts";
 import { describeNode, describeWithoutEngine, openEngine } from "../engine/engine-choice.ts";
@@ -48,7 +49,8 @@ export function startMember(
   listeners: Pick<MemberDeps, "onManager" | "onStatusChange">,
 ): RunningMember {
   const { options, engineKind, networkLack } = deps;
-  const { nodeId } = memberOptions.state;
+  const { nodeId, dataPath } = memberOptions.state;
+  const nodeAddress = isBehindNat(dataPath) ? () => undefined : () => member.address;
   const engine = openEngine(engineKind, nodeId, options, {
     ...deps,
     onStarted: (containerId, signal) =>
@@ -56,9 +58,7 @@ export function startMember(
     onDisconnected: () => member.descriptionChanged.set(),
   });
   const hostNetworks: HostNetworks | undefined =
-    networkLack === undefined
-      ? openNetworks(engine, { ...deps, nodeId, nodeAddress: () => member.address })
-      : undefined;
+    networkLack === undefined ? openNetworks(engine, { ...deps, nodeId, nodeAddress }) : undefined;
   const containers = openContainers(engineKind, options, deps);
   const { deadManagerMinutes } = options;
   const memberDeps: MemberDeps = {
@@ -74,7 +74,9 @@ export function startMember(
     gossip: { network: gossipSockets, cipher: gossipCipher },
     describe: async (signal) => {
       const encryption = await hostNetworks?.networks.encryption(signal);
-      return describeNode(engine, options, { lack: networkLack, encryption }, signal);
+      const support = { lack: networkLack, encryption };
+      const description = await describeNode(engine, options, support, signal);
+      return hostNetworks ? withDataPath(description, dataPath) : description;
     },
     ...(engineKind === "docker" && {
       describeWithoutEngine: () => describeWithoutEngine(options),

@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import { OperationalError } from "../../base/errors.ts";
 
 /**
@@ -15,6 +16,8 @@ export interface NodeState {
   readonly listenAddress: string;
   /** Address for other nodes to dial, as `host:port`. */
   readonly advertiseAddress: string;
+  /** Absent if the node joined with the first release. */
+  readonly dataPath?: DataPath;
   /** This manager's raft id in decimal, once it has one. */
   readonly raftId?: string;
   /** Managers to contact after a restart, as `host:port`. */
@@ -29,6 +32,13 @@ export interface NodeState {
   readonly wasRemoved?: boolean;
   /** Folder of the newest archived log. */
   readonly replacedLog?: string;
+}
+
+/** The IP address of this node's tunnels. */
+export interface DataPath {
+  readonly address: string;
+  /** True if it was set with `--data-path-addr`. */
+  readonly isExplicit: boolean;
 }
 
 const TEXT_FIELDS = ["nodeId", "clusterId", "listenAddress", "advertiseAddress"] as const;
@@ -76,7 +86,13 @@ export function parseNodeState(text: string, path: string): NodeState {
   if (!Array.isArray(formerManagers) || !formerManagers.every((one) => typeof one === "string")) {
     return refuse(`has a "formerManagers" that is not a list of strings`);
   }
+  if (!isDataPath(fields["dataPath"])) return refuse(`has a "dataPath" without an IP address`);
   return value as NodeState; // Every field was checked above.
+}
+
+function isDataPath(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return value === undefined;
+  return "address" in value && typeof value.address === "string" && isIP(value.address) !== 0;
 }
 
 export function formatNodeState(state: NodeState): string {

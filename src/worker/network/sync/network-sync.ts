@@ -69,10 +69,20 @@ export async function syncNetwork(
     if (wasUp && !created) repairs.add("tunnels", 1, { network });
   }
   const actual = isNew ? [] : await kernel.entries(plan.tunnel, signal);
-  const change = entryDifference(actual, desiredEntries);
+  const change = entryDifference(actual, reachableEntries(desiredEntries, desired));
   const count = change.put.length + change.removed.length;
   if (count > 0) await kernel.changeEntries(change, signal);
   if (wasUp && !isNew) repairs.add("entries", count, { network });
+}
+
+/** The kernel rejects a peer of the other IP version, which must not take the whole network down. */
+function reachableEntries(
+  entries: readonly TunnelEntry[],
+  { local = "" }: TunnelSpec,
+): readonly TunnelEntry[] {
+  return entries.filter(
+    (entry) => entry.kind !== "forwarding" || isIpv6(entry.node) === isIpv6(local),
+  );
 }
 
 /** The engine refuses this while a container is connected. */
