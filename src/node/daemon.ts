@@ -125,7 +125,7 @@ export class Daemon implements NodeControl {
         await forceNewCluster(this.#supervisor, this.#deps, current, request, signal);
         return current.state.nodeId;
       }
-      checkOutside(this.#supervisor.phase);
+      await this.#supervisor.ensureOutside();
       await this.#checkEngine(signal);
       const options = await prepareInit(request, this.#deps);
       await this.#supervisor.withRollback(options, async () => {
@@ -139,7 +139,7 @@ export class Daemon implements NodeControl {
 
   join(request: JoinRequest, signal: AbortSignal): Promise<void> {
     return this.#supervisor.transitions.run(async () => {
-      checkOutside(this.#supervisor.phase);
+      await this.#supervisor.ensureOutside();
       const remoteAddresses = request.remoteAddresses.map(parseRemoteAddress);
       if (request.joinToken === "") throw new OperationalError("invalidArgument", NO_TOKEN);
       const { digest } = parseJoinToken(request.joinToken);
@@ -164,8 +164,8 @@ export class Daemon implements NodeControl {
     });
   }
 
-  leave({ force }: { readonly force: boolean }, signal: AbortSignal): Promise<void> {
-    return this.#supervisor.transitions.run(() => this.#supervisor.leave(force, signal));
+  leave({ force }: { readonly force: boolean }, _signal: AbortSignal): Promise<void> {
+    return this.#supervisor.transitions.run(() => this.#supervisor.leave(force));
   }
 
   unlock(unlockKey: string, signal: AbortSignal): Promise<boolean> {

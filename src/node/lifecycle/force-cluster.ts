@@ -23,6 +23,7 @@ export async function currentMembership(
   supervisor.checkUnlocked();
   if (supervisor.running) return supervisor.running.member;
   if (supervisor.phase.kind !== "failed" || !supervisor.phase.state) return undefined;
+  if (supervisor.phase.state.phase === "leaving") return undefined;
   return loadMember(deps, supervisor.phase.state, { allowExpired: true });
 }
 

@@ -9,15 +9,10 @@ import { parseUnlockKey } from "../../system/unlock-key.ts";
 import { ChangeFeed } from "../manager/change-feed.ts";
 import { announceStop } from "../membership/announce-stop.ts";
 import { LEAVING_LOCKED, LOCKED, NOT_JOINED_YET } from "../membership/docker-errors.ts";
-import {
-  leaveRaft,
-  refuseLeaveWithoutForce,
-  removeRunningMember,
-  removeStoppedMember,
-} from "../membership/leave.ts";
+import { leaveRaft, refuseLeaveWithoutForce } from "../membership/leave.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { Member } from "../membership/member.ts";
-import { phaseStatus, type Phase } from "../membership/phase.ts";
+import { phaseStatus, type Phase, checkOutside } from "../membership/phase.ts";
 import {
   loadMember,
   startMember,
@@ -27,6 +22,7 @@ import {
 } from "../membership/start-member.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { undoJoin } from "./undo-join.ts";
+import { finishLeave, recordLeave } from "./finish-leave.ts";
 
 /** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */
 const READY_TIMEOUT_MS = 15_000;
@@ -41,6 +37,8 @@ export class Supervisor {
   readonly #deps: DaemonDeps;
   readonly #progress = new Condition();
   readonly #retryTimer: RetryTimer;
+  /** Aborts a leave on shutdown. A client that disconnects does not abort it. */
+  readonly #stopping = new AbortController();
   #phase: Phase = { kind: "outside" };
   /** The failure that caused the latest retry. Cleared when the manager is up again. */
   #lastError = "";
@@ -73,6 +71,10 @@ export class Supervisor {
         this.#phase = { kind: "outside" };
         return;
       }
+      if (state.phase === "leaving") {
+        this.#resumeLeave(state);
+        return;
+      }
       const { nodeId } = state;
       if (await directory.isLocked()) {
         this.#phase = { kind: "locked", state };
@@ -94,7 +96,10 @@ export class Supervisor {
   /** Shuts down without leaving the swarm. Containers keep running. */
   async stop(): Promise<void> {
     this.#retryTimer.cancel();
-    const running = this.#detachMember("outside");
+    this.#stopping.abort(new OperationalError("cancelled", "The daemon is stopping"));
+    if (this.#phase.kind === "leaving" || this.running?.member.state.phase === "leaving")
+      await this.transitions.idle();
+    const running = this.#detachMember();
     if (!running) return;
     // Transferring leadership first saves the cluster an election timeout.
     await running.member.manager?.transferLeadership();
@@ -102,18 +107,23 @@ export class Supervisor {
     await stopMember(running);
   }
 
-  async leave(force: boolean, signal: AbortSignal): Promise<void> {
+  async leave(force: boolean): Promise<void> {
     const phase = this.#phase;
     // A locked node cannot authenticate, so it cannot notify the cluster.
     if (phase.kind === "locked" && !force)
       throw new OperationalError("unavailable", LEAVING_LOCKED);
-    if (this.running) await this.#leaveRunning(this.running, force, signal);
+    if (this.running) await this.#leaveRunning(this.running, force);
     else if (phase.kind === "locked" || phase.kind === "failed") {
-      await removeStoppedMember(phase.state, this.#deps, signal);
+      await this.#finishLeave(phase.state, { isBestEffort: true });
     } else throw new OperationalError("unavailable", "This node is not part of a swarm");
-    this.#phase = { kind: "outside" };
-    this.#lastError = "";
-    this.#deps.log.info("left the cluster");
+  }
+
+  /** Throws unless the node is free to create or join a swarm. Retries a failed leave first. */
+  async ensureOutside(): Promise<void> {
+    const phase = this.#phase;
+    if (phase.kind === "failed" && phase.state?.phase === "leaving")
+      await this.#finishLeave(phase.state);
+    checkOutside(this.#phase);
   }
 
   /** Returns false if the key is wrong. */
@@ -144,7 +154,7 @@ export class Supervisor {
   }
 
   async stopMember(): Promise<void> {
-    const running = this.#detachMember("outside");
+    const running = this.#detachMember();
     if (running) await stopMember(running);
   }
 
@@ -185,18 +195,51 @@ export class Supervisor {
     if (this.#phase.kind === "locked") throw new OperationalError("unavailable", LOCKED);
   }
 
-  async #leaveRunning(running: RunningMember, force: boolean, signal: AbortSignal): Promise<void> {
+  async #leaveRunning(running: RunningMember, force: boolean): Promise<void> {
     const { member } = running;
     if (member.manager && !force) refuseLeaveWithoutForce(member.manager.status());
-    if (member.manager) await leaveRaft(member, this.#deps, signal);
-    this.#detachMember("leaving");
+    await recordLeave(member.beginLeave(), this.#deps);
+    await leaveRaft(member, this.#deps, new AbortController().signal);
+    this.#phase = { kind: "leaving" };
+    await stopMember(running);
+    await this.#finishLeave({ ...member.state, mustLeaveRaft: false });
+  }
+
+  /** Runs in the background, because containers may be slow to stop. `init` and `join` queue behind it. */
+  #resumeLeave(state: NodeState): void {
+    this.#phase = { kind: "leaving" };
+    void this.transitions.run(() => this.#retryLeave(state));
+  }
+
+  async #retryLeave(state: NodeState): Promise<void> {
+    await this.#finishLeave(state).catch((error: unknown) =>
+      this.#deps.log.warn("leave failed, retrying", { error }),
+    );
+  }
+
+  /** Without a readable `state`, removes only the files. */
+  async #finishLeave(
+    state: NodeState | undefined,
+    options = { isBestEffort: false },
+  ): Promise<void> {
+    const { signal } = this.#stopping;
+    this.#phase = { kind: "leaving" };
     try {
-      await removeRunningMember(running, this.#deps, signal);
-    } catch (error) {
-      // The files still exist, so the next `leave` can finish the job.
-      this.#phase = { kind: "failed", error: messageOf(error), state: member.state };
-      throw error;
+      if (state) await finishLeave(state, this.#deps, options, signal);
+      else await this.#deps.directory.removeMembership();
+    } catch (cause) {
+      const error = `This node has not finished leaving its swarm: ${messageOf(cause)}. It keeps retrying; "skein leave --force" skips the cleanup of the engine`;
+      this.#phase = {
+        kind: "failed",
+        error,
+        state: state && { ...state, phase: "leaving", mustLeaveRaft: false },
+      };
+      if (!signal.aborted) this.#retryTimer.schedule();
+      throw new OperationalError("unavailable", error, { cause });
     }
+    this.#phase = { kind: "outside" };
+    this.#lastError = "";
+    this.#deps.log.info("left the cluster");
   }
 
   async #supervise(running: RunningMember): Promise<void> {
@@ -216,15 +259,16 @@ export class Supervisor {
 
   async #retry(): Promise<void> {
     if (this.#phase.kind !== "failed") return;
+    if (this.#phase.state?.phase === "leaving") return this.#retryLeave(this.#phase.state);
     this.#lastError = this.#phase.error;
     await this.stopMember();
     await this.resume();
   }
 
   /** Hides the member from the API and returns it for the caller to stop. Keeps a failure visible. */
-  #detachMember(kind: "outside" | "leaving"): RunningMember | undefined {
+  #detachMember(): RunningMember | undefined {
     const running = this.running;
-    if (this.#phase.kind === "member") this.#phase = { kind };
+    if (this.#phase.kind === "member") this.#phase = { kind: "outside" };
     if (this.#phase.kind === "failed") this.#phase = { ...this.#phase, running: undefined };
     return running;
   }

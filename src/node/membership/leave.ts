@@ -6,10 +6,7 @@ import { retry } from "../../system/async/retry.ts";
 import type { Context } from "../../system/context.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
-import { openEngine } from "../engine/engine-choice.ts";
-import type { NodeState } from "../state/state-file.ts";
 import type { Member } from "./member.ts";
-import type { DaemonDeps, RunningMember } from "./start-member.ts";
 
 type Deps = Pick<Context, "clock" | "log">;
 
@@ -73,34 +70,6 @@ export async function leaveRaft(
   } catch (error) {
     log.warn("failed to leave the raft group: remove this node on another manager", { error });
   }
-}
-
-/** Stops the member, then removes its tasks, networks and files. */
-export async function removeRunningMember(
-  { controller, ended, engine, hostNetworks }: RunningMember,
-  deps: DaemonDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  controller.abort();
-  await ended;
-  await clearTasks(engine, deps, signal);
-  await hostNetworks?.networks.clear(signal);
-  await engine.close();
-  await deps.directory.removeMembership();
-}
-
-/** Removes the tasks and files of a member that cannot start. Without `state`, only the files. */
-export async function removeStoppedMember(
-  state: NodeState | undefined,
-  deps: DaemonDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  if (state) {
-    const engine = openEngine(deps.engineKind, state.nodeId, deps.options, deps);
-    await clearTasks(engine, deps, signal);
-    await engine.close();
-  }
-  await deps.directory.removeMembership();
 }
 
 /** Stops and removes all of this node's tasks. Logs failures. */

@@ -150,6 +150,12 @@ export class Member implements ManagerHost {
     await this.#state.change({ phase: "member" });
   }
 
+  /** Commits `leave`: from now on a restart finishes it. */
+  async beginLeave(): Promise<void> {
+    const mustLeaveRaft = (this.manager?.status().members.length ?? 0) > 1;
+    await this.#state.change({ phase: "leaving", mustLeaveRaft });
+  }
+
   managerOptions(): ManagerOptions {
     return {
       dialer: this.dialer,

@@ -99,7 +99,7 @@ export class StateDirectory {
       return undefined;
     }
     const state = parseNodeState(text, path);
-    if (state.phase === "member") {
+    if (state.phase !== "joining") {
       const { replacedLog: _saved, ...rest } = state;
       const replacedLog = await this.#replaced.newest(); // The operator may have deleted it.
       return { ...rest, ...(replacedLog !== undefined && { replacedLog }) };

@@ -8,8 +8,10 @@ import { OperationalError } from "../../base/errors.ts";
 export interface NodeState {
   /** The layout of the state directory. */
   readonly version: 1;
-  /** `joining` until the node has its certificate; nothing was acknowledged before that. */
-  readonly phase: "joining" | "member";
+  /** The next start discards a `joining` membership, which was never acknowledged, and finishes a `leaving` one. */
+  readonly phase: "joining" | "member" | "leaving";
+  /** Set while a leaving manager may still count towards the quorum of other managers. */
+  readonly mustLeaveRaft?: boolean;
   readonly nodeId: string;
   readonly clusterId: string;
   /** Listen address of the cluster port, as `host:port`. */
@@ -71,7 +73,8 @@ export function parseNodeState(text: string, path: string): NodeState {
     if (typeof fields[name] !== "string") return refuse(`is missing the string field "${name}"`);
   }
   const phase = fields["phase"];
-  if (phase !== "joining" && phase !== "member") return refuse(`has an unknown phase`);
+  if (phase !== "joining" && phase !== "member" && phase !== "leaving")
+    return refuse(`has an unknown phase`);
   const { managers, raftId } = fields;
   if (!Array.isArray(managers) || !managers.every((one) => typeof one === "string")) {
     return refuse(`is missing the list "managers"`);

@@ -63,6 +63,8 @@ export interface EngineNetworks extends StandaloneContainers {
    * exist.
    */
   remove(networkId: string, signal: AbortSignal): Promise<void>;
+  /** Disconnects all containers from the network. They keep running. */
+  disconnectAll?(networkId: string, signal: AbortSignal): Promise<void>;
   containers(signal: AbortSignal): Promise<readonly AttachedContainer[]>;
   /** Returns undefined if the container is not running or not connected to an overlay. */
   container(containerId: string, signal: AbortSignal): Promise<AttachedContainer | undefined>;

@@ -118,6 +118,17 @@ export class DockerNetworks implements EngineNetworks {
     }
   }
 
+  async disconnectAll(networkId: string, signal: AbortSignal): Promise<void> {
+    const id = (await this.ids(signal)).get(networkId);
+    if (id === undefined) return;
+    const network = await this.#http.call({ path: `/networks/${id}` }, signal);
+    for (const [, endpoint] of network.at("Containers").entries()) {
+      // The name also identifies an endpoint whose container no longer exists.
+      const body = { Container: endpoint.at("Name").text(), Force: true };
+      await this.#http.change({ method: "POST", path: `/networks/${id}/disconnect`, body }, signal);
+    }
+  }
+
   async containers(signal: AbortSignal): Promise<readonly AttachedContainer[]> {
     const ids = await this.ids(signal);
     if (ids.size === 0) return [];

@@ -96,6 +96,9 @@ export class LinkSync {
   /** Removes all bridges and tunnels, and the WireGuard interface with its rules. */
   async clear(signal: AbortSignal): Promise<void> {
     for (const { networkId, bridge } of await this.#deps.engine.list(signal)) {
+      await this.#deps.engine.disconnectAll?.(networkId, signal);
+      // After a crash, the rules can be found only while the engine still lists the bridge.
+      await this.#deps.kernel.withdrawMesh(bridge, signal);
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
       await dropNetwork(this.#deps, networkId, tunnel, bridge, signal);
     }

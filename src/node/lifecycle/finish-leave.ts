@@ -1,0 +1,102 @@
+import { errorCodeOf } from "../../base/errors.ts";
+import { Condition } from "../../system/async/condition.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import { retry } from "../../system/async/retry.ts";
+import { openEngine } from "../engine/engine-choice.ts";
+import { openNetworks } from "../engine/host-networks.ts";
+import { clearTasks, leaveRaft } from "../membership/leave.ts";
+import {
+  loadMember,
+  startMember,
+  stopMember,
+  type DaemonDeps,
+} from "../membership/start-member.ts";
+import type { NodeState } from "../state/state-file.ts";
+
+/** Time for a restarted manager to find its leader. A removed manager never finds one. */
+const LEADER_MS = 5_000;
+/** The engine may still be working on requests of the stopped member, or of a killed daemon. */
+const RETRIES_MS = [100, 200, 400, 800];
+const NETWORKS_MS = 60_000;
+
+/**
+ * Removes the tasks, networks and files of a stopped member. Every step can be repeated, and the
+ * state file goes last, so the next start continues after a crash. With `isBestEffort`, an engine
+ * that does not answer cannot keep the node in its swarm.
+ */
+export async function finishLeave(
+  state: NodeState,
+  deps: DaemonDeps,
+  { isBestEffort }: { readonly isBestEffort: boolean },
+  signal: AbortSignal,
+): Promise<void> {
+  const { directory, log } = deps;
+  if (state.mustLeaveRaft === true) {
+    await restartToLeaveRaft(state, deps, signal).catch((error: unknown) =>
+      log.warn("failed to leave the raft group: remove this node on another manager", { error }),
+    );
+    signal.throwIfAborted();
+  }
+  await recordLeave(directory.save({ ...state, phase: "leaving", mustLeaveRaft: false }), deps);
+  try {
+    await clearEngine(state.nodeId, deps, signal);
+  } catch (error) {
+    if (!isBestEffort) throw error;
+    log.warn("containers or networks of the swarm remain on this host", { error });
+  }
+  signal.throwIfAborted();
+  await directory.removeMembership();
+}
+
+/** Tolerates a failed `write` of the state file: a node with a full disk must be able to leave. */
+export async function recordLeave(write: Promise<void>, { log }: DaemonDeps): Promise<void> {
+  await write.catch((error: unknown) =>
+    log.warn("cannot record the leave: repeat it if it is interrupted", { error }),
+  );
+}
+
+/** Runs the manager once more, because the others may need its vote to remove it. */
+async function restartToLeaveRaft(
+  state: NodeState,
+  deps: DaemonDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  if (state.raftId === undefined) return;
+  const progress = new Condition();
+  const running = startMember(deps, await loadMember(deps, state), {
+    onStatusChange: () => progress.changed(),
+  });
+  const { member } = running;
+  const isRemoved = (): boolean => member.state.raftId === undefined;
+  const isSettled = (): boolean => isRemoved() || member.manager?.status().leaderId !== undefined;
+  try {
+    await withDeadline(deps.clock, LEADER_MS, signal, (deadline) =>
+      progress.until(isSettled, deadline),
+    );
+    await leaveRaft(member, deps, signal);
+  } finally {
+    await stopMember(running);
+  }
+}
+
+async function clearEngine(nodeId: string, deps: DaemonDeps, signal: AbortSignal): Promise<void> {
+  const { clock, engineKind, networkLack, options } = deps;
+  const engine = openEngine(engineKind, nodeId, options, deps);
+  const host =
+    networkLack === undefined
+      ? openNetworks(engine, { ...deps, nodeId, nodeAddress: () => undefined })
+      : undefined;
+  const backoff = (error: unknown, failureCount: number): number | undefined =>
+    errorCodeOf(error) === "deadlineExceeded" ? undefined : RETRIES_MS[failureCount - 1];
+  try {
+    await retry({ clock, signal, backoff }, async () => {
+      await clearTasks(engine, deps, signal);
+      for (const taskId of await engine.provided()) await engine.withdraw(taskId);
+      if (host)
+        await withDeadline(clock, NETWORKS_MS, signal, (deadline) => host.networks.clear(deadline));
+    });
+  } finally {
+    await host?.close();
+    await engine.close();
+  }
+}
