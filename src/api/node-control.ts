@@ -92,6 +92,8 @@ export interface HostInfo {
 export interface NodeControl {
   status(): NodeStatus;
   host(): HostInfo;
+  /** Resolves once a restarted manager serves requests, has failed or takes too long. Never rejects. */
+  ready?(signal: AbortSignal): Promise<void>;
   /** Defaults for settings that `init` omits. */
   readonly defaultClusterSpec: ClusterSpec;
   /** Creates a single-node cluster and returns the node id. */

@@ -80,3 +80,10 @@ const CLUSTER_PATH =
 export function isClusterPath(path: string): boolean {
   return CLUSTER_PATH.test(path);
 }
+
+const ROLE_PATH = /^(\/v[0-9.]+)?\/(info$|networks|skein\/|containers\/(?!json$))/;
+
+/** True for paths that a manager answers differently from other nodes. */
+export function dependsOnRole(path: string): boolean {
+  return isClusterPath(path) || ROLE_PATH.test(path);
+}

@@ -25,7 +25,7 @@ import { readJson } from "./http/request-body.ts";
 import { rejectCrossSite, type BrowserGuard } from "./http/browser-guard.ts";
 import { largestField } from "./json/codec/largest-field.ts";
 import { Router, versionOf } from "./http/router.ts";
-import { apiRoutes, isClusterPath, type ApiDeps } from "./routes.ts";
+import { apiRoutes, isClusterPath, type ApiDeps, dependsOnRole } from "./routes.ts";
 import { writeResponse, writeError, writeVersionHeaders } from "./http/write-response.ts";
 
 /** As in Docker: `service ps` of many services names all of them in the query. */
@@ -183,6 +183,7 @@ export class ApiServer {
     const url = request.url ?? "/";
     const queryAt = url.indexOf("?");
     const path = queryAt < 0 ? url : url.slice(0, queryAt);
+    if (dependsOnRole(path)) await this.#deps.node.ready?.(controller.signal);
     const match = this.#router.find(request.method ?? "", path);
     this.#countRequest(response, match ? `${match.route.method} ${match.route.path}` : "other");
     if (!match) {

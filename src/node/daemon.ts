@@ -58,6 +58,10 @@ export class Daemon implements NodeControl {
     return this.#supervisor.running?.member;
   }
 
+  ready(signal: AbortSignal): Promise<void> {
+    return this.#supervisor.ready(signal);
+  }
+
   status(): NodeStatus {
     const status = withNetworkWarning(this.#supervisor.status(), this.#deps);
     if (this.#supervisor.running?.member.isEngineMissing !== true) return status;

@@ -12,7 +12,7 @@ import { LEAVING_LOCKED, LOCKED, NOT_JOINED_YET } from "../membership/docker-err
 import { leaveRaft, refuseLeaveWithoutForce } from "../membership/leave.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { Member } from "../membership/member.ts";
-import { phaseStatus, type Phase, checkOutside } from "../membership/phase.ts";
+import { phaseStatus, type Phase, checkOutside, isManagerStarting } from "../membership/phase.ts";
 import {
   loadMember,
   startMember,
@@ -26,6 +26,9 @@ import { finishLeave, recordLeave } from "./finish-leave.ts";
 
 /** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */
 const READY_TIMEOUT_MS = 15_000;
+
+/** How long requests wait for the first leader after a restart. The quorum may be lost. */
+const FIRST_LEADER_MS = 3_000;
 
 /**
  * Owns the daemon's `Phase`: starts and stops the member, and restarts it after a failure. Callers
@@ -42,6 +45,8 @@ export class Supervisor {
   #phase: Phase = { kind: "outside" };
   /** The failure that caused the latest retry. Cleared when the manager is up again. */
   #lastError = "";
+  /** Requests wait for a restarting manager until this monotonic time at most. */
+  #startDeadlineMs = -Infinity;
 
   constructor(deps: DaemonDeps) {
     this.#deps = deps;
@@ -83,6 +88,7 @@ export class Supervisor {
       }
       const options = await loadMember(this.#deps, state);
       log.info("member of a cluster", { nodeId });
+      this.#startDeadlineMs = this.#deps.clock.monotonicMs() + READY_TIMEOUT_MS;
       this.start(options);
     } catch (error) {
       if (error instanceof InvariantError) throw error;
@@ -90,6 +96,19 @@ export class Supervisor {
       // The operator may free disk space, correct the clock or restore files.
       const retryInMs = this.#retryTimer.schedule();
       log.error("this node's membership cannot start", { error, retryInMs });
+    }
+  }
+
+  /** See `NodeControl.ready`. */
+  async ready(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    while (!signal.aborted) {
+      const ms = this.#startDeadlineMs - clock.monotonicMs();
+      if (ms <= 0 || !isManagerStarting(this.#phase)) {
+        this.#startDeadlineMs = -Infinity;
+        return;
+      }
+      await this.#progress.wait(signal, { clock, ms });
     }
   }
 
@@ -146,6 +165,11 @@ export class Supervisor {
       onStatusChange: () => this.#progress.changed(),
       onManager: (manager) => {
         this.#lastError = "";
+        if (manager.status().members.length > 1) {
+          const leaderDeadlineMs = this.#deps.clock.monotonicMs() + FIRST_LEADER_MS;
+          this.#startDeadlineMs = Math.min(this.#startDeadlineMs, leaderDeadlineMs);
+          this.#progress.changed();
+        }
         return this.changes.follow(manager);
       },
     });

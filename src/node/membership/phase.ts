@@ -59,6 +59,17 @@ export function checkOutside(phase: Phase): void {
   throw new OperationalError("unavailable", isUnknown ? phase.error : IN_SWARM);
 }
 
+/** True until a manager has opened its log and found a leader, or has failed. */
+export function isManagerStarting(phase: Phase): boolean {
+  if (phase.kind !== "member") return false;
+  const { hasManagerRole, fault, manager } = phase.running.member;
+  if (!hasManagerRole || fault !== "") return false;
+  if (!manager) return true;
+  const { leading, leaderId, raftId } = manager.status();
+  // A new leader serves requests only after it has applied its log.
+  return !leading && (leaderId === undefined || leaderId === raftId);
+}
+
 export function memberStatus(member: Member, error: string): NodeStatus {
   const { state, manager, fault, managers } = member;
   const failed = error !== "" || (fault !== "" && !manager);
