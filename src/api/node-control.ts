@@ -46,8 +46,17 @@ export interface InitRequest {
   readonly subnetSize: number;
   /** UDP port of overlay networks. */
   readonly dataPathPort: number;
-  /** Recovers from a lost quorum using this manager's log. Only the address fields apply. */
+  /** Recovers from a lost quorum using this manager's log. Only the addresses and `changes` apply. */
   readonly forceNewCluster: boolean;
+  readonly changes?: ForcedChanges;
+}
+
+/** Settings sent with `forceNewCluster`, without defaults: the recovered cluster keeps all others. */
+export interface ForcedChanges {
+  readonly spec: (current: ClusterSpec) => ClusterSpec;
+  readonly availability: NodeSpec_Availability | undefined;
+  /** Settings that cannot change in an existing cluster. */
+  readonly fixed: Partial<Pick<InitRequest, "defaultAddressPool" | "subnetSize" | "dataPathPort">>;
 }
 
 export interface JoinRequest {

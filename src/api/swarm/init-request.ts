@@ -5,7 +5,7 @@ import { isOlder, type ApiVersion } from "../http/api-version.ts";
 import { omitEmpty, record, type JsonCodec } from "../json/codec/json-codec.ts";
 import { mergedSpec, swarmSpec, type SwarmSpec } from "../json/swarm-json.ts";
 import { choice, flag, listOf, text, uint32 } from "../json/codec/values.ts";
-import type { InitRequest, JoinRequest } from "../node-control.ts";
+import type { ForcedChanges, InitRequest, JoinRequest } from "../node-control.ts";
 import { AVAILABILITIES } from "../json/node-json.ts";
 
 const DEFAULT_DATA_PATH_PORT = 4789;
@@ -100,6 +100,7 @@ export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSp
     ...(fields.dataPathAddr !== "" && { dataPathAddress: fields.dataPathAddr }),
     forceNewCluster: fields.forceNewCluster,
     spec: merged,
+    ...(fields.forceNewCluster && { changes: forcedChanges(body, fields, autoLock) }),
     dataPathPort: checkedDataPathPort(dataPathPort),
     ...checkedPool(
       supportsPools ? fields.defaultAddrPool : [],
@@ -121,6 +122,36 @@ function refuseUnsupported({ spec }: InitShape): void {
   ];
   const found = unsupported.find(([isUsed]) => isUsed);
   if (found) throw new ApiError(501, found[1]);
+}
+
+/** `initShape` reads an empty availability as "active". */
+const availabilityText = record<{ readonly word?: string }>((fields) => fields, {
+  word: omitEmpty("Availability", text),
+});
+
+/** Clients send false or an empty value for every omitted flag, so those never clear a setting. */
+function forcedChanges(body: unknown, fields: InitShape, autoLock: boolean): ForcedChanges {
+  const { spec, dataPathPort, defaultAddrPool, subnetSize } = fields;
+  const { externalCas = [] } = spec.caConfig ?? {};
+  const patchOf = (current: ClusterSpec): SwarmSpec => ({
+    ...spec,
+    labels: Object.keys(spec.labels ?? {}).length > 0 ? spec.labels : undefined,
+    caConfig: {
+      ...spec.caConfig,
+      externalCas: externalCas.length > 0 ? externalCas : current.caConfig?.externalCas,
+    },
+    taskDefaults: spec.taskDefaults?.logDriver && spec.taskDefaults,
+    encryption: { autoLockManagers: autoLock || current.encryptionConfig?.autoLockManagers },
+  });
+  const { word = "" } = availabilityText.read(body, "");
+  return {
+    spec: (current) => mergedSpec(patchOf(current), current),
+    availability: word === "" ? undefined : fields.availability,
+    fixed: {
+      ...(dataPathPort !== 0 && { dataPathPort }),
+      ...(defaultAddrPool.length > 0 && checkedPool(defaultAddrPool, subnetSize)),
+    },
+  };
 }
 
 function checkedDataPathPort(port: number): number {

@@ -74,7 +74,7 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
   ];
 }
 
-function validateClusterSpec(spec: ClusterSpec | undefined): asserts spec is ClusterSpec {
+export function validateClusterSpec(spec: ClusterSpec | undefined): asserts spec is ClusterSpec {
   if (!spec) invalid("spec: a cluster spec must be provided");
   const expiryMs = durationMs(spec.caConfig?.nodeCertExpiry, HOUR_MS);
   if (expiryMs < HOUR_MS) invalid("minimum certificate expiry time is: 1h0m0s");

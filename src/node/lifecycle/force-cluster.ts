@@ -1,6 +1,7 @@
 import type { InitRequest } from "../../api/node-control.ts";
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { NodeRole } from "../../model/generated/types.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import { initAddresses } from "../addresses.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
 import {
@@ -8,12 +9,19 @@ import {
   checkQuorumLost,
   forcedClusterState,
 } from "../manager/force-new-cluster.ts";
+import type { Manager } from "../manager/manager.ts";
 import { leadsNewCluster } from "../membership/create-cluster.ts";
 import { WORKER } from "../membership/docker-errors.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import { loadMember, type DaemonDeps } from "../membership/start-member.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { applyChanges, checkChanges } from "./forced-changes.ts";
 import type { Supervisor } from "./supervisor.ts";
+
+/** Several election timeouts, so that a majority that only lost its leader can elect another. */
+const QUORUM_MS = 3_000;
+/** Allows for a long election timeout. */
+const MAX_QUORUM_MS = 15_000;
 
 /** Accepts an expired certificate, because the forced cluster issues a new one. */
 export async function currentMembership(
@@ -27,8 +35,48 @@ export async function currentMembership(
   return loadMember(deps, supervisor.phase.state, { allowExpired: true });
 }
 
-/** Restarts this node as the only manager. Resumes the previous membership if that fails. */
+/** Makes this node the only manager of its swarm, then applies the request's settings. */
 export async function forceNewCluster(
+  supervisor: Supervisor,
+  deps: DaemonDeps,
+  current: MemberOptions,
+  request: InitRequest,
+  signal: AbortSignal,
+): Promise<void> {
+  const { changes } = request;
+  const manager = supervisor.running?.member.manager;
+  if (changes) checkChanges(changes, manager);
+  if (manager) await confirmQuorumLost(manager, deps, signal);
+  await restartAlone(supervisor, deps, current, request, signal);
+  if (changes) await applyChanges(changes, supervisor.running?.member, signal);
+}
+
+/** A manager still reports a leader for an election timeout after the quorum is lost. */
+async function confirmQuorumLost(
+  manager: Manager,
+  { clock }: DaemonDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + MAX_QUORUM_MS;
+  let isConfirmed = false;
+  while (
+    !isConfirmed &&
+    manager.status().leaderId !== undefined &&
+    clock.monotonicMs() < deadlineMs
+  ) {
+    try {
+      await withDeadline(clock, QUORUM_MS, signal, (deadline) => manager.confirmQuorum(deadline));
+      isConfirmed = true;
+    } catch (error) {
+      if (errorCodeOf(error) === "unavailable") break; // The manager has stopped.
+      signal.throwIfAborted();
+    }
+  }
+  checkQuorumLost(manager.status());
+}
+
+/** Restarts this node as the only manager. Resumes the previous membership if that fails. */
+async function restartAlone(
   supervisor: Supervisor,
   deps: DaemonDeps,
   { state, facts, credentials }: MemberOptions,
@@ -37,7 +85,6 @@ export async function forceNewCluster(
 ): Promise<void> {
   const { directory, log } = deps;
   const member = supervisor.running?.member;
-  if (member?.manager) checkQuorumLost(member.manager.status());
   const next = nextState(state, member?.knownManagers ?? [], request);
   const isReplaced = state.raftId === undefined && state.replacedLog !== undefined;
   if (facts.role !== NodeRole.MANAGER || isReplaced)

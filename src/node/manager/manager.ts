@@ -241,6 +241,11 @@ export class Manager {
     }
   }
 
+  /** Resolves once a majority has confirmed a leader after this call. Waits until `signal` aborts. */
+  confirmQuorum(signal: AbortSignal): Promise<void> {
+    return this.#deps.raft.readIndex(signal);
+  }
+
   /** Stops this manager if `cluster` was forced later than its own. */
   learnEpoch(cluster: NewerCluster): void {
     this.#deps.raft.learnEpoch(cluster);

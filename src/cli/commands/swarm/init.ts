@@ -80,6 +80,7 @@ export const init = defineCommand({
       .catch(adviseAddress);
     if (forced) {
       stdout.write(forceNewClusterMessage(nodeId, program));
+      if (flags.autolock === true) await printUnlockKey(context);
       return;
     }
     stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`);
