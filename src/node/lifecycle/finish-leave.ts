@@ -13,8 +13,8 @@ import {
 } from "../membership/start-member.ts";
 import type { NodeState } from "../state/state-file.ts";
 
-/** Time for a restarted manager to find its leader. A removed manager never finds one. */
-const LEADER_MS = 5_000;
+/** Time for a restarted manager to find its leader. */
+const LEADER_MS = 15_000;
 /** The engine may still be working on requests of the stopped member, or of a killed daemon. */
 const RETRIES_MS = [100, 200, 400, 800];
 const NETWORKS_MS = 60_000;

@@ -34,6 +34,14 @@ export function addressOf(slot: number, index: number): string {
   return `10.77.${slot}.${index}`;
 }
 
+export type Protocols = "ipv4" | "dual" | "ipv6";
+
+/** Returns the IPv6 address of the host with this IPv4 address: fd77:102::1 for 10.77.2.1. */
+export function ipv6Of({ address }: { readonly address: string }): string {
+  const [slot = 0, index = 0] = address.split(".").slice(2).map(Number);
+  return `fd77:${100 + slot}::${index}`;
+}
+
 /**
  * Connects the hosts through a bridge. The bridge has its own network namespace, which isolates it
  * from this machine's firewall and bridge settings. This machine is connected as .254.
@@ -88,7 +96,7 @@ export class Switch {
     return this.#pid;
   }
 
-  async plugIn(ports: readonly SwitchPort[]): Promise<void> {
+  async plugIn(ports: readonly SwitchPort[], protocols: Protocols = "ipv4"): Promise<void> {
     const vethCommands = ports.flatMap(({ name, anchorPid }) => [
       `link add ${name} type veth peer name eth0 netns ${anchorPid}`,
       `link set ${name} master rig`,
@@ -99,9 +107,14 @@ export class Switch {
       run([...inNamespace(anchorPid), "ip", "-batch", "-"], {
         input: [
           "link set lo up",
-          `addr add ${address}/24 dev eth0`,
           "link set eth0 up",
-          `route add default via ${addressOf(this.#slot, 254)}`,
+          ...(protocols === "ipv4" ? [] : [`addr add ${ipv6Of({ address })}/64 dev eth0 nodad`]),
+          ...(protocols === "ipv6"
+            ? []
+            : [
+                `addr add ${address}/24 dev eth0`,
+                `route add default via ${addressOf(this.#slot, 254)}`,
+              ]),
         ].join("\n"),
       }),
     );

@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Host, type HostRecord } from "./host.ts";
-import { addressOf, removeUplink, Switch } from "./network.ts";
+import { addressOf, removeUplink, Switch, type Protocols } from "./network.ts";
 import { DEFAULT_ENGINE, engineTree, type EngineName } from "./newer-engine.ts";
 import { installMissing } from "./prerequisites.ts";
 import { killAll, removeGroups } from "./processes.ts";
@@ -16,6 +16,8 @@ export interface RigSpec {
   readonly hosts: number | readonly HostSpec[];
   /** Additional tags for the test image, such as "web:2". */
   readonly tags?: readonly string[];
+  /** IP versions of the hosts. With "ipv6", `Host.address` is not assigned. Default: "ipv4". */
+  readonly protocols?: Protocols;
   /** Keeps the rig after this process exits, for manual use. */
   readonly kept?: boolean;
 }
@@ -37,7 +39,7 @@ export class Rig {
   }
 
   /** Sets up hosts and starts their engines; installs missing Debian packages. Needs root. */
-  static async up({ hosts, tags = [], kept = false }: RigSpec): Promise<Rig> {
+  static async up({ hosts, tags = [], kept = false, protocols }: RigSpec): Promise<Rig> {
     await installMissing();
     await sweepStale(clear);
     const specs: readonly HostSpec[] =
@@ -71,7 +73,10 @@ export class Rig {
           }),
         ),
       );
-      await network.plugIn(newHosts.map(({ record }) => record));
+      await network.plugIn(
+        newHosts.map(({ record }) => record),
+        protocols,
+      );
       const saved: SavedRig = {
         switchPid: network.pid,
         hosts: newHosts.map(({ record }) => record),

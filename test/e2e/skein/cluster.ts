@@ -75,6 +75,19 @@ export class Cluster {
     }
   }
 
+  /** Starts a rig with a daemon on every host, all outside any swarm. */
+  static async outside(spec: RigSpec): Promise<Cluster> {
+    const rig = await Rig.up(spec);
+    const daemons = rig.hosts.map((host) => new Daemon(host, [], UNIT_NICENESS));
+    try {
+      await Promise.all(daemons.map((daemon) => daemon.start()));
+      return new Cluster(rig, daemons);
+    } catch (error) {
+      await rig.down();
+      throw error;
+    }
+  }
+
   async join(daemon: Daemon, role: "manager" | "worker"): Promise<void> {
     const token = await this.token(role);
     const advertise = ["--advertise-addr", daemon.host.address];

@@ -1,5 +1,6 @@
 import test from "ava";
 import { NodeStatus_State } from "../../../src/model/generated/types.ts";
+import { StateDirectory } from "../../../src/node/state/state-directory.ts";
 import { Machine, until } from "../machines.ts";
 
 const { READY, DOWN } = NodeStatus_State;
@@ -73,3 +74,24 @@ test.serial("leave: a node removed while it was down reports how to rejoin", asy
   t.not(worker.nodeId, nodeId);
   await until("it is ready again", async () => (await stateOf(manager, worker.nodeId)) === READY);
 });
+
+test.serial(
+  "leave: a manager that crashed after recording it still leaves the raft group",
+  async (t) => {
+    t.timeout(120_000);
+    const [first, second] = (await Machine.boot(t, 2)) as [Machine, Machine];
+    await first.init();
+    await second.join(first, "manager");
+    const { worker: token } = await first.tokens();
+    await second.stop();
+    const directory = await StateDirectory.open(second.path);
+    await directory.save({ ...(await directory.load())!, phase: "leaving", mustLeaveRaft: true });
+    await directory.close();
+
+    await second.start();
+    t.is(second.daemon.status().localState, "inactive");
+    await second.joinWith(first, token);
+
+    t.deepEqual(await first.managers(), [first.address]);
+  },
+);

@@ -1,0 +1,123 @@
+import { IMAGE } from "./rig/engine-image.ts";
+import { rigTests } from "./rig/guard.ts";
+import { ipv6Of } from "./rig/network.ts";
+import { until } from "./rig/shell.ts";
+import { Cluster } from "./skein/cluster.ts";
+import type { Daemon } from "./skein/daemon.ts";
+
+const rigTest = await rigTests();
+
+const REQUEST = "printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 10 nc 127.0.0.1 8080 | grep -q HTTP";
+
+/** Calls the published port on the daemon's host. The task runs on h1. */
+async function isServed({ host }: Daemon): Promise<boolean> {
+  return (await host.attempt(["busybox", "sh", "-c", REQUEST])).code === 0;
+}
+
+/** Includes the interface index, which changes if a tunnel is rebuilt. */
+function tunnelsOf({ daemons }: Cluster): Promise<string[]> {
+  return Promise.all(
+    daemons.map(async ({ host }) => {
+      const text = await host.exec(["ip", "-d", "link", "show", "type", "vxlan"]);
+      return text.match(/^\d+|local \S+/g)?.join(" ") ?? "";
+    }),
+  );
+}
+
+/** Runs `work` while every host sends requests, and returns the hosts of the failed ones. */
+async function failuresDuring({ daemons }: Cluster, work: () => Promise<void>): Promise<string[]> {
+  const failures: string[] = [];
+  let isDone = false;
+  const traffic = until(
+    "the work is done",
+    async () => {
+      const isLast = isDone;
+      for (const daemon of daemons) if (!(await isServed(daemon))) failures.push(daemon.name);
+      return isLast;
+    },
+    { withinMs: 180_000 },
+  );
+  await Promise.all([traffic, work().finally(() => (isDone = true))]);
+  return failures;
+}
+
+async function untilManagers(cluster: Cluster, daemon: Daemon): Promise<void> {
+  await until(
+    "three managers are ready",
+    async () => {
+      const nodes = await cluster.nodes(daemon);
+      return (
+        nodes.filter(
+          ({ Status, ManagerStatus }) =>
+            Status.State === "ready" && ManagerStatus?.Reachability === "reachable",
+        ).length === 3
+      );
+    },
+    { withinMs: 60_000 },
+  );
+}
+
+for (const protocols of ["dual", "ipv6"] as const) {
+  rigTest(
+    `${protocols} hosts: join, promotion, new leaders and restarts lose no request`,
+    async (t) => {
+      await using cluster = await Cluster.outside({ hosts: 3, protocols });
+      const [first, second, third] = [cluster.daemon(1), cluster.daemon(2), cluster.daemon(3)];
+      await first.host.docker("run", "--detach", IMAGE, "sleep", "1000"); // Brings docker0 up.
+      const address = `[${ipv6Of(first.host)}]:2377`;
+      const respelled = ipv6Of(first.host).toUpperCase().replace("::", ":0:0::");
+      if (protocols === "dual") {
+        t.true((await first.must("init")).includes(` ${first.host.address}:2377`));
+        await first.must("leave", "--force");
+      }
+      const flags = protocols === "dual" ? ["--advertise-addr", respelled] : [];
+      t.true((await first.must("init", ...flags)).includes(` ${address}`));
+      await second.must("join", "--token", await cluster.token("manager"), address);
+      await third.must("join", "--token", await cluster.token("worker"), address);
+      await cluster.untilReady(3);
+      await first.must("node", "promote", "h3");
+      const placed = ["--constraint", "node.hostname==h1", "--publish", "8080:80"];
+      await first.must(
+        "service",
+        "create",
+        "--detach",
+        "--name",
+        "web",
+        ...placed,
+        IMAGE,
+        "httpd",
+        "-f",
+      );
+      await untilManagers(cluster, first);
+      await cluster.untilRunning(first, "web", 1);
+      for (const daemon of cluster.daemons) await until("the mesh works", () => isServed(daemon));
+      const tunnels = await tunnelsOf(cluster);
+
+      const failures = await failuresDuring(cluster, async () => {
+        for (const daemon of cluster.daemons) {
+          await daemon.kill("SIGTERM");
+          await daemon.start();
+          await untilManagers(cluster, daemon);
+        }
+      });
+
+      t.deepEqual(failures, []);
+      t.deepEqual(await tunnelsOf(cluster), tunnels);
+      t.deepEqual(
+        tunnels.map((each) => each.split(" ").at(-1)),
+        cluster.rig.hosts.map(ipv6Of),
+      );
+      if (protocols === "ipv6") return;
+
+      await third.must("leave", "--force");
+      await third.must("join", "--token", await cluster.token("worker"), first.host.address);
+      await until("the node with IPv4 tunnels is named", async () =>
+        JSON.stringify((await first.get("/info")) ?? "").includes(
+          "overlay networks do not reach h3",
+        ),
+      );
+      await first.must("service", "scale", "--detach", "web=2");
+      await cluster.untilRunning(first, "web", 2);
+    },
+  );
+}
