@@ -13,7 +13,6 @@ import type {
 } from "../api/node-control.ts";
 import { OperationalError } from "../base/errors.ts";
 import { NodeRole, type ClusterSpec, type Task } from "../model/generated/types.ts";
-import { splitAddress } from "../raft/address.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { parseRemoteAddress } from "./addresses/notation.ts";
@@ -28,7 +27,6 @@ import { leadsNewCluster, prepareInit } from "./membership/create-cluster.ts";
 import { NO_SWARM, notManagerMessage, NO_TOKEN } from "./membership/docker-errors.ts";
 import { isVoter, prepareJoin } from "./membership/enrol.ts";
 import type { Member } from "./membership/member.ts";
-import { checkOutside } from "./membership/phase.ts";
 import type { DaemonDeps } from "./membership/start-member.ts";
 import type { NodeState } from "./state/state-file.ts";
 
@@ -131,7 +129,7 @@ export class Daemon implements NodeControl {
       }
       await this.#supervisor.ensureOutside();
       await this.#checkEngine(signal);
-      const options = await prepareInit(request, this.#deps);
+      const options = await prepareInit(request, this.#deps, signal);
       await this.#supervisor.withRollback(options, async () => {
         this.#supervisor.start(options);
         await this.#supervisor.until(leadsNewCluster, signal);
@@ -182,21 +180,21 @@ export class Daemon implements NodeControl {
   }
 
   async restore(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport> {
-    checkOutside(this.#supervisor.phase);
+    await this.#supervisor.transitions.run(() => this.#supervisor.ensureOutside());
     await this.#checkEngine(signal);
     const { restoreCluster } = await import("./lifecycle/restore-cluster.ts");
     return restoreCluster(this.#supervisor, this.#deps, request, signal);
   }
 
   rejoin(address: string): void {
-    splitAddress(address);
+    const manager = parseRemoteAddress(address);
     this.#supervisor.checkUnlocked();
     const addManager = this.#supervisor.running?.member.addManager;
     if (!addManager) {
       const text = 'This node is not active in a swarm. "skein info" shows its state';
       throw new OperationalError("unavailable", text);
     }
-    addManager(address);
+    addManager(manager);
   }
 
   /** Keeps a node that cannot run tasks from entering a swarm. */

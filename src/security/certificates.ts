@@ -9,7 +9,6 @@ import {
 } from "node:crypto";
 import type * as X509 from "@peculiar/x509";
 import { OperationalError, messageOf } from "../base/errors.ts";
-import { NodeRole } from "../model/generated/types.ts";
 import {
   BACKDATED_MS,
   type CertificateSubject,
@@ -20,7 +19,7 @@ import type { Clock } from "../system/clock.ts";
 import { expiryOf, inspectCertificate, inspectRoot } from "./inspect.ts";
 import { KEY_ALGORITHM, generateKeys, importSigningKey, keyPem, type SigningKey } from "./keys.ts";
 import { splitBundle, withNewline } from "./pem.ts";
-import { CA_SERVER_NAME, unitOf } from "./roles.ts";
+import { CA_SERVER_NAME, unitOf, serverNamesOf } from "./roles.ts";
 import { x509 } from "./x509.ts";
 
 const ROOT_VALIDITY_MS = 630_720_000_000; // 20 years. Source: swarmkit ca/certificates.go.
@@ -91,7 +90,7 @@ async function crossSign(previous: SigningRoot, nextCertificate: string): Promis
   return withNewline(certificate.toString("pem"));
 }
 
-async function createRequest(): Promise<{ readonly csr: Uint8Array; readonly key: string }> {
+export async function createRequest(): Promise<{ readonly csr: Uint8Array; readonly key: string }> {
   const lib = await x509();
   const keys = await generateKeys();
   const request = await lib.Pkcs10CertificateRequestGenerator.create(
@@ -113,8 +112,6 @@ async function sign(
   const publicKey = await readRequest(csr);
   const { issuer, key, algorithm } = await readRoot(root);
   const role = unitOf(subject.role);
-  const names = [role, subject.nodeId];
-  if (subject.role === NodeRole.MANAGER) names.push(CA_SERVER_NAME);
   const certificate = await lib.X509CertificateGenerator.create(
     {
       serialNumber: randomSerial(),
@@ -137,7 +134,7 @@ async function sign(
         await lib.SubjectKeyIdentifierExtension.create(publicKey, false, webcrypto),
         await authorityKeyIdentifier(issuer),
         new lib.SubjectAlternativeNameExtension(
-          names.map((value) => ({ type: "dns" as const, value })),
+          serverNamesOf(subject).map((value) => ({ type: "dns" as const, value })),
         ),
       ],
     },
@@ -157,7 +154,7 @@ function validity(clock: Clock, validityMs: number): { notBefore: Date; notAfter
 }
 
 /** Loads the signing root. Throws `failedPrecondition` if it is unusable. */
-async function readRoot(
+export async function readRoot(
   root: SigningRoot,
 ): Promise<SigningKey & { readonly issuer: X509.X509Certificate }> {
   const lib = await x509();
@@ -195,7 +192,7 @@ async function authorityKeyIdentifier(
 }
 
 /** Verifies the CSR's signature and returns its public key. */
-async function readRequest(csr: Uint8Array): Promise<X509.PublicKey> {
+export async function readRequest(csr: Uint8Array): Promise<X509.PublicKey> {
   const lib = await x509();
   try {
     const request = new lib.Pkcs10CertificateRequest(new TextDecoder().decode(csr));

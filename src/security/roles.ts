@@ -16,6 +16,11 @@ export function unitOf(role: NodeRole): string {
   return role === NodeRole.MANAGER ? "swarm-manager" : "swarm-worker";
 }
 
+/** Returns the DNS names of a node's certificate. */
+export function serverNamesOf({ nodeId, role }: Identity): readonly string[] {
+  return [unitOf(role), nodeId, ...(role === NodeRole.MANAGER ? [CA_SERVER_NAME] : [])];
+}
+
 export function roleOfUnit(unit: string): NodeRole | undefined {
   return UNITS.find(([, name]) => name === unit)?.[0];
 }

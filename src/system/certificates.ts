@@ -1,4 +1,9 @@
-import { makeJoinTokens, type NodeRole, type RootCA } from "../model/generated/types.ts";
+import {
+  makeJoinTokens,
+  type NodeRole,
+  type RootCA,
+  type CAConfig,
+} from "../model/generated/types.ts";
 import type { Entropy } from "./entropy.ts";
 import { digestText, newJoinToken } from "./join-token.ts";
 
@@ -78,6 +83,25 @@ export interface Certificates {
   rootDigest(rootCertificate: string): Uint8Array;
 }
 
+/** The external CAs that hold the key of one root. They are tried in order. */
+export interface ExternalAuthority {
+  readonly root: string;
+  readonly urls: readonly string[];
+}
+
+/** Like the same methods of `Certificates`. Throws `unavailable` if no CA returns a usable certificate. */
+export interface ExternalSigner {
+  sign(
+    authority: ExternalAuthority,
+    csr: Uint8Array,
+    subject: CertificateSubject,
+    signal: AbortSignal,
+  ): Promise<string>;
+  crossSign(authority: ExternalAuthority, next: SigningRoot, signal: AbortSignal): Promise<string>;
+  /** Requests a certificate for a throwaway key, which no cluster accepts. */
+  probe(authority: ExternalAuthority, signal: AbortSignal): Promise<void>;
+}
+
 /** Root CA fields stored in the cluster object. */
 export type RootRecord = Pick<RootCA, "caKey" | "caCert" | "caCertHash" | "joinTokens">;
 
@@ -97,4 +121,21 @@ export function newRootRecord(
     caCertHash: `sha256:${hex}`,
     joinTokens: makeJoinTokens({ worker: token(), manager: token() }),
   };
+}
+
+/** Returns the URLs that sign for `root`. An entry without a certificate belongs to `currentRoot`. */
+export function externalCaUrls(
+  config: CAConfig | undefined,
+  root: Uint8Array,
+  currentRoot: Uint8Array,
+): readonly string[] {
+  return (config?.externalCas ?? [])
+    .filter(({ caCert }) => pemBody(caCert.length > 0 ? caCert : currentRoot) === pemBody(root))
+    .map(({ url }) => url);
+}
+
+/** Ignores line endings and text around the first certificate. */
+function pemBody(pem: Uint8Array): string {
+  const text = new TextDecoder().decode(pem);
+  return (/BEGIN CERTIFICATE-----([^-]*)/.exec(text)?.[1] ?? text).replace(/\s+/g, "");
 }

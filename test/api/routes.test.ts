@@ -203,27 +203,22 @@ test("swarm: an update changes only the specified settings", async (t) => {
   t.false((await scene.get("/swarm")).text.includes("a secret key"));
 });
 
-test("swarm: init rejects unsupported options by name", async (t) => {
+test("swarm: init passes its settings to the node", async (t) => {
   await using scene = await ApiScene.open();
   const init = (fields: object): Promise<HttpResponse> =>
     scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377", ...fields });
   const external = { ExternalCAs: [{ Protocol: "cfssl", URL: "https://x" }] };
-  const cases: readonly (readonly [object, RegExp])[] = [
-    [{ Spec: { CAConfig: external } }, /^CAConfig.ExternalCAs: /],
-    [{ Spec: { CAConfig: { SigningCACert: "x" } } }, /^CAConfig.SigningCACert: /],
-  ];
 
-  for (const [fields, text] of cases) {
-    const answer = await init(fields);
-    t.is(answer.status, 501);
-    t.regex(errorMessage(answer), text);
-  }
-  const valid = await init({ Spec: { Raft: { SnapshotInterval: 7 } }, DataPathPort: 5000 });
+  const valid = await init({
+    Spec: { Raft: { SnapshotInterval: 7 }, CAConfig: external },
+    DataPathPort: 5000,
+  });
   t.is(valid.status, 200);
   const swarm = (await scene.get("/swarm")).json() as SwarmJson & { DataPathPort: number };
   t.is(swarm.Spec.Raft["SnapshotInterval"], 7);
   t.is(swarm.Spec.Raft["ElectionTick"], 10);
   t.is(swarm.DataPathPort, 5000);
+  t.like(swarm.Spec.CAConfig, external);
 });
 
 test("swarm: join passes its options to the node and maps a timeout to 503", async (t) => {

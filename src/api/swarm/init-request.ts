@@ -81,14 +81,12 @@ export function readUnlock(body: unknown): string {
 
 export const initBody = initShape.schema;
 
-/** Parses an init request. Unsupported options are rejected, not ignored. */
 export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSpec): InitRequest {
   const fields = initShape.read(body, "");
   const { spec } = fields;
   if (spec.name !== undefined && spec.name !== "" && spec.name !== "default") {
     badRequest('swarm spec must be named "default"');
   }
-  refuseUnsupported(fields);
   const autoLock = fields.autoLockManagers || spec.encryption?.autoLockManagers === true;
   const merged = mergedSpec({ ...spec, encryption: { autoLockManagers: autoLock } }, defaults);
   const dataPathPort = isOlder(version, "1.40") ? 0 : fields.dataPathPort;
@@ -107,21 +105,6 @@ export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSp
       supportsPools ? fields.subnetSize : 0,
     ),
   };
-}
-
-function refuseUnsupported({ spec }: InitShape): void {
-  const unsupported: readonly (readonly [boolean, string])[] = [
-    [
-      (spec.caConfig?.externalCas?.length ?? 0) > 0,
-      "CAConfig.ExternalCAs: external certificate authorities are not supported yet",
-    ],
-    [
-      spec.caConfig?.signingCaCert !== undefined || spec.caConfig?.signingCaKey !== undefined,
-      "CAConfig.SigningCACert: a root certificate of your own is not supported yet",
-    ],
-  ];
-  const found = unsupported.find(([isUsed]) => isUsed);
-  if (found) throw new ApiError(501, found[1]);
 }
 
 /** `initShape` reads an empty availability as "active". */

@@ -2,6 +2,13 @@ import type { Integer } from "../../base/integer.ts";
 import type { Labels, Meta, TlsInfo } from "./common.ts";
 import type { TaskSpec } from "./task.ts";
 
+export interface ExternalCa {
+  readonly Protocol: string;
+  readonly URL: string;
+  readonly CACert?: string;
+  readonly Options?: Labels;
+}
+
 export interface SwarmSpec {
   readonly Name?: string;
   readonly Labels?: Labels;
@@ -16,6 +23,7 @@ export interface SwarmSpec {
   readonly Dispatcher?: { readonly HeartbeatPeriod?: Integer };
   readonly CAConfig?: {
     readonly NodeCertExpiry?: Integer;
+    readonly ExternalCAs?: readonly ExternalCa[];
     readonly SigningCACert?: string;
     readonly SigningCAKey?: string;
     readonly ForceRotate?: Integer;

@@ -5,10 +5,17 @@ import {
   NodeSpec_Membership,
   makeCertificate,
   makeIssuanceStatus,
+  makeRootCA,
 } from "../../model/generated/types.ts";
 import type { Certificate, Cluster, Node } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
-import type { Certificates, SigningRoot } from "../../system/certificates.ts";
+import {
+  type CertificateSubject,
+  type Certificates,
+  type ExternalSigner,
+  type SigningRoot,
+  externalCaUrls,
+} from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -20,6 +27,7 @@ export interface SignerDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly certificates: Pick<Certificates, "sign" | "inspect">;
+  readonly externalSigner?: ExternalSigner | undefined;
 }
 
 /** Used if the cluster spec sets no certificate expiry. Source: swarmkit ca. */
@@ -45,7 +53,7 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
   const addAll = (): void => store.view((tx) => tx.nodes.all()).forEach(add);
   const onChange = (change: Change): void => {
     if (change.kind === "node" && change.action !== "remove") add(change.object);
-    if (change.kind === "cluster" && rootChanged(change)) addAll();
+    if (change.kind === "cluster" && authorityChanged(change)) addAll();
   };
   const unsubscribe = store.onCommit(({ changes }) => changes.forEach(onChange));
   let cancelRetry = (): void => undefined;
@@ -58,7 +66,7 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
         const nodeIds = [...waiting].slice(0, BATCH_SIZE);
         for (const nodeId of nodeIds) waiting.delete(nodeId);
         try {
-          await signBatch(deps, nodeIds);
+          await signBatch(deps, nodeIds, signal);
         } catch (error) {
           if (signal.aborted) return;
           log.warn("certificates not issued", { retryInMs: RETRY_MS, error });
@@ -73,8 +81,13 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
   }
 }
 
-function rootChanged(change: Extract<Change, { kind: "cluster" }>): boolean {
-  return change.action !== "update" || !deepEqual(change.previous.rootCa, change.object.rootCa);
+function authorityChanged(change: Extract<Change, { kind: "cluster" }>): boolean {
+  if (change.action !== "update") return true;
+  const { previous, object } = change;
+  return (
+    !deepEqual(previous.rootCa, object.rootCa) ||
+    !deepEqual(previous.spec?.caConfig, object.spec?.caConfig)
+  );
 }
 
 function isWaiting({ certificate, spec }: Node): boolean {
@@ -84,7 +97,11 @@ function isWaiting({ certificate, spec }: Node): boolean {
   return isRequested && spec?.membership === NodeSpec_Membership.ACCEPTED;
 }
 
-async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<void> {
+async function signBatch(
+  deps: SignerDeps,
+  nodeIds: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
   const { store, log } = deps;
   const { cluster, nodes, all } = store.view((tx) => ({
     cluster: tx.clusters.all()[0],
@@ -93,14 +110,16 @@ async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<
   }));
   if (cluster === undefined || nodes.length === 0) return;
   const authority = await signingRoot(deps, cluster, all);
-  const signed = await Promise.all(nodes.map((node) => sign(deps, cluster, authority, node)));
+  const issue = issuer(deps, cluster, authority, signal);
+  // An external CA may refuse one node and certify the others.
+  const results = await Promise.allSettled(nodes.map((node) => sign(issue, cluster, node)));
+  const signed = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
   await store.update((tx) => {
-    for (const [index, certificate] of signed.entries()) {
-      const request = nodes[index]?.certificate;
+    for (const certificate of signed) {
       const node = tx.nodes.get(certificate.cn);
       // Skip the node if its request or role changed during signing. A later batch handles it.
       if (node?.certificate === undefined || node.role !== certificate.role) continue;
-      if (!deepEqual(node.certificate.csr, request?.csr)) continue;
+      if (!deepEqual(node.certificate.csr, certificate.csr)) continue;
       tx.update("node", { ...node, certificate });
     }
   });
@@ -109,29 +128,47 @@ async function signBatch(deps: SignerDeps, nodeIds: readonly string[]): Promise<
       log.info("certificate issued", { nodeId: cn });
     else log.warn("certificate refused", { nodeId: cn, reason: status?.err });
   }
+  for (const result of results) if (result.status === "rejected") throw result.reason;
+}
+
+/** Returns a certificate followed by its intermediates. */
+type Issue = (csr: Uint8Array, subject: CertificateSubject) => Promise<string>;
+
+/** As in Docker, external CAs of the signing root take precedence over its key. */
+export function issuer(
+  { certificates, externalSigner }: Pick<SignerDeps, "certificates" | "externalSigner">,
+  cluster: Cluster,
+  { root, urls, intermediates }: Authority,
+  signal: AbortSignal,
+): Issue {
+  if (externalSigner && urls.length > 0) {
+    const external = { root: root.certificate, urls };
+    return async (csr, subject) =>
+      (await externalSigner.sign(external, csr, subject, signal)) + intermediates;
+  }
+  if (root.key === "") throw new Error("The cluster holds no key to sign certificates with");
+  return async (csr, subject) =>
+    (await certificates.sign(root, csr, subject, validityMs(cluster))) + intermediates;
 }
 
 /**
- * Returns the certificate as ISSUED, or as FAILED if the request is invalid. Throws on other
- * errors.
+ * Returns the certificate as ISSUED, or as FAILED if the request is invalid. Throws on errors that
+ * are worth a retry.
  */
-async function sign(
-  { certificates }: SignerDeps,
-  cluster: Cluster,
-  { root, intermediates }: Authority,
-  node: Node,
-): Promise<Certificate> {
+async function sign(issue: Issue, cluster: Cluster, node: Node): Promise<Certificate> {
   const request = node.certificate ?? makeCertificate();
   // Use the current role: the node may have been demoted since its request.
   const { id: nodeId, role } = node;
   const subject = { nodeId, role, organization: cluster.id };
   const base = { ...request, cn: nodeId, role };
   try {
-    const pem = await certificates.sign(root, request.csr, subject, validityMs(cluster));
+    const pem = await issue(request.csr, subject);
     const status = makeIssuanceStatus({ state: IssuanceStatus_State.ISSUED });
-    return { ...base, status, certificate: new TextEncoder().encode(pem + intermediates) };
+    return { ...base, status, certificate: new TextEncoder().encode(pem) };
   } catch (error) {
-    if (errorCodeOf(error) !== "invalidArgument") throw error;
+    // A renewal can wait for an external CA. The user of `join` needs the reason instead of a timeout.
+    const failsJoin = errorCodeOf(error) === "unavailable" && request.certificate.length === 0;
+    if (errorCodeOf(error) !== "invalidArgument" && !failsJoin) throw error;
     const status = makeIssuanceStatus({
       state: IssuanceStatus_State.FAILED,
       err: messageOf(error),
@@ -142,7 +179,9 @@ async function sign(
 
 /** The signing root and the intermediates that peers need to verify its certificates. */
 interface Authority {
+  /** The key is empty if only the external CAs at `urls` have it. */
   readonly root: SigningRoot;
+  readonly urls: readonly string[];
   readonly intermediates: string;
 }
 
@@ -153,26 +192,21 @@ interface Authority {
  */
 export async function signingRoot(
   { certificates }: Pick<SignerDeps, "certificates">,
-  { rootCa }: Cluster,
+  { rootCa = makeRootCA(), spec }: Cluster,
   nodes: readonly Node[],
 ): Promise<Authority> {
   const text = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
-  const rotation = rootCa?.rootRotation;
-  if (rotation !== undefined && rotation.caKey.length > 0) {
-    return {
-      root: { certificate: text(rotation.caCert), key: text(rotation.caKey) },
-      intermediates: text(rotation.crossSignedCaCert),
-    };
-  }
-  if (rootCa === undefined || rootCa.caKey.length === 0) {
-    throw new Error("The cluster holds no key to sign certificates with");
-  }
+  const rotation = rootCa.rootRotation;
+  const { caCert, caKey } = rotation ?? rootCa;
   return {
-    root: { certificate: text(rootCa.caCert), key: text(rootCa.caKey) },
-    intermediates: await crossSignedRoot(certificates, rootCa, nodes),
+    root: { certificate: text(caCert), key: text(caKey) },
+    urls: externalCaUrls(spec?.caConfig, caCert, rootCa.caCert),
+    intermediates: rotation
+      ? text(rotation.crossSignedCaCert)
+      : await crossSignedRoot(certificates, rootCa, nodes),
   };
 }
 
-export function validityMs({ spec }: Cluster): number {
+function validityMs({ spec }: Cluster): number {
   return Math.max(MIN_VALIDITY_MS, durationMs(spec?.caConfig?.nodeCertExpiry, DEFAULT_VALIDITY_MS));
 }

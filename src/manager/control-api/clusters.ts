@@ -10,6 +10,7 @@ import {
   type EncryptionKey,
   type JoinTokens,
   type KeyRotation,
+  type RootCA,
 } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
 import { MANAGER_SUBSYSTEM } from "../../model/unlock-key.ts";
@@ -46,7 +47,7 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
         .map(redacted);
       return makeListClustersResponse({ clusters });
     }),
-    serve(ControlService.UpdateCluster, async (request) => {
+    serve(ControlService.UpdateCluster, async (request, { signal }) => {
       const { clusterId, clusterVersion, spec, rotation } = request;
       validateClusterSpec(spec);
       let isWritten = false;
@@ -57,7 +58,7 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
           invalid("modification of cluster name is not allowed");
         }
         const nodes = store.view((tx) => tx.nodes.all());
-        const rootCa = await rootFor(deps, { rootCa: before.rootCa, nodes }, spec.caConfig);
+        const rootCa = await rootFor(deps, { rootCa: before.rootCa, nodes }, spec.caConfig, signal);
         isWritten = await store.update((tx) => {
           const cluster = tx.clusters.get(clusterId) ?? notFound("cluster", clusterId);
           specVersions.check(clusterVersion, cluster);
@@ -65,7 +66,11 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
           if (!deepEqual(cluster.rootCa, before.rootCa)) return false;
           const unlockKeys = unlockKeysOf(cluster, spec, rotation, entropy);
           const next = withRotatedTokens({ ...cluster, rootCa }, rotation, entropy);
-          tx.update("cluster", { ...next, spec: withoutRoot(spec), unlockKeys });
+          tx.update("cluster", {
+            ...next,
+            spec: withoutRoot(withPinnedCas(spec, rootCa)),
+            unlockKeys,
+          });
           return true;
         });
       }
@@ -99,8 +104,17 @@ function unlockKeysOf(
   return [...others, newManagerUnlockKey(entropy)];
 }
 
+/** An external CA without a certificate signs for the current root, and must not inherit the next one. */
+function withPinnedCas(spec: ClusterSpec, rootCa: RootCA | undefined): ClusterSpec {
+  if (!spec.caConfig || !rootCa?.rootRotation) return spec;
+  const externalCas = spec.caConfig.externalCas.map((ca) =>
+    ca.caCert.length > 0 ? ca : { ...ca, caCert: rootCa.caCert },
+  );
+  return { ...spec, caConfig: { ...spec.caConfig, externalCas } };
+}
+
 /** The root certificate and key are stored only in `Cluster.rootCa`. */
-function withoutRoot(spec: ClusterSpec): ClusterSpec {
+export function withoutRoot(spec: ClusterSpec): ClusterSpec {
   const { caConfig } = spec;
   return {
     ...spec,

@@ -1,4 +1,4 @@
-import type { Certificates } from "../../system/certificates.ts";
+import type { Certificates, ExternalSigner } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Store } from "../store/store.ts";
@@ -20,6 +20,7 @@ export interface ControlDeps {
   readonly entropy: Entropy;
   /** Used for root rotation. */
   readonly certificates: Pick<Certificates, "createRoot" | "crossSign" | "inspectRoot">;
+  readonly externalSigner?: ExternalSigner | undefined;
   /** Returns the current Raft members. */
   readonly members: () => readonly ManagerMember[];
 }

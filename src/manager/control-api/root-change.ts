@@ -7,13 +7,21 @@ import {
   type Node,
   type RootCA,
 } from "../../model/generated/types.ts";
-import type { Certificates, SigningRoot } from "../../system/certificates.ts";
+import {
+  type Certificates,
+  type ExternalAuthority,
+  type RootInfo,
+  type SigningRoot,
+  externalCaUrls,
+} from "../../system/certificates.ts";
 import type { ControlDeps } from "./control-deps.ts";
-import { invalid, unimplemented } from "../validation/refuse.ts";
+import { invalid } from "../validation/refuse.ts";
 
 /** A new root must be valid for at least a year. Source: swarmkit, minRootExpiration. */
 const MIN_VALIDITY_MS = 365 * 24 * 3_600_000;
 const BEGIN_CERTIFICATE = "-----BEGIN CERTIFICATE-----";
+
+type Deps = Pick<ControlDeps, "certificates" | "clock" | "externalSigner">;
 
 /**
  * Applies a CA config to the root. It may start a rotation to a generated or supplied root.
@@ -21,50 +29,88 @@ const BEGIN_CERTIFICATE = "-----BEGIN CERTIFICATE-----";
  * Source: swarmkit manager/controlapi/ca_rotation.go.
  */
 export async function rootFor(
-  { certificates, clock }: Pick<ControlDeps, "certificates" | "clock">,
+  deps: Deps,
   { rootCa, nodes }: { readonly rootCa: RootCA | undefined; readonly nodes: readonly Node[] },
   config: CAConfig = makeCAConfig(),
+  signal = new AbortController().signal,
 ): Promise<RootCA | undefined> {
-  const { externalCas, signingCaCert, signingCaKey, forceRotate: lastForcedRotation } = config;
-  if (externalCas.length > 0) {
-    unimplemented("external certificate authorities are not supported yet");
+  const supplied = await suppliedRoot(deps, config);
+  if (!rootCa) return rootCa;
+  const change = { ...deps, rootCa, nodes, config, signal };
+  let next = rootCa;
+  if (supplied) next = await withSuppliedRoot(change, supplied);
+  else if (rootCa.lastForcedRotation !== config.forceRotate) {
+    next = await startRotation(change, await deps.certificates.createRoot());
   }
-  const isCertificate = textOf(signingCaCert).includes(BEGIN_CERTIFICATE);
-  if (signingCaKey.length > 0 && !isCertificate) {
+  // The update must not remove the last external CA of a root without a key.
+  if (next.caKey.length === 0) requireExternal(change, next.caCert, "current");
+  if (next.rootRotation?.caKey.length === 0)
+    requireExternal(change, next.rootRotation.caCert, "next");
+  return { ...next, lastForcedRotation: config.forceRotate };
+}
+
+/** Validates `config` and returns the root that it supplies, if any. The key may be empty. */
+export async function suppliedRoot(
+  { certificates, clock }: Deps,
+  { externalCas, signingCaCert, signingCaKey }: CAConfig,
+): Promise<(RootInfo & SigningRoot) | undefined> {
+  for (const [at, { url }] of externalCas.entries()) {
+    if (!/^https:/i.test(url) || !URL.canParse(url))
+      invalid(`CAConfig.ExternalCAs[${at}].URL: it must be an https:// URL`);
+  }
+  const [certificate, key] = [textOf(signingCaCert), textOf(signingCaKey)];
+  if (key !== "" && !certificate.includes(BEGIN_CERTIFICATE)) {
     invalid("if a signing CA key is provided, the signing CA cert must also be provided");
   }
-  if (signingCaCert.length === 0) {
-    if (!rootCa || rootCa.lastForcedRotation === lastForcedRotation) return rootCa;
-    checkAllTrustRoot(rootCa, nodes);
-    const next = await certificates.createRoot();
-    return { ...(await startRotation(certificates, rootCa, next)), lastForcedRotation };
-  }
-  if (!rootCa) return rootCa;
-  const next = { certificate: textOf(signingCaCert), key: textOf(signingCaKey) };
-  if (next.key === "") {
-    unimplemented(
-      "CAConfig.SigningCAKey: a root certificate without its key needs an external certificate " +
-        "authority, which is not supported yet",
-    );
-  }
-  const { certificate, notAfterMs, publicKey } = await readRoot(certificates, next);
-  if (notAfterMs < clock.wallMs() + MIN_VALIDITY_MS) {
+  if (certificate === "") return undefined;
+  const root = await readRoot(certificates, { certificate, key });
+  if (root.notAfterMs < clock.wallMs() + MIN_VALIDITY_MS) {
     invalid("CA certificate expires too soon: it must be valid for at least another year");
   }
-  const [caCert, caKey] = [bytesOf(certificate), signingCaKey];
-  if (deepEqual(caCert, rootCa.caCert)) {
-    return { ...rootCa, caKey, rootRotation: undefined, lastForcedRotation };
+  return { ...root, key };
+}
+
+interface RootChange extends Deps {
+  readonly rootCa: RootCA;
+  readonly nodes: readonly Node[];
+  readonly config: CAConfig;
+  readonly signal: AbortSignal;
+}
+
+async function withSuppliedRoot(change: RootChange, root: RootInfo & SigningRoot): Promise<RootCA> {
+  const { rootCa, certificates, externalSigner, signal } = change;
+  const [caCert, caKey] = [bytesOf(root.certificate), bytesOf(root.key)];
+  if (root.key === "") {
+    const authority = requireExternal(change, caCert, "desired");
+    await externalSigner
+      ?.probe(authority, signal)
+      .catch((error: unknown) => invalid(`${missingExternal("desired")}: ${messageOf(error)}`));
   }
+  if (deepEqual(caCert, rootCa.caCert)) return { ...rootCa, caKey, rootRotation: undefined };
   if (rootCa.rootRotation && deepEqual(caCert, rootCa.rootRotation.caCert)) {
-    return { ...rootCa, rootRotation: { ...rootCa.rootRotation, caKey }, lastForcedRotation };
+    return { ...rootCa, rootRotation: { ...rootCa.rootRotation, caKey } };
   }
   const currentRoot = await certificates.inspectRoot(textOf(rootCa.caCert));
-  if (deepEqual(publicKey, currentRoot.publicKey)) {
+  if (deepEqual(root.publicKey, currentRoot.publicKey)) {
     invalid("CAConfig.SigningCACert: it must not reuse the key of the current root");
   }
-  checkAllTrustRoot(rootCa, nodes);
-  const wanted = { certificate, key: next.key };
-  return { ...(await startRotation(certificates, rootCa, wanted)), lastForcedRotation };
+  return startRotation(change, root);
+}
+
+type RootRole = "current" | "next" | "desired";
+
+/** The text is SwarmKit's. */
+export function missingExternal(role: RootRole): string {
+  return `there must be at least one valid, reachable external CA corresponding to the ${role} CA certificate`;
+}
+
+function requireExternal(
+  { config, rootCa }: RootChange,
+  root: Uint8Array,
+  role: RootRole,
+): ExternalAuthority {
+  const urls = externalCaUrls(config, root, rootCa.caCert);
+  return urls.length > 0 ? { root: textOf(root), urls } : invalid(missingExternal(role));
 }
 
 /**
@@ -98,7 +144,7 @@ async function readRoot(
   { certificate, key }: SigningRoot,
 ): ReturnType<Certificates["inspectRoot"]> {
   try {
-    return await certificates.inspectRoot(certificate, key);
+    return await certificates.inspectRoot(certificate, key === "" ? undefined : key);
   } catch (error) {
     const text = `CAConfig.SigningCACert: ${messageOf(error)}`;
     throw new OperationalError("invalidArgument", text, { cause: error });
@@ -107,18 +153,32 @@ async function readRoot(
 
 /** Stores the new root next to the current one, cross-signed by it. */
 async function startRotation(
-  certificates: ControlDeps["certificates"],
-  rootCa: RootCA,
+  change: RootChange,
   { certificate, key }: SigningRoot,
 ): Promise<RootCA> {
-  const previous = { certificate: textOf(rootCa.caCert), key: textOf(rootCa.caKey) };
-  const crossSigned = await certificates.crossSign(previous, certificate);
+  const { rootCa, nodes } = change;
+  checkAllTrustRoot(rootCa, nodes);
+  const crossSigned = await crossSign(change, { certificate, key });
   const rootRotation = makeRootRotation({
     caCert: bytesOf(certificate),
     caKey: bytesOf(key),
     crossSignedCaCert: bytesOf(crossSigned),
   });
   return { ...rootCa, rootRotation };
+}
+
+function crossSign(change: RootChange, next: SigningRoot): Promise<string> {
+  const { rootCa, certificates, externalSigner, signal } = change;
+  if (rootCa.caKey.length > 0 || !externalSigner) {
+    const previous = { certificate: textOf(rootCa.caCert), key: textOf(rootCa.caKey) };
+    return certificates.crossSign(previous, next.certificate);
+  }
+  // The request to the external CA must be signed with the new key. The text starts with SwarmKit's.
+  if (next.key === "")
+    invalid(
+      "rotating from one external CA to a different external CA is not supported: rotate to a generated root first",
+    );
+  return externalSigner.crossSign(requireExternal(change, rootCa.caCert, "current"), next, signal);
 }
 
 function bytesOf(text: string): Uint8Array {

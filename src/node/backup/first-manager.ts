@@ -1,4 +1,4 @@
-import { signingRoot, validityMs } from "../../manager/ca/signer.ts";
+import { issuer, signingRoot } from "../../manager/ca/signer.ts";
 import {
   NodeRole,
   makeMeta,
@@ -7,6 +7,7 @@ import {
   type NodeSpec_Availability,
 } from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";
+import { CfsslSigner } from "../../security/cfssl-signer.ts";
 import type { Context } from "../../system/context.ts";
 import { newId } from "../../system/entropy.ts";
 import { makeFirstNode } from "../manager/initial-objects.ts";
@@ -24,14 +25,17 @@ export async function createFirstManager(
   { cluster, store, manifest }: Backup,
   settings: Settings,
   context: Context,
+  signal: AbortSignal,
 ): Promise<Pick<MemberOptions, "credentials" | "facts"> & { readonly node: Node }> {
   const { certificates, entropy, clock } = context;
   const nodeId = newId(entropy);
   const { csr, key } = await certificates.createRequest();
   const authority = await signingRoot(context, cluster, store.nodes);
   const subject = { nodeId, role: NodeRole.MANAGER, organization: settings.clusterId };
-  const leaf = await certificates.sign(authority.root, csr, subject, validityMs(cluster));
-  const certificate = leaf + authority.intermediates;
+  // With the key at hand, a restore must not depend on an external CA.
+  const urls = authority.root.key === "" ? authority.urls : [];
+  const signers = { certificates, externalSigner: new CfsslSigner(clock) };
+  const certificate = await issuer(signers, cluster, { ...authority, urls }, signal)(csr, subject);
   const root = new TextDecoder().decode(cluster.rootCa?.caCert);
   const now = timestampOf(clock.wallMs());
   const version = makeVersion({ index: manifest.index });

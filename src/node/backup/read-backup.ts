@@ -20,8 +20,8 @@ export async function readBackup(
   const manifest = await readManifest(records);
   const { store, membership } = await decodeSnapshot(records);
   const [cluster] = store.clusters;
-  if (cluster?.id !== manifest.clusterId || (cluster.rootCa?.caKey.length ?? 0) === 0) {
-    throw damagedBackup("it does not contain the cluster and its root key");
+  if (cluster?.id !== manifest.clusterId || (cluster.rootCa?.caCert.length ?? 0) === 0) {
+    throw damagedBackup("it does not contain the cluster and its root certificate");
   }
   return { manifest, store, cluster, managers: membership?.members.map(({ addr }) => addr) ?? [] };
 }

@@ -15,6 +15,7 @@ import { writeRestoredLog } from "../../raft/disk/restored-log.ts";
 import type { Context } from "../../system/context.ts";
 import { newId, newRaftId } from "../../system/entropy.ts";
 import { initAddresses } from "../addresses.ts";
+import { resolveDataPath } from "../addresses/data-path.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState } from "../state/state-file.ts";
@@ -45,7 +46,7 @@ export async function prepareRestore(
   const backup = await readBackup(request.file, request.passphrase);
   const clusterId = adopt ? backup.cluster.id : newId(entropy);
   const settings = { clusterId, advertiseAddress: advertise, availability };
-  const { node, credentials, facts } = await createFirstManager(backup, settings, context);
+  const { node, credentials, facts } = await createFirstManager(backup, settings, context, signal);
   const caller = { clock, credentials, advertiseAddress: advertise };
   if (adopt) await checkManagersLost(caller, backup, signal);
   const survey = adopt ? await surveyWorkers(caller, backup, signal) : undefined;
@@ -62,6 +63,7 @@ export async function prepareRestore(
     clusterId,
     listenAddress: listen,
     advertiseAddress: advertise,
+    dataPath: resolveDataPath(undefined, advertise),
     managers: [advertise],
     ...(adopt && { formerManagers: backup.managers.filter((each) => each !== advertise) }),
   };

@@ -3,6 +3,7 @@ import type { RaftNode } from "../../raft/node.ts";
 import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { RpcTransport } from "../../rpc/rpc-transport.ts";
+import type { ExternalSigner } from "../../system/certificates.ts";
 import type { Context } from "../../system/context.ts";
 import type { Dialer } from "../../system/rpc.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";
@@ -47,6 +48,7 @@ export interface ManagerDeps
     Pick<NodeState, "nodeId" | "clusterId" | "listenAddress" | "advertiseAddress"> {
   readonly store: ReplicatedStore;
   readonly raft: RaftNode;
+  readonly externalSigner?: ExternalSigner;
   /** Called when a node loses permissions, so that open calls are authorized again. */
   readonly onRevoked: () => void;
 }

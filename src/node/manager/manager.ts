@@ -6,6 +6,7 @@ import type { RunOutcome } from "../../raft/driver/driver.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import type { RpcListener } from "../../rpc/rpc-transport.ts";
+import { CfsslSigner } from "../../security/cfssl-signer.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Wake } from "../../system/async/wake.ts";
@@ -155,7 +156,8 @@ export async function openManager(
     const { raft, store } = await openRaft(deps, state, storage, signal);
     const identity = { nodeId, clusterId, listenAddress, advertiseAddress };
     const onRevoked = (): void => server.recheckCalls();
-    manager = new Manager({ ...deps, ...identity, store, raft, onRevoked });
+    const externalSigner = new CfsslSigner(clock, deps.credentials);
+    manager = new Manager({ ...deps, ...identity, store, raft, onRevoked, externalSigner });
     server.addRoutes(manager.routes);
     return { manager, server, close };
   } catch (error) {

@@ -53,7 +53,7 @@ export class ManagerServices {
 
   constructor(deps: ManagerDeps, link: LeaderLink) {
     this.#deps = deps;
-    const { clock, entropy, log, certificates, store, raft, dialer, nodeId, clusterId } = deps;
+    const { clock, entropy, log, store, raft, dialer, nodeId, clusterId } = deps;
     this.stalls = new StallMonitor(clock);
     this.outage = new LeaderOutage(clock);
     this.#overlays = createOverlays({ store, clock });
@@ -62,8 +62,8 @@ export class ManagerServices {
     this.#logs = createLogBroker({ store, clock, entropy });
     this.#passages = createPassages({ store, clock, entropy });
     const members = (): RaftStatus["members"] => raft.status().members;
-    const control = controlRoutes({ store, clock, entropy, certificates, members });
     const usage = usageRoutes(deps);
+    const control = controlRoutes({ ...deps, members });
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     this.local = localChannel(
       [

@@ -145,11 +145,11 @@ const INVALID_UPDATES: readonly (readonly [string, Partial<ClusterSpec>, Partial
       { annotations: makeAnnotations({ name: "other" }) },
     ],
     [
-      "unimplemented: external certificate authorities are not supported yet",
+      "invalidArgument: CAConfig.ExternalCAs[0].URL: it must be an https:// URL",
       CA({ externalCas: [makeExternalCA({ protocol: ExternalCA_CAProtocol.CFSSL })] }),
     ],
     [
-      "unimplemented: CAConfig.SigningCAKey: a root certificate without its key needs an external certificate authority, which is not supported yet",
+      "invalidArgument: CAConfig.SigningCACert: Not a root certificate",
       CA({ signingCaCert: secret }),
     ],
     [

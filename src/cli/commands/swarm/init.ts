@@ -4,10 +4,18 @@ import { defineCommand, refuse } from "../../command.ts";
 import type { Node } from "../../engine-api/node.ts";
 import type { Swarm, SwarmSpec } from "../../engine-api/swarm.ts";
 import type { Info } from "../../engine-api/system.ts";
-import { countFlag, durationFlag, integerFlag, listFlag, switchFlag } from "../../flags/flag.ts";
+import {
+  countFlag,
+  durationFlag,
+  integerFlag,
+  listFlag,
+  switchFlag,
+  textFlag,
+} from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { ADDRESS_FLAGS, DEFAULT_LISTEN_ADDRESS } from "../../flags/swarm-flags.ts";
 import { adviseAddress } from "./advise-address.ts";
+import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
 
 const DEFAULT_SUBNET_SIZE = 24;
@@ -22,6 +30,9 @@ const FLAGS = {
     "cert-expiry",
     "Validity of node certificates, which are renewed automatically (default 2160h0m0s)",
   ),
+  caCert: textFlag("ca-cert", "File of your own root certificate (PEM)", { takes: "file" }),
+  caKey: textFlag("ca-key", "File of that root's private key (PEM)", { takes: "file" }),
+  externalCa: EXTERNAL_CA_FLAG,
   dispatcherHeartbeat: durationFlag("dispatcher-heartbeat", "Node heartbeat interval"),
   autolock: switchFlag("autolock", "Require an unlock key to restart a manager, and print the key"),
   forceNewCluster: switchFlag(
@@ -75,8 +86,9 @@ export const init = defineCommand({
     const { client, stdout, program } = context;
     const forced = flags.forceNewCluster === true;
     if (forced) await refuseWithoutSwarm(client);
+    const spec = await withCaFlags(context, initialSpec(flags), flags);
     const nodeId = await client
-      .post<string>("/swarm/init", initRequest(flags))
+      .post<string>("/swarm/init", initRequest(flags, spec))
       .catch(adviseAddress);
     if (forced) {
       stdout.write(forceNewClusterMessage(nodeId, program));
@@ -121,14 +133,14 @@ To remove lost machines, run '${program} node rm NODE'.
 `;
 }
 
-function initRequest(flags: FlagValues<typeof FLAGS>): unknown {
+function initRequest(flags: FlagValues<typeof FLAGS>, spec: SwarmSpec): unknown {
   return {
     ListenAddr: flags.listenAddr ?? DEFAULT_LISTEN_ADDRESS,
     AdvertiseAddr: flags.advertiseAddr ?? "",
     DataPathAddr: flags.dataPathAddr ?? "",
     DataPathPort: flags.dataPathPort ?? 0,
     ForceNewCluster: flags.forceNewCluster ?? false,
-    Spec: initialSpec(flags),
+    Spec: spec,
     AutoLockManagers: flags.autolock ?? false,
     Availability: flags.availability ?? "",
     DefaultAddrPool: flags.defaultAddrPool ?? [],

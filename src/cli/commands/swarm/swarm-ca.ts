@@ -1,11 +1,10 @@
 import { defineCommand, refuse, type CommandContext } from "../../command.ts";
-import { messageOf } from "../../../base/errors.ts";
 import { increment } from "../../../base/integer.ts";
 import type { Swarm, SwarmSpec } from "../../engine-api/swarm.ts";
-import { ExitError } from "../../exit.ts";
 import { durationFlag, switchFlag, textFlag } from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { waitForRoot } from "../../progress/wait-root.ts";
+import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 
 const FLAGS = {
   rotate: switchFlag("rotate", "Rotate the root certificate and all node certificates"),
@@ -19,6 +18,7 @@ const FLAGS = {
     "cert-expiry",
     "With --rotate: validity of new node certificates (at least 1h)",
   ),
+  externalCa: EXTERNAL_CA_FLAG,
   detach: switchFlag("detach", "With --rotate: do not wait until all nodes are done", {
     short: "d",
   }),
@@ -60,14 +60,18 @@ export const ca = defineCommand({
       return;
     }
     const { Spec: spec, Version: version } = swarm;
-    await client.post("/swarm/update", await changedSpec(context, spec, flags), {
-      query: {
-        version: version.Index ?? 0,
-        rotateWorkerToken: false,
-        rotateManagerToken: false,
-        rotateManagerUnlockKey: false,
+    await client.post(
+      "/swarm/update",
+      await withCaFlags(context, changedSpec(spec, flags), flags),
+      {
+        query: {
+          version: version.Index ?? 0,
+          rotateWorkerToken: false,
+          rotateManagerToken: false,
+          rotateManagerUnlockKey: false,
+        },
       },
-    });
+    );
     if (flags.detach === true) return;
     const print = (line: string): void => {
       if (flags.quiet !== true) stderr.write(`${line}\n`);
@@ -86,45 +90,23 @@ function printRoot({ stdout }: CommandContext, { TLSInfo: tls }: Swarm): void {
 }
 
 /** Like Docker, rejects flags that have no effect without --rotate. */
-function refuseWithoutRotate({ caCert, caKey, certExpiry }: CaFlags): void {
+function refuseWithoutRotate({ caCert, caKey, certExpiry, externalCa }: CaFlags): void {
   const rotationFlags = Object.entries({
     "ca-cert": caCert,
     "ca-key": caKey,
     "cert-expiry": certExpiry,
+    "external-ca": externalCa,
   });
   const [first] = rotationFlags.flatMap(([name, value]) => (value === undefined ? [] : name));
   if (first !== undefined)
     refuse(`\`--${first}\` flag requires the \`--rotate\` flag to update the CA`);
 }
 
-async function changedSpec(
-  context: CommandContext,
-  spec: SwarmSpec,
-  { caCert, caKey, certExpiry }: CaFlags,
-): Promise<SwarmSpec> {
-  if ((caCert === undefined) !== (caKey === undefined)) {
-    refuse("--ca-cert and --ca-key must be used together: the managers sign with the key");
-  }
-  const config = {
+function changedSpec(spec: SwarmSpec, { caCert, certExpiry }: CaFlags): SwarmSpec {
+  const CAConfig = {
     ...spec.CAConfig,
     ...(certExpiry !== undefined && { NodeCertExpiry: certExpiry }),
+    ...(caCert === undefined && { ForceRotate: increment(spec.CAConfig?.ForceRotate ?? 0) }),
   };
-  if (caCert === undefined || caKey === undefined) {
-    return { ...spec, CAConfig: { ...config, ForceRotate: increment(config.ForceRotate ?? 0) } };
-  }
-  const [SigningCACert, SigningCAKey] = [
-    await readPem(context, "--ca-cert", caCert),
-    await readPem(context, "--ca-key", caKey),
-  ];
-  return { ...spec, CAConfig: { ...config, SigningCACert, SigningCAKey } };
-}
-
-async function readPem(context: CommandContext, flag: string, path: string): Promise<string> {
-  try {
-    return await context.readTextFile(path);
-  } catch (error) {
-    throw new ExitError(`${flag}: ${path} cannot be read: ${messageOf(error)}`, undefined, {
-      cause: error,
-    });
-  }
+  return { ...spec, CAConfig };
 }

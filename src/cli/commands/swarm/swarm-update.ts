@@ -13,6 +13,7 @@ import {
 import { parseLabel } from "../../notation/key-value.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { omitUndefined } from "../../spec/policies.ts";
+import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
 
 const FLAGS = {
@@ -25,6 +26,7 @@ const FLAGS = {
     "dispatcher-heartbeat",
     "Node heartbeat interval; a node is marked down after three missed heartbeats",
   ),
+  externalCa: EXTERNAL_CA_FLAG,
   logDriver: textFlag(
     "log-driver",
     'Default logging driver for new tasks; "" restores each engine\'s default',
@@ -83,14 +85,18 @@ export const update = defineCommand({
     }
     const { client, stdout } = context;
     const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");
-    await client.post("/swarm/update", changedSpec(spec, flags), {
-      query: {
-        version: version.Index ?? 0,
-        rotateWorkerToken: false,
-        rotateManagerToken: false,
-        rotateManagerUnlockKey: false,
+    await client.post(
+      "/swarm/update",
+      await withCaFlags(context, changedSpec(spec, flags), flags),
+      {
+        query: {
+          version: version.Index ?? 0,
+          rotateWorkerToken: false,
+          rotateManagerToken: false,
+          rotateManagerUnlockKey: false,
+        },
       },
-    });
+    );
     stdout.write("Swarm updated.\n");
     const wasLocked = spec.EncryptionConfig?.AutoLockManagers === true;
     if (flags.autolock !== true || wasLocked) return;
