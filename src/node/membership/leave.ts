@@ -10,7 +10,9 @@ import type { Member } from "./member.ts";
 
 type Deps = Pick<Context, "clock" | "log">;
 
-const LEAVE_MS = 5_000;
+const LEAVE_MS = 15_000;
+/** Without a leader, the attempt ends sooner: the quorum is probably lost. */
+const LEADERLESS_MS = 5_000;
 const LEAVE_RETRY_MS = 100;
 const CLEAR_MS = 60_000;
 
@@ -52,11 +54,16 @@ export async function leaveRaft(
   if (!manager || !status || status.members.length <= 1) return;
   const node = makeRaftMember({ raftId: status.raftId, nodeId: state.nodeId });
   const request = makeLeaveRequest({ node });
+  const electedByMs = clock.monotonicMs() + LEADERLESS_MS;
+  const backoff = (): number | undefined =>
+    manager.status().leaderId !== undefined || clock.monotonicMs() < electedByMs
+      ? LEAVE_RETRY_MS
+      : undefined;
   try {
     await withDeadline(clock, LEAVE_MS, signal, async (deadline) => {
       if (status.leading) await manager.transferLeadership();
       // Retry until a new leader is elected and in contact with a quorum.
-      await retry({ clock, signal: deadline, backoff: () => LEAVE_RETRY_MS }, async () => {
+      await retry({ clock, signal: deadline, backoff }, async () => {
         try {
           await manager
             .agentChannel()
