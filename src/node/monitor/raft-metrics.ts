@@ -1,6 +1,11 @@
 import type { RaftStatus } from "../../raft/status.ts";
 import { counter, gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
 
+/** A learner never starts an election, so it keeps the id of a leader that has died. */
+export function knowsLeader({ leaderId, members }: RaftStatus): boolean {
+  return leaderId !== undefined && !members.some(({ leader, reachable }) => leader && !reachable);
+}
+
 export class RaftMetrics {
   #elections = 0;
   #lastLeaderTerm = 0;
@@ -12,7 +17,7 @@ export class RaftMetrics {
   }
 
   collect(status: RaftStatus): readonly MetricFamily[] {
-    const { leading, leaderId, term, commitIndex, appliedIndex } = status;
+    const { leading, term, commitIndex, appliedIndex } = status;
     // Only the leader tracks the other members.
     const members = leading ? status.members : [];
     const lags = members.map(({ nodeId, leader, matchIndex = 0 }): Sample => [
@@ -24,7 +29,7 @@ export class RaftMetrics {
       Number(reachable),
     ]);
     return [
-      gauge("skein_raft_has_leader", "1 if this manager knows a leader.", leaderId !== undefined),
+      gauge("skein_raft_has_leader", "1 if this manager knows a leader.", knowsLeader(status)),
       gauge("skein_raft_term", "Current term.", term),
       gauge("skein_raft_commit_index", "Last entry known to be committed.", commitIndex),
       gauge("skein_raft_applied_index", "Last applied entry.", appliedIndex),

@@ -3,6 +3,7 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Daemon } from "../daemon.ts";
 import type { Manager } from "../manager/manager.ts";
+import { knowsLeader } from "./raft-metrics.ts";
 
 const BARRIER_MS = 2000;
 
@@ -30,7 +31,7 @@ async function checkManager(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<readonly ReadinessCheck[]> {
-  const hasLeader = manager?.status().leaderId !== undefined;
+  const hasLeader = manager !== undefined && knowsLeader(manager.status());
   const isApplied =
     hasLeader &&
     (await withDeadline(clock, BARRIER_MS, signal, (inner) => manager.untilApplied(inner)).then(

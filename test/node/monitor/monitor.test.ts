@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import test, { type ExecutionContext } from "ava";
-import { address, call, init, start, untilResponse, type Skeind } from "../skeind.ts";
+import { address, call, init, start, untilResponse, untilSwarm, type Skeind } from "../skeind.ts";
 
 const [HOST] = address.split(":");
 
@@ -175,3 +175,33 @@ test.serial("support dump: has the diagnostics and none of the planted secrets",
   t.is(statSync(file).mode & 0o777, 0o600);
   t.throws(() => skein(skeind, `support dump ${file}`), { message: /already exists/ });
 });
+
+test.serial(
+  "monitoring: readiness, metrics and dumps follow a promotion and a lost quorum",
+  async (t) => {
+    const [{ skeind: first }, { skeind: second, folder }] = [startIn(t), startIn(t)];
+    await init(first);
+    await untilText(second, "/livez", "ok");
+    await call(second, "POST", "/swarm/join", {
+      ListenAddr: `${HOST}:4380`,
+      AdvertiseAddr: `${HOST}:4380`,
+      RemoteAddrs: [address],
+      JoinToken: skein(first, "join-token -q worker").trim(),
+    });
+    await untilText(second, "/readyz?verbose", "[+]swarm ok\n[+]session ok\n[+]engine ok\nok");
+    const { NodeID } = await untilSwarm(second, () => true);
+
+    skein(first, `node promote ${NodeID}`);
+    await untilText(second, "/readyz?verbose", "[+]applied ok");
+    await untilText(first, "/metrics", `skein_raft_member_lag_entries{node_id="${NodeID}"} 0`);
+    await untilText(first, `/nodes/${NodeID}`, '"Reachability":"reachable"');
+
+    first.process.kill("SIGKILL");
+    for (const check of ["leader", "applied", "session"]) {
+      await untilText(second, "/readyz?verbose", `[-]${check} failed`);
+    }
+    await untilText(second, "/metrics", "skein_raft_has_leader 0");
+    const file = skein(second, `support dump ${join(folder, "dump.tar.gz")}`).trim();
+    t.regex(gunzipSync(readFileSync(file)).toString(), /"leading": false/);
+  },
+);
