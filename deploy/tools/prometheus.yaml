@@ -1,4 +1,5 @@
-# Scrapes the tasks on the network "metrics". Set SOCKET_GID to `stat -c %g /run/skein/skein.sock`.
+# Scrapes the daemons (--metrics-addr :9324) and the tasks on the network "metrics".
+# Set SOCKET_GID to `stat -c %g /run/skein/skein.sock`.
 services:
   prometheus:
     image: prom/prometheus
@@ -14,7 +15,17 @@ services:
 configs:
   scrape:
     content: |
+      global:
+        scrape_interval: ${REFRESH_INTERVAL:-30s}
       scrape_configs:
+        - job_name: skein
+          dockerswarm_sd_configs:
+            - host: unix:///run/skein/skein.sock
+              role: nodes
+              port: 9324
+              refresh_interval: ${REFRESH_INTERVAL:-30s}
+          relabel_configs:
+            - { source_labels: [__meta_dockerswarm_node_hostname], target_label: hostname }
         - job_name: tasks
           dockerswarm_sd_configs:
             - host: unix:///run/skein/skein.sock

@@ -5,8 +5,10 @@ import { attempt, run } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
 /** Returns the path of Debian's Prometheus. Only unpacks it, because installing would start a server. */
-export async function prometheusProgram(): Promise<string> {
-  const program = join(HOME, "cache", "prometheus");
+export async function prometheusProgram(
+  name: "prometheus" | "promtool" = "prometheus",
+): Promise<string> {
+  const program = join(HOME, "cache", name);
   if (existsSync(program)) return program;
   await mkdir(join(HOME, "cache"), { recursive: true });
   const cwd = await mkdtemp(`${program}-`);
@@ -15,8 +17,10 @@ export async function prometheusProgram(): Promise<string> {
     await run(["apt-get", "-qq", "update"]); // The package lists may be missing or stale.
     await run(download, { cwd });
   }
-  await run(["sh", "-c", "dpkg --extract prometheus_*.deb ."], { cwd });
-  await rename(join(cwd, "usr/bin/prometheus"), program);
+  // A separate package in newer Debian releases.
+  if (name === "promtool") await attempt(["apt-get", "-qq", "download", name], { cwd });
+  await run(["sh", "-ec", "for file in *.deb; do dpkg --extract $file .; done"], { cwd });
+  await rename(join(cwd, "usr/bin", name), program);
   await rm(cwd, { recursive: true });
   return program;
 }
