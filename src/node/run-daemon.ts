@@ -23,7 +23,7 @@ import { queryDocker } from "./engine/docker-socket.ts";
 import { ENGINE_MISSING_HINT } from "./engine/engine-choice.ts";
 import { chooseEngine, writeEngine, type EngineKind } from "./engine/engine-kind.ts";
 import { checkOverlaySupport } from "./engine/host-networks.ts";
-import { captureLibraryLogs } from "./library-logs.ts";
+import { captureLibraryLogs } from "./monitor/library-logs.ts";
 import { Monitor } from "./monitor/monitor.ts";
 import { StateDirectory } from "./state/state-directory.ts";
 

@@ -1,7 +1,7 @@
 import { format } from "node:util";
 import grpc from "@grpc/grpc-js";
-import { logProcessWarnings } from "../system/real/uncaught.ts";
-import type { Log } from "../system/log.ts";
+import { logProcessWarnings } from "../../system/real/uncaught.ts";
+import type { Log } from "../../system/log.ts";
 
 /**
  * Redirects warnings from Node.js and grpc-js to the log. By default they go to the console, which

@@ -1,8 +1,8 @@
 import grpc from "@grpc/grpc-js";
 import test from "ava";
-import { captureLibraryLogs } from "../../src/node/library-logs.ts";
-import type { Log, LogFields } from "../../src/system/log.ts";
-import { SILENT_LOG } from "../manager/support/test-store.ts";
+import { captureLibraryLogs } from "../../../src/node/monitor/library-logs.ts";
+import type { Log, LogFields } from "../../../src/system/log.ts";
+import { SILENT_LOG } from "../../manager/support/test-store.ts";
 
 test.serial("captureLibraryLogs: warnings of Node.js and grpc-js go to the log", async (t) => {
   const written: (string | undefined)[] = [];
