@@ -5,7 +5,12 @@ import {
   makeEngineDescription,
   makeNodeDescription,
 } from "../../../src/model/generated/types.ts";
-import { engineReconnectLimitMs, reconnectLimitMs } from "../../../src/model/reconnect.ts";
+import {
+  ADOPTION_LIMIT_MS,
+  AWAITING_ADOPTION,
+  engineReconnectLimitMs,
+  reconnectLimitMs,
+} from "../../../src/model/reconnect.ts";
 import { Scene, identity, type WireAgent } from "./scene.ts";
 
 test.serial(
@@ -116,5 +121,23 @@ test.serial(
     t.deepEqual(states(), ["READY", "DOWN", "READY"]);
     await scene.sim.advance(3_000);
     t.deepEqual(states(), ["DOWN", "DOWN", "DOWN"]);
+  },
+);
+
+test.serial(
+  "dispatcher: a node that awaits adoption is down only after the adoption limit",
+  async (t) => {
+    const scene = await Scene.begin();
+    await scene.addNode("n1", NodeStatus_State.READY);
+    await scene.store.write((tx) => {
+      const node = scene.node("n1");
+      tx.update("node", { ...node, status: { ...node.status!, message: AWAITING_ADOPTION } });
+    });
+    scene.lead();
+
+    await scene.sim.advance(ADOPTION_LIMIT_MS - 100);
+    t.is(scene.stateOf("n1"), "UNKNOWN");
+    await scene.sim.advance(200);
+    t.is(scene.stateOf("n1"), "DOWN");
   },
 );
