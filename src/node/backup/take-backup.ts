@@ -11,6 +11,8 @@ import type { Manager } from "../manager/manager.ts";
 
 /** Long enough for an election. */
 const BARRIER_MS = 10_000;
+/** Every record waits for a turn of the event loop, so small chunks are joined. */
+const MIN_RECORD_BYTES = 256 << 10;
 const COUNTED = ["nodes", "services", "tasks", "networks", "secrets", "configs"] as const;
 
 /**
@@ -59,5 +61,12 @@ export async function takeBackup(
 
 function* contentsOf(manifest: Manifest, snapshot: Iterable<Uint8Array>): Generator<Uint8Array> {
   yield Buffer.from(JSON.stringify(manifest));
-  yield* snapshot;
+  let record = Buffer.alloc(0);
+  for (const chunk of snapshot) {
+    record = Buffer.concat([record, chunk]);
+    if (record.length < MIN_RECORD_BYTES) continue;
+    yield record;
+    record = Buffer.alloc(0);
+  }
+  yield record;
 }

@@ -18,6 +18,8 @@ const SCRYPT = { N: 2 ** 16, r: 8, p: 2, maxmem: 128 << 20 };
 /** Limits the memory that a reader uses before it has authenticated a record. */
 const MAX_PLAIN_BYTES = 1 << 20;
 const MAX_RECORD_BYTES = 2 * MAX_PLAIN_BYTES;
+/** Each output buffer costs a turn of the event loop, and turns are slow on a busy leader. */
+const ZLIB = { chunkSize: 512 << 10 };
 
 /** Encrypts each chunk as one record, or as several if it is large. `salt` must be random. */
 export async function* sealRecords(
@@ -38,7 +40,7 @@ export async function* sealRecords(
   for (const chunk of chunks) {
     for (let at = 0; at < chunk.length; at += MAX_PLAIN_BYTES) {
       // Compression runs in the thread pool, so the event loop is free between records.
-      yield seal(await promisify(deflateRaw)(chunk.subarray(at, at + MAX_PLAIN_BYTES)));
+      yield seal(await promisify(deflateRaw)(chunk.subarray(at, at + MAX_PLAIN_BYTES), ZLIB));
     }
   }
   yield seal(new Uint8Array(0));
@@ -68,7 +70,7 @@ export async function* openRecords(
       try {
         decipher.final();
         if (length === 0) break;
-        data = await promisify(inflateRaw)(data, { maxOutputLength: MAX_PLAIN_BYTES });
+        data = await promisify(inflateRaw)(data, { ...ZLIB, maxOutputLength: MAX_PLAIN_BYTES });
       } catch {
         throw damagedBackup(problem);
       }
