@@ -10,7 +10,7 @@ import {
   resolveAddresses,
   sourceAddressFor,
   type MachineAddress,
-} from "../../src/node/addresses.ts";
+} from "../../src/node/addresses/resolve.ts";
 import { isBehindNat, resolveDataPath, withDataPath } from "../../src/node/addresses/data-path.ts";
 import { temporaryAddresses } from "../../src/node/addresses/machine.ts";
 import { parseRemoteAddress } from "../../src/node/addresses/notation.ts";

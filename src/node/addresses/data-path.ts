@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import type { NodeDescription } from "../../model/generated/types.ts";
 import { DATA_PATH_LABEL } from "../../model/labels/data-path.ts";
-import { hostOf, resolveHost } from "../addresses.ts";
+import { hostOf, resolveHost } from "./resolve.ts";
 import type { DataPath } from "../state/state-file.ts";
 import { machineAddresses, type MachineAddress } from "./machine.ts";
 

@@ -14,7 +14,7 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import type { Context } from "../../system/context.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { AdoptionService } from "../../wire/generated/services.ts";
-import { hostOf, isUnspecified, sourceAddressFor } from "../addresses.ts";
+import { hostOf, isUnspecified, sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
 import { MAX_CALLS, callWorker, canCall, portOf } from "./call-worker.ts";
 

@@ -14,7 +14,7 @@ import { firstTermAfter } from "../../raft/core/epoch.ts";
 import { writeRestoredLog } from "../../raft/disk/restored-log.ts";
 import type { Context } from "../../system/context.ts";
 import { newId, newRaftId } from "../../system/entropy.ts";
-import { initAddresses } from "../addresses.ts";
+import { initAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { MemberFiles } from "../state/member-files.ts";

@@ -1,4 +1,4 @@
-import { hostOf, isUnspecified } from "../addresses.ts";
+import { hostOf, isUnspecified } from "../addresses/resolve.ts";
 import { messageOf } from "../../base/errors.ts";
 import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";

@@ -2,7 +2,7 @@ import type { InitRequest } from "../../api/node-control.ts";
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import { initAddresses } from "../addresses.ts";
+import { initAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
 import {
   checkManagersDown,

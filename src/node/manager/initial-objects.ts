@@ -28,7 +28,7 @@ import {
   type RootCA,
 } from "../../model/generated/types.ts";
 import { durationOf } from "../../model/time.ts";
-import { hostOf } from "../addresses.ts";
+import { hostOf } from "../addresses/resolve.ts";
 
 /** Objects of a new cluster, created by `init` and written by the first leader. */
 export interface InitialObjects {

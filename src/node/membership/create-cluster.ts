@@ -17,7 +17,7 @@ import type { Context } from "../../system/context.ts";
 import { newId } from "../../system/entropy.ts";
 import { realClock } from "../../system/real/clock.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
-import { initAddresses } from "../addresses.ts";
+import { initAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
 import { makeInitialObjects, type InitialObjects } from "../manager/initial-objects.ts";
 import type { NodeState } from "../state/state-file.ts";

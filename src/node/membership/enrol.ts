@@ -16,7 +16,7 @@ import type { Context } from "../../system/context.ts";
 import { digestText } from "../../system/join-token.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
-import { joinAddresses } from "../addresses.ts";
+import { joinAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
 import type { NodeState } from "../state/state-file.ts";
 import type { MemberOptions } from "./member-deps.ts";

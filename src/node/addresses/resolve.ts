@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { isIP, isIPv6 } from "node:net";
-import { machineAddresses, type MachineAddress } from "./addresses/machine.ts";
+import { machineAddresses, type MachineAddress } from "./machine.ts";
 import {
   CLUSTER_PORT,
   formatAddress,
@@ -10,7 +10,7 @@ import {
   refuse,
   splitOptionalPort,
   withoutScheme,
-} from "./addresses/notation.ts";
+} from "./notation.ts";
 
 export { CLUSTER_PORT, type MachineAddress };
 
