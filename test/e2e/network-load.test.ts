@@ -6,7 +6,7 @@ import { Cluster } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 import type { LoadReport } from "./skein/load-client.ts";
 import { Load } from "./skein/load.ts";
-import { programService } from "./skein/programs.ts";
+import { programService, providePrograms } from "./skein/programs.ts";
 
 const rigTest = await rigTests();
 
@@ -115,6 +115,7 @@ rigTest(
     await create("caller", ...constraint, IMAGE, "sleep", "100000");
     const publish = ["--publish", `${PORT}:8080`, "--stop-grace-period", "5s"];
     const options = ["--replicas", "5", ...publish, ...HEALTH_COMMAND, ...HEALTH_TIMING];
+    await providePrograms(cluster.rig.hosts);
     await create("web", ...programService("named-server", options));
     await cluster.untilRunning(first, "caller", 1);
     await cluster.untilRunning(first, "web", 5);

@@ -120,9 +120,9 @@ export class OverlayCluster {
           () =>
             worker.networks.applied?.version === version &&
             Object.keys(worker.networks.applied.failed).length === 0,
-          { withinMs: 15_000 },
+          { withinMs: 60_000 },
         ).catch((error: unknown) => {
-          throw new Error(JSON.stringify(worker.networks.applied), { cause: error });
+          throw new Error(`applied: ${JSON.stringify(worker.networks.applied)}`, { cause: error });
         });
       }),
     );

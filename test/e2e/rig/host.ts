@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess, type StdioOptions } from "node:child_process";
 import { once } from "node:events";
 import { openSync, closeSync } from "node:fs";
-import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { answersPing, importImage } from "./engine-image.ts";
 import { NETWORK } from "./network.ts";
@@ -202,6 +202,12 @@ export class Host {
     });
     if ((await this.docker("image", "ls", "--quiet")) === "")
       await importImage(this.socketPath, extraTags);
+  }
+
+  /** Makes a path of this machine available for bind mounts, if the engine has its own root. */
+  async copyToEngine(path: string): Promise<void> {
+    if (this.record.tree === undefined) return;
+    await cp(path, `/proc/${this.#engineAnchorPid}/root${path}`, { recursive: true });
   }
 
   async isEngineUp(): Promise<boolean> {

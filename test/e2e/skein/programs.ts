@@ -1,5 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { IMAGE } from "../rig/engine-image.ts";
+import type { Host } from "../rig/host.ts";
 
 const PROGRAMS = resolve("build/test/e2e/skein");
 
@@ -19,6 +20,13 @@ export function programMounts(programs: string): string[] {
     "--mount",
     `type=bind,source=${source},target=${target},readonly`,
   ]);
+}
+
+/** Provides the files that `programService` mounts. */
+export async function providePrograms(hosts: readonly Host[]): Promise<void> {
+  for (const host of hosts) {
+    for (const path of [process.execPath, PROGRAMS]) await host.copyToEngine(path);
+  }
 }
 
 /** Options, image and arguments of a service that runs one of the programs of this folder. */
