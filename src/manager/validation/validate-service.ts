@@ -54,6 +54,7 @@ function validateTask(
   if (!task) invalid("TaskSpec: it must be provided");
   validateResources(task.resources?.limits);
   validateResources(task.resources?.reservations);
+  validateSwap(task.resources);
   validateRestart(task.restart);
   validateCount("Placement.Constraints", task.placement?.constraints, MAX_CONSTRAINTS);
   validateCount("Placement.Preferences", task.placement?.preferences, MAX_PREFERENCES);
@@ -163,4 +164,19 @@ function portsByKey({ spec, endpoint }: Service): ReadonlyMap<string, readonly P
 
 function isIngress({ publishMode }: PortConfig): boolean {
   return publishMode === PortConfig_PublishMode.INGRESS;
+}
+
+function validateSwap(resources: TaskSpec["resources"]): void {
+  const { swapBytes, memorySwappiness = -1, limits } = resources ?? {};
+  if (memorySwappiness < -1 || memorySwappiness > 100)
+    invalid(
+      `MemorySwappiness: ${memorySwappiness} must be between 0 and 100, or -1 for the default`,
+    );
+  if (swapBytes === undefined) return;
+  if (swapBytes < -1) invalid(`SwapBytes: ${swapBytes} must be at least 0, or -1 for unlimited`);
+  // Docker's message, followed by the remedy.
+  if (!limits?.memoryBytes)
+    invalid(
+      "memory swap provided, but no memory-limit was set: set Limits.MemoryBytes or leave out SwapBytes",
+    );
 }
