@@ -1,7 +1,7 @@
 import { InvariantError } from "../../../base/assert.ts";
 import { messageOf } from "../../../base/errors.ts";
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
-import type { Task, TaskState, TaskStatus } from "../../../model/generated/types.ts";
+import { TaskState, type Task, type TaskStatus } from "../../../model/generated/types.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
@@ -142,9 +142,13 @@ export class TaskRunner {
           await this.#stopLeftover(task, signal);
         else await this.#wake.wait(signal);
         return;
-      case "enter":
-        this.#recordOutcome(step, { kind: "done" });
+      case "enter": {
+        // A task stays in `starting` until it is healthy, and clients need its container's id by then.
+        const observation =
+          step.state === TaskState.STARTING ? await this.#observe(task, signal) : {};
+        if (!this.#dropped) this.#recordOutcome(step, { kind: "done", ...observation });
         return;
+      }
       case "prepare":
       case "start":
         if (!this.#deps.isProvided(task)) {
