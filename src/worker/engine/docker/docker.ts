@@ -29,7 +29,7 @@ import {
   type StartListener,
 } from "../engine.ts";
 import { ImagePulls, isImmutable } from "./image-pulls.ts";
-import { endpointsOf, nodeLocalEndpoints, nodeLocalOf } from "./joined-networks.ts";
+import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { MemoryFiles } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
@@ -46,10 +46,7 @@ export interface DockerOptions {
   readonly memoryDirectory: string;
   readonly clock: Clock;
   readonly log: Log;
-  /**
-   * Called after each container start. `start` awaits it, so that the container's networks are
-   * usable.
-   */
+  /** Awaited after the start of a container on an overlay, so that its networks are usable. */
   readonly onStarted?: ((containerId: string, signal: AbortSignal) => Promise<void>) | undefined;
   /** Called when the connection to the engine breaks. */
   readonly onDisconnected?: (() => void) | undefined;
@@ -196,7 +193,7 @@ export class DockerEngine implements Engine {
       return;
     }
     const container = await this.#containers.get(task, signal);
-    if (container.phase === "created") await this.#startContainer(container, signal);
+    if (container.phase === "created") await this.#startContainer(task, container, signal);
     const now = await this.#containers.observe(task, ({ health }) => health !== "starting", signal);
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
@@ -345,10 +342,10 @@ export class DockerEngine implements Engine {
     }
   }
 
-  async #startContainer({ id }: ContainerView, signal: AbortSignal): Promise<void> {
+  async #startContainer(task: Task, { id }: ContainerView, signal: AbortSignal): Promise<void> {
     try {
       await this.#http.change({ method: "POST", path: `/containers/${id}/start` }, signal);
-      await this.#onStarted?.(id, signal);
+      if (overlaysOf(task).length > 0) await this.#onStarted?.(id, signal);
     } catch (error) {
       if (signal.aborted) throw error;
       const text = `starting container failed: ${messageOf(error)}`;
