@@ -39,10 +39,20 @@ export class NetworkPool {
    * Errors are shown to users.
    */
   allocate(owner: string, reserveCount: number): Result<readonly string[], string> {
+    return this.#complete(owner, [], reserveCount);
+  }
+
+  /** Adds an address of each family that `fixed` does not have. Releases all of them on failure. */
+  #complete(
+    owner: string,
+    fixed: readonly string[],
+    reserveCount: number,
+  ): Result<readonly string[], string> {
     const families = [true, false]
+      .filter((v4) => !fixed.some((address) => address.includes(":") !== v4))
       .map((v4) => this.#bitmaps.filter(({ isIpv4 }) => isIpv4 === v4))
       .filter((bitmaps) => bitmaps.length > 0);
-    const allocated: string[] = [];
+    const allocated = [...fixed];
     for (const bitmaps of families) {
       const address = this.#allocateFrom(bitmaps, reserveCount);
       if (address === undefined) {
@@ -52,10 +62,10 @@ export class NetworkPool {
       allocated.push(address);
     }
     for (const address of allocated) this.#uncommitted.set(address, owner);
-    return ok(allocated);
+    return ok(allocated.sort((a, b) => Number(a.includes(":")) - Number(b.includes(":"))));
   }
 
-  /** Allocates all of the requested addresses or none. Errors are shown to users. */
+  /** Allocates all of the requested addresses or none, plus one of any other family. Errors are shown to users. */
   allocateExact(owner: string, requested: readonly string[]): Result<readonly string[], string> {
     const allocated: string[] = [];
     for (const text of requested) {
@@ -71,11 +81,10 @@ export class NetworkPool {
         for (const each of allocated) this.#releaseOne(each);
         return err(refusal ?? `address ${text} is not valid`);
       }
-      bitmap?.take(address);
+      bitmap?.takeFixed(address);
       allocated.push(address);
     }
-    for (const address of allocated) this.#uncommitted.set(address, owner);
-    return ok(allocated);
+    return this.#complete(owner, allocated, 0);
   }
 
   /** Marks the addresses as committed. */

@@ -84,9 +84,15 @@ export class SubnetBitmap {
   take(text: string): boolean {
     const offset = this.#offsetOf(text);
     if (offset === undefined) return false;
+    if (!this.#isMarked(offset)) this.#cursor = Math.max(this.#cursor, offset + 1);
     this.#mark(offset, true);
-    this.#cursor = Math.max(this.#cursor, offset + 1);
     return true;
+  }
+
+  /** Leaves the cursor in place: users who choose an address often choose the next one too. */
+  takeFixed(text: string): void {
+    const offset = this.#offsetOf(text);
+    if (offset !== undefined) this.#mark(offset, true);
   }
 
   /** Returns false if the address is outside the subnet. */

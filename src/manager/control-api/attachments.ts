@@ -10,17 +10,19 @@ import {
   makeTaskStatus,
   type NetworkAttachmentConfig,
   type Task,
+  type Network,
 } from "../../model/generated/types.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { ResourceAllocatorService } from "../../wire/generated/services.ts";
-import { isNodeLocal } from "../allocator/attachments.ts";
+import { heldByNode, heldByService, heldByTask, isNodeLocal } from "../allocator/attachments.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { ControlDeps } from "./control-deps.ts";
 import { nameOf } from "../store/filters.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
+import { NetworkPool } from "../allocator/network-pool.ts";
 
 /**
  * Attaches standalone containers to networks. Each attachment is a task on the container's node and
@@ -44,6 +46,7 @@ export function attachmentRoutes({
           .onNode(nodeId)
           .find((task) => isWanted(task) && isAttachmentOf(task, containerId, target));
         if (existing) return existing.id;
+        checkAddresses(tx, target, config.addresses);
         const id = newId(entropy);
         const wanted = { ...config, target };
         tx.create("task", newAttachment(id, nodeId, containerId, wanted, clock.wallMs()));
@@ -67,9 +70,9 @@ export function attachmentRoutes({
   ];
 }
 
-/** `target` is a network id or name. Throws if the network is not attachable. */
+/** `target` is a network id, name or unique id prefix. Throws if the network is not attachable. */
 function attachableNetworkId(tx: ReadTx, target: string): string {
-  const network = tx.networks.get(target) ?? tx.networks.byName(target);
+  const network = tx.networks.get(target) ?? tx.networks.byName(target) ?? byIdPrefix(tx, target);
   if (!network) notFound("network", target);
   if (network.spec?.attachable !== true || isNodeLocal(network)) {
     const name = nameOf(network.spec?.annotations);
@@ -79,6 +82,30 @@ function attachableNetworkId(tx: ReadTx, target: string): string {
     );
   }
   return network.id;
+}
+
+function byIdPrefix(tx: ReadTx, prefix: string): Network | undefined {
+  const matches = tx.networks.all().filter(({ id }) => id.startsWith(prefix));
+  return matches.length === 1 ? matches[0] : undefined;
+}
+
+/**
+ * Rejects fixed addresses for which the task would wait indefinitely. The allocator still decides:
+ * it waits for an address whose owner is stopping.
+ */
+function checkAddresses(tx: ReadTx, networkId: string, addresses: readonly string[]): void {
+  const network = tx.networks.get(networkId);
+  if (!network || addresses.length === 0) return;
+  const pool = new NetworkPool(network);
+  const held = [
+    ...tx.tasks.using("network", networkId).filter(isWanted).flatMap(heldByTask),
+    ...tx.services.using("network", networkId).flatMap(heldByService),
+    ...tx.nodes.all().flatMap(heldByNode),
+  ];
+  for (const each of held) if (each.networkId === networkId) pool.take(each.addresses);
+  const code = addresses.some((each) => pool.isTaken(each)) ? "alreadyExists" : "invalidArgument";
+  const result = pool.allocateExact("", addresses);
+  if (!result.ok) throw new OperationalError(code, result.error);
 }
 
 function newAttachment(

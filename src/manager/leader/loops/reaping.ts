@@ -65,6 +65,8 @@ function reapableAt(tx: ReadTx, key: string): readonly Task[] {
 function reapableStandaloneTask(tx: ReadTx, id: string): readonly Task[] {
   const task = tx.tasks.get(id);
   if (!task) return [];
+  // No agent has an unassigned task, so none would report its end.
+  if (task.desiredState >= TaskState.REMOVE && stateOf(task) < TaskState.ASSIGNED) return [task];
   const ended = task.desiredState >= TaskState.REMOVE || task.spec?.attachment !== undefined;
   const removed = ended && isTerminal(stateOf(task));
   return removed || stateOf(task) === TaskState.ORPHANED ? [task] : [];
