@@ -4,12 +4,14 @@ import type {
   Config,
   Network,
   Node,
+  OverlayChange,
   Secret,
   Service,
   Task,
 } from "../model/generated/types.ts";
 import type { Channel } from "../system/rpc.ts";
 import type { RestoreReport } from "./json/backup-json.ts";
+import type { EndpointSettings } from "../model/labels/reservation.ts";
 
 /** Membership state, as shown by `docker info`. */
 export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "locked";
@@ -134,6 +136,10 @@ export interface NodeControl {
   watchTasks?(listener: (change: TaskChange) => void): () => void;
   /** Tasks of this node, from its journal. Available without a manager. */
   assignedTasks?(): readonly Task[];
+  /** Returns undefined outside a swarm, and on a node without overlay support. */
+  attachments?(): ContainerAttachments | undefined;
+  /** Returns undefined unless this node is on the overlay. Available without a manager. */
+  networkMembers?(networkId: string): NetworkMembers | undefined;
   /** Socket path of the Docker Engine; undefined if the node has none. */
   engineSocket(): string | undefined;
   /** Fetches `path`, such as `/info`, from the engine. Returns undefined if no engine responds. */
@@ -170,3 +176,15 @@ export type ClusterChange = {
     readonly previous?: EventObjects[K] | undefined;
   };
 }[keyof EventObjects];
+
+export type NetworkMembers = Pick<OverlayChange, "peers" | "services" | "endpoints">;
+
+/** Connects standalone containers to overlays. Implemented by the agent's `StandaloneNetworks`. */
+export interface ContainerAttachments {
+  start<T>(container: string, start: () => Promise<T>): Promise<T>;
+  stop<T>(container: string, stop: () => Promise<T>): Promise<T>;
+  connect(container: string, network: string, settings: EndpointSettings): Promise<void>;
+  disconnect(container: string, references: readonly string[]): Promise<boolean>;
+  networkName(id: string): Promise<string | undefined>;
+  releaseUnused(networkId: string): Promise<void>;
+}

@@ -13,7 +13,7 @@ import { SETTINGS } from "./http/body-limits.ts";
 import { withoutEngine } from "./engine/without-engine.ts";
 import { TooLargeError, controlOf } from "./control-client.ts";
 import { LocalEngine } from "./engine/local-engine.ts";
-import { NetworkedContainers } from "./networks/networked-containers.ts";
+import { AttachingProxy } from "./networks/attaching-proxy.ts";
 import { ContainerNetworkIds } from "./networks/container-network-ids.ts";
 import { passUpgrade } from "./engine/upgrade.ts";
 import { parseContainerRoute, type ContainerRoute } from "./remote/endpoints.ts";
@@ -47,7 +47,7 @@ export class ApiServer {
   readonly #router: Router;
   readonly #engine: LocalEngine | undefined;
   readonly #containers: RemoteContainers;
-  readonly #networked: NetworkedContainers | undefined;
+  readonly #networked: AttachingProxy | undefined;
   readonly #networkIds: ContainerNetworkIds | undefined;
   readonly #events: EventRing;
   readonly #servers: AnyServer[] = [];
@@ -64,7 +64,7 @@ export class ApiServer {
     this.#containers = new RemoteContainers({ ...deps, engine: this.#engine });
     const control = controlOf(deps.node, deps.clock);
     this.#networked =
-      this.#engine && new NetworkedContainers({ ...deps, engine: this.#engine, control });
+      this.#engine && new AttachingProxy({ ...deps, engine: this.#engine, control });
     this.#networkIds = this.#engine && new ContainerNetworkIds(this.#engine);
     this.#events = new EventRing(deps.node, deps.clock);
     this.#router = new Router(routes(deps, this.#engine, this.#events));

@@ -2,6 +2,8 @@ import { arch, cpus, hostname, release, totalmem } from "node:os";
 import type { RestoreReport } from "../api/json/backup-json.ts";
 import type {
   BackupRequest,
+  ContainerAttachments,
+  NetworkMembers,
   ClusterChange,
   HostInfo,
   InitRequest,
@@ -99,6 +101,14 @@ export class Daemon implements NodeControl {
 
   watchTasks(listener: (change: TaskChange) => void): () => void {
     return this.#supervisor.changes.listenToTasks(listener);
+  }
+
+  attachments(): ContainerAttachments | undefined {
+    return this.#supervisor.running?.member.attachments;
+  }
+
+  networkMembers(networkId: string): NetworkMembers | undefined {
+    return this.#supervisor.running?.member.networkMembers(networkId);
   }
 
   assignedTasks(): readonly Task[] {

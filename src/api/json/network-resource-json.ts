@@ -58,6 +58,7 @@ export interface NetworkCreateRequest {
   readonly name: string;
   readonly driver: string;
   readonly scope: string;
+  readonly enableIpv4?: boolean | undefined;
   readonly enableIpv6: boolean;
   readonly ipam?: IpamShape | undefined;
   readonly internal: boolean;
@@ -89,6 +90,7 @@ export const networkCreateRequest: JsonCodec<NetworkCreateRequest> = named(
       name: always("Name", text),
       driver: always("Driver", text),
       scope: omitEmpty("Scope", text),
+      enableIpv4: omitEmpty("EnableIPv4", flag),
       enableIpv6: omitEmpty("EnableIPv6", flag),
       ipam: omitEmpty("IPAM", ipam),
       internal: omitEmpty("Internal", flag),

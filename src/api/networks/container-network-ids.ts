@@ -10,6 +10,7 @@ import {
 } from "../engine/pass-through.ts";
 import { parseFilters, valuesOf } from "../http/filters.ts";
 import { LocalNetworks, type LocalNetwork } from "./local-networks.ts";
+import { containersForClient, taskFilterOf } from "./container-views.ts";
 
 const LIST_OR_INSPECT = /^(?:\/v[0-9.]+)?\/containers\/(?:[^?]+\/)?json(?:\?|$)/;
 const LIST = /^((?:\/v[0-9.]+)?\/containers\/json\?)(.*network.*)$/;
@@ -41,7 +42,8 @@ export class ContainerNetworkIds {
     if (![LIST_OR_INSPECT, CONNECT].some((route) => route.test(incoming.url ?? ""))) {
       return passThrough(this.#engine, incoming, response, signal);
     }
-    const url = await this.#urlForEngine(incoming.url ?? "/", signal);
+    const { url: requested = "/" } = incoming;
+    const url = await this.#urlForEngine(taskFilterOf(requested)?.url ?? requested, signal);
     const upstream = await forwardRequest(this.#engine, incoming, signal, { url });
     await this.forward(incoming, upstream, response, signal);
   }
@@ -61,7 +63,7 @@ export class ContainerNetworkIds {
     return prefix + query.toString();
   }
 
-  /** Sends the engine's response to the client. Only network ids change. */
+  /** Sends the engine's response to the client. */
   async forward(
     { method, url = "" }: IncomingMessage,
     upstream: IncomingMessage,
@@ -74,7 +76,7 @@ export class ContainerNetworkIds {
     const bytes = await buffer(upstream).catch((error: unknown) => {
       throw unreachable(this.#engine, error);
     });
-    const body = await this.#translate(bytes.toString("utf8"), signal);
+    const body = await this.#translate(containersForClient(url, bytes.toString("utf8")), signal);
     const headers = withoutHopByHop(upstream.rawHeaders, ["content-length", "transfer-encoding"]);
     response.writeHead(200, [...headers, "Content-Length", String(Buffer.byteLength(body))]);
     response.end(body);

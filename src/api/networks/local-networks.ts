@@ -6,13 +6,16 @@ import type { EngineTransport } from "../engine/engine-transport.ts";
 import { callEngine, type EngineResponse } from "../engine/call-engine.ts";
 import type { NodeControl } from "../node-control.ts";
 import { backedNetwork } from "./backed-network.ts";
+import { membersJson } from "./network-members.ts";
 
 /** Marks an engine network that backs a swarm network. The value is the swarm network's id. */
 const SWARM_NETWORK_LABEL = "io.skein.network";
 /** Keeps an unresponsive engine from blocking service requests. */
 const ID_LOOKUP_TIMEOUT_MS = 2_000;
 
-export type TaskSource = Pick<NodeControl, "assignedTasks">;
+export type TaskSource = Partial<
+  Pick<NodeControl, "assignedTasks" | "attachments" | "networkMembers" | "status">
+>;
 
 export interface LocalNetwork {
   readonly id: string;
@@ -44,7 +47,7 @@ export class LocalNetworks {
     }
   }
 
-  /** Returns an empty map if the engine fails or does not respond in time. */
+  /** Omits the bridges of overlays. Returns an empty map if the engine fails or does not respond in time. */
   async idsByName(signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
     try {
       const networks = await withDeadline(
@@ -53,7 +56,9 @@ export class LocalNetworks {
         signal,
         (inner) => this.list("/networks", inner),
       );
-      return new Map(networks.map(({ name, id }) => [name, id]));
+      return new Map(
+        networks.filter(({ carries }) => carries === undefined).map(({ name, id }) => [name, id]),
+      );
     } catch (error) {
       if (error instanceof ApiError || errorCodeOf(error) === "deadlineExceeded") return new Map();
       throw error;
@@ -68,6 +73,16 @@ export class LocalNetworks {
     return networks.flatMap(({ carries: id, json }) =>
       id === undefined ? [] : [assigned.get(id) ?? backedNetwork(id, json)],
     );
+  }
+
+  /** Returns the fields of `network inspect` that only a node on the overlay has. */
+  members(networkId: string, isVerbose: boolean): Readonly<Record<string, unknown>> {
+    const members = this.#node.networkMembers?.(networkId);
+    return members ? membersJson(members, this.#node.status?.(), isVerbose) : {};
+  }
+
+  async releaseUnused(networkId: string): Promise<void> {
+    await this.#node.attachments?.()?.releaseUnused(networkId);
   }
 
   request(

@@ -53,6 +53,20 @@ export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Ne
   };
 }
 
+/** Replaces the network references in a create request that are keys of `names`. */
+export function withNetworkNames(body: Json, names: ReadonlyMap<string, string>): Json {
+  const host = membersOf(body["HostConfig"]);
+  const mode = textOf(host["NetworkMode"]);
+  const endpoints = Object.entries(endpointsOf(body)).map(
+    ([key, each]) => [names.get(key) ?? key, each] as const,
+  );
+  return {
+    ...body,
+    HostConfig: { ...host, NetworkMode: names.get(mode) ?? mode },
+    NetworkingConfig: { EndpointsConfig: Object.fromEntries(endpoints) },
+  };
+}
+
 function refuseUnjoinable(reference: string, { spec }: Network, endpoint: Json): void {
   if (spec?.attachable !== true) {
     // Docker's message, followed by the remedy.

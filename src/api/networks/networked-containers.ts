@@ -37,8 +37,8 @@ const ATTACH_TIMEOUT_MS = 5_000;
 const POLL_MS = 100;
 
 /**
- * Supports standalone containers on swarm networks. Rewrites create requests, and delays start
- * responses until the container is attached.
+ * Attaches containers through the label `skein.network`, for a `NodeControl` without `attachments`.
+ * Rewrites create requests, and delays start responses until the container is attached.
  */
 export class NetworkedContainers {
   readonly #deps: NetworkedContainersDeps;
@@ -65,7 +65,7 @@ export class NetworkedContainers {
     const body = container === undefined ? await this.#createBody(incoming, signal) : undefined;
     const upstream = await forwardRequest(engine, incoming, signal, body && { body });
     if (container !== undefined && upstream.statusCode === 204)
-      await this.#waitUntilAttached(container, signal);
+      await this.waitUntilAttached(container, signal);
     await forwardResponse(upstream, response, signal);
     return true;
   }
@@ -93,7 +93,7 @@ export class NetworkedContainers {
     }
   }
 
-  async #waitUntilAttached(container: string, signal: AbortSignal): Promise<void> {
+  async waitUntilAttached(container: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const untilMs = clock.monotonicMs() + ATTACH_TIMEOUT_MS;
     while (!(await this.#isAttached(container, signal)) && clock.monotonicMs() < untilMs) {
@@ -118,7 +118,7 @@ export class NetworkedContainers {
 }
 
 /** Invalid JSON is left for the engine to reject. */
-function jsonIn(bytes: Buffer): Json {
+export function jsonIn(bytes: Buffer): Json {
   try {
     return membersOf(parseJson(bytes.toString("utf8"), CONTAINERS));
   } catch {

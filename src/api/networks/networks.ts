@@ -32,6 +32,7 @@ import { NETWORK_FILTERS, isPrunable, matchesListFilters } from "./network-filte
 import { listedIds, pickSwarmNetwork, targetsOf, withTargets } from "./predefined-ids.ts";
 import { inspectedResource, listedResource } from "./versioned-resource.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import { checkSwarmNetwork, refuseName, undoIfGlobal } from "./create-checks.ts";
 
 interface Deps {
   readonly control: ControlCall;
@@ -52,24 +53,7 @@ export function networkRoutes({ control, engine, node }: Deps): readonly ApiRout
     {
       method: "POST",
       path: "/networks/create",
-      handle: async (request) => {
-        const body = await request.json();
-        const options = networkCreateRequest.read(body, "");
-        if (options.name === "") badRequest("network name cannot be empty");
-        checkAddresses(options.ipam?.configs ?? []);
-        if (isSwarmScoped(options)) {
-          return json({ Id: await create(control, options, request.signal), Warning: "" }, 201);
-        }
-        if (!local) return refuseLocal(options);
-        const isNameTaken = (await clusterNetworks(control, local, request.signal)).some(
-          (each) => nameOf(each) === options.name && !isPredefined(each),
-        );
-        if (isNameTaken)
-          throw new ApiError(409, `network with name ${options.name} already exists`);
-        checkDriverName(options.driver);
-        const response = await local.request("POST", request.url, request.signal, body);
-        return json(response.value, response.status);
-      },
+      handle: (request) => createNetwork(control, local, request),
     },
     checkRoute(control, local),
     ...(local
@@ -94,6 +78,30 @@ export function networkRoutes({ control, engine, node }: Deps): readonly ApiRout
   ];
 }
 
+async function createNetwork(
+  control: ControlCall,
+  local: LocalNetworks | undefined,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const { signal } = request;
+  const body = await request.json();
+  const options = networkCreateRequest.read(body, "");
+  if (options.name === "") badRequest("network name cannot be empty");
+  checkAddresses(options.ipam?.configs ?? []);
+  if (isSwarmScoped(options)) {
+    await checkSwarmNetwork(options, local, signal);
+    return json({ Id: await create(control, options, signal), Warning: "" }, 201);
+  }
+  if (!local) return refuseLocal(options);
+  const networks = await clusterNetworks(control, local, signal);
+  if (networks.some((each) => nameOf(each) === options.name && !isPredefined(each)))
+    refuseName(options);
+  checkDriverName(options.driver);
+  const { value, status } = await local.request("POST", request.url, signal, body);
+  if (networks.length > 0) await undoIfGlobal(options, networkOf(value).id, local, signal);
+  return json(value, status);
+}
+
 async function remove(
   control: ControlCall,
   local: LocalNetworks | undefined,
@@ -107,6 +115,7 @@ async function remove(
     if (found.swarm && isPredefined(found.swarm)) {
       throw new ApiError(403, `${found.name} is a pre-defined network and cannot be removed`);
     }
+    await local?.releaseUnused(found.id);
     const removal = makeRemoveNetworkRequest({ networkId: found.id });
     await control(ControlService.RemoveNetwork, removal, signal);
   }
@@ -125,6 +134,7 @@ async function prune(
   if (valuesOf(filters, "until").length === 0) {
     for (const network of await clusterNetworks(control, local, request.signal)) {
       if (!isPrunable(network, filters)) continue;
+      await local.releaseUnused(network.id);
       try {
         const removal = makeRemoveNetworkRequest({ networkId: network.id });
         await control(ControlService.RemoveNetwork, removal, request.signal);
@@ -166,10 +176,21 @@ async function inspect(
   const { signal } = request;
   const input = param(request, "id");
   const scope = request.query.get("scope") ?? "";
-  const resourceOf = (network: Network): Promise<object> =>
-    inspectedResource(control, network, request);
-  if (scope === "swarm")
-    return json(await resourceOf(await findInSwarm(control, local, input, signal)));
+  const verbose = request.query.get("verbose") ?? "";
+  const isVerbose = /^(1|t|true)$/i.test(verbose);
+  if (!isVerbose && !/^(0|f|false|)$/i.test(verbose))
+    badRequest(`invalid value for verbose: ${shortened(verbose, 100)}`);
+  const resourceOf = async (network: Network, carrier?: string): Promise<object> => ({
+    ...(await inspectedResource(control, network, request)),
+    ...(await localState(network, carrier, local, isVerbose, signal)),
+  });
+  if (scope === "swarm") {
+    const network = await findInSwarm(control, local, input, signal);
+    const carrier = (await local?.list("/networks", signal))?.find(
+      ({ carries }) => carries === network.id,
+    );
+    return json(await resourceOf(network, carrier?.id));
+  }
   const found = await findNetwork(control, local, input, signal, scope === "local");
   if (!local || (scope !== "" && !found.local)) {
     if (scope !== "") throw new ApiError(404, `network ${input} not found`);
@@ -177,11 +198,27 @@ async function inspect(
   }
   if (!found.swarm)
     return json((await local.request("GET", urlOf(request, found.id), signal)).value);
-  const resource = await resourceOf(found.swarm);
-  if (!found.carrier) return json(resource);
-  // Only the engine knows which local containers are attached.
-  const { value } = await local.request("GET", urlOf(request, found.carrier), signal);
-  return json({ ...resource, Containers: networkOf(value).json["Containers"] ?? null });
+  return json(await resourceOf(found.swarm, found.carrier));
+}
+
+async function localState(
+  network: Network,
+  carrier: string | undefined,
+  local: LocalNetworks | undefined,
+  isVerbose: boolean,
+  signal: AbortSignal,
+): Promise<object> {
+  if (!local || carrier === undefined) return {};
+  try {
+    // Only the engine knows which local containers are attached.
+    const { value } = await local.request("GET", `/networks/${carrier}`, signal);
+    const Containers = networkOf(value).json["Containers"] ?? null;
+    return { Containers, ...local.members(network.id, isVerbose) };
+  } catch (error) {
+    // The node removes an unused bridge at any time.
+    if (error instanceof ApiError && error.status === 404) return {};
+    throw error;
+  }
 }
 
 async function findInSwarm(

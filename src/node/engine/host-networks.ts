@@ -65,6 +65,7 @@ export function openNetworks(
     names: () => networks.names,
     asker: (networkId, address, signal) => networks.identifyClient(networkId, address, signal),
     mayTell: (addresses, signal) => networks.waitUntilAnswerable(addresses, signal),
+    fallback: (...query) => networks.resolveFor(...query),
     forwarder: new DnsForwarder({ clock, entropy, resolvConf: RESOLV_CONF }),
   });
   const networks: NodeNetworks = new NodeNetworks({

@@ -18,6 +18,7 @@ import { CertificateRenewer } from "./certificate-renewer.ts";
 import { epochOfCluster, epochOfLog } from "./epochs.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { MemberState } from "./member-state.ts";
+import type { ContainerAttachments, NetworkMembers } from "../../api/node-control.ts";
 
 /** The managers count as down after this long without a session. */
 const CONTACT_MS = 10_000;
@@ -47,6 +48,8 @@ export class Member implements ManagerHost {
   assignedTasks: () => readonly Task[] = () => [];
   /** Makes the agent try another `host:port`. Undefined until the agent has started. */
   addManager: ((address: string) => void) | undefined;
+  attachments: ContainerAttachments | undefined;
+  networkMembers: (networkId: string) => NetworkMembers | undefined = () => undefined;
   readonly #deps: MemberDeps;
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
   #initialObjects: InitialObjects | undefined;

@@ -61,6 +61,7 @@ function runMemberAgent(
   signal: AbortSignal,
 ): Promise<void> {
   const { describeWithoutEngine: withoutEngine } = deps;
+  member.networkMembers = (networkId) => deps.networks?.members?.(networkId);
   const agentDeps: AgentDeps = {
     ...deps,
     dialer: member.agentDialer,
@@ -69,6 +70,7 @@ function runMemberAgent(
     storage,
     held: member.dependencies,
     onManagersLoaded: (add) => (member.addManager = add),
+    onStandalone: (standalone) => (member.attachments = standalone),
     onTasksLoaded: (tasks) => (member.assignedTasks = tasks),
     describe: (inner) => describe(deps, member, inner),
     describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),

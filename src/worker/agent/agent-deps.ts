@@ -10,6 +10,7 @@ import type { Engine } from "../engine/engine.ts";
 import type { AgentNetworks } from "./agent-networks.ts";
 import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
+import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 
 export interface AgentOptions {
   /** Deadline of each call to a manager. Source: swarmkit agent. */
@@ -74,5 +75,7 @@ export interface AgentDeps {
   readonly onTasksLoaded?: (tasks: () => readonly Task[]) => void;
   /** Called once the journal is read, with a function that adds a manager's `host:port`. */
   readonly onManagersLoaded?: (add: (address: string) => void) => void;
+  /** Called once standalone containers can be attached. */
+  readonly onStandalone?: (standalone: StandaloneNetworks) => void;
   readonly options?: Partial<AgentOptions>;
 }

@@ -30,6 +30,12 @@ export interface AgentNetworks {
   unheard(): void;
   readonly containers: StandaloneContainers;
   ready(networkIds: readonly string[], signal: AbortSignal): Promise<void>;
+  /** Waits until the network is up and resolves the task's names. */
+  serving?(networkId: string, taskId: string, signal: AbortSignal): Promise<void>;
+  /** Waits briefly until the container's rules match its networks. */
+  started?(containerId: string, signal: AbortSignal): Promise<void>;
+  /** Returns undefined unless this node is on the network. */
+  members?(networkId: string): Pick<OverlayChange, "peers" | "services" | "endpoints"> | undefined;
   /** Runs this node's diagnostics for a network. */
   check(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]>;
   /** `managers` returns all manager addresses, which no overlay subnet may shadow. */

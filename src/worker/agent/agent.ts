@@ -25,6 +25,7 @@ import { Reporter } from "./tasks/reporter.ts";
 import { DescriptionChanged, runSession } from "./session.ts";
 import { TaskJournal } from "./tasks/task-journal.ts";
 import { TaskSet } from "./tasks/task-set.ts";
+import { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 
 /**
  * Runs the tasks assigned to this node until `signal` aborts. Containers keep running afterwards.
@@ -51,14 +52,21 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   await removeLeftoverFiles(engine, journaledTasks, log, signal);
   tasks.adopt(journaledTasks);
   deps.onTasksLoaded?.(() => tasks.tasks);
+  const { networks } = deps;
+  const endpoints = networks?.containers.endpoints;
+  const standalone =
+    endpoints &&
+    new StandaloneNetworks({ ...options, engine: endpoints, networks, tasks, clock, log });
+  if (standalone) deps.onStandalone?.(standalone);
   const sessions = new Sessions(
     { ...deps, log, options },
-    { journal, reporter, tasks, logs, passages, managers },
+    { journal, reporter, tasks, logs, passages, managers, standalone },
   );
   await runConcurrently(signal, [
     (inner) => journal.run(inner),
     (inner) => tasks.run(inner),
     (inner) => sessions.run(inner),
+    async (inner) => standalone?.run(inner),
     (inner) => deps.networks?.run(inner, () => managers.addresses) ?? Promise.resolve(),
   ]);
 }
@@ -109,6 +117,7 @@ interface AgentComponents {
   readonly logs: LogPublisher;
   readonly passages: PassageAcceptor | undefined;
   readonly managers: KnownManagers;
+  readonly standalone: StandaloneNetworks | undefined;
 }
 
 type SessionsDeps = AgentDeps & { readonly options: AgentOptions };
@@ -216,6 +225,7 @@ class Sessions {
             await runConcurrently(inner, [
               (each) => followOverlays(call, each),
               (each) => requestAttachments(call, each),
+              async (each) => this.#components.standalone?.serve(channel, each),
             ]);
           },
           report: (sessionId, inner) => reporter.run(channel, sessionId, inner),

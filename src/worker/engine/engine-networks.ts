@@ -1,4 +1,5 @@
 import type { RequestedNetwork } from "../../model/labels/requested-networks.ts";
+import type { ContainerEndpoints } from "./standalone/container-endpoints.ts";
 
 /** The engine's bridge network for one overlay. */
 export interface EngineNetwork {
@@ -20,6 +21,12 @@ export interface AttachedContainer {
   readonly pid: number;
   /** Upstream nameservers for external names. If empty, the host's are used. */
   readonly nameservers: readonly string[];
+  /** The engine's ids of a standalone container's other networks. */
+  readonly localNetworks?: readonly string[];
+  /** This node's DNS server. Set for standalone containers, whose engine resolver does not forward to it. */
+  readonly resolver?: string | undefined;
+  /** Names from `--link`. */
+  readonly links?: readonly { readonly name: string; readonly alias: string }[];
   readonly places: readonly {
     readonly networkId: string;
     readonly addresses: readonly string[];
@@ -37,6 +44,7 @@ export interface StandaloneContainer {
 
 /** Lists and watches standalone containers that request swarm networks. */
 export interface StandaloneContainers {
+  readonly endpoints?: ContainerEndpoints;
   asking(signal: AbortSignal): Promise<readonly StandaloneContainer[]>;
   /**
    * Calls `onChange` whenever such a container starts, until `signal` aborts or the event stream
@@ -50,6 +58,14 @@ export interface StandaloneContainers {
  * the engine's message.
  */
 export interface EngineNetworks extends StandaloneContainers {
+  /** Resolves container names on the engine's own networks. */
+  readonly localNames?: {
+    resolve(
+      engineIds: readonly string[],
+      name: string,
+      signal: AbortSignal,
+    ): Promise<readonly string[] | undefined>;
+  };
   /** Lists only the networks that this node created. */
   list(signal: AbortSignal): Promise<readonly EngineNetwork[]>;
   /** With `ingress`, the engine's firewall must accept the routing mesh's traffic. */

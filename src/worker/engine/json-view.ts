@@ -44,6 +44,10 @@ export class JsonView {
     return this.#value === true;
   }
 
+  fields(): Readonly<Record<string, unknown>> {
+    return isRecord(this.#value) ? this.#value : {};
+  }
+
   items(): JsonView[] {
     return Array.isArray(this.#value) ? this.#value.map((item) => new JsonView(item)) : [];
   }

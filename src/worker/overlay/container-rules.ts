@@ -57,3 +57,23 @@ function chainOf({ chain, addresses, backends, affinitySeconds }: Balancer): Bal
   });
   return { name: chain, elements, backends, affinitySeconds };
 }
+
+/**
+ * Returns a script that sends queries for the engine's resolver to `gateway`, or stops doing so.
+ * Proxies such as nginx are often configured with that address. The redirect needs `route_localnet`,
+ * so the guard keeps other hosts away from the container's loopback addresses.
+ */
+export function resolverScript(gateway: string | undefined): readonly string[] {
+  if (gateway === undefined) return ["flush chain ip skein_dns output"];
+  const dns = "meta l4proto { tcp, udp } th dport 53";
+  return [
+    ...["add", "delete", "add"].map((verb) => `${verb} table ip skein_dns`),
+    "add chain ip skein_dns guard { type filter hook prerouting priority -300; }",
+    "add rule ip skein_dns guard iif != lo ip daddr 127.0.0.0/8 drop",
+    "add rule ip skein_dns guard iif != lo ip saddr 127.0.0.0/8 drop",
+    "add chain ip skein_dns output { type nat hook output priority -105; }",
+    `add rule ip skein_dns output ip daddr 127.0.0.11 ${dns} dnat to ${gateway}`,
+    "add chain ip skein_dns source { type nat hook postrouting priority 95; }",
+    `add rule ip skein_dns source ip saddr 127.0.0.0/8 ip daddr ${gateway} masquerade`,
+  ];
+}

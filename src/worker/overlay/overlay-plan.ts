@@ -96,6 +96,22 @@ export class OverlayPlan {
     return keys.flatMap((key) => this.#tables.services.get(key) ?? []);
   }
 
+  endpointsOn(networkId: string): readonly OverlayEndpoint[] {
+    return this.#membersOf(networkId, "endpoint").flatMap(
+      (key) => this.#tables.endpoints.get(key) ?? [],
+    );
+  }
+
+  /** Returns undefined unless this node is on the network. */
+  members(id: string): Pick<OverlayChange, "peers" | "services" | "endpoints"> | undefined {
+    if (!this.#networks.has(id)) return undefined;
+    return {
+      peers: this.peersOf(id),
+      services: this.servicesOn(id),
+      endpoints: this.endpointsOn(id),
+    };
+  }
+
   balancers(networkIds: readonly string[]): readonly Balancer[] {
     const selection = new Set(networkIds);
     return [...this.#balancers.values()].filter(({ networkId }) => selection.has(networkId));

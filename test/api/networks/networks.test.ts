@@ -109,8 +109,12 @@ test("networks: lists and resolves both local and swarm networks", async (t) => 
   t.deepEqual(names(await scene.get("/networks")), ["bridge", "mine", "twice"], "without a swarm");
 
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
+  t.is((await scene.post("/networks/create", { Name: "twice", Driver: "overlay" })).status, 409);
+  // A duplicate can still arise through another node, or through the engine's own socket.
+  const duplicate = localNetworks.splice(2);
   for (const Name of ["ov", "twice"])
     await scene.post("/networks/create", { Name, Driver: "overlay" });
+  localNetworks.push(...duplicate);
   const { Id } = (await scene.get("/networks/ov")).json() as NetworkJson;
   // Add the network that backs "ov", with one container, and a network of a different swarm.
   localNetworks.push(

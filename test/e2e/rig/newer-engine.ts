@@ -63,6 +63,36 @@ async function debianTree(release: string): Promise<string> {
   return tree;
 }
 
+/** Unpacks Debian 13's Compose into the cache, and returns the program. It also runs on Debian 12. */
+export async function composeProgram(): Promise<string> {
+  const directory = join(HOME, "cache", "trixie-compose");
+  const program = join(directory, "usr/libexec/docker/cli-plugins/docker-compose");
+  if (await exists(program)) return program;
+  const tree = await debianTree("trixie");
+  const cwd = `${directory}-${process.pid}`;
+  await mkdir(cwd, { recursive: true });
+  const options = [
+    `Etc::sourcelist=${tree}/etc/apt/sources.list`,
+    "Etc::sourceparts=-",
+    `State::lists=${tree}/var/lib/apt/lists`,
+    `Cache=${cwd}`,
+  ];
+  await run(
+    [
+      "apt-get",
+      "-qq",
+      ...options.flatMap((each) => ["-o", `Dir::${each}`]),
+      "download",
+      "docker-compose",
+    ],
+    { cwd },
+  );
+  await run(["sh", "-c", "dpkg -x docker-compose_*.deb . && rm -f *.deb *.bin"], { cwd });
+  // If another process finished first, keep its copy.
+  await rename(cwd, directory).catch(() => rm(cwd, { recursive: true, force: true }));
+  return program;
+}
+
 async function build(release: string, tree: string): Promise<void> {
   const draft = `${tree}.draft`;
   await rm(draft, { recursive: true, force: true });

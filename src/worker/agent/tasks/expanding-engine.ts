@@ -19,10 +19,13 @@ import type {
 import { expandTask } from "../../task/expand-task.ts";
 import { networkIdsOf, type AgentNetworks } from "../agent-networks.ts";
 import { taskFiles, type DependencyReader } from "./task-files.ts";
+import { isReservation } from "../../../model/labels/reservation.ts";
+import { untilAborted } from "../../../system/async/deadline.ts";
 
 /**
  * Wraps an engine. Before a task is prepared or started, it waits for the task's networks, expands
  * its templates and writes its secrets and configs. It removes those files when the task ends.
+ * Reservations never reach the engine: they run until they are released.
  */
 export class ExpandingEngine implements Engine {
   readonly #engine: Engine;
@@ -60,12 +63,17 @@ export class ExpandingEngine implements Engine {
   }
 
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {
+    if (isReservation(task)) {
+      await untilAborted(signal);
+      throw signal.reason;
+    }
     const exit = await this.#engine.wait(task, signal);
     await this.#engine.withdraw(task.id);
     return exit;
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
+    if (isReservation(task)) return;
     await this.#engine.shutDown(task, signal);
     await this.#engine.withdraw(task.id);
   }
@@ -75,6 +83,7 @@ export class ExpandingEngine implements Engine {
   }
 
   inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
+    if (isReservation(task)) return Promise.resolve(undefined);
     return this.#engine.inspect(task, signal);
   }
 
@@ -120,6 +129,7 @@ export class ExpandingEngine implements Engine {
   ): Promise<void> {
     try {
       await this.#networks?.ready(networkIdsOf(task), signal);
+      if (isReservation(task)) return;
       this.#node ??= await this.#describe(signal);
       // All templates of the task share one budget, because expansion blocks the event loop.
       const budget = new TemplateBudget();

@@ -15,15 +15,17 @@ import type {
 } from "../engine-networks.ts";
 import {
   NAMESERVERS_LABEL,
+  NETWORK_LABEL,
   endpointsOf,
   overlaysOf,
   type Endpoints,
   type JoinedNetwork,
 } from "./joined-networks.ts";
 import type { JsonView } from "../json-view.ts";
+import { DockerEndpoints } from "../standalone/docker-endpoints.ts";
+import { LocalNames } from "../standalone/local-names.ts";
 
-/** Label on a bridge network that holds the id of its swarm network. */
-export const NETWORK_LABEL = "io.skein.network";
+export { NETWORK_LABEL };
 
 const BRIDGE_NAME = "com.docker.network.bridge.name";
 const BRIDGE_MTU = "com.docker.network.driver.mtu";
@@ -43,12 +45,16 @@ const MAX_CONCURRENT_INSPECTS = 8;
  * gateway.
  */
 export class DockerNetworks implements EngineNetworks {
+  readonly endpoints: DockerEndpoints;
+  readonly localNames: LocalNames;
   readonly #http: DockerHttp;
   readonly #owner: string;
 
   constructor(http: DockerHttp, owner: string) {
     this.#http = http;
     this.#owner = owner;
+    this.endpoints = new DockerEndpoints(http, this);
+    this.localNames = new LocalNames(http);
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineNetwork[]> {
@@ -156,9 +162,18 @@ export class DockerNetworks implements EngineNetworks {
   }
 
   async follow(onChange: (containerId: string) => void, signal: AbortSignal): Promise<void> {
-    const filters = JSON.stringify({ type: ["network"], event: ["connect", "disconnect"] });
+    const filters = JSON.stringify({
+      type: ["network", "container"],
+      event: ["connect", "disconnect", "rename"],
+    });
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);
+    this.localNames.invalidate();
     for await (const event of events) {
+      if (event.at("Action").text() === "rename") {
+        this.localNames.invalidate();
+        continue;
+      }
+      this.localNames.invalidate(event.at("Actor", "ID").text());
       const containerId = event.at("Actor", "Attributes", "container").text();
       if (containerId !== "") onChange(containerId);
     }
@@ -192,13 +207,15 @@ export class DockerNetworks implements EngineNetworks {
     const overlays = overlaysOf(task);
     if (overlays.length === 0) return [];
     const ownNetworks = await this.#listOwn(signal);
-    return overlays.flatMap(({ network, addresses }) => {
+    return overlays.flatMap(({ network, addresses, driverAttachmentOpts: options }) => {
       const networkId = network?.id ?? "";
       const json = ownNetworks.find(
         (each) => each.at("Labels", NETWORK_LABEL).text() === networkId,
       );
       const gateways = json ? gatewaysOf(json) : [];
-      return json ? [{ networkId, engineId: json.at("Id").text(), gateways, addresses }] : [];
+      return json
+        ? [{ networkId, engineId: json.at("Id").text(), gateways, addresses, options }]
+        : [];
     });
   }
 
@@ -277,5 +294,40 @@ function attachedOf(
   if (pid === 0 || places.length === 0) return undefined;
   const labelValues = json.at("Config", "Labels", NAMESERVERS_LABEL).text().split(",");
   const nameservers = labelValues.filter((each) => each !== "");
-  return { containerId: json.at("Id").text(), pid, places, nameservers };
+  const container = { containerId: json.at("Id").text(), pid, places, nameservers };
+  if (json.at("Config", "Labels", OWNER_LABEL).exists) return container;
+  return { ...container, ...standaloneDns(json, new Set(ids.values())) };
+}
+
+function standaloneDns(
+  json: JsonView,
+  overlayIds: ReadonlySet<string>,
+): Pick<AttachedContainer, "nameservers" | "localNetworks" | "links" | "resolver"> {
+  // The default bridge has no DNS names.
+  const endpoints = json
+    .at("NetworkSettings", "Networks")
+    .entries()
+    .flatMap(([name, each]) => (name === "bridge" ? [] : each));
+  const links = endpoints
+    .flatMap((each) => each.at("Links").items())
+    .map((link) => {
+      const [name = "", alias = name] = link.text().toLowerCase().split(":");
+      return { name, alias };
+    });
+  const gateways = endpoints
+    .filter((each) => overlayIds.has(each.at("NetworkID").text()))
+    .map((each) => each.at("Gateway").text());
+  return {
+    // Forwarding to this node's own server would loop.
+    nameservers: json
+      .at("HostConfig", "Dns")
+      .items()
+      .map((each) => each.text())
+      .filter((each) => !gateways.includes(each)),
+    localNetworks: endpoints
+      .map((each) => each.at("NetworkID").text())
+      .filter((id) => !overlayIds.has(id)),
+    links,
+    resolver: gateways.find((each) => each !== ""),
+  };
 }

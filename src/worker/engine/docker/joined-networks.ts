@@ -8,6 +8,9 @@ import { omitUndefined } from "./omit-empty.ts";
  */
 export const NAMESERVERS_LABEL = "io.skein.nameservers";
 
+/** Label on a bridge network that holds the id of its swarm network. */
+export const NETWORK_LABEL = "io.skein.network";
+
 /** A container's attachment to an overlay. */
 export interface JoinedNetwork {
   readonly networkId: string;
@@ -17,6 +20,8 @@ export interface JoinedNetwork {
   readonly gateways: readonly string[];
   /** The task's addresses on the network. */
   readonly addresses: readonly string[];
+  /** Endpoint options, such as the interface name and sysctls. */
+  readonly options?: Readonly<Record<string, string>>;
 }
 
 /** Resolvers ignore further nameservers. Source: resolv.conf(5). */
@@ -89,13 +94,15 @@ export function networkingConfig(
  */
 export function endpointConfig({
   addresses,
-}: Pick<JoinedNetwork, "addresses">): Readonly<Record<string, unknown>> {
+  options = {},
+}: Pick<JoinedNetwork, "addresses" | "options">): Readonly<Record<string, unknown>> {
   const bare = addresses.map(bareAddress);
   return omitUndefined({
     IPAMConfig: omitUndefined({
       IPv4Address: bare.find((address) => !isIpv6(address)),
       IPv6Address: bare.find(isIpv6),
     }),
+    DriverOpts: Object.keys(options).length > 0 ? options : undefined,
     MacAddress: hardwareAddress(addresses),
   });
 }

@@ -5,7 +5,7 @@ import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
-import { answerFrom } from "../../overlay/dns/dns-answers.ts";
+import { addressRecords, answerFrom } from "../../overlay/dns/dns-answers.ts";
 import {
   ResponseCode,
   answerLimit,
@@ -36,6 +36,13 @@ export interface NameServerDeps {
     addresses: readonly string[] | undefined,
     signal: AbortSignal,
   ) => Promise<void>;
+  /** Second attempt for a name that has no address on the client's overlays. */
+  readonly fallback?: (
+    networkId: string,
+    address: string,
+    name: string,
+    signal: AbortSignal,
+  ) => Promise<readonly string[] | undefined>;
   readonly forwarder: DnsForwarder;
   readonly clock: Clock;
   readonly log: Log;
@@ -206,7 +213,12 @@ export class NameServer {
         addressesIn(this.#recordsFor(query, dnsClient)),
         this.#lifetime.signal,
       );
-      const records = this.#recordsFor(query, dnsClient);
+      let records = this.#recordsFor(query, dnsClient);
+      const addresses =
+        records?.length || query.recordClass !== 1
+          ? undefined
+          : await this.#deps.fallback?.(networkId, from, query.name, this.#lifetime.signal);
+      if (addresses) records = addressRecords(addresses, query, this.#rotation);
       if (records) return writeAnswer(query, ResponseCode.OK, records, limit);
       return await this.#forward(clientKey(networkId, from), message, dnsClient, transport);
     } catch (error) {

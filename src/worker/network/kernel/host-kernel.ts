@@ -18,9 +18,10 @@ import type {
   WireGuard,
 } from "./kernel.ts";
 import { readNameservers } from "../dns/nameservers.ts";
-import { replaceMac } from "./namespaces.ts";
+import { redirectResolver, replaceMac } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
+import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
 
 /**
  * With systemd-resolved, the first file lists only 127.0.0.53 and the second lists the real
@@ -125,6 +126,14 @@ export class HostKernel implements Kernel {
     return replaceMac(this.#run, namespace, { from, to }, signal);
   }
 
+  redirectResolver(
+    namespace: NetworkNamespace,
+    gateway: string | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return redirectResolver(this.#run, namespace, gateway, signal);
+  }
+
   async removeLink(name: string, signal: AbortSignal): Promise<void> {
     const { code, stderr } = await this.#run(["ip", "link", "del", name], "", signal);
     if (code === 0 || /Cannot find device|does not exist/.test(stderr)) return;
@@ -224,6 +233,14 @@ export class HostKernel implements Kernel {
 
   admitMesh(bridge: string, signal: AbortSignal): Promise<void> {
     return this.#rules.admitMesh(bridge, signal);
+  }
+
+  admitOverlays(
+    networks: readonly FirewalledNetwork[],
+    owner: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return this.#rules.admitOverlays(networks, owner, signal);
   }
 
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void> {

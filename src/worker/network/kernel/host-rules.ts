@@ -3,6 +3,7 @@ import { isIpv6 } from "../../overlay/addresses.ts";
 import type { NetworkNamespace } from "./kernel.ts";
 import { nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
+import { firewallCommands, type FirewalledNetwork } from "../../overlay/firewall-rules.ts";
 
 const PROBE_TABLE = "inet skein_probe";
 /** Docker evaluates this chain before its own rules. */
@@ -108,6 +109,21 @@ export class HostRules {
       if (check.code === 0) continue;
       // Ignore failure: if the chain does not exist, Docker does not filter.
       await this.#run([program, "-w", "-I", ...rule], "", signal);
+    }
+  }
+
+  async admitOverlays(
+    networks: readonly FirewalledNetwork[],
+    owner: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    for (const program of ["iptables", "ip6tables"]) {
+      // The program is optional.
+      const { stdout } = await this.#run([program, "-w", "-S"], "", signal).catch(() => ({
+        stdout: "",
+      }));
+      for (const command of firewallCommands(stdout, networks, owner))
+        await outputOf(this.#run, [program, "-w", ...command.split(" ")], "", signal);
     }
   }
 

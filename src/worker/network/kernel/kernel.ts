@@ -1,5 +1,6 @@
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
+import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
 
 /** The host's namespace, or that of the container whose init process has `pid`. */
 export type NetworkNamespace = "host" | { readonly pid: number };
@@ -154,4 +155,16 @@ export interface Kernel {
   /** Lets mesh traffic to the bridge pass the engine's firewall rules. */
   admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;
+  /** Sends a container's queries for 127.0.0.11 to `gateway`. Undefined ends the redirect. */
+  redirectResolver?(
+    namespace: NetworkNamespace,
+    gateway: string | undefined,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Exempts exactly these networks from DROP policies of the host's firewall. */
+  admitOverlays?(
+    networks: readonly FirewalledNetwork[],
+    owner: string,
+    signal: AbortSignal,
+  ): Promise<void>;
 }

@@ -3,12 +3,17 @@ import { OperationalError } from "../../../base/errors.ts";
 import { JsonView } from "../../engine/json-view.ts";
 import type { NetworkNamespace } from "./kernel.ts";
 import { outputOf, type Run } from "./programs.ts";
+import { resolverScript } from "../../overlay/container-rules.ts";
 
 /** Arguments: device and address. The settings make the kernel update the neighbours' caches. */
 const SET_MAC = `
 { echo 1 > "/proc/sys/net/ipv4/conf/$1/arp_notify"; } 2> /dev/null
 { echo 1 > "/proc/sys/net/ipv6/conf/$1/ndisc_notify"; } 2> /dev/null
 exec ip link set dev "$1" address "$2"`;
+
+/** Leaves the engine's resolver in place if /proc is read-only. */
+const REDIRECT = `setting=/proc/sys/net/ipv4/conf/all/route_localnet
+[ ! -w $setting ] || { nft -f - && echo 1 > $setting; }`;
 
 /** Rejects a pid in the host's own namespace, because the container's pid may have been reused. */
 export async function nsenterPrefix(namespace: NetworkNamespace): Promise<readonly string[]> {
@@ -36,4 +41,14 @@ export async function replaceMac(
   if (link === undefined) return;
   const device = link.at("ifname").text();
   await outputOf(run, [...prefix, "sh", "-c", SET_MAC, "sh", device, to], "", signal);
+}
+
+export async function redirectResolver(
+  run: Run,
+  namespace: NetworkNamespace,
+  gateway: string | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const script = `${resolverScript(gateway).join("\n")}\n`;
+  await outputOf(run, [...(await nsenterPrefix(namespace)), "sh", "-c", REDIRECT], script, signal);
 }

@@ -56,6 +56,15 @@ export class ContainerFinder {
     this.#condition.changed();
   }
 
+  /** True from `refresh` until its result is drained. */
+  isRefreshing(id: string): boolean {
+    return (
+      this.#queue.has(id) ||
+      this.#inFlight.has(id) ||
+      this.#results.some((each) => "id" in each && each.id === id)
+    );
+  }
+
   drainInto(rules: RulesSync): void {
     for (const result of this.#results.splice(0)) {
       if ("all" in result) {

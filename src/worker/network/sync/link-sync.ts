@@ -69,6 +69,7 @@ export class LinkSync {
       );
       for (const plan of due)
         await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
+      if (this.#up.size + host.held.length > 0) await this.#admit([...this.#up.values()], signal);
     }
     const renewed = new Set(due.map(({ id }) => id));
     const rest = [...this.#up.values()].filter(({ id }) => !renewed.has(id));
@@ -102,6 +103,7 @@ export class LinkSync {
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
       await dropNetwork(this.#deps, networkId, tunnel, bridge, signal);
     }
+    await this.#admit([], signal);
     const emptyPlan = new OverlayPlan(this.#deps.nodeId);
     await this.#deps.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
     await this.#syncWireGuard(emptyPlan, signal);
@@ -143,6 +145,17 @@ export class LinkSync {
       }
       this.#up.delete(plan.id);
       this.#failed.set(plan.id, reason);
+    }
+  }
+
+  async #admit(networks: readonly NetworkPlan[], signal: AbortSignal): Promise<void> {
+    try {
+      await this.#deps.kernel.admitOverlays?.(networks, `skein_${this.#deps.nodeId}`, signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      this.#log.warn("cannot update the firewall, which may drop overlay traffic", {
+        reason: messageOf(error),
+      });
     }
   }
 

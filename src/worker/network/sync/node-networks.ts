@@ -4,7 +4,7 @@ import type { NetworkFinding, OverlayChange } from "../../../model/generated/typ
 import type { Log } from "../../../system/log.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import type { StandaloneContainers, AttachedContainer } from "../../engine/engine-networks.ts";
+import type { StandaloneContainers } from "../../engine/engine-networks.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { proxiedPorts } from "../../overlay/balancers.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
@@ -23,6 +23,7 @@ import { SubnetGuard } from "./subnet-guard.ts";
 import { Condition } from "../../../system/async/condition.ts";
 import { WireGuardSync, type Encryption } from "./wireguard-sync.ts";
 import { LinkSync } from "./link-sync.ts";
+import { ContainerWaits } from "./container-waits.ts";
 
 /** The latest network version applied on this node. */
 export interface AppliedState {
@@ -38,8 +39,6 @@ const RESYNC_INTERVAL_MS = 15_000;
 const RETRY_MS = 1_000;
 /** `accept` applies backpressure once this many changes are queued. */
 const MAX_QUEUED = 256;
-/** Longest time that a DNS response or a container start waits for rules to be applied. */
-const MAX_WAIT_MS = 1_500;
 
 /**
  * Reconciles the kernel and the engine with the overlay state from the managers, and reports the
@@ -65,6 +64,9 @@ export class NodeNetworks {
   /** Planned changes that are not applied yet. A failed pass leaves them for the next pass. */
   #pending = new PendingChanges();
   readonly #finder: ContainerFinder;
+  readonly #waits: ContainerWaits;
+  /** Networks that are up and have their DNS server. */
+  #served = new Set<string>();
   #hasPlan = false;
   #isUnsupported = false;
   #resyncAtMs = 0;
@@ -102,6 +104,8 @@ export class NodeNetworks {
     const { clock } = deps;
     const onFound = (): void => this.#wake.set();
     this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound });
+    const [condition, finder, rules] = [this.#condition, this.#finder, this.#rules];
+    this.#waits = new ContainerWaits({ ...deps, condition, finder, rules, names: this.names });
   }
 
   get names(): OverlayNames {
@@ -176,7 +180,7 @@ export class NodeNetworks {
   async ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
     while (
       !this.#isUnsupported &&
-      !networkIds.every((id) => this.#links.up.has(id)) &&
+      !networkIds.every((id) => this.#links.up.has(id) && this.#served.has(id)) &&
       !signal.aborted
     ) {
       this.#guard.refuseBlocked(networkIds);
@@ -185,36 +189,45 @@ export class NodeNetworks {
     signal.throwIfAborted();
   }
 
-  /** Waits up to `MAX_WAIT_MS` until a newly started container has its rules. */
-  async started(containerId: string, signal: AbortSignal): Promise<void> {
-    this.#finder.refresh(containerId);
-    await this.#waitBriefly(() => this.#rules.isApplied(containerId), signal);
+  async serving(networkId: string, taskId: string, signal: AbortSignal): Promise<void> {
+    await this.ready([networkId], signal);
+    await this.#condition.until(
+      () => this.names.isServing(taskId) && this.#served.has(networkId),
+      signal,
+    );
   }
 
-  /** Finds the container with this address, waiting up to `MAX_WAIT_MS` for its rules. */
-  async identifyClient(
+  members(networkId: string): ReturnType<OverlayPlan["members"]> {
+    return this.#plan.members(networkId);
+  }
+
+  /** Waits briefly until a newly started container has its rules. */
+  started(containerId: string, signal: AbortSignal): Promise<void> {
+    return this.#waits.started(containerId, signal);
+  }
+
+  /** Finds the container with this address, waiting briefly for its rules. */
+  identifyClient(networkId: string, address: string, signal: AbortSignal): Promise<DnsClient> {
+    return this.#waits.identifyClient(networkId, address, signal);
+  }
+
+  /** See `NameServerDeps.fallback`. */
+  async resolveFor(
     networkId: string,
     address: string,
+    name: string,
     signal: AbortSignal,
-  ): Promise<DnsClient> {
-    const find = (): AttachedContainer | undefined => this.#rules.containerAt(networkId, address);
-    if (find() === undefined) this.#finder.refreshAll();
-    await this.#waitBriefly(() => find() !== undefined, signal);
-    const container = find();
-    return {
-      networkIds:
-        container?.places.map((endpoint) => endpoint.networkId) ??
-        this.names.networksOf(networkId, address),
-      nameservers: container?.nameservers ?? [],
-    };
+  ): Promise<readonly string[] | undefined> {
+    const container = this.#rules.containerAt(networkId, address);
+    return container && this.#waits.resolveFor(container, name, signal);
   }
 
-  /** Waits up to `MAX_WAIT_MS` for `PendingNames.canAnswer`. */
+  /** Waits briefly for `PendingNames.canAnswer`. */
   async waitUntilAnswerable(
     addresses: readonly string[] | undefined,
     signal: AbortSignal,
   ): Promise<void> {
-    await this.#waitBriefly(() => this.#pendingNames.canAnswer(addresses), signal);
+    await this.#waits.briefly(() => this.#pendingNames.canAnswer(addresses), signal);
   }
 
   /**
@@ -232,19 +245,19 @@ export class NodeNetworks {
 
   /** Removes all networks, interfaces and rules after this node has left the swarm. */
   async clear(signal: AbortSignal): Promise<void> {
+    const { engine } = this.#deps;
+    for (const { containerId, pid, resolver } of await engine.containers(signal)) {
+      if (resolver === undefined) continue;
+      await this.#rules.endRedirect(pid, signal);
+      await engine.endpoints
+        ?.restoreResolver(containerId, signal)
+        .catch((error: unknown) =>
+          this.#log.warn("cannot restore nameservers", { containerId, reason: messageOf(error) }),
+        );
+    }
     await this.#links.clear(signal);
     this.#mesh.invalidate();
     await this.#mesh.apply(new OverlayPlan(this.#deps.nodeId), [], signal);
-  }
-
-  async #waitBriefly(done: () => boolean, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#deps;
-    const untilMs = clock.monotonicMs() + MAX_WAIT_MS;
-    while (!done() && !signal.aborted) {
-      const leftMs = untilMs - clock.monotonicMs();
-      if (leftMs <= 0) return;
-      await this.#condition.wait(signal, { clock, ms: leftMs });
-    }
   }
 
   async #syncLoop(signal: AbortSignal): Promise<void> {
@@ -290,6 +303,7 @@ export class NodeNetworks {
     this.#pending = new PendingChanges();
     await this.#deps.onMeshPorts?.(this.#portsWithoutIpv6());
     const unserved = await this.#deps.onNetworks([...this.#links.up.values()]);
+    this.#served = new Set(this.#links.up.keys());
     this.#pendingNames.allApplied();
     // Acknowledge only once all containers are known: rules from before a restart may still route
     // to stopping tasks.
@@ -348,6 +362,7 @@ export class NodeNetworks {
       this.#hasPlan = true;
       const planned = this.#plan.apply(change);
       this.#pendingNames.onPlanned(planned);
+      for (const { key } of planned.networks) this.#served.delete(key);
       pending.add(planned);
     }
     this.#pendingNames.allPlanned();

@@ -13,7 +13,7 @@ import type { Kernel } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
 
 interface ContainerRules {
-  readonly container: AttachedContainer;
+  container: AttachedContainer;
   /** True if the container's rules match the latest plan. */
   isApplied: boolean;
   /** Expected hash of the table. Undefined after an update, until it is recorded again. */
@@ -31,6 +31,8 @@ export class RulesSync {
   readonly #repairs: Repairs;
   readonly #byContainer = new Map<string, ContainerRules>();
   readonly #byAddress = new Map<string, ContainerRules>();
+  /** Pids of standalone containers that have left their last overlay, or exited. */
+  readonly #detached: number[] = [];
   #round = 0;
 
   constructor(kernel: Kernel, repairs: Repairs) {
@@ -45,9 +47,13 @@ export class RulesSync {
   /** Adds or updates a container. Undefined removes it. */
   put(containerId: string, container: AttachedContainer | undefined): void {
     const known = this.#byContainer.get(containerId);
-    if (known && container && sameContainer(known.container, container)) return;
+    if (known && container && sameContainer(known.container, container)) {
+      known.container = container;
+      return;
+    }
     if (known) this.#remove(known);
     if (container) this.#add({ container, isApplied: false });
+    else if (known?.container.resolver !== undefined) this.#detached.push(known.container.pid);
   }
 
   replace(containers: readonly AttachedContainer[]): void {
@@ -60,6 +66,11 @@ export class RulesSync {
   containerAt(networkId: string, address: string): AttachedContainer | undefined {
     const rules = this.#byAddress.get(`${networkId} ${address}`);
     return rules?.isApplied === true ? rules.container : undefined;
+  }
+
+  /** False also for a container that has exited or is on no overlay. */
+  awaitsRules(containerId: string): boolean {
+    return this.#byContainer.get(containerId)?.isApplied === false;
   }
 
   isApplied(containerId: string): boolean {
@@ -85,6 +96,7 @@ export class RulesSync {
     changes: PlanChange["balancers"],
     signal: AbortSignal,
   ): Promise<void> {
+    for (const pid of this.#detached.splice(0)) await this.endRedirect(pid, signal);
     const due = [...this.#byContainer.values()].flatMap((rules) => {
       const attached = new Set(networksOf(rules.container));
       const relevantChanges = changes.filter(({ before, after }) =>
@@ -122,6 +134,13 @@ export class RulesSync {
     }
     this.#round++;
     return true;
+  }
+
+  /** Gives a container the engine's resolver back, unless the container has exited. */
+  async endRedirect(pid: number, signal: AbortSignal): Promise<void> {
+    await this.#kernel
+      .redirectResolver?.({ pid }, undefined, signal)
+      .catch(() => signal.throwIfAborted());
   }
 
   /** Hashes the recently updated tables while `shouldContinue` returns true. */
@@ -180,6 +199,9 @@ export class RulesSync {
         await this.#kernel.runRules(namespace, balancersScript(before, after), signal);
       } else {
         await this.#restoreMacs(rules.container, signal);
+        const { resolver } = rules.container;
+        if (resolver !== undefined)
+          await this.#kernel.redirectResolver?.(namespace, resolver, signal);
         const balancers = plan.balancers(networksOf(rules.container));
         await this.#kernel.runRules(namespace, containerScript(balancers), signal);
       }

@@ -18,7 +18,16 @@ export function answerFrom(
   if (type === RecordType.SRV) return services(names, networkIds, name, rotation);
   const resolution = names.find(networkIds, name);
   if (resolution === undefined) return undefined;
-  const addresses = resolution.addresses.filter((address) => {
+  return addressRecords(resolution.addresses, { name, type }, rotation);
+}
+
+/** Returns a record for each address of the requested family. */
+export function addressRecords(
+  all: readonly string[],
+  { name, type }: Pick<Query, "name" | "type">,
+  rotation: number,
+): readonly DnsRecord[] {
+  const addresses = all.filter((address) => {
     if (type === RecordType.ANY) return true;
     return isIpv6(address) ? type === RecordType.AAAA : type === RecordType.A;
   });

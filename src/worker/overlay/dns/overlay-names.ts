@@ -47,7 +47,8 @@ export class OverlayNames {
     for (const each of endpoints) {
       this.#reindex(this.#names, each, endpointNames, `e ${each.key}`);
       this.#reindex(this.#addresses, each, endpointAddresses, `e ${each.key}`);
-      this.#reindex(this.#tasks, each, ({ taskId }) => [taskId], each.key);
+      if (each.before) this.#tasks.delete(each.before.taskId, each.key);
+      if (each.after) this.#tasks.add(each.after.taskId, each.key);
       this.#reindex(this.#members, each, (endpoint) => [serviceKey(endpoint)], each.key);
     }
   }
@@ -68,6 +69,10 @@ export class OverlayNames {
       }
     }
     return [...networks].toSorted();
+  }
+
+  isServing(taskId: string): boolean {
+    return [...this.#tasks.get(taskId)].some((key) => this.#tables?.endpoints.get(key)?.serving);
   }
 
   /** Resolves a name on the first network that has it. Returns undefined for an unknown name. */

@@ -251,3 +251,32 @@ test("NodeNetworks: a slow container inspect does not delay the removal of a dea
   t.deepEqual(actual, expected, "and the container gets its rules in the end");
   await machine.stop();
 });
+
+test("NodeNetworks: a container on no overlay does not wait for rules", async (t) => {
+  const machine = new Machine();
+  await machine.send({ complete: true, networks: [network(1)] });
+  await machine.sim.advance(500);
+  let isDone = false;
+
+  void machine.networks.started("plain", new AbortController().signal).then(() => (isDone = true));
+  await machine.sim.advance(500);
+
+  t.true(isDone);
+  await machine.stop();
+});
+
+test("NodeNetworks: a task that the engine has not reported yet still resolves names on its networks", async (t) => {
+  const machine = new Machine();
+  const task = { ...endpoint(1, 1), nodeId: LOCAL_NODE };
+  await machine.send({ complete: true, networks: [network(1)], endpoints: [task] });
+  const [address = ""] = task.addresses.join().split("/");
+
+  const client = machine.networks.identifyClient(
+    task.networkId,
+    address,
+    new AbortController().signal,
+  );
+
+  t.deepEqual((await machine.sim.finish(client)).networkIds, [task.networkId]);
+  await machine.stop();
+});

@@ -1,0 +1,144 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { unescape } from "node:querystring";
+import { stringifyJson } from "../../base/json.ts";
+import { ApiError } from "../api-error.ts";
+import { forwardRequest, forwardResponse } from "../engine/pass-through.ts";
+import { CONTAINERS } from "../http/body-limits.ts";
+import { readBody } from "../http/request-body.ts";
+import { writeVersionHeaders } from "../http/write-response.ts";
+import type { ContainerAttachments } from "../node-control.ts";
+import { findNetwork, type NetworkMatch } from "./find-network.ts";
+import { LocalNetworks } from "./local-networks.ts";
+import {
+  membersOf,
+  referencedNetworks,
+  textOf,
+  withNetworkNames,
+  type Json,
+} from "./networked-container.ts";
+import {
+  NetworkedContainers,
+  jsonIn,
+  type NetworkedContainersDeps,
+} from "./networked-containers.ts";
+
+const START = /^POST \/containers\/(.+)\/(?:re)?start$/;
+const STOP = /^POST \/containers\/(.+)\/(?:stop|kill)$/;
+const REMOVE = /^DELETE \/containers\/([^/]+)$/;
+const CONNECT = /^POST \/networks\/([^/]+)\/(connect|disconnect)$/;
+const SWARM_ID = /^[0-9a-z]{12,25}$/;
+const VERSION = /^\/v[0-9.]+(?=\/)/;
+
+/** Intercepts the engine requests that put a standalone container on an overlay or take it off. */
+export class AttachingProxy {
+  readonly #deps: NetworkedContainersDeps;
+  readonly #local: LocalNetworks;
+  readonly #labelled: NetworkedContainers;
+
+  constructor(deps: NetworkedContainersDeps) {
+    this.#deps = deps;
+    this.#local = new LocalNetworks(deps.engine, deps.node);
+    this.#labelled = new NetworkedContainers(deps);
+  }
+
+  /** Returns false for other requests, without reading the body. */
+  async pass(
+    path: string,
+    incoming: IncomingMessage,
+    response: ServerResponse,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { engine, node } = this.#deps;
+    if (!node?.attachments) return this.#labelled.pass(path, incoming, response, signal);
+    const attachments = node.attachments();
+    if (attachments === undefined) return false;
+    const line = `${incoming.method ?? ""} ${path.replace(VERSION, "")}`;
+    const [, started] = START.exec(line) ?? [];
+    const [, stopped] = STOP.exec(line) ?? REMOVE.exec(line) ?? [];
+    const [, network, action = ""] = CONNECT.exec(line) ?? [];
+    const forward = (): Promise<IncomingMessage> => forwardRequest(engine, incoming, signal);
+    let upstream: IncomingMessage | undefined;
+    if (line === "POST /containers/create") {
+      const body = await this.#createBody(attachments, incoming, signal);
+      upstream = await forwardRequest(engine, incoming, signal, { body });
+    } else if (started !== undefined) {
+      upstream = await attachments.start(unescape(started), forward);
+      if (upstream.statusCode === 204)
+        await this.#labelled.waitUntilAttached(`/containers/${started}`, signal);
+    } else if (stopped !== undefined) upstream = await attachments.stop(unescape(stopped), forward);
+    else if (network !== undefined)
+      upstream = await this.#connect(attachments, unescape(network), action, incoming, signal);
+    else return false;
+    if (upstream) await forwardResponse(upstream, response, signal);
+    else {
+      writeVersionHeaders(response);
+      response.end();
+    }
+    return true;
+  }
+
+  /** Replaces the ids of swarm networks, because the engine knows those networks only by name. */
+  async #createBody(
+    attachments: ContainerAttachments,
+    incoming: IncomingMessage,
+    signal: AbortSignal,
+  ): Promise<Buffer> {
+    const bytes = await readBody(incoming, CONTAINERS.bytes);
+    const body = jsonIn(bytes);
+    const names = new Map<string, string>();
+    for (const reference of referencedNetworks(body)) {
+      const found = await this.#find(reference, signal);
+      const mayBeId = !found && SWARM_ID.test(reference);
+      const name = mayBeId ? await attachments.networkName(reference) : found?.swarm && found.name;
+      if (name !== undefined && name !== reference) names.set(reference, name);
+    }
+    return names.size === 0 ? bytes : Buffer.from(stringifyJson(withNetworkNames(body, names)));
+  }
+
+  /** Connects or disconnects. Returns the engine's response if the request concerns no overlay. */
+  async #connect(
+    attachments: ContainerAttachments,
+    reference: string,
+    action: string,
+    incoming: IncomingMessage,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage | undefined> {
+    const body = await readBody(incoming, CONTAINERS.bytes);
+    const json = jsonIn(body);
+    const container = textOf(fieldOf(json, "container"));
+    const found = await this.#find(reference, signal);
+    const name = found?.name ?? reference;
+    const driver = found?.swarm?.spec?.driverConfig?.name ?? "overlay";
+    if (container !== "" && !found?.local && driver === "overlay") {
+      if (action === "connect") {
+        await attachments.connect(container, name, membersOf(fieldOf(json, "endpointconfig")));
+        return undefined;
+      }
+      if (await attachments.disconnect(container, [name, reference, found?.id ?? name]))
+        return undefined;
+    }
+    const [version = ""] = VERSION.exec(incoming.url ?? "") ?? [];
+    const url = `${version}/networks/${encodeURIComponent(found?.swarm ? name : reference)}/${action}`;
+    return forwardRequest(this.#deps.engine, incoming, signal, { url, body });
+  }
+
+  /** Returns undefined for an unknown network, which on a worker may still exist in the swarm. */
+  async #find(reference: string, signal: AbortSignal): Promise<NetworkMatch | undefined> {
+    // Local networks must not wait for a leader.
+    const local = (await this.#local.list("/networks", signal)).find(
+      ({ id, name, carries }) => carries === undefined && [id, name].includes(reference),
+    );
+    if (local) return { id: local.id, name: local.name, local };
+    try {
+      return await findNetwork(this.#deps.control, this.#local, reference, signal);
+    } catch (error) {
+      if (error instanceof ApiError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+}
+
+/** The engine ignores the case of field names, and some clients rely on that. */
+function fieldOf(json: Json, lowerCaseName: string): unknown {
+  return Object.entries(json).find(([key]) => key.toLowerCase() === lowerCaseName)?.[1];
+}

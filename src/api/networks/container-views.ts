@@ -1,0 +1,59 @@
+import { parseJson, stringifyJson } from "../../base/json.ts";
+import { RESERVED_OPTION, withoutReservation } from "../../model/labels/reservation.ts";
+import { parseFilters, valuesOf } from "../http/filters.ts";
+import { membersOf, type Json } from "./networked-container.ts";
+
+const TASK_ID_LABEL = "com.docker.swarm.task.id";
+const LIST = /^((?:\/v[0-9.]+)?\/containers\/json\?)(.*is-task.*)$/;
+
+interface TaskFilter {
+  readonly isTask: boolean;
+  readonly limit: number;
+  /** The request without this filter and without the limit, which applies after it. */
+  readonly url: string;
+}
+
+/**
+ * Extracts `is-task` from a container list request: the engine knows only the tasks of its own swarm
+ * mode. Invalid values are left for the engine to reject.
+ */
+export function taskFilterOf(url: string): TaskFilter | undefined {
+  const [, path, search] = LIST.exec(url) ?? [];
+  if (path === undefined) return undefined;
+  const query = new URLSearchParams(search);
+  const filters = new Map(parseFilters(query.get("filters") ?? ""));
+  const values = valuesOf(filters, "is-task");
+  const isTask = values.includes("true") || values.includes("1");
+  if (isTask === (values.includes("false") || values.includes("0"))) return undefined;
+  filters.delete("is-task");
+  query.set("filters", JSON.stringify(Object.fromEntries(filters)));
+  const limit = Number(query.get("limit"));
+  if (limit > 0) {
+    query.delete("limit");
+    query.set("all", "1");
+  }
+  return { isTask, limit: limit > 0 ? limit : Infinity, url: path + query.toString() };
+}
+
+/** Applies `is-task` to the engine's response, and shows endpoints as the user requested them. */
+export function containersForClient(url: string, text: string): string {
+  const filter = taskFilterOf(url);
+  if (filter === undefined && !text.includes(RESERVED_OPTION)) return text;
+  const value = parseJson(text);
+  if (!Array.isArray(value)) return stringifyJson(asRequested(membersOf(value)));
+  const containers = value
+    .map(membersOf)
+    .filter(({ Labels }) => !filter || filter.isTask === TASK_ID_LABEL in membersOf(Labels));
+  return stringifyJson(containers.slice(0, filter?.limit).map(asRequested));
+}
+
+function asRequested(container: Json): Json {
+  const settings = membersOf(container["NetworkSettings"]);
+  const endpoints = Object.entries(membersOf(settings["Networks"])).map(
+    ([name, each]) => [name, withoutReservation(membersOf(each))] as const,
+  );
+  return {
+    ...container,
+    NetworkSettings: { ...settings, Networks: Object.fromEntries(endpoints) },
+  };
+}

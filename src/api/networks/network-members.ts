@@ -1,0 +1,50 @@
+import type { OverlayEndpoint, OverlayService } from "../../model/generated/types.ts";
+import type { NetworkMembers, NodeStatus } from "../node-control.ts";
+import type { Json } from "./networked-container.ts";
+
+/** Formats `Peers`, and `Services` for `--verbose`. Source: Docker Engine API, Network. */
+export function membersJson(
+  { peers, services, endpoints }: NetworkMembers,
+  self: NodeStatus | undefined,
+  isVerbose: boolean,
+): Json {
+  const nodes = new Map(
+    [...(self ? [self] : []), ...peers].map((each) => [each.nodeId, each.nodeAddress]),
+  );
+  const Peers = [...nodes].map(([id, IP]) => ({ Name: id.slice(0, 12), IP }));
+  if (!isVerbose) return { Peers };
+  const byId = new Map(services.map((each) => [each.serviceId, each]));
+  // As in Docker, standalone containers are listed under the empty name.
+  const groups = new Map<OverlayService | undefined, OverlayEndpoint[]>();
+  for (const endpoint of endpoints.filter(({ serving }) => serving)) {
+    const service = byId.get(endpoint.serviceId);
+    const group = groups.get(service) ?? [];
+    group.push(endpoint);
+    groups.set(service, group);
+  }
+  const entries = [...groups].map(([service, tasks], index): [string, Json] => [
+    service?.name ?? "",
+    {
+      VIP: ipv4Of(service?.virtualAddresses ?? []),
+      Ports: (service?.ports ?? []).map(
+        ({ target, published }) => `Target: ${target}, Publish: ${published}`,
+      ),
+      LocalLBIndex: service ? index + 1 : 0,
+      Tasks: tasks.map(taskJson),
+    },
+  ]);
+  return { Peers, Services: Object.fromEntries(entries) };
+}
+
+function taskJson({ taskName, taskId, addresses, nodeAddress }: OverlayEndpoint): Json {
+  return {
+    Name: taskName,
+    EndpointID: taskId,
+    EndpointIP: ipv4Of(addresses),
+    Info: { "Host IP": nodeAddress },
+  };
+}
+
+function ipv4Of(addresses: readonly string[]): string {
+  return addresses.find((each) => !each.includes(":"))?.split("/")[0] ?? "";
+}

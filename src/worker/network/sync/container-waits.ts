@@ -1,0 +1,90 @@
+import type { Condition } from "../../../system/async/condition.ts";
+import type { Clock } from "../../../system/clock.ts";
+import type { AttachedContainer, EngineNetworks } from "../../engine/engine-networks.ts";
+import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
+import type { DnsClient } from "../dns/name-server.ts";
+import type { ContainerFinder } from "./container-finder.ts";
+import type { RulesSync } from "./rules-sync.ts";
+
+interface Deps {
+  readonly clock: Clock;
+  readonly engine: Pick<EngineNetworks, "localNames">;
+  /** Notified after each sync pass. */
+  readonly condition: Condition;
+  readonly finder: ContainerFinder;
+  readonly rules: RulesSync;
+  readonly names: OverlayNames;
+}
+
+/** Longest time that a DNS response or a container start waits for rules to be applied. */
+const MAX_WAIT_MS = 1_500;
+
+/** Delays the start and the first DNS answers of a container until its networks are usable. */
+export class ContainerWaits {
+  readonly #deps: Deps;
+  #lastStartMs = -Infinity;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  async started(containerId: string, signal: AbortSignal): Promise<void> {
+    const { clock, finder, rules } = this.#deps;
+    this.#lastStartMs = clock.monotonicMs();
+    finder.refresh(containerId);
+    await this.briefly(
+      () => !finder.isRefreshing(containerId) && !rules.awaitsRules(containerId),
+      signal,
+    );
+  }
+
+  async identifyClient(
+    networkId: string,
+    address: string,
+    signal: AbortSignal,
+  ): Promise<DnsClient> {
+    const { finder, rules, names } = this.#deps;
+    const find = (): AttachedContainer | undefined => rules.containerAt(networkId, address);
+    if (find() === undefined) finder.refreshAll();
+    await this.briefly(() => find() !== undefined, signal);
+    const container = find();
+    return {
+      networkIds:
+        container?.places.map((each) => each.networkId) ?? names.networksOf(networkId, address),
+      nameservers: container?.nameservers ?? [],
+    };
+  }
+
+  /** Resolves links, names on local networks, and names of tasks that have only just started. */
+  async resolveFor(
+    { places, links, localNetworks = [] }: AttachedContainer,
+    query: string,
+    signal: AbortSignal,
+  ): Promise<readonly string[] | undefined> {
+    const { names, engine } = this.#deps;
+    const alias = query.toLowerCase();
+    const name = links?.find((each) => each.alias === alias)?.name ?? alias;
+    const find = (): readonly string[] | undefined =>
+      names.find(
+        places.map(({ networkId }) => networkId),
+        name,
+      )?.addresses;
+    // A task may look up its own service before the managers know that it runs.
+    await this.briefly(() => find()?.length !== 0, signal, this.#lastStartMs);
+    return find() ?? engine.localNames?.resolve(localNetworks, name, signal);
+  }
+
+  async briefly(
+    done: () => boolean,
+    signal: AbortSignal,
+    fromMs = this.#deps.clock.monotonicMs(),
+  ): Promise<void> {
+    const { clock, condition } = this.#deps;
+    const untilMs = fromMs + MAX_WAIT_MS;
+    while (!done() && !signal.aborted) {
+      const leftMs = untilMs - clock.monotonicMs();
+      if (leftMs <= 0) return;
+      await condition.wait(signal, { clock, ms: leftMs });
+    }
+  }
+}

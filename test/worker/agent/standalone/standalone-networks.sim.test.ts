@@ -1,0 +1,158 @@
+import assert from "node:assert/strict";
+import test from "ava";
+import { OperationalError } from "../../../../src/base/errors.ts";
+import { attachmentRoutes } from "../../../../src/manager/control-api/attachments.ts";
+import { NodeRole, TaskState, type Task } from "../../../../src/model/generated/types.ts";
+import { configuredAddresses } from "../../../../src/model/labels/reservation.ts";
+import { localChannel } from "../../../../src/node/manager/local-channel.ts";
+import { SerialQueue } from "../../../../src/system/async/serial-queue.ts";
+import type { Channel } from "../../../../src/system/rpc.ts";
+import { StandaloneNetworks } from "../../../../src/worker/agent/standalone/standalone-networks.ts";
+import { bareAddress } from "../../../../src/worker/overlay/addresses.ts";
+import { unallocatedNetwork } from "../../../manager/allocator/scene.ts";
+import { TestCluster } from "../../../manager/support/cluster.ts";
+import { SimEndpoints } from "../../../sim/endpoints.ts";
+import { node } from "../../../support/build.ts";
+import { forSeeds } from "../../../support/seeds.ts";
+
+const NEVER = new AbortController().signal;
+const CONTAINERS = ["c1", "c2", "c3"];
+const NETWORKS = ["back", "front"];
+
+/** A leader and one node, with delayed assignments and lost responses between them. */
+class Scene {
+  readonly cluster: TestCluster;
+  readonly engine = new SimEndpoints(() => this.#delay());
+  readonly standalone: StandaloneNetworks;
+  tasks: readonly Task[] = [];
+
+  constructor(seed: number) {
+    this.cluster = new TestCluster(seed, [node("n1")]);
+    const { clock, log } = this.cluster.process;
+    void this.cluster.store.update((tx) => {
+      for (const [at, name] of NETWORKS.entries())
+        tx.create("network", unallocatedNetwork(name, [`10.0.${at}.0/29`], { attachable: true }));
+    });
+    for (const id of CONTAINERS) this.engine.create(id);
+    this.standalone = new StandaloneNetworks({
+      engine: this.engine,
+      networks: {},
+      tasks: this,
+      clock,
+      log,
+      rpcTimeoutMs: 5_000,
+    });
+    void this.standalone.run(NEVER);
+    void this.standalone.serve(this.#lossyChannel(), NEVER);
+  }
+
+  get stored(): readonly Task[] {
+    return this.cluster.store.view((tx) => tx.tasks.all());
+  }
+
+  onAssigned(listener: (task: Task) => void): () => void {
+    const stream = new SerialQueue();
+    return this.cluster.store.onCommit(() => {
+      void stream.run(async () => {
+        await this.#delay();
+        const before = this.tasks;
+        this.tasks = this.stored.filter(({ status }) => status!.state >= TaskState.ASSIGNED);
+        for (const task of this.tasks) if (!before.includes(task)) listener(task);
+      });
+    });
+  }
+
+  start(id: string): Promise<void> {
+    return this.standalone.start(id, async () => this.engine.update(id, { isRunning: true }));
+  }
+
+  #delay(): Promise<unknown> {
+    return this.cluster.process.clock.sleep(this.cluster.sim.prng.below(30), NEVER);
+  }
+
+  #lossyChannel(): Channel {
+    const {
+      store,
+      sim,
+      process: { clock, entropy },
+    } = this.cluster;
+    const caller = { nodeId: "n1", role: NodeRole.WORKER, organization: "c" };
+    const channel = localChannel(attachmentRoutes({ store, clock, entropy }), caller);
+    return {
+      ...channel,
+      unary: async (...call) => {
+        const response = await channel.unary(...call);
+        await this.#delay();
+        if (sim.prng.below(5) === 0) throw new OperationalError("unavailable", "response lost");
+        return response;
+      },
+    };
+  }
+}
+
+function randomAction(scene: Scene): unknown {
+  const {
+    engine,
+    standalone,
+    cluster: {
+      sim: { prng },
+    },
+  } = scene;
+  const [id, network] = [prng.pick(CONTAINERS), prng.pick(NETWORKS)];
+  return prng.pick<() => unknown>([
+    () => scene.start(id),
+    () => standalone.connect(id, network, {}),
+    () => standalone.connect(id, "back", { IPAMConfig: { IPv4Address: "10.0.0.5" } }),
+    () => standalone.disconnect(id, [network]),
+    () => standalone.stop(id, async () => engine.update(id, { isRunning: false })),
+    () => engine.update(id, { isRunning: prng.below(2) === 0 }),
+    () => engine.update(id, { name: `${id}-${prng.below(9)}` }),
+  ])();
+}
+
+test("StandaloneNetworks: after concurrent requests and exits, exactly the running containers hold addresses", (t) =>
+  forSeeds(t, 25, async (seed) => {
+    const scene = new Scene(seed);
+    const { sim } = scene.cluster;
+    const actions: Promise<PromiseSettledResult<unknown>[]>[] = [];
+    for (let step = 0; step < 40; step++) {
+      actions.push(Promise.allSettled([randomAction(scene)]));
+      await sim.advance(sim.prng.below(400));
+    }
+    await sim.advance(120_000);
+
+    for (const result of (await sim.finish(Promise.all(actions))).flat())
+      if (result.status === "rejected")
+        assert.match(String(result.reason), /already attached|is in use|free address/);
+    const running = [...scene.engine.containers.values()].filter(
+      (each) => each.isRunning && each.endpoints.length > 0,
+    );
+    const used = running.flatMap(({ name, endpoints }) =>
+      endpoints.map(({ settings }) => `${name} ${configuredAddresses(settings).join()}`),
+    );
+    const held = scene.stored.map(
+      ({ annotations, networks }) =>
+        `${annotations!.name} ${networks.flatMap(({ addresses }) => addresses.map(bareAddress)).join()}`,
+    );
+    assert.deepEqual(used.toSorted(), held.toSorted());
+    assert.deepEqual(scene.engine.resolvers, new Set(running.map(({ id }) => id)));
+  }));
+
+test("StandaloneNetworks: on a full network, the start fails and leaves no waiting task", async (t) => {
+  const scene = new Scene(1);
+  const { sim } = scene.cluster;
+  const run = async (id: string): Promise<void> => {
+    scene.engine.create(id);
+    await scene.standalone.connect(id, "back", {});
+    await scene.start(id);
+  };
+  for (const id of ["a", "b", "c", "d"]) await sim.finish(run(id));
+
+  await t.throwsAsync(sim.finish(run("e")), {
+    message: /^Could not attach to network back: .*free address$/,
+  });
+  await sim.advance(10_000);
+
+  t.false(scene.engine.containers.get("e")?.isRunning);
+  t.is(scene.stored.length, 4);
+});
