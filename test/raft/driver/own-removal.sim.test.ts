@@ -8,7 +8,7 @@ import { RaftCluster, type RaftHost } from "../support/raft-cluster.ts";
 
 for (const role of ["leader", "follower"]) {
   test.serial(`removal of the ${role} of two: the other leads after a power loss`, async (t) => {
-    await forSeeds(t, 12, async (seed) => {
+    await forSeeds(t, 18, async (seed) => {
       const sim = new Simulation(seed);
       const cluster = new RaftCluster(sim, { managers: () => ["m1:2377", "m2:2377"] });
       await cluster.form(2);
@@ -18,7 +18,7 @@ for (const role of ["leader", "follower"]) {
       leader.running.removeMember(target.raftId, cluster.signal).catch(() => undefined);
       await sim.runUntil(() => survivor.disk.isWriting, 1000, "the write of the removal");
       // This can leave a removed leader with the longer log.
-      cluster.propose(leader, "late").catch(() => undefined);
+      if (seed % 3 > 0) cluster.propose(leader, "late").catch(() => undefined);
       await sim.runUntil(() => target.running.status().removed, 1000, "the removal");
 
       cluster.kill(survivor);
