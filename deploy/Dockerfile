@@ -1,28 +1,26 @@
 # skeind in a container. The host's engine runs the tasks, so its socket is mounted in:
-#   docker build -f deploy/Dockerfile -t skein .
+#   docker build -f deploy/Dockerfile --build-arg SKEIN_COMMIT=$(git rev-parse --short HEAD) -t skein .
 #   docker run -d --name skeind --network host --restart always \
 #     -v /var/run/docker.sock:/var/run/docker.sock -v skein:/var/lib/skein -v /run/skein:/run/skein \
 #     -v /dev/shm/skein:/dev/shm/skein skein
 # /dev/shm/skein holds the tasks' secrets. The host's engine must see it at the same path.
 # This node cannot create overlay networks. For those, install skeind on the host (docs/install.md).
-FROM node:20-bookworm-slim AS build
+ARG NODE_IMAGE=node:24-trixie-slim
+
+FROM $NODE_IMAGE AS build
 WORKDIR /skein
 COPY package.json package-lock.json .npmrc ./
-RUN npm ci
+RUN npm ci --ignore-scripts
 COPY . .
-RUN npm run -s build && npm prune --omit=dev
+ARG SKEIN_COMMIT
+RUN npm run -s prepare && node build/tools/release/image-files.js
 
-FROM node:20-bookworm-slim
+FROM $NODE_IMAGE
 ENV NODE_ENV=production
 WORKDIR /skein
-COPY --from=build /skein/package.json ./
-COPY --from=build /skein/node_modules node_modules
-COPY --from=build /skein/build/bin build/bin
-COPY --from=build /skein/build/src build/src
-COPY --from=build /skein/build/compat build/compat
+COPY --from=build /skein/dist/image ./
 RUN ln -s /skein/build/bin/skeind.js /usr/local/bin/skeind \
- && ln -s /skein/build/bin/skein.js /usr/local/bin/skein \
- && chmod +x build/bin/*.js
+ && ln -s /skein/build/bin/skein.js /usr/local/bin/skein
 VOLUME /var/lib/skein
 EXPOSE 2377
 HEALTHCHECK --interval=10s --timeout=3s --start-period=5s CMD ["skein", "version"]

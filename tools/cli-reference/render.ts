@@ -10,12 +10,13 @@ const SILENT_TERMINAL = {
   write: () => undefined,
   writeBytes: () => Promise.resolve(),
   isTerminal: false,
-  columns: 100,
 };
 
-/** Renders the help of all commands, in the order of `skein --help`. */
-export async function cliReference(): Promise<string> {
-  const commands: (readonly [path: string, definition: CommandDefinition])[] = [];
+type NamedCommand = readonly [path: string, definition: CommandDefinition];
+
+/** Loads all commands, in the order of `skein --help`. */
+export async function allCommands(): Promise<NamedCommand[]> {
+  const commands: NamedCommand[] = [];
   for (const { name, load } of ENTRIES) {
     const loaded = await load();
     if (!("commands" in loaded)) commands.push([`skein ${name}`, loaded]);
@@ -25,6 +26,15 @@ export async function cliReference(): Promise<string> {
       }
     }
   }
+  return commands;
+}
+
+export function helpText(path: string, definition: CommandDefinition, columns: number): string {
+  return commandHelp(path, definition, { ...SILENT_TERMINAL, columns });
+}
+
+export async function cliReference(): Promise<string> {
+  const commands = await allCommands();
   const list = commands.map(
     ([path, { summary }]) => `- [${path}](#${path.replaceAll(" ", "-")}): ${summary}\n`,
   );
@@ -33,7 +43,7 @@ export async function cliReference(): Promise<string> {
 }
 
 function section(path: string, definition: CommandDefinition): string {
-  const help = commandHelp(path, definition, SILENT_TERMINAL);
+  const help = helpText(path, definition, 100);
   const lines = help.split("\n").map((line) => line.trimEnd());
   return `## ${path}\n\n\`\`\`text\n${lines.join("\n").trim()}\n\`\`\`\n`;
 }

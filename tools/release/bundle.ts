@@ -8,6 +8,7 @@ import {
   namedExports,
   separateYaml,
 } from "./bundle-plugins.ts";
+import { sourceCommit } from "./commit.ts";
 
 /** Same depth as `build/bin`, which `moduleUrls` relies on. */
 const CHUNKS = "build/chunks";
@@ -29,12 +30,11 @@ const COMMON = {
   },
   // grpc-js loads it only for the channelz and ORCA services, which Skein does not serve.
   external: ["@grpc/proto-loader"],
-  metafile: true,
+  define: { BUNDLED_COMMIT: JSON.stringify(sourceCommit()) },
   write: false,
 } satisfies BuildOptions;
 
-/** Bundles `skeind` and `skein`. Returns the paths of all bundled source files. */
-export async function bundlePrograms(): Promise<string[]> {
+export async function bundlePrograms(): Promise<void> {
   const plugins = [externalAddon, lazyBuiltins, moduleUrls];
   const results = await Promise.all([
     // One file, because an upgrade would delete chunks that a running daemon has yet to load.
@@ -57,7 +57,6 @@ export async function bundlePrograms(): Promise<string[]> {
     }),
   ]);
   writeOutput(results.flatMap(({ outputFiles }) => outputFiles));
-  return results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }
 
 function writeOutput(files: readonly OutputFile[]): void {

@@ -4,7 +4,7 @@ import { commonVersion, type LocalEngine } from "../engine/local-engine.ts";
 import type { EngineVersions } from "../engine/engine-transport.ts";
 import { info } from "./info.ts";
 import type { NodeControl } from "../node-control.ts";
-import { SKEIN_VERSION } from "../../base/version.ts";
+import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
 import { json, type ApiResponse, type ApiRoute } from "../http/request.ts";
 
 interface Deps {
@@ -66,7 +66,7 @@ async function version(
   const own = {
     Version: SKEIN_VERSION,
     ...apiVersions,
-    GitCommit: "",
+    GitCommit: SKEIN_COMMIT,
     GoVersion: "",
     Os: "linux",
     Arch: GO_ARCHITECTURES.get(architecture) ?? architecture,

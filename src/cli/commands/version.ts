@@ -3,7 +3,7 @@ import { orRefuse } from "../command.ts";
 import type { Version } from "../engine-api/system.ts";
 import { textFlag } from "../flags/flag.ts";
 import { renderValue } from "../format/inspect.ts";
-import { SKEIN_VERSION } from "../../base/version.ts";
+import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
 
 export const version = defineCommand({
   name: "version",
@@ -18,19 +18,36 @@ export const version = defineCommand({
   flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
   run: async ({ client, stdout }, { format }) => {
     const api = await client.version().catch(() => undefined);
-    const clientInfo = { Version: SKEIN_VERSION, ApiVersion: api ?? "", Host: client.host };
+    const clientInfo = {
+      Version: SKEIN_VERSION,
+      ApiVersion: api ?? "",
+      GitCommit: SKEIN_COMMIT,
+      Host: client.host,
+    };
     if (format === undefined)
-      stdout.write(lines("Client:", clientInfo.Version, clientInfo.ApiVersion));
+      stdout.write(
+        lines("Client:", clientInfo.Version, clientInfo.ApiVersion) + commitLine(SKEIN_COMMIT),
+      );
     // The client version is printed first, so that it appears even if the daemon is unreachable.
     const server = await client.get<Version>("/version");
     if (format === undefined) {
       stdout.write(`\n${lines("Server:", server.Version ?? "", server.ApiVersion ?? "")}`);
       stdout.write(` OS/Arch:      ${server.Os ?? ""}/${server.Arch ?? ""}\n`);
+      // With Docker, the top-level fields describe the engine.
+      const daemon = server.Components?.find(({ Name }) => Name === "Skein");
+      if (daemon)
+        stdout.write(
+          ` Skein:        ${daemon.Version ?? ""}\n${commitLine(daemon.Details?.["GitCommit"])}`,
+        );
     } else {
       stdout.write(orRefuse(renderValue({ Client: clientInfo, Server: server }, format)));
     }
   },
 });
+
+function commitLine(commit = ""): string {
+  return commit === "" ? "" : ` Git commit:   ${commit}\n`;
+}
 
 function lines(heading: string, version: string, apiVersion: string): string {
   return `${heading}\n Version:      ${version}\n API version:  ${apiVersion}\n`;

@@ -1,6 +1,6 @@
 import { Rig, type RigSpec } from "../rig/rig.ts";
 import { until } from "../rig/shell.ts";
-import { Daemon, UNIT_NICENESS } from "./daemon.ts";
+import { Daemon, UNIT_NICENESS, type Installation } from "./daemon.ts";
 
 export interface TaskJson {
   readonly ID: string;
@@ -46,6 +46,7 @@ export class Cluster {
       nodes,
       options = [],
       init = [],
+      installation,
     }: {
       managers: number;
       nodes: number;
@@ -53,6 +54,8 @@ export class Cluster {
       options?: readonly string[];
       /** Extra arguments for `skein init`. */
       init?: readonly string[];
+      /** Defaults to this checkout. */
+      installation?: Installation;
     },
   ): Promise<Cluster> {
     const rig = await Rig.up(spec);
@@ -60,6 +63,7 @@ export class Cluster {
       const daemons = rig.hosts
         .slice(0, nodes)
         .map((host) => new Daemon(host, options, UNIT_NICENESS));
+      if (installation) for (const daemon of daemons) daemon.installation = installation;
       const cluster = new Cluster(rig, daemons);
       await Promise.all(daemons.map((daemon) => daemon.start()));
       const first = cluster.daemon(1);

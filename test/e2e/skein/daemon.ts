@@ -6,8 +6,18 @@ import { join, resolve } from "node:path";
 import type { Host } from "../rig/host.ts";
 import { attempt, until, type Outcome } from "../rig/shell.ts";
 
-const SKEIND = resolve("build/bin/skeind.js");
-const SKEIN = resolve("build/bin/skein.js");
+/** Command lines that start the two programs of one Skein version. */
+export interface Installation {
+  readonly skeind: readonly string[];
+  readonly skein: readonly string[];
+}
+
+export function builtIn(checkout: string): Installation {
+  return {
+    skeind: [process.execPath, resolve(checkout, "build/bin/skeind.js")],
+    skein: [process.execPath, resolve(checkout, "build/bin/skein.js")],
+  };
+}
 
 /** As in deploy/skeind.service. */
 export const UNIT_NICENESS = -10;
@@ -18,6 +28,8 @@ export class Daemon {
   readonly socket: string;
   readonly stateDirectory: string;
   readonly logFile: string;
+  /** A running daemon keeps its version until it restarts. */
+  installation = builtIn(".");
   readonly #options: readonly string[];
   readonly #niceness: number;
   #process: ChildProcess | undefined;
@@ -46,8 +58,8 @@ export class Daemon {
     this.#process = await this.host.spawn(
       [
         ...wrapper,
-        ...["nice", "-n", String(this.#niceness), process.execPath],
-        ...[SKEIND, "--state-dir", this.stateDirectory],
+        ...["nice", "-n", String(this.#niceness), ...this.installation.skeind],
+        ...["--state-dir", this.stateDirectory],
         ...["--host", `unix://${this.socket}`, "--hostname", this.name],
         ...["--engine", "docker", "--docker-socket", this.host.socketPath],
         ...this.#options,
@@ -90,7 +102,7 @@ export class Daemon {
 
   /** Runs the command line against this daemon, from inside its host. */
   async skein(...args: readonly string[]): Promise<Outcome> {
-    const command = await this.host.inside([process.execPath, SKEIN, ...args]);
+    const command = await this.host.inside([...this.installation.skein, ...args]);
     return attempt(command, { env: { SKEIN_HOST: `unix://${this.socket}` } });
   }
 

@@ -1,0 +1,43 @@
+/**
+ * npm's `prepare` script: builds Skein for `npm pack`, `npm link` and installs from a git URL.
+ * Plain JavaScript, because nothing is compiled yet.
+ */
+import { execFileSync } from "node:child_process";
+import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from "node:fs";
+import { basename, join } from "node:path";
+
+const { env } = process;
+
+// For a git URL, npm runs this script in a nested `npm install`, then again before it packs.
+const isNestedInstall = env._PACOTE_NO_PREPARE_ !== undefined;
+
+if (env.npm_command !== "ci" && !isNestedInstall) {
+  removeLinkToClone();
+  if (!existsSync("node_modules/typescript")) npm("ci", "--include=dev", "--no-audit", "--no-fund");
+  run(process.execPath, "node_modules/typescript/bin/tsc", "--noCheck");
+  npm("run", "--silent", "bundle");
+}
+
+/**
+ * The nested install inherits `--global`, and replaces the target directory with a link to the
+ * temporary clone. npm would unpack Skein into that clone and then delete it. The nested install
+ * also deletes unpacked dependencies, so package.json sets `bundleDependencies`.
+ */
+function removeLinkToClone() {
+  const clone = process.cwd();
+  if (!basename(clone).startsWith("git-clone")) return;
+  const target = join(env.npm_config_global_prefix ?? "", "lib/node_modules/skein");
+  if (!existsSync(target) || !lstatSync(target).isSymbolicLink()) return;
+  if (realpathSync(target) !== clone) return;
+  unlinkSync(target);
+  mkdirSync(target);
+}
+
+function npm(...args) {
+  run("npm", ...args, "--global=false", "--location=project", "--dry-run=false");
+}
+
+/** Prints to stderr only: scripts read the file name from the output of `npm pack`. */
+function run(program, ...args) {
+  execFileSync(program, args, { stdio: ["ignore", 2, 2] });
+}

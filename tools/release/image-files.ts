@@ -1,0 +1,4 @@
+/** Step of deploy/Dockerfile: collects the files of the final stage. */
+import { copyRuntimeFiles } from "./runtime-files.ts";
+
+copyRuntimeFiles("dist/image");
