@@ -1,0 +1,95 @@
+import { join } from "node:path";
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import { run, until } from "../rig/shell.ts";
+import { Cluster } from "../skein/cluster.ts";
+import { builtIn, type Daemon } from "../skein/daemon.ts";
+import { Load } from "../skein/load.ts";
+import { programService } from "../skein/programs.ts";
+import { COMMIT, firstReleaseClone, releaseFile } from "./builds.ts";
+import { commitsIn } from "./first-service.ts";
+
+const rigTest = await rigTests();
+
+const RATE = 100;
+const NODES = 5;
+
+/** Host numbers. h1 to h3 are managers, and h1 is the first leader. */
+const ORDERS = { "leader first": [1, 2, 3, 4, 5], "leader last": [5, 4, 3, 2, 1] };
+
+for (const [name, order] of Object.entries(ORDERS)) {
+  rigTest(
+    `rolling upgrade from the first release, ${name}: no request fails and no task moves`,
+    async (t) => {
+      const archive = await releaseFile("x64.tar.gz");
+      const installation = builtIn(await firstReleaseClone());
+      await using cluster = await Cluster.up(
+        { hosts: NODES },
+        { managers: 3, nodes: NODES, installation },
+      );
+      const prefix = cluster.daemon(1).host.directory;
+      await run(["tar", "-xzf", archive, "-C", prefix, "--strip-components=1"]);
+      const targets = await startWebService(cluster);
+      const before = await placement(cluster);
+
+      using load = Load.begin({ rate: RATE, targets });
+      for (const number of order) {
+        const daemon = cluster.daemon(number);
+        daemon.installation = {
+          skeind: [join(prefix, "bin/skeind")],
+          skein: [join(prefix, "bin/skein")],
+        };
+        const start = performance.now();
+        await daemon.kill("SIGTERM");
+        await daemon.start();
+        t.log(`${daemon.name} restarted in ${Math.round(performance.now() - start)} ms`);
+        t.deepEqual(commitsIn(await daemon.must("version")), [COMMIT, COMMIT]);
+        await runOnEveryNode(cluster, cluster.daemon(1 + (number % 3)), `after-${daemon.name}`);
+        t.deepEqual(await placement(cluster), before, `after ${daemon.name}`);
+      }
+
+      const { count, seconds, failures } = await load.end();
+      t.log(`${count} requests, ${Math.round(count / seconds)}/s, ${failures.length} failed`);
+      t.deepEqual(failures, []);
+      t.true(count / seconds > 0.9 * RATE);
+    },
+  );
+}
+
+/** Returns the service's address on each node. */
+async function startWebService(cluster: Cluster): Promise<string[]> {
+  const manager = cluster.daemon(1);
+  const options = ["--name", "web", "--replicas", String(NODES), "--publish", "8000:8080"];
+  await manager.must("service", "create", "--detach", ...programService("named-server", options));
+  await cluster.untilRunning(manager, "web", NODES);
+  const targets = cluster.daemons.map(({ host }) => `${host.address}:8000`);
+  for (const target of targets) {
+    const names = new Set<string>();
+    await until(`${target} reaches every task`, async () => {
+      const request = { headers: { connection: "close" }, signal: AbortSignal.timeout(2000) };
+      const response = await fetch(`http://${target}/`, request).catch(() => undefined);
+      if (response) names.add(await response.text());
+      return names.size === NODES;
+    });
+  }
+  return targets;
+}
+
+/** Shows that the mixed cluster accepts writes, and that every node starts tasks. */
+async function runOnEveryNode(cluster: Cluster, manager: Daemon, name: string): Promise<void> {
+  await until("all managers are reachable", async () => {
+    const nodes = await cluster.nodes(manager);
+    return nodes.filter((node) => node.ManagerStatus?.Reachability === "reachable").length === 3;
+  });
+  const options = ["--name", name, "--mode", "global", "--stop-signal", "SIGKILL"];
+  await manager.must("service", "create", "--detach", ...options, IMAGE);
+  await cluster.untilRunning(manager, name, NODES);
+  await manager.must("service", "rm", name);
+}
+
+/** Lists the service's task ids, then its containers on each engine. */
+async function placement(cluster: Cluster): Promise<(readonly string[])[]> {
+  const tasks = await cluster.daemon(1).must("service", "ps", "-q", "web");
+  const containers = cluster.daemons.map((daemon) => cluster.containersOn(daemon, "web"));
+  return [tasks.split("\n").sort(), ...(await Promise.all(containers))];
+}
