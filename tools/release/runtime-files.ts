@@ -3,9 +3,6 @@ import { join } from "node:path";
 import { ADDON_LOADER } from "./bundle-plugins.ts";
 import { write } from "./run.ts";
 
-/** Development dependencies whose code is part of the board's static files. */
-const BROWSER_PACKAGES = ["node_modules/preact", "node_modules/uplot"];
-
 /** Copies the bundles and the files that they load, in the layout of a checkout. */
 export function copyRuntimeFiles(directory: string, architecture: string = process.arch): void {
   const paths = [
@@ -38,7 +35,7 @@ function licenses(): string {
   const native = ["leveldb/leveldb-1.20", "snappy/snappy"].map(
     (path) => `node_modules/classic-level/deps/${path}`,
   );
-  return [".", ...production, ...native, ...BROWSER_PACKAGES]
+  return [".", ...production, ...native]
     .flatMap((directory) =>
       readdirSync(directory)
         .filter((name) => /^(licen[cs]e|notice|copying)/i.test(name))
