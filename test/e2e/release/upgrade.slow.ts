@@ -14,8 +14,11 @@ const rigTest = await rigTests();
 const RATE = 100;
 const NODES = 5;
 
-/** Host numbers. h1 to h3 are managers, and h1 is the first leader. */
-const ORDERS = { "leader first": [1, 2, 3, 4, 5], "leader last": [5, 4, 3, 2, 1] };
+/**
+ * Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/upgrade.md.
+ * Until then each restart must take under 2 s, which an overloaded machine does not achieve.
+ */
+const ORDERS = { "managers first": [2, 3, 1, 4, 5], "workers first": [5, 4, 3, 2, 1] };
 
 for (const [name, order] of Object.entries(ORDERS)) {
   rigTest(
