@@ -50,6 +50,7 @@ rigTest("npx --package FILE: runs a service", async (t) => {
   await root.installNode();
   await root.copyIn(await releaseFile(".tgz"));
   const npx = "npx --yes --offline --package ./skein-*.tgz";
+  t.regex(await root.sh(`${npx} skein --version`), /^skein version/);
   await root.startDaemon(`${npx} skeind`);
   await checkInstallation(t, root, `${npx} skein`);
 });
