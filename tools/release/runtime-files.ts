@@ -8,7 +8,7 @@ export function copyRuntimeFiles(directory: string, architecture: string = proce
   const paths = [
     "build/bin",
     "build/chunks",
-    ...(existsSync("build/board") ? ["build/board"] : []),
+    "build/board",
     `node_modules/${ADDON_LOADER}`,
     `node_modules/classic-level/prebuilds/linux-${architecture}`,
     "node_modules/node-gyp-build/index.js",
