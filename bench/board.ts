@@ -4,13 +4,13 @@ import type { Page } from "playwright-core";
 import { DESKTOP, launchBrowser } from "../test/e2e/skein/browser.ts";
 import { SimulatedCluster } from "./board/simulated-cluster.ts";
 
-// 200 nodes and 5,000 tasks, with about 50 visible changes a second. Each round adds 10 s to every phase.
+// 200 nodes and 5,000 tasks, with up to 60 visible changes a second. Each round adds 10 s to every phase.
 
 export async function benchBoard(rounds: number, print: (text: string) => void): Promise<unknown> {
   const phaseMs = rounds * 10_000;
   using cluster = new SimulatedCluster();
   const link = await cluster.start(200, 5000);
-  cluster.churn(13);
+  cluster.churn(15);
   const measureManager = async () => {
     await sleep(10_000); // Warm-up.
     const [cpu, changes] = [process.cpuUsage(), cluster.taskChanges];

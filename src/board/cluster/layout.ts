@@ -12,14 +12,14 @@ export interface Layout {
   readonly squarePx: number;
 }
 
-const PHONE_PX = 860;
+export const PHONE_PX = 860;
 const GAP_PX = 8;
 const HEADING_PX = 44;
 const SQUARE_SIZES = [22, 14, 9, 7];
 
-/** Returns the space for the nodes. A phone scrolls anyway, so it gets more than one screen. */
+/** Returns the space for the nodes. A phone gets a fixed height, because scrolling resizes its window. */
 export function pictureArea(): Area {
-  if (innerWidth <= PHONE_PX) return { width: innerWidth - 36, height: 2400 };
+  if (innerWidth <= PHONE_PX) return { width: innerWidth - 36, height: 844 };
   return { width: innerWidth - 448, height: innerHeight - 140 };
 }
 

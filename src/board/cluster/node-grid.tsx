@@ -1,9 +1,10 @@
 import type { VNode } from "preact";
-import { useMemo, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import type { BoardNode } from "../../model/board/messages.ts";
 import { bytesText, compareNames, counted } from "../../model/board/text.ts";
 import { NO_TASKS, percent, type ViewProps } from "../data/scene.ts";
 import { chooseLayout, type Area, type Layout } from "./layout.ts";
+import { Memo } from "./memo.ts";
 import { Squares, Tiles, emphasisOf } from "./tiles.tsx";
 
 export function NodeGrid({
@@ -75,30 +76,33 @@ function NodeColumn({
   const emphasis = emphasisOf(scene, tasks);
   const isDense = density === "squares";
   // In a large cluster, only the nodes that changed are rendered again.
-  return useMemo(
-    () => (
-      <li
-        class={`node ${node.state}${tasks.some((task) => emphasis.healthOf(task) === "failed") ? " troubled" : ""}`}
+  const draw = (): VNode => (
+    <li
+      class={`node ${node.state}${tasks.some((task) => emphasis.healthOf(task) === "failed") ? " troubled" : ""}`}
+    >
+      <a
+        class="node-name"
+        href={`#/nodes/${node.id}`}
+        title={`${node.name}: ${node.state}, ${bytesText(node.reservedMemory)} of ${bytesText(node.memory)} reserved`}
       >
-        <a
-          class="node-name"
-          href={`#/nodes/${node.id}`}
-          title={`${node.name}: ${node.state}, ${bytesText(node.reservedMemory)} of ${bytesText(node.memory)} reserved`}
-        >
-          <b>{node.name}</b> <small>{node.state === "ready" ? role : node.state}</small>
-        </a>
-        {!isDense && (
-          <div class="meter">
-            <i style={{ width: percent(node.reservedMemory, node.memory) }} />
-          </div>
-        )}
-        {isDense ? (
-          <Squares tasks={tasks} emphasis={emphasis} />
-        ) : (
-          <Tiles state={state} tasks={tasks} emphasis={emphasis} isJoined={density === "tiles"} />
-        )}
-      </li>
-    ),
-    [node, tasks, role, density, highlight?.key, emphasis.key, isDense || state],
+        <b>{node.name}</b> <small>{node.state === "ready" ? role : node.state}</small>
+      </a>
+      {!isDense && (
+        <div class="meter">
+          <i style={{ width: percent(node.reservedMemory, node.memory) }} />
+        </div>
+      )}
+      {isDense ? (
+        <Squares tasks={tasks} emphasis={emphasis} />
+      ) : (
+        <Tiles state={state} tasks={tasks} emphasis={emphasis} isJoined={density === "tiles"} />
+      )}
+    </li>
+  );
+  return (
+    <Memo
+      draw={draw}
+      inputs={[node, tasks, role, density, highlight?.key, emphasis.key, isDense || state]}
+    />
   );
 }

@@ -3,6 +3,7 @@ import type { BoardNode } from "../../model/board/messages.ts";
 import { bytesText, counted } from "../../model/board/text.ts";
 import { NO_TASKS, type ViewProps } from "../data/scene.ts";
 import type { Area } from "./layout.ts";
+import { Memo } from "./memo.ts";
 
 /** 32 MiB to 768 GiB: the powers of two and the sizes halfway between them. */
 const SIZES = Array.from({ length: 15 }, (_, at) => [2 ** (25 + at), 1.5 * 2 ** (25 + at)]).flat();
@@ -70,34 +71,38 @@ export function Room({ scene, nodes, size, area }: ViewProps & RoomProps & { are
     const tasks = scene.state.byNode.get(node.id) ?? NO_TASKS;
     return tasks.filter(({ memory }) => memory > 0).sort((a, b) => b.memory - a.memory);
   };
+  const column = (node: BoardNode): VNode => (
+    <li class={node.state}>
+      <a href={`#/nodes/${node.id}`}>
+        <div class="plot" style={{ height: `${heightPx}px` }} aria-hidden="true">
+          <div class="vessel" style={{ height: px(node.memory) }}>
+            {blocksOf(node).map(({ service, memory }) => (
+              <div class="block" style={{ height: px(memory) }}>
+                {memory * pxPerByte >= 14 && <span>{service}</span>}
+              </div>
+            ))}
+            {node.state === "ready" && (
+              <div class={fits(node, size) ? "probe fits" : "probe"} style={{ height: px(size) }} />
+            )}
+          </div>
+        </div>
+        <b>{node.name}</b>
+        <small>
+          {node.state === "ready"
+            ? `${bytesText(node.memory - node.reservedMemory)} free`
+            : node.state}
+        </small>
+      </a>
+    </li>
+  );
   return (
     <ul class={isDetailed ? "room" : "room dense"} style={{ "--column": `${columnPx}px` }}>
       {nodes.map((node) => (
-        <li key={node.id} class={node.state}>
-          <a href={`#/nodes/${node.id}`}>
-            <div class="plot" style={{ height: `${heightPx}px` }} aria-hidden="true">
-              <div class="vessel" style={{ height: px(node.memory) }}>
-                {blocksOf(node).map(({ service, memory }) => (
-                  <div class="block" style={{ height: px(memory) }}>
-                    {memory * pxPerByte >= 14 && <span>{service}</span>}
-                  </div>
-                ))}
-                {node.state === "ready" && (
-                  <div
-                    class={fits(node, size) ? "probe fits" : "probe"}
-                    style={{ height: px(size) }}
-                  />
-                )}
-              </div>
-            </div>
-            <b>{node.name}</b>
-            <small>
-              {node.state === "ready"
-                ? `${bytesText(node.memory - node.reservedMemory)} free`
-                : node.state}
-            </small>
-          </a>
-        </li>
+        <Memo
+          key={node.id}
+          draw={() => column(node)}
+          inputs={[node, size, heightPx, pxPerByte, isDetailed && scene.state.byNode.get(node.id)]}
+        />
       ))}
     </ul>
   );

@@ -28,6 +28,11 @@ export function emphasisOf({ state, highlight }: Scene, tasks: readonly BoardTas
       failures !== undefined &&
       state.summary.problems.some(({ taskIds }) => taskIds?.includes(id)),
   );
+  return emphasize(looping, highlight);
+}
+
+/** A function of its own, so that the closures do not retain the state. */
+function emphasize(looping: readonly BoardTask[], highlight: Scene["highlight"]): Emphasis {
   const healthOf = (task: BoardTask): Health => (looping.includes(task) ? "failed" : task.health);
   const isDim = ({ serviceId, nodeId }: BoardTask): boolean =>
     highlight !== undefined &&

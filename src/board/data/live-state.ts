@@ -32,19 +32,19 @@ export function useLiveState(): LiveState {
       setLatest({ state, receivedMs: Date.now() });
       setError("");
     };
-    const stop = repeat(
+    return repeat(
       RETRY_MS,
       (signal) => follow(onState, signal),
       (cause) => setError(messageOf(cause)),
     );
-    const timer = setInterval(() => setTick(Date.now()), 500);
-    return () => {
-      stop();
-      clearInterval(timer);
-    };
   }, [isVisible]);
+  // Renders again after each second without an update.
+  useLayoutEffect(() => {
+    const timer = setInterval(() => setTick(Date.now()), 1000);
+    return () => clearInterval(timer);
+  }, [latest]);
   const silentMs = Math.abs(Date.now() - (latest?.receivedMs ?? 0));
-  const isStale = silentMs > STALE_MS;
+  const isStale = silentMs >= STALE_MS;
   const summary = latest?.state.summary;
   useLayoutEffect(() => {
     if (summary) setTitle(isStale ? undefined : summary);

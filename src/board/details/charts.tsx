@@ -2,7 +2,10 @@ import type { VNode } from "preact";
 import type { UsageSample } from "../../model/board/details.ts";
 import { clockText, percent } from "../data/scene.ts";
 
-const WINDOW_MINUTES = [1, 2, 5, 10, 30, 60, 120];
+const MIN_WINDOW_MS = 60_000;
+const MAX_WINDOW_MS = 2 * 3_600_000;
+/** Keeps the noise of an idle task from filling its CPU chart. */
+const MIN_SCALE = 0.01;
 /** Samples that are further apart are not joined, and an older one is not shown as current. */
 const GAP_MS = 150_000;
 
@@ -12,10 +15,10 @@ export interface TimeAxis {
   readonly lengthMs: number;
 }
 
-/** Returns the shortest round window that contains all of `timesMs`, up to two hours. */
+/** Returns the shortest window that contains all of `timesMs`, up to two hours. */
 export function axisOf(nowMs: number, timesMs: readonly number[]): TimeAxis {
   const ageMs = nowMs - Math.min(nowMs, ...timesMs);
-  const lengthMs = 60_000 * (WINDOW_MINUTES.find((minutes) => minutes * 60_000 >= ageMs) ?? 120);
+  const lengthMs = Math.min(Math.max(ageMs, MIN_WINDOW_MS), MAX_WINDOW_MS);
   return { fromMs: nowMs - lengthMs, lengthMs };
 }
 
@@ -55,8 +58,8 @@ export function Chart({
   limit,
   limitName,
 }: ChartProps): VNode {
-  const highest = Math.max(0, ...samples.map(peak ?? value));
-  const top = Math.max(limit, highest) || 1;
+  const highest = Math.max(MIN_SCALE, ...samples.map(peak ?? value));
+  const top = Math.max(limit, highest);
   const pathOf = (read: ChartProps["value"]): string =>
     samples
       .filter(({ atMs }) => atMs >= axis.fromMs)
@@ -74,7 +77,7 @@ export function Chart({
         {last && peak && <small>per task</small>}
       </p>
       <div class="plot">
-        {(limit > 0 || highest > 0) && (
+        {(limit > 0 || samples.length > 0) && (
           <small class="limit" style={{ bottom: percent(limit || highest, top) }}>
             {limit > 0
               ? `${format(limit)} ${limitName}`

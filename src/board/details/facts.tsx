@@ -14,6 +14,9 @@ export function Facts({
   if (rows.length === 0) return null;
   return (
     <table class="facts">
+      <colgroup>
+        <col />
+      </colgroup>
       <thead>
         <tr>
           {isComparison ? (

@@ -18,7 +18,7 @@ const LOADING: NodeDetails = { facts: [], tasks: [], usage: [] };
 
 export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNode {
   const { state } = scene;
-  const { id, name } = node;
+  const { id } = node;
   const { value: details = LOADING, error } = usePolled<NodeDetails>(`nodes/${id}`, POLL_MS);
   const { value: plan } = usePolled<BoardPlan>(
     "plan",
@@ -40,14 +40,7 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
   return (
     <main>
       <section class="words" aria-label="Summary" tabIndex={0}>
-        <h1>
-          {name}{" "}
-          {isReady
-            ? `has room for ${bytesText(node.memory - node.reservedMemory)}`
-            : node.state === "unknown"
-              ? "is not connected"
-              : `is ${node.state}`}
-        </h1>
+        <h1>{headline(node)}</h1>
         <p class="lead">
           {error ?? (isReady ? roomText(state, node) : "It receives no new tasks.")}
         </p>
@@ -78,6 +71,11 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
       </section>
     </main>
   );
+}
+
+function headline({ name, state, memory, reservedMemory }: BoardNode): string {
+  if (state === "ready") return `${name} has room for ${bytesText(memory - reservedMemory)}`;
+  return `${name} is ${state === "unknown" ? "not connected" : state}`;
 }
 
 function roomText({ services }: BoardState, node: BoardNode): string {

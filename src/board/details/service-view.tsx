@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import type { ServiceDetails } from "../../model/board/details.ts";
 import type { BoardService } from "../../model/board/messages.ts";
 import { bytesText, cpusText, figure, serviceHeadline } from "../../model/board/text.ts";
+import { PHONE_PX } from "../cluster/layout.ts";
 import { usePolled } from "../data/hooks.ts";
 import { NO_TASKS, type ViewProps } from "../data/scene.ts";
 import { ActionButton } from "../parts/action-button.tsx";
@@ -14,6 +15,7 @@ import { LaneRow } from "./lanes.tsx";
 import { Logs } from "./logs.tsx";
 
 const POLL_MS = 1000;
+const MAIN_FIELDS = /^(Image|Replicas|Memory|CPU|Constraints|Networks.*target|Ports.*port$)/;
 const LOADING: ServiceDetails = { rollout: "", lanes: [], omittedLanes: 0, spec: [], usage: [] };
 
 type ServiceProps = ViewProps & { readonly service: BoardService };
@@ -24,6 +26,7 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
     `services/${service.id}`,
     POLL_MS + service.desired,
   );
+  const spec = details.spec.filter(({ value }) => value !== "not set");
   const changes = details.spec.filter(({ previous }) => previous !== undefined);
   const problems = scene.state.summary.problems
     .filter(({ serviceId }) => serviceId === service.id)
@@ -42,7 +45,11 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
           <Actions scene={scene} service={service} hasPrevious={changes.length > 0} />
         )}
         <Facts title="Last change" rows={changes} isComparison />
-        <Facts title="Spec" rows={details.spec.filter(({ value }) => value !== "not set")} />
+        <Facts title="Spec" rows={spec.filter(({ name }) => MAIN_FIELDS.test(name))} />
+        <details open={innerWidth > PHONE_PX}>
+          <summary>More</summary>
+          <Facts title="Other fields" rows={spec.filter(({ name }) => !MAIN_FIELDS.test(name))} />
+        </details>
       </section>
       <Timeline scene={scene} service={service} details={details} />
     </main>

@@ -54,7 +54,7 @@ function Item({ scene, problem }: ViewProps & { problem: Problem }): VNode {
 }
 
 function withUnbrokenUnits(text: string): string {
-  return text.replace(/(\d) (?=([KMGT]iB|s|min|h)\b)/g, "$1\u00A0");
+  return text.replace(/(\d) (?=([KMGT]iB|s|min|h|waits?)\b)/g, "$1\u00A0");
 }
 
 export function Command({ text }: { text: string }): VNode {

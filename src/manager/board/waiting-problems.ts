@@ -72,8 +72,8 @@ function earlierSpec({ facts }: Situation, service: Service): Remedy | undefined
   return rollback(
     service,
     hasGrown
-      ? `Before its last change it reserved ${bytesText(memory)}; at that size every task would fit.`
-      : "With its previous spec every task would fit.",
+      ? `Before its last change ${serviceName(service)} reserved ${bytesText(memory)}; at that size every task would fit.`
+      : "With the previous spec every task would fit.",
   );
 }
 

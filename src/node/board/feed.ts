@@ -9,7 +9,7 @@ import { Condition } from "../../system/async/condition.ts";
 import type { BoardDeps } from "./board-deps.ts";
 import { liveFacts } from "./live-facts.ts";
 
-const FLUSH_MS = 200;
+const FLUSH_MS = 250;
 /** Interval of the search for problems, and of heartbeats on a quiet stream. */
 const SUMMARY_MS = 1000;
 /** The feed stops after this long without a reader. Clients that poll keep it running. */

@@ -19,6 +19,7 @@ const NAMES = new Map([
   ["Reservations.NanoCPUs", "CPUs reserved"],
   ["Limits.MemoryBytes", "Memory limit"],
   ["Limits.NanoCPUs", "CPU limit"],
+  ["Mode", "Endpoint mode"],
   ["ForceUpdate", "Forced restarts"],
 ]);
 const MAX_VALUE_LENGTH = 500;
