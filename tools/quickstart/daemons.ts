@@ -41,7 +41,7 @@ export async function startDaemon(
     { detached: true, stdio: ["ignore", log, log] },
   );
   closeSync(log);
-  for (let attempt = 0; attempt < 100; attempt++) {
+  for (let attempt = 0; attempt < 600; attempt++) {
     if (child.exitCode !== null) break;
     if ((await get(socket, "/_ping")) !== undefined) {
       return { name, address, directory, socket, process: child };
