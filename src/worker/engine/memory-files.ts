@@ -13,6 +13,7 @@ import {
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { OperationalError, messageOf } from "../../base/errors.ts";
+import { SerialQueue } from "../../system/async/serial-queue.ts";
 import { failureCode, unlessExhausted } from "./exhaustion.ts";
 
 /** `path` is relative to the task's directory. */
@@ -33,6 +34,8 @@ const IN_MEMORY: readonly number[] = [0x01021994, 0x858458f6];
  */
 export class MemoryFiles {
   readonly #directory: string;
+  /** Keeps `withdraw` from removing the empty directory that `provide` is about to use. */
+  readonly #changes = new SerialQueue();
 
   /** `directory` is private to this daemon and is created on first use. */
   constructor(directory: string) {
@@ -44,7 +47,11 @@ export class MemoryFiles {
   }
 
   /** Writes a task's files unless they exist. Only `owner` can read the directory. */
-  async provide(taskId: string, files: readonly MemoryFile[], owner = 0): Promise<void> {
+  provide(taskId: string, files: readonly MemoryFile[], owner = 0): Promise<void> {
+    return this.#changes.run(() => this.#write(taskId, files, owner));
+  }
+
+  async #write(taskId: string, files: readonly MemoryFile[], owner: number): Promise<void> {
     const taskDirectory = join(this.#directory, taskId);
     if (await exists(taskDirectory)) return;
     const temporary = `${taskDirectory}.new`;
@@ -71,7 +78,8 @@ export class MemoryFiles {
 
   async withdraw(taskId: string): Promise<void> {
     await rm(join(this.#directory, taskId), { recursive: true, force: true });
-    await rmdir(this.#directory).catch(() => undefined); // Fails while other tasks have files.
+    // Fails while other tasks have files.
+    await this.#changes.run(() => rmdir(this.#directory).catch(() => undefined));
   }
 
   /** Includes leftover temporary directories, so that they are swept like unknown tasks. */

@@ -68,3 +68,15 @@ test("MemoryFiles: rejects a symlink, a world-writable directory and a regular f
     }
   });
 });
+
+test("MemoryFiles: withdrawing the last task does not fail a concurrent provide", async (t) => {
+  const directory = await mkdtemp("/dev/shm/skein-test-");
+  t.teardown(() => rm(directory, { recursive: true }));
+  const files = new MemoryFiles(join(directory, "node"));
+
+  for (let id = 1; id <= 200; id++) {
+    await Promise.all([files.withdraw(`t${id - 1}`), files.provide(`t${id}`, [])]);
+  }
+
+  t.deepEqual(await files.taskIds(), ["t200"]);
+});
