@@ -214,8 +214,7 @@ test.serial(
     );
     await once(receiver.listen(0, "127.0.0.1"), "listening");
     t.teardown(() => receiver.close().closeAllConnections());
-    const boardWebhook =
-      `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/hook`;
+    const boardWebhook = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/hook`;
     const machines = await Machine.boot(t, 3);
     const [first, ...others] = machines as [Machine, ...Machine[]];
     await first.init();
@@ -272,7 +271,6 @@ test("skeind: invalid board options are rejected, without printing the webhook",
     await t.throwsAsync(command.parseAsync([option], { from: "user" }), { message });
   }
 });
-
 
 test("board: all files together are under 200 KB compressed", (t) => {
   const sizes = readdirSync("build/board").flatMap((name) =>

@@ -5,10 +5,8 @@ export interface BoardOptions {
   readonly boardListen?: string | undefined;
   readonly boardWrite?: boolean | undefined;
   /** Often contains a secret. */
-readonly boardWebhook?: string | undefined;
+  readonly boardWebhook?: string | undefined;
 }
-
-
 
 export function addBoardOptions(command: Command): Command {
   return command
