@@ -221,3 +221,16 @@ test.serial("board: reports a full disk, expiring certificates and a full subnet
     ],
   );
 });
+
+test.serial("board: hides the driver options of a network attachment", async (t) => {
+  const scene = new BoardScene(1, [node("n1")]);
+  const networks = [
+    makeNetworkAttachmentConfig({ target: "back", driverAttachmentOpts: { apiKey: "hunter2" } }),
+  ];
+  await scene.createService(webService(0, { spec: reserving(0, { networks }) }));
+
+  t.deepEqual(
+    scene.board.service("web").spec.filter(({ name }) => name.includes("driver")),
+    [{ name: "Networks 1 driver opts apiKey", value: "hidden" }],
+  );
+});

@@ -8,11 +8,11 @@ import { durationText } from "../../model/duration-text.ts";
 import type { Service, ServiceSpec } from "../../model/generated/types.ts";
 
 /** Environment variables and driver options often hold passwords, which a link must not reveal. */
-const SENSITIVE = /^Env\.|\.Options\./;
+const SENSITIVE = /^Env\.|\.(Options|DriverOpts)\./;
 const CONTAINERS =
   /^(TaskTemplate\.(ContainerSpec\.|Resources\.|Placement\.)?|EndpointSpec\.|Mode\.Replicated\.)/;
 /** Paths that end in a key chosen by the user. */
-const USER_KEY = /^(.*?(?:Labels|Env|Options|Sysctls))\.(.*)$/s;
+const USER_KEY = /^(.*?(?:Labels|Env|Options|DriverOpts|Sysctls))\.(.*)$/s;
 const DURATION = /(Delay|Monitor|Period|Interval|Timeout|Window)$/;
 const NAMES = new Map([
   ["Reservations.MemoryBytes", "Memory reserved"],
