@@ -234,3 +234,11 @@ test.serial("board: hides the driver options of a network attachment", async (t)
     [{ name: "Networks 1 driver opts apiKey", value: "hidden" }],
   );
 });
+
+test.serial("board: a drained node with too few CPUs is not suggested", async (t) => {
+  const scene = new BoardScene(1, [node("n1", { availability: NodeSpec_Availability.DRAIN })]);
+  const resources = makeResourceRequirements({ reservations: makeResources({ nanoCpus: 512e9 }) });
+  await scene.createService(webService(1, { spec: reserving(0, { resources }) }));
+
+  t.like(await scene.problems(), [{ command: "skein join-token worker" }]);
+});

@@ -93,9 +93,12 @@ function moreNodes(
     return { advice: "Label a node to match, or remove the constraint:", command };
   }
   const memory = Number(task.spec?.resources?.reservations?.memoryBytes ?? 0);
+  const cpus = Number(task.spec?.resources?.reservations?.nanoCpus ?? 0) / 1e9;
   const idle = eligible.find(
     (node) =>
-      ["drained", "paused"].includes(node.state) && node.memory - node.reservedMemory >= memory,
+      ["drained", "paused"].includes(node.state) &&
+      node.memory - node.reservedMemory >= memory &&
+      node.cpus - node.reservedCpus >= cpus,
   );
   if (!idle) return { advice: "To add a node:", command: "skein join-token worker" };
   const command = `skein node update --availability active ${nodeArgument(tx, idle.id)}`;
