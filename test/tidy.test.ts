@@ -111,3 +111,13 @@ test("tidy: the search text of every mutant occurs exactly once", (t) => {
     t.is(parts.length - 1, 1, `${name}: occurrences in ${file}`);
   }
 });
+
+// dependency-cruiser crashes on the short form, `"bundleDependencies": true`.
+test("tidy: the npm package bundles every dependency", (t) => {
+  const { dependencies, bundleDependencies } = JSON.parse(readFileSync("package.json", "utf8")) as {
+    dependencies: object;
+    bundleDependencies: unknown;
+  };
+
+  t.deepEqual(bundleDependencies, Object.keys(dependencies));
+});
