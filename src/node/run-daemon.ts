@@ -93,7 +93,7 @@ async function serveApi(
   const { log } = context;
   const tls = options.tls && (await mutualTls(options.tls));
   using board = await lazyBoard({ ...context, daemon, options, tls });
-const { allowedHosts, socketGroup } = options;
+  const { allowedHosts, socketGroup } = options;
   let markStarted = (): void => undefined;
   const started = new Promise<void>((resolve) => (markStarted = resolve));
   // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
