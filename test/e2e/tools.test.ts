@@ -25,6 +25,7 @@ let started: Promise<Cluster> | undefined;
 /** One manager and one worker, listening on the sockets of the systemd unit. */
 function sharedCluster(): Promise<Cluster> {
   const options = (UNIT.match(/--host \S+/g) ?? []).flatMap((option) => option.split(" "));
+  options.push("--metrics-addr", ":9324");
   return (started ??= Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2, options }));
 }
 
@@ -105,6 +106,21 @@ async function untilOutput(command: () => Promise<string>, text = ""): Promise<v
   );
 }
 
+async function checkMonitoring(prometheus: (line: string) => Promise<string>): Promise<void> {
+  const get = (path: string): Promise<string> =>
+    prometheus(`wget -Y off -qO- http://127.0.0.1:9090/api/v1/${path}`);
+  await untilOutput(async () => {
+    const { data } = JSON.parse(await get("targets")) as {
+      data: { activeTargets: { labels: { job: string }; health: string }[] };
+    };
+    return data.activeTargets
+      .map(({ labels, health }) => `${labels.job} ${health}`)
+      .sort()
+      .join();
+  }, "skein up,skein up,tools_prometheus up");
+  await untilOutput(() => get("query?query=skein_dispatcher_sessions"), ',"2"]');
+}
+
 rigTest("tools: the recipes keep their API access when the daemons restart", async (t) => {
   t.regex(UNIT, /^RuntimeDirectoryPreserve=yes$/m);
   const cluster = await sharedCluster();
@@ -129,6 +145,7 @@ rigTest("tools: the recipes keep their API access when the daemons restart", asy
     );
   };
   await checkTools("tools_prometheus");
+  await checkMonitoring(prometheus);
 
   // The worker is back first, so that a slow start cannot get it marked down.
   for (const daemon of cluster.daemons.toReversed()) await daemon.kill("SIGTERM");
