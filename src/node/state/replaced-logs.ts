@@ -16,6 +16,7 @@ export const REMOVED_SUFFIX = "-removed";
 const CERTIFICATES = "certificates";
 /** Holds the previous certificates during a restore. */
 const OLD_CERTIFICATES = "certificates.old";
+export const LOG_KEYS = "raft-keys.json";
 const RAFT = "raft";
 const STATE = "state.json";
 /** Limits disk use: each archive is a full raft log. */
@@ -35,7 +36,7 @@ export class ReplacedLogs {
 
   /**
    * Starts an archive and returns the folder for its certificates and keys. A crash before
-   * `moveLog` discards it.
+   * the node's state has lost its raft id discards it.
    */
   async begin(state: NodeState): Promise<string> {
     const folder = join(this.#root, STAGING);
@@ -59,7 +60,17 @@ export class ReplacedLogs {
     if ((await exists(former)) && !(await exists(current))) await rename(former, current);
     await rm(former, { recursive: true, force: true });
     if (await exists(join(this.#root, STAGING, RAFT))) await this.#finish();
+    else if (await this.#awaitsLog()) await this.moveLog();
     else await rm(join(this.#root, STAGING), { recursive: true, force: true });
+  }
+
+  /** True if only `moveLog` remains. The log's keys are the last file to be staged. */
+  async #awaitsLog(): Promise<boolean> {
+    if (!(await exists(join(this.#root, STAGING, CERTIFICATES, LOG_KEYS)))) return false;
+    const path = join(this.#root, STATE);
+    const text = await readFileIfExists(path);
+    if (text === undefined || parseNodeState(text, path).raftId !== undefined) return false;
+    return exists(join(this.#root, RAFT));
   }
 
   /** Returns the folder of the newest archive, if any. */

@@ -21,13 +21,12 @@ import { readCredentials, writeCredentials } from "./credential-files.ts";
 import { DataKeys, RAFT_LOG, TASK_JOURNAL, type DataKeysOptions } from "./data-keys.ts";
 import { openEncrypted, type EncryptedStore } from "./encrypted-store.ts";
 import { KeyVault } from "./key-vault.ts";
-import { ReplacedLogs } from "./replaced-logs.ts";
+import { LOG_KEYS, ReplacedLogs } from "./replaced-logs.ts";
 import { formatNodeState, parseNodeState, type NodeState } from "./state-file.ts";
 
 const CERTIFICATES = "certificates";
 const RAFT = "raft";
 const TASKS = "tasks";
-const LOG_KEYS = "raft-keys.json";
 const TASK_KEYS = "task-keys.json";
 const VAULT = "vault.json";
 /** Holds a demoted manager's old credentials until its raft log is removed or archived. */

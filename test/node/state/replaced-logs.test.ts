@@ -228,3 +228,18 @@ test("replaced log: a later removal in the same epoch does not overwrite it", as
   t.is((await directory.load())?.replacedLog, folder);
   await directory.close();
 });
+
+test("replaced log: a crash after the worker's state is saved still archives the log", async (t) => {
+  const { directory, path } = await manager(t);
+  const replacedLog = await directory.archiveRaftLog({ ...STATE, seenEpoch: 9 }, WORKER);
+  await directory.close();
+  renameSync(join(replacedLog, "raft"), join(path, "raft"));
+  renameSync(replacedLog, join(path, "replaced.new"));
+
+  const reopened = await open(path);
+
+  t.deepEqual(await reopened.load(), { ...WORKER, replacedLog });
+  await reopened.restoreReplaced({ ...WORKER, replacedLog });
+  t.deepEqual(await readValue(reopened), VALUE);
+  await reopened.close();
+});
