@@ -14,7 +14,7 @@ export const PURE = {
   "manager/assignment": ["base", "model", "manager/store", "manager/allocator"],
   "manager/validation": ["base", "model", "manager/store"],
   "manager/restore": ["base", "model", "manager/orchestrator", "manager/allocator"],
-  "manager/board": ["base", "model", "manager/store", "manager/orchestrator"],
+  "manager/board": ["base", "model", "scheduler", "manager/store", "manager/orchestrator"],
   "worker/task": ["base", "model"],
   "worker/overlay": ["base", "model"],
   "worker/diagnosis": [],

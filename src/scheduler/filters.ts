@@ -108,15 +108,19 @@ const platforms: Filter = ({ spec }) => {
   if (required.length === 0) return undefined;
   return {
     changesWithTasks: false,
-    admits: ({ node }) => {
-      const actual = node.description?.platform;
-      return actual !== undefined && required.some((one) => isPlatform(one, actual));
-    },
+    admits: ({ node }) => supportsPlatform(node, required),
     explain: (count) => `unsupported platform on ${countOf(count, "node")}`,
     detail: () =>
       `image runs on ${required.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`,
   };
 };
+
+/** An empty list allows every platform. */
+export function supportsPlatform(node: Node, required: readonly Platform[]): boolean {
+  if (required.length === 0) return true;
+  const actual = node.description?.platform;
+  return actual !== undefined && required.some((one) => isPlatform(one, actual));
+}
 
 function isPlatform(required: Platform, actual: Platform): boolean {
   return (

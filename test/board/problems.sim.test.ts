@@ -1,16 +1,19 @@
 import test from "ava";
+import { topLines } from "../../src/cli/commands/operations/top.ts";
 import {
   NodeSpec_Availability,
   TaskState,
   makeAnnotations,
   makeCertificate,
   makeContainerStatus,
+  makeGlobalService,
   makeIPAMConfig,
   makeIPAMOptions,
   makeNetwork,
   makeNetworkAttachmentConfig,
   makeNetworkSpec,
   makePlacement,
+  makePlatform,
   makeResourceRequirements,
   makeResources,
   makeRestartPolicy,
@@ -241,4 +244,89 @@ test.serial("board: a drained node with too few CPUs is not suggested", async (t
   await scene.createService(webService(1, { spec: reserving(0, { resources }) }));
 
   t.like(await scene.problems(), [{ command: "skein join-token worker" }]);
+});
+
+const GLOBAL = { replicated: undefined, global: makeGlobalService() };
+
+test.serial("board: a full network and a task without an address have a command", async (t) => {
+  const scene = new BoardScene(1, [node("n1")]);
+  const configs = [makeIPAMConfig({ subnet: "10.0.0.0/28", gateway: "10.0.0.1" })];
+  const spec = makeNetworkSpec({ annotations: makeAnnotations({ name: "back" }) });
+  const network = makeNetwork({ id: "back", ipam: makeIPAMOptions({ configs }), spec });
+  await scene.sim.finish(scene.store.update((tx) => tx.create("network", network)));
+  const networks = [makeNetworkAttachmentConfig({ target: "back" })];
+  await scene.createService(webService(20, { spec: reserving(0, { networks }) }));
+
+  const command = "skein service update --network-rm back --network-add NEW_NETWORK web";
+  t.like(await scene.problems(), [
+    { key: "waiting/web", command },
+    { key: "addresses/back", command },
+  ]);
+});
+
+test.serial("board: a waiting global task has a command", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2", { memoryBytes: GIB })]);
+  await scene.createService(webService(0, { spec: { ...GLOBAL, ...reserving(2 * GIB) } }));
+  await scene.createService(
+    webService(0, { id: "db", spec: { ...GLOBAL, ...reserving(9 * GIB) } }),
+  );
+
+  t.like(await scene.problems(), [
+    { command: "skein explain db" },
+    { command: "skein service update --constraint-add 'node.id!=n2' web" },
+  ]);
+});
+
+for (const [constraints, command] of [
+  [["node.id==n3"], "skein service update --constraint-rm 'node.id==n3' web"],
+  [["node.id==n1", "node.id==n2"], "skein service update --constraint-rm 'node.id==n2' web"],
+  [["node.id==n2"], "skein node update --availability active host-n2"],
+] as const) {
+  test.serial(
+    `board: reports a global service with no node for ${constraints.join()}`,
+    async (t) => {
+      const drained = node("n2", { availability: NodeSpec_Availability.DRAIN });
+      const scene = new BoardScene(1, [node("n1"), drained]);
+      const spec = { ...GLOBAL, ...reserving(0, { placement: makePlacement({ constraints }) }) };
+      await scene.createService(webService(0, { spec }));
+
+      t.like(await scene.problems(), [{ title: "web runs on no node", command }]);
+    },
+  );
+}
+
+test.serial("board: the closest node depends on platform, CPUs and memory", async (t) => {
+  const scene = new BoardScene(1, [
+    node("n1", { platform: "linux/aarch64" }),
+    node("n2", { cpus: 1 }),
+    node("n3", { cpus: 3, memoryBytes: 7 * GIB }),
+  ]);
+  const reservations = makeResources({ nanoCpus: 4e9, memoryBytes: 9 * GIB });
+  const resources = makeResourceRequirements({ reservations });
+  const placement = makePlacement({ platforms: [makePlatform({ architecture: "amd64" })] });
+  await scene.createService(webService(1, { spec: reserving(0, { resources, placement }) }));
+
+  t.regex((await scene.problems())[0]!.detail, /host-n3 comes closest: it lacks 2 GiB and 1 CPU/);
+});
+
+test.serial("top: 24 rows show four problems and the nodes", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2"), node("n3")]);
+  for (const id of ["a", "b", "c", "d"])
+    await scene.createService(webService(1, { id, spec: reserving(9 * GIB) }));
+  await scene.problems();
+  const overview = await scene.sim.finish(scene.board.overview(never));
+  const output = {
+    isTerminal: true,
+    columns: 80,
+    write: () => undefined,
+    writeBytes: () => Promise.resolve(),
+  };
+  const lines = topLines(output, overview, 21);
+
+  t.true(lines.length <= 22);
+  t.is(lines.filter((line) => line.startsWith("! ")).length, 4);
+  t.is(lines.filter((line) => /^host-n\d .* ready/.test(line)).length, 3);
+  t.true(lines.includes("  skein join-token worker"));
+  t.is(lines.at(-1), "More: skein top --no-stream");
+  t.regex(topLines(output, overview, Infinity).at(-1)!, /^host-n3/);
 });

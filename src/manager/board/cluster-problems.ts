@@ -2,13 +2,12 @@ import type { BoardManager, BoardNode, Problem } from "../../model/board/message
 import { ageText, bytesText, counted, figure } from "../../model/board/text.ts";
 import { timestampMs } from "../../model/time.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
+import { largestUser, networkRemedy } from "./network-remedy.ts";
 import { nodeArgument } from "./rows.ts";
-import type { Situation } from "./situation.ts";
+import { isLow, type Situation } from "./situation.ts";
 
 export const NO_LEADER_KEY = "no-leader";
 
-/** Disks and subnets are reported when less than this share is free. */
-const LOW_SHARE = 0.1;
 /** Nodes renew well before only this share of a certificate's lifetime is left. */
 const OVERDUE_SHARE = 0.08;
 const ROOT_WARNING_MS = 90 * 86_400_000;
@@ -58,7 +57,7 @@ export function nodeProblems(situation: Situation, node: BoardNode): readonly Pr
   const { id, name } = node;
   const problems: Problem[] = [];
   const disk = facts.disk(id);
-  if (disk && disk.free < disk.total * LOW_SHARE) {
+  if (disk && isLow(disk)) {
     problems.push({
       key: `disk/${id}`,
       tone: "waiting",
@@ -117,10 +116,11 @@ export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[
   return [{ key: "root", tone: "waiting", title, detail, command: "skein swarm ca --rotate" }];
 }
 
-export function networkProblems({ tx, facts }: Situation): readonly Problem[] {
+export function networkProblems(situation: Situation): readonly Problem[] {
+  const { tx, facts } = situation;
   return tx.networks.all().flatMap((network): readonly Problem[] => {
     const { free, total } = facts.addresses(network);
-    if (free >= total * LOW_SHARE) return [];
+    if (!isLow({ free, total })) return [];
     const subnets = network.ipam?.configs.map(({ subnet }) => subnet).join(", ") ?? "";
     return [
       {
@@ -128,6 +128,7 @@ export function networkProblems({ tx, facts }: Situation): readonly Problem[] {
         tone: "waiting",
         title: `Network ${network.spec?.annotations?.name ?? network.id} is short of addresses`,
         detail: `${figure(free)} of ${figure(total)} are free in ${subnets}. A subnet cannot grow: move services to a larger network, or run fewer tasks.`,
+        ...networkRemedy(network, largestUser(situation, network)),
       },
     ];
   });

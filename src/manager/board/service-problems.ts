@@ -11,9 +11,9 @@ import {
 import { UpdateStatus_UpdateState, type Service, type Task } from "../../model/generated/types.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isWanted, reachedAtMs } from "../orchestrator/task-order.ts";
-import type { Situation } from "./situation.ts";
+import type { Remedy, Situation } from "./situation.ts";
 import { failuresOf, hasFailed } from "./tiles.ts";
-import { rollback, waitingProblems, type Remedy } from "./waiting-problems.ts";
+import { rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
 const MIN_QUIET_MS = 60_000;
@@ -34,6 +34,7 @@ export function serviceProblems(situation: Situation, row: BoardService): readon
   const service = situation.tx.services.get(row.id);
   if (!service) return [];
   const problems = [
+    ...unmatchedProblems(situation, service, row),
     ...waitingProblems(situation, service, row),
     ...failureProblems(situation, service, row),
   ];

@@ -1,4 +1,4 @@
-import type { BoardManager } from "../../model/board/messages.ts";
+import type { BoardManager, Problem } from "../../model/board/messages.ts";
 import type { Network, Service } from "../../model/generated/types.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
@@ -7,6 +7,15 @@ export interface Capacity {
   readonly free: number;
   readonly total: number;
 }
+
+/** Disks and subnets are reported when less than this share is free. */
+const LOW_SHARE = 0.1;
+
+export function isLow({ free, total }: Capacity): boolean {
+  return free < total * LOW_SHARE;
+}
+
+export type Remedy = Pick<Problem, "advice" | "command" | "action">;
 
 export interface Validity {
   readonly fromMs: number;

@@ -8,12 +8,14 @@ import {
   spelled,
 } from "../../model/board/text.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
-import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
+import { TaskState, type Service, type Task, type TaskSpec } from "../../model/generated/types.ts";
+import { supportsPlatform } from "../../scheduler/filters.ts";
+import { acceptsNewTasks } from "../orchestrator/global.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
+import { closestText, missingShare } from "./closest-node.ts";
+import { isAttached, networkRemedy } from "./network-remedy.ts";
 import { nodeArgument, serviceName } from "./rows.ts";
-import type { Situation } from "./situation.ts";
-
-export type Remedy = Pick<Problem, "advice" | "command" | "action">;
+import { isLow, type Remedy, type Situation } from "./situation.ts";
 
 /** Reports the tasks of a service that the allocator or the scheduler has rejected. */
 export function waitingProblems(
@@ -30,22 +32,47 @@ export function waitingProblems(
   const task = tx.tasks.get(oldest.id);
   if (!task) return [];
   const waited = `${capitalized(spelled(waiting.length, "task has", "tasks have"))} waited ${ageText(nowMs - oldest.sinceMs)}`;
-  const eligible = eligibleNodes(situation, task);
-  const free = (node: BoardNode): number => node.memory - node.reservedMemory;
-  const [closest] = eligible
-    .filter(({ state }) => state === "ready")
-    .sort((a, b) => free(b) - free(a));
-  const lacksMemory = closest !== undefined && oldest.memory > Math.max(0, free(closest));
+  const isUnallocated = stateOf(task) === TaskState.NEW;
+  const closest = isUnallocated
+    ? undefined
+    : closestText(eligibleNodes(situation, task.spec, task.nodeId), oldest);
   return [
     {
       key: `waiting/${row.id}`,
       tone: "waiting",
       title: serviceHeadline(row),
-      detail: lacksMemory
-        ? `${waited} for a node with ${bytesText(oldest.memory)} free. ${closest.name} comes closest: it lacks ${bytesText(oldest.memory - free(closest))}.`
-        : `${waited}. ${capitalized(task.status?.err ?? "")}.`,
+      detail:
+        closest !== undefined
+          ? `${waited} for ${closest}`
+          : `${waited}. ${capitalized(task.status?.err ?? "")}.`,
       serviceId: row.id,
-      ...(earlierSpec(situation, service) ?? moreNodes(situation, task, row.name, eligible)),
+      ...(earlierSpec(situation, service) ?? waitingRemedy(situation, service, row, task)),
+    },
+  ];
+}
+
+/** A global service without an eligible node has no task that could wait. */
+export function unmatchedProblems(
+  situation: Situation,
+  service: Service,
+  row: BoardService,
+): readonly Problem[] {
+  if (row.mode !== "global" || row.desired > 0) return [];
+  const spec = service.spec?.task;
+  const constraints = spec?.placement?.constraints ?? [];
+  const matching = situation.tx.nodes.all().filter((node) => satisfiesAll(node, constraints));
+  if (matching.some(acceptsNewTasks)) return [];
+  return [
+    {
+      key: `unmatched/${row.id}`,
+      tone: "waiting",
+      title: `${row.name} runs on no node`,
+      detail:
+        matching.length === 0
+          ? `No node satisfies ${constraints.join(" and ")}.`
+          : "Every matching node is down, drained or paused.",
+      serviceId: row.id,
+      ...moreNodes(situation, spec, row),
     },
   ];
 }
@@ -55,11 +82,16 @@ export function rollback(service: Service, advice: string): Remedy {
   return { advice, command, action: { kind: "rollback", id: service.id } };
 }
 
-function eligibleNodes({ tx, projection }: Situation, task: Task): readonly BoardNode[] {
+function eligibleNodes(
+  { tx, projection }: Situation,
+  spec: TaskSpec | undefined,
+  nodeId = "",
+): readonly BoardNode[] {
   return tx.nodes
     .all()
-    .filter(({ id }) => task.nodeId === "" || task.nodeId === id)
-    .filter((node) => satisfiesAll(node, task.spec?.placement?.constraints ?? []))
+    .filter(({ id }) => nodeId === "" || nodeId === id)
+    .filter((node) => satisfiesAll(node, spec?.placement?.constraints ?? []))
+    .filter((node) => supportsPlatform(node, spec?.placement?.platforms ?? []))
     .flatMap(({ id }) => projection.nodes.get(id) ?? []);
 }
 
@@ -77,30 +109,49 @@ function earlierSpec({ facts }: Situation, service: Service): Remedy | undefined
   );
 }
 
-function moreNodes(
-  { tx }: Situation,
+function waitingRemedy(
+  situation: Situation,
+  service: Service,
+  row: BoardService,
   task: Task,
-  name: string,
-  eligible: readonly BoardNode[],
 ): Remedy {
-  // Another node helps neither a global task nor one that waits for an address.
-  if (task.nodeId !== "" || stateOf(task) === TaskState.NEW) return {};
-  const unmet = task.spec?.placement?.constraints.find(
-    (constraint) => !tx.nodes.all().some((node) => satisfiesAll(node, [constraint])),
+  const { tx, facts } = situation;
+  const explain = { command: `skein explain ${row.name}` };
+  if (stateOf(task) === TaskState.NEW) {
+    const full = tx.networks
+      .all()
+      .find((network) => isAttached(service, network) && isLow(facts.addresses(network)));
+    return full ? networkRemedy(full, service) : explain;
+  }
+  if (task.nodeId === "") return moreNodes(situation, task.spec, row);
+  // Excluding one node does not help a global service that runs nowhere.
+  if (row.running === 0) return explain;
+  return {
+    advice: `If ${row.name} need not run on ${nodeArgument(tx, task.nodeId)}:`,
+    command: `skein service update --constraint-add 'node.id!=${task.nodeId}' ${row.name}`,
+  };
+}
+
+/** Prefers a constraint that no node satisfies; otherwise the first that conflicts with earlier ones. */
+function unmetConstraint({ tx }: Situation, constraints: readonly string[]): string | undefined {
+  const isUnmet = (required: readonly string[]): boolean =>
+    !tx.nodes.all().some((node) => satisfiesAll(node, required));
+  return (
+    constraints.find((one) => isUnmet([one])) ??
+    constraints.find((_, at) => isUnmet(constraints.slice(0, at + 1)))
   );
+}
+
+function moreNodes(situation: Situation, spec: TaskSpec | undefined, row: BoardService): Remedy {
+  const unmet = unmetConstraint(situation, spec?.placement?.constraints ?? []);
   if (unmet !== undefined) {
-    const command = `skein service update --constraint-rm '${unmet.replaceAll("'", "'\\''")}' ${name}`;
+    const command = `skein service update --constraint-rm '${unmet.replaceAll("'", "'\\''")}' ${row.name}`;
     return { advice: "Label a node to match, or remove the constraint:", command };
   }
-  const memory = Number(task.spec?.resources?.reservations?.memoryBytes ?? 0);
-  const cpus = Number(task.spec?.resources?.reservations?.nanoCpus ?? 0) / 1e9;
-  const idle = eligible.find(
-    (node) =>
-      ["drained", "paused"].includes(node.state) &&
-      node.memory - node.reservedMemory >= memory &&
-      node.cpus - node.reservedCpus >= cpus,
+  const idle = eligibleNodes(situation, spec).find(
+    (node) => ["drained", "paused"].includes(node.state) && missingShare(node, row) === 0,
   );
   if (!idle) return { advice: "To add a node:", command: "skein join-token worker" };
-  const command = `skein node update --availability active ${nodeArgument(tx, idle.id)}`;
+  const command = `skein node update --availability active ${nodeArgument(situation.tx, idle.id)}`;
   return { advice: `${idle.name} is ${idle.state}. To use it again:`, command };
 }

@@ -47,7 +47,7 @@ export function reconcileGlobal(
   return decisions;
 }
 
-function acceptsNewTasks(node: Node): boolean {
+export function acceptsNewTasks(node: Node): boolean {
   return availabilityOf(node) === NodeSpec_Availability.ACTIVE && !isDown(node);
 }
 

@@ -30,13 +30,9 @@ export const top = defineCommand({
       const overview = await withRequestTimeout(clock, TIMEOUT_MS, (signal) =>
         readOverview(client, signal),
       );
-      const lines = render(
-        output,
-        escapeForTerminal({ ...output, isTerminal: true }, overview),
-      ).split("\n");
-      // The worst problems come first, and must not scroll off the screen.
       const room = isLive ? Math.max(1, (stdout.rows ?? Infinity) - 3) : Infinity;
-      if (lines.length > room) lines.splice(room, Infinity, "More: skein top --no-stream");
+      const escaped = escapeForTerminal({ ...output, isTerminal: true }, overview);
+      const lines = topLines(output, escaped, room);
       output.write(`${lines.join("\n")}\n`);
     };
     await (isLive ? watchOutput(context, "\n", print) : print(stdout));
@@ -54,7 +50,41 @@ export async function readOverview(client: EngineClient, signal?: AbortSignal): 
   }
 }
 
-function render(output: TextOutput, { summary, nodes }: Overview): string {
+/** Fills at most `room` rows, plus one that points to the rest. Nodes may take half of a full screen. */
+export function topLines(output: TextOutput, overview: Overview, room: number): readonly string[] {
+  const { headline, detail, problems } = overview.summary;
+  const describe = (expanded: number): readonly string[] => {
+    const titles = problems.slice(expanded).map(({ title }) => `! ${title}`);
+    const paragraphs = [
+      `${headline}\n${detail}`,
+      ...problems.slice(0, expanded).map(problemText),
+      titles.join("\n"),
+    ];
+    return wrapForTerminal(output, paragraphs.filter(Boolean).join("\n\n")).split("\n");
+  };
+  const table = ["", ...nodeTable(overview)];
+  const all = [...describe(problems.length), ...table];
+  if (height(output, all) <= room) return all;
+  const textRoom = room - Math.min(height(output, table), Math.floor(room / 2));
+  // The worst problems come first, and keep their details longest.
+  let expanded = Math.min(problems.length, textRoom);
+  while (expanded > 0 && height(output, describe(expanded)) > textRoom) expanded--;
+  const shown = [...clip(output, describe(expanded), textRoom), ...table];
+  return [...clip(output, shown, room), "More: skein top --no-stream"];
+}
+
+/** Counts screen rows: the terminal wraps long commands and table rows. */
+function height({ columns }: TextOutput, lines: readonly string[]): number {
+  return lines.reduce((sum, { length }) => sum + Math.ceil(Math.max(1, length) / columns), 0);
+}
+
+function clip(output: TextOutput, lines: readonly string[], room: number): readonly string[] {
+  const kept = lines.slice(0, room);
+  while (height(output, kept) > room) kept.pop();
+  return kept;
+}
+
+function nodeTable({ summary, nodes }: Overview): readonly string[] {
   const leaderId = summary.managers.find(({ isLeader }) => isLeader)?.nodeId;
   const rows = nodes.map((node) => [
     node.name,
@@ -65,12 +95,8 @@ function render(output: TextOutput, { summary, nodes }: Overview): string {
     `${cpusText(node.reservedCpus)} of ${cpusText(node.cpus)}`,
   ]);
   const table = [["NODE", "ROLE", "STATE", "TASKS", "MEMORY RESERVED", "CPUS RESERVED"], ...rows];
-  const paragraphs = [
-    `${summary.headline}\n${summary.detail}`,
-    ...summary.problems.map(problemText),
-  ];
   const aligned = alignColumns(table.map((row) => `${row.join("\t")}\n`).join(""));
-  return `${wrapForTerminal(output, paragraphs.join("\n\n"))}\n\n${aligned.trimEnd()}`;
+  return aligned.trimEnd().split("\n");
 }
 
 function problemText({ title, detail, output = [], advice, command }: Problem): string {
