@@ -31,9 +31,12 @@ const clock: Clock = {
   after: (ms, wake) => realClock.after(ms === DEMOTION_GRACE_MS ? 500 : ms, wake),
 };
 
-/** All methods that require a manager certificate, except Docker's Watch, which is not served. */
+/** Managers serve neither Docker's Watch nor Adoption, which is a service of workers. */
+const NOT_SERVED: readonly object[] = [services.WatchService, services.AdoptionService];
+
+/** All methods of a manager that require a manager certificate. */
 const managersMethods = Object.values(services)
-  .filter((service) => service !== services.WatchService)
+  .filter((service) => !NOT_SERVED.includes(service))
   .flatMap((service) => Object.values(service) as readonly Method<unknown, unknown>[])
   .filter(({ authorized }) => authorized !== "anyone" && !authorized.includes(NodeRole.WORKER));
 
