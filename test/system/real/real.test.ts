@@ -169,20 +169,28 @@ test("log: write failures neither crash the process nor leak memory", async (t) 
   const module = new URL("../../../src/system/real/log.js", import.meta.url).href;
   const script = `import { realLog } from ${JSON.stringify(module)};
     const log = realLog({ level: "info" });
-    const before = process.memoryUsage.rss();
+    // The resident size would also count garbage, which can be as large as all lines together.
+    const retained = () => {
+      gc();
+      gc(); // Finishes releasing the buffers of the first collection.
+      const { heapUsed, external } = process.memoryUsage();
+      return heapUsed + external;
+    };
+    const before = retained();
     for (let line = 0; line < 50_000; line++) {
       log.info("x".repeat(1000));
       if (line % 100 === 0) await new Promise((resolve) => setImmediate(resolve));
     }
-    process.stdout.write(String((process.memoryUsage.rss() - before) / 2 ** 20));`;
+    process.stdout.write(String((retained() - before) / 2 ** 20));
+    log.info("keeps the log reachable");`;
   // Covers a full disk and a broken pipe.
   for (const redirect of ["exec 2> /dev/full", "exec 2> >(exec true); sleep 0.2"]) {
     const { stdout } = await promisify(execFile)("bash", [
       "-c",
-      `${redirect}; exec "$0" --input-type=module -e "$1"`,
+      `${redirect}; exec "$0" --expose-gc --input-type=module -e "$1"`,
       process.execPath,
       script,
     ]);
-    t.true(Number(stdout) < 40, `${redirect}: ${stdout} MB more`);
+    t.true(Number(stdout) < 10, `${redirect}: ${stdout} MB more`);
   }
 });
