@@ -9,9 +9,10 @@ const STALL_MS = 1000;
 export interface Outage {
   readonly kill9: { readonly p50Ms: number; readonly p99Ms: number };
   readonly kill9AfterDiskStall: { readonly p50Ms: number; readonly p99Ms: number };
+  readonly frozen: { readonly p50Ms: number; readonly p99Ms: number };
   readonly plannedLeave: { readonly p50Ms: number; readonly p99Ms: number };
   readonly timesMs: Readonly<
-    Record<"kill9" | "kill9AfterDiskStall" | "plannedLeave", readonly number[]>
+    Record<"kill9" | "kill9AfterDiskStall" | "frozen" | "plannedLeave", readonly number[]>
   >;
 }
 
@@ -28,6 +29,11 @@ export async function measureFailover(rounds: number, print: Print): Promise<Out
         `failover: leave ${leaves.at(-1)?.toFixed(1)} ms, kill -9 ${kills.at(-1)?.toFixed(1)} ms`,
       );
     }
+    const freezes: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      freezes.push(await kill(cluster, "freeze"));
+      print(`failover: frozen leader ${freezes.at(-1)?.toFixed(1)} ms`);
+    }
     const stalls: number[] = [];
     for (let round = 0; round < rounds; round++) {
       stalls.push(await killAfterStall(cluster, round % 2));
@@ -36,10 +42,12 @@ export async function measureFailover(rounds: number, print: Print): Promise<Out
     return {
       kill9: percentiles(kills),
       kill9AfterDiskStall: percentiles(stalls),
+      frozen: percentiles(freezes),
       plannedLeave: percentiles(leaves),
       timesMs: {
         kill9: kills.map(Math.round),
         kill9AfterDiskStall: stalls.map(Math.round),
+        frozen: freezes.map(Math.round),
         plannedLeave: leaves.map(Math.round),
       },
     };
@@ -52,14 +60,14 @@ function others(excluded: number): readonly number[] {
   return Array.from({ length: SIZE }, (_, at) => at).filter((at) => at !== excluded);
 }
 
-async function kill(cluster: RaftProcesses): Promise<number> {
+async function kill(cluster: RaftProcesses, fault: "kill" | "freeze" = "kill"): Promise<number> {
   await caughtUp(cluster);
   const leader = await cluster.leader();
   const startMs = performance.now();
-  const dead = cluster.child(leader).kill();
+  await cluster.child(leader)[fault]();
   await firstCommit(cluster, others(leader));
   const tookMs = performance.now() - startMs;
-  await dead;
+  await cluster.child(leader).kill();
   await cluster.start(leader, "restart");
   return tookMs;
 }

@@ -11,6 +11,7 @@ import type { EpochOrder } from "./core/epoch.ts";
 import type { LogIndex, Message, RaftId, StoredChunks, Term } from "./core/messages.ts";
 import type { CompactionLimits } from "./disk/compaction.ts";
 import { Driver, type RunOutcome } from "./driver/driver.ts";
+import { EarlyElection } from "./driver/early-election.ts";
 import type { NewerCluster } from "./peers/epoch-watch.ts";
 import { forceNewCluster } from "./disk/force-new-cluster.ts";
 import { LogStore, type InitialLog } from "./disk/log-store.ts";
@@ -36,6 +37,7 @@ export class RaftNode {
   readonly #maxEntryBytes: number;
   readonly #watchers = new Watchers<RaftStatus>();
   readonly #tracker: StatusTracker;
+  readonly #election: EarlyElection;
   readonly #changes: MembershipChanges;
 
   private constructor(
@@ -62,6 +64,7 @@ export class RaftNode {
       onTurn: () => this.#watchers.notify(this.#tracker.statusKey(), () => this.status()),
     });
     this.#tracker = new StatusTracker(this.#driver, registry, options.clock);
+    this.#election = new EarlyElection({ ...options, driver: this.#driver, registry, timing });
     this.#changes = new MembershipChanges({
       registry,
       proposals: this.#proposals,
@@ -160,6 +163,7 @@ export class RaftNode {
           controller.signal,
         ),
         this.#driver.epochs.run(controller.signal),
+        this.#election.run(controller.signal),
       ]);
       return outcome;
     } finally {
@@ -369,7 +373,7 @@ export class RaftNode {
   }
 
   routes(): readonly Route[] {
-    return [...raftRoutes(this), this.#driver.epochs.route()];
+    return [...raftRoutes(this, this.#election.onStreamEnd), this.#driver.epochs.route()];
   }
 
   /** Throws `unavailable`, naming the leader if it is known, unless this member is the leader. */

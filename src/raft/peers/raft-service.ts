@@ -29,7 +29,10 @@ export interface Mailbox {
 }
 
 /** Returns the RPC routes that receive messages from peers. */
-export function raftRoutes(mailbox: Mailbox): readonly Route[] {
+export function raftRoutes(
+  mailbox: Mailbox,
+  onStreamEnd?: (sender: RaftId) => void,
+): readonly Route[] {
   return [
     serve(RaftService.ProcessRaftMessage, async ({ message }, context) => {
       if (!message)
@@ -43,9 +46,15 @@ export function raftRoutes(mailbox: Mailbox): readonly Route[] {
       return {};
     }),
     serve(CARRY, async (frames, context) => {
-      for await (const { messages } of frames) {
-        refuseDemoted(mailbox, messages[0]?.from ?? 0n, context);
-        for (const message of messages) deliver(mailbox, message);
+      let sender: RaftId | undefined;
+      try {
+        for await (const { messages } of frames) {
+          refuseDemoted(mailbox, messages[0]?.from ?? 0n, context);
+          sender ??= messages[0]?.from;
+          for (const message of messages) deliver(mailbox, message);
+        }
+      } finally {
+        if (sender !== undefined) onStreamEnd?.(sender);
       }
       return {};
     }),
