@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import { RingBuffer } from "../../base/object/ring-buffer.ts";
 import type { PassageOpened } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
@@ -31,6 +32,9 @@ export interface RemoteContainersDeps {
 /** Limits the buffered body of an exec request. */
 const MAX_EXEC_BYTES = 1024 * 1024;
 
+/** Clients inspect an exec right after its stream ends, so only the latest ones matter. */
+const MAX_TRUNCATED_EXECS = 1024;
+
 interface RemoteTarget {
   readonly engine: RemoteEngine;
   readonly opened: PassageOpened;
@@ -50,6 +54,8 @@ export class RemoteContainers {
   readonly #deps: RemoteContainersDeps;
   readonly #audit: Log;
   readonly #networkIds: ContainerNetworkIds | undefined;
+  /** A raw stream cannot carry an error, so the request for the exit code reports it. */
+  readonly #truncatedExecs = new RingBuffer<string>(MAX_TRUNCATED_EXECS);
 
   constructor(deps: RemoteContainersDeps) {
     this.#deps = deps;
@@ -71,6 +77,7 @@ export class RemoteContainers {
   ): Promise<boolean> {
     const { engine } = this.#deps;
     const exec = route.kind === "exec" ? parseRemoteExecId(route.reference) : undefined;
+    if (exec && this.#truncatedExecs.list().includes(route.reference)) throw truncatedExec();
     const overrides = exec ? {} : await bufferBody(route, incoming);
     const mayBeLocal = exec === undefined && (await this.#mayBeLocal(route, incoming, signal));
     const localResponse =
@@ -187,7 +194,12 @@ export class RemoteContainers {
       localResponse?.resume(); // Discard the local 404.
       this.#auditRequest(info, passage.opened);
       const socket = new PassageSocket(passage, passage.giveUp);
-      socket.on("error", () => undefined); // The HTTP request reports the error.
+      // For other actions, the HTTP request reports the error.
+      socket.on("error", () => {
+        // While the input is open, a command that exits without reading it causes an error too.
+        if (route.action === "start" && socket.writableEnded && !socket.readableEnded)
+          this.#truncatedExecs.add(route.reference);
+      });
       return {
         opened: passage.opened,
         engine: new RemoteEngine(socket, passage.opened.hostname, clock),
@@ -258,6 +270,13 @@ async function respondWithExecId(
   const engineBody = JSON.parse(text) as { readonly Id?: string };
   const body = { ...engineBody, Id: remoteExecId({ taskId, execId: engineBody.Id ?? "" }) };
   response.writeHead(201, { "Content-Type": "application/json" }).end(`${JSON.stringify(body)}\n`);
+}
+
+function truncatedExec(): ApiError {
+  return new ApiError(
+    503,
+    "The connection to the container's node was lost: the output is incomplete, and the command may still be running",
+  );
 }
 
 function noSuchContainer({ kind, reference }: ContainerRoute): ApiError {

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
+import type { Duplex } from "node:stream";
 import test from "ava";
 import { CONTAINER, EXEC, NAME, RemoteScene, TASK } from "./remote-scene.ts";
 
@@ -184,8 +185,32 @@ for (const path of [`/containers/${NAME}/attach?stream=1`, `/exec/${TASK}.${EXEC
     let text = "";
     for await (const part of socket.setEncoding("utf8")) text += String(part);
     t.regex(text, /heard (\{"Detach":false\})?all of it$/);
+    t.is((await scene.api.get(`/exec/${TASK}.${EXEC}/json`)).status, 200);
   });
 }
+
+test("containers: an exec with truncated output has an error instead of an exit code", async (t) => {
+  let upgraded: Duplex | undefined;
+  await using scene = await RemoteScene.open((_, socket) => {
+    socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
+    socket.resume().on("end", () => socket.write("first half"));
+    upgraded = socket;
+  });
+  scene.far.handler = (_, response) => response.end(JSON.stringify(EXEC_JSON));
+  const socket = connect({ path: scene.api.socket, allowHalfOpen: true });
+  socket.write(
+    `POST /exec/${TASK}.${EXEC}/start HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`,
+  );
+  await once(socket, "data");
+  await once(socket.end(), "data");
+
+  await Promise.all([once(socket, "end"), scene.endSession()]);
+  upgraded?.destroy();
+
+  const answer = await scene.api.get(`/exec/${TASK}.${EXEC}/json`);
+  t.is(answer.status, 503);
+  t.regex(answer.text, /the output is incomplete/);
+});
 
 test("containers: disabled remote access yields 403 and an audit entry", async (t) => {
   await using scene = await RemoteScene.open();

@@ -110,9 +110,13 @@ export class RemoteScene implements AsyncDisposable {
     return new RemoteScene({ api, near, far, managerLog, workerLog }, engine, controller, agent);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#controller.abort(new Error("the test is over"));
+  async endSession(): Promise<void> {
+    this.#controller.abort(new Error("the session ended"));
     await this.#agent;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.endSession();
     await this.api[Symbol.asyncDispose]();
     this.#engine.close();
     await this.near[Symbol.asyncDispose]();
