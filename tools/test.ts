@@ -22,11 +22,19 @@ const STATIC: readonly Check[] = [
   { name: "layers", command: ["depcruise", "--config", ".dependency-cruiser.mjs", "src", "bin"] },
 ];
 const UNIT: Check = { name: "unit tests and simulations", command: ["ava", "--tap"], tap: true };
-const END_TO_END: Check = {
-  name: "end-to-end tests",
-  command: ["ava", "--tap", "--config", "ava.e2e.config.js"],
-  tap: true,
-};
+/** The first group also installs the engines, before files run in parallel. */
+const END_TO_END: readonly Check[] = [
+  {
+    name: "end-to-end tests that run alone",
+    command: ["ava", "--tap", "--config", "ava.alone.config.js"],
+    tap: true,
+  },
+  {
+    name: "other end-to-end tests",
+    command: ["ava", "--tap", "--config", "ava.parallel.config.js"],
+    tap: true,
+  },
+];
 
 interface RunContext {
   readonly print: (line: string) => void;
@@ -54,7 +62,7 @@ if (process.argv.includes("unit")) {
     failures: new Failures(),
     wrapper: ["nice", "-n", "19"],
   };
-  const counts = await Promise.all([runAll(STATIC, background), runAll([END_TO_END], foreground)]);
+  const counts = await Promise.all([runAll(STATIC, background), runAll(END_TO_END, foreground)]);
   total = counts.reduce(add, total);
   for (const line of lines) console.log(line);
   failed = [...foreground.failures.summary(), ...background.failures.summary()];

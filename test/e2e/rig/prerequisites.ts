@@ -1,5 +1,6 @@
 import { access, open, readFile } from "node:fs/promises";
-import { attempt, programDirectories, run } from "./shell.ts";
+import { aptGet } from "./apt.ts";
+import { attempt, programDirectories } from "./shell.ts";
 
 /** Returns the reason if this machine cannot run a rig. Installs nothing. */
 export async function prerequisites(): Promise<string | undefined> {
@@ -26,13 +27,7 @@ export async function installMissing(): Promise<void> {
 }
 
 export async function installPackages(packages: readonly string[]): Promise<void> {
-  const apt = ["apt-get", "-o", "DPkg::Lock::Timeout=300", "-qq"];
-  const env = { DEBIAN_FRONTEND: "noninteractive" };
-  const install = [...apt, "install", "-y", "--no-install-recommends", ...packages];
-  const options = { env, timeoutMs: 600_000 };
-  if ((await attempt(install, options)).code === 0) return;
-  await run([...apt, "update"], options); // The package lists may be missing or stale.
-  await run(install, options);
+  await aptGet(["install", "-y", "--no-install-recommends", ...packages]);
 }
 
 export async function onPath(program: string): Promise<boolean> {

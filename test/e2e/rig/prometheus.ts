@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { aptGet } from "./apt.ts";
 import { attempt, run } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
@@ -12,11 +13,7 @@ export async function prometheusProgram(
   if (existsSync(program)) return program;
   await mkdir(join(HOME, "cache"), { recursive: true });
   const cwd = await mkdtemp(`${program}-`);
-  const download = ["apt-get", "-qq", "download", "prometheus"];
-  if ((await attempt(download, { cwd })).code !== 0) {
-    await run(["apt-get", "-qq", "update"]); // The package lists may be missing or stale.
-    await run(download, { cwd });
-  }
+  await aptGet(["download", "prometheus"], cwd);
   // A separate package in newer Debian releases.
   if (name === "promtool") await attempt(["apt-get", "-qq", "download", name], { cwd });
   await run(["sh", "-ec", "for file in *.deb; do dpkg --extract $file .; done"], { cwd });

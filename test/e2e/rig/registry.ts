@@ -1,7 +1,8 @@
 import { access, mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { aptGet } from "./apt.ts";
 import type { Host } from "./host.ts";
-import { attempt, run, until } from "./shell.ts";
+import { run, until } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
 const PORT = 5000;
@@ -64,11 +65,7 @@ async function registryProgram(): Promise<string> {
   const draft = `${tree}-${process.pid}`;
   await rm(draft, { recursive: true, force: true });
   await mkdir(draft, { recursive: true });
-  const download = ["apt-get", "-qq", "download", "docker-registry"];
-  if ((await attempt(download, { cwd: draft })).code !== 0) {
-    await run(["apt-get", "-qq", "update"]);
-    await run(download, { cwd: draft });
-  }
+  await aptGet(["download", "docker-registry"], draft);
   await run(["sh", "-c", "dpkg -x docker-registry_*.deb ."], { cwd: draft });
   // If another process finished first, keep its copy.
   await rename(draft, tree).catch(() => rm(draft, { recursive: true, force: true }));
