@@ -20,6 +20,7 @@ import {
 } from "./codec/json-codec.ts";
 import { annotationsOf, metaFields, metaShape } from "./meta-json.ts";
 import { flag, listOf, text, textMap } from "./codec/values.ts";
+import { derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
 
 // The format of `docker network`, which differs from that of task attachments. Source: Docker
 // Engine API, Network and NetworkCreateRequest.
@@ -176,17 +177,22 @@ function shapeOf(network: Network | undefined): ResourceShape {
   const { spec, ipam: allocation, driverState } = network ?? {};
   const driver: Driver = driverState ?? spec?.driverConfig ?? makeDriver();
   const options = allocation?.driver?.options ?? {};
+  const derived = derivedSubnetOf(driverState);
+  const configs = [
+    ...(allocation?.configs ?? []),
+    ...(derived === undefined ? [] : [makeIPAMConfig({ subnet: derived })]),
+  ];
   return {
     name: spec?.annotations?.name ?? "",
     id: network?.id ?? "",
     created: metaShape(network?.meta).createdAt,
     scope: "swarm",
     driver: driver.name,
-    enableIpv6: spec?.ipv6Enabled ?? false,
+    enableIpv6: spec?.ipv6Enabled === true || configs.some(({ subnet }) => subnet.includes(":")),
     ipam: {
       driver: allocation?.driver?.name ?? "",
       ...(Object.keys(options).length === 0 ? {} : { options }),
-      configs: allocation?.configs ?? [],
+      configs,
     },
     internal: spec?.internal ?? false,
     attachable: spec?.attachable ?? false,

@@ -24,6 +24,7 @@ import {
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { vxlanIdsOf, VXLAN_IDS_OPTION } from "../../model/overlay-options.ts";
 import { isNodeLocal } from "./attachments.ts";
+import { DERIVED_IPV6_OPTION, derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
 
 /** Docker's default for `--default-addr-pool`. Source: swarmkit. */
 const DEFAULT_POOLS = ["10.0.0.0/8"];
@@ -61,6 +62,8 @@ export function allocateNetwork(
   if (!configs.ok) return configs;
   const ids = chooseVxlanIds(network, others, configs.value.filter(isVersion4).length);
   if (!ids.ok) return ids;
+  const derived = chooseDerivedSubnet(network, configs.value, usedSubnets, cluster);
+  if (!derived.ok) return derived;
   const { spec } = network;
   return ok({
     ...network,
@@ -73,7 +76,11 @@ export function allocateNetwork(
     }),
     driverState: makeDriver({
       name: "overlay",
-      options: { ...spec?.driverConfig?.options, [VXLAN_IDS_OPTION]: ids.value.join(",") },
+      options: {
+        ...spec?.driverConfig?.options,
+        ...derived.value,
+        [VXLAN_IDS_OPTION]: ids.value.join(","),
+      },
     }),
   });
 }
@@ -93,10 +100,11 @@ function addressesOfNode(node: Node): readonly UsedSubnet[] {
   });
 }
 
-function subnetsOf({ id, spec, ipam }: Network): readonly UsedSubnet[] {
+function subnetsOf({ id, spec, ipam, driverState }: Network): readonly UsedSubnet[] {
   const owner = spec?.annotations?.name ?? id;
-  return (ipam?.configs ?? []).flatMap((config) => {
-    const subnet = parseIpSubnet(config.subnet);
+  const allocated = ipam?.configs.map(({ subnet }) => subnet) ?? [];
+  return [...allocated, derivedSubnetOf(driverState) ?? ""].flatMap((text) => {
+    const subnet = parseIpSubnet(text);
     return subnet ? [{ subnet, owner }] : [];
   });
 }
@@ -129,6 +137,24 @@ function chooseConfigs(
     chosen.push(config.value);
   }
   return ok(chosen);
+}
+
+/** Returns the driver option that records the subnet, if the spec requests one. */
+function chooseDerivedSubnet(
+  { spec }: Network,
+  configs: readonly IPAMConfig[],
+  inUse: readonly UsedSubnet[],
+  cluster: PoolSettings | undefined,
+): Result<Readonly<Record<string, string>>, string> {
+  const requested = spec?.driverConfig?.options[DERIVED_IPV6_OPTION];
+  if (requested === undefined) return ok({});
+  if (requested !== "auto" || spec?.ingress !== true || !configs.every(isVersion4)) {
+    return err(
+      `option ${DERIVED_IPV6_OPTION}: use the value "auto", with --ingress and without --ipv6 or an IPv6 subnet`,
+    );
+  }
+  const config = uniqueLocalConfig(inUse, cluster);
+  return config.ok ? ok({ [DERIVED_IPV6_OPTION]: config.value.subnet }) : config;
 }
 
 function checkRequestedSubnet(

@@ -29,6 +29,8 @@ import { taskName } from "../../model/task/task-name.ts";
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { ReadTx } from "../store/store.ts";
+import { deriveIpv6, derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
+import { hasMeshIpv6 } from "../../model/labels/network-support.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
 // undefined if its entry does not exist.
@@ -77,6 +79,7 @@ export function describeNetwork(
     attachable: spec?.attachable ?? false,
     encrypted: isEncrypted(driverState),
     ingress: isIngress(network),
+    derivedSubnet: derivedSubnetOf(driverState) ?? "",
     tunnelPort: tx.clusters.all()[0]?.vxlanUdpPort ?? 0,
   });
 }
@@ -107,6 +110,7 @@ export function describeEndpoint(
   if (!attachment || attachment.addresses.length === 0) return undefined;
   const down = !node || node.status?.state === NodeStatus_State.DOWN;
   const hostname = task.spec?.container?.hostname ?? "";
+  const subnet = hasMeshIpv6(node) ? derivedSubnetOf(attachment.network?.driverState) : undefined;
   return makeOverlayEndpoint({
     networkId,
     taskId,
@@ -115,6 +119,7 @@ export function describeEndpoint(
     nodeId: task.nodeId,
     nodeAddress: dataPathAddressOf(node),
     addresses: attachment.addresses,
+    derivedAddress: deriveIpv6(subnet, attachment.addresses) ?? "",
     aliases: attachment.aliases,
     // Only the task's node can expand a templated hostname.
     hostname: hostname.includes("{{") ? "" : hostname,

@@ -4,6 +4,7 @@ import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
 import { isOnNetwork, isServing } from "./describe-networks.ts";
+import { hasMeshIpv6 } from "../../model/labels/network-support.ts";
 
 export type EntryKind = "network" | "peer" | "endpoint" | "service";
 
@@ -81,7 +82,9 @@ export class NetworkUsage {
     const [left, joined] = [nodeNetworks(before), nodeNetworks(after)];
     if (before?.attachments !== after?.attachments)
       this.#updateMembership("nodes", id, left, joined);
-    const addressChanged = dataPathAddressOf(before) !== dataPathAddressOf(after);
+    const addressChanged =
+      dataPathAddressOf(before) !== dataPathAddressOf(after) ||
+      hasMeshIpv6(before) !== hasMeshIpv6(after);
     const stateChanged = before?.status?.state !== after?.status?.state;
     const rekeyed = wireGuardKeyOf(before) !== wireGuardKeyOf(after);
     const changed = addressChanged || rekeyed || before?.attachments !== after?.attachments;

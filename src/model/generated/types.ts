@@ -193,6 +193,7 @@ export interface OverlayNetwork {
   readonly encrypted: boolean;
   readonly ingress: boolean;
   readonly tunnelPort: number;
+  readonly derivedSubnet: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -211,6 +212,7 @@ export function makeOverlayNetwork(fields: Partial<OverlayNetwork> = {}): Overla
     encrypted: false,
     ingress: false,
     tunnelPort: 0,
+    derivedSubnet: "",
     ...fields,
   };
 }
@@ -248,6 +250,7 @@ export interface OverlayEndpoint {
   readonly aliases: readonly string[];
   readonly hostname: string;
   readonly serving: boolean;
+  readonly derivedAddress: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -265,6 +268,7 @@ export function makeOverlayEndpoint(fields: Partial<OverlayEndpoint> = {}): Over
     aliases: NOTHING,
     hostname: "",
     serving: false,
+    derivedAddress: "",
     ...fields,
   };
 }

@@ -9,3 +9,10 @@ export function unsupportedNetworkReason(node: Node, encrypted: boolean): string
   const labels = node.description?.engine?.labels;
   return labels?.[NO_NETWORKS_LABEL] ?? (encrypted ? labels?.[NO_ENCRYPTION_LABEL] : undefined);
 }
+
+/** Engine label of a node whose tasks have derived IPv6 addresses on the ingress network. */
+export const MESH_IPV6_LABEL = "io.skein.networks.mesh-ipv6";
+
+export function hasMeshIpv6(node: Node | undefined): boolean {
+  return node?.description?.engine?.labels[MESH_IPV6_LABEL] === "true";
+}

@@ -51,6 +51,14 @@ export function resolveAddresses(
 /** Interfaces of Docker and Skein, which other machines cannot reach. */
 const CONTAINER_INTERFACE = /^(docker0|docker_gwbridge|br-[0-9a-f]{12}|sk[bw]\w+)$/;
 
+/** True if other machines can reach this one by an IPv6 address that is not link-local. */
+export function hasOwnIpv6(machine: readonly MachineAddress[]): boolean {
+  return machine.some(
+    ({ family, internal, address, interface: name }) =>
+      family === "IPv6" && !internal && !isLinkLocal(address) && !CONTAINER_INTERFACE.test(name),
+  );
+}
+
 /** Returns `towardManager`, or else the only external address. Throws if neither exists. */
 function defaultAddress(machine: readonly MachineAddress[], towardManager?: string): string {
   const external = machine.filter(

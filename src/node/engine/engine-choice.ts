@@ -14,7 +14,7 @@ import { ProcessEngine } from "../../worker/engine/process.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../../model/labels/engine-kind.ts";
-import { NO_NETWORKS_LABEL } from "../../model/labels/network-support.ts";
+import { NO_NETWORKS_LABEL, MESH_IPV6_LABEL } from "../../model/labels/network-support.ts";
 import { REMOTE_CONTAINERS_LABEL } from "../../model/labels/remote-containers.ts";
 import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../../model/labels/wireguard-keys.ts";
 import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
@@ -48,6 +48,7 @@ export interface NetworkSupport {
   /** Reason why overlay networks are unsupported. */
   readonly lack: string | undefined;
   readonly encryption: Encryption | undefined;
+  readonly hasMeshIpv6?: boolean | undefined;
 }
 
 /**
@@ -58,7 +59,7 @@ export interface NetworkSupport {
 export async function describeNode(
   engine: Engine,
   options: DaemonOptions,
-  { lack: unsupportedReason, encryption }: NetworkSupport,
+  { lack: unsupportedReason, encryption, hasMeshIpv6 }: NetworkSupport,
   signal: AbortSignal,
 ): Promise<NodeDescription> {
   const description = makeNodeDescription(await engine.describe(signal));
@@ -69,6 +70,7 @@ export async function describeNode(
     options.remoteContainers === false ? { [REMOTE_CONTAINERS_LABEL]: "off" } : {};
   const skeinLabels = {
     ...encryptionLabels(encryption),
+    ...(hasMeshIpv6 === true && { [MESH_IPV6_LABEL]: "true" }),
     ...accessLabels,
     [SKEIN_LABEL]: SKEIN_VERSION,
   };

@@ -18,7 +18,7 @@ import {
   LibnetworkEndpointRecordCodec,
   LibnetworkPeerRecordCodec,
 } from "../../wire/generated/codecs.ts";
-import { bareAddress, hardwareAddress } from "../../worker/overlay/addresses.ts";
+import { bareAddress, hardwareAddress, preferIpv4 } from "../../worker/overlay/addresses.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 
 /** Docker's gossip tables. Source: moby libnetwork, agent.go and drivers/overlay. */
@@ -96,7 +96,7 @@ function endpointEntry(tx: ReadTx, networkId: string, endpoint: OverlayEndpoint)
     name: taskName,
     serviceName: service?.name ?? "",
     serviceId,
-    virtualIp: bareAddress(service?.virtualAddresses[0] ?? ""),
+    virtualIp: bareAddress(preferIpv4(service?.virtualAddresses ?? [])[0] ?? ""),
     endpointIp: bareAddress(addresses[0] ?? ""),
     aliases: service?.aliases ?? aliases,
     taskAliases: hostname === "" ? [] : [hostname],

@@ -12,6 +12,8 @@ import { nameserverProbe } from "../../worker/network/network-probe.ts";
 import { NodeNetworks } from "../../worker/network/sync/node-networks.ts";
 import { ProxyProtocolMesh } from "../../worker/network/proxy-protocol-mesh.ts";
 import { realPrograms } from "../../worker/network/kernel/programs.ts";
+import { machineAddresses } from "../addresses/machine.ts";
+import { hasOwnIpv6 } from "../addresses/resolve.ts";
 
 const RESOLV_CONF = "/etc/resolv.conf";
 const PROCESS_ENGINE_REASON =
@@ -72,6 +74,7 @@ export function openNetworks(
     ...deps,
     kernel: new HostKernel(realPrograms(clock)),
     engine: engine.networks,
+    hasIpv6: () => hasOwnIpv6(machineAddresses()),
     probe: nameserverProbe(clock),
     onNetworks: (up) => names.serve(up),
     onMeshPorts: (ports) => proxy.serve(ports),

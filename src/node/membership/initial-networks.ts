@@ -6,6 +6,7 @@ import {
   type Network,
 } from "../../model/generated/types.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
+import { DERIVED_IPV6_OPTION } from "../../model/labels/derived-ipv6.ts";
 
 /** Node-local networks that exist on every engine. Services can attach to them by name. */
 const PREDEFINED = ["bridge", "host"];
@@ -19,7 +20,7 @@ export function initialNetworks(entropy: Entropy): readonly Network[] {
     id: newId(entropy),
     spec: makeNetworkSpec({
       annotations: makeAnnotations({ name: "ingress" }),
-      driverConfig: makeDriver({ name: "overlay" }),
+      driverConfig: makeDriver({ name: "overlay", options: { [DERIVED_IPV6_OPTION]: "auto" } }),
       ingress: true,
     }),
   });

@@ -560,6 +560,10 @@ export function writeOverlayNetwork(w: Writer, m: model.OverlayNetwork): Writer 
     w.uint32(88);
     w.uint32(m.tunnelPort);
   }
+  if (m.derivedSubnet !== "") {
+    w.uint32(98);
+    w.string(m.derivedSubnet);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -577,6 +581,7 @@ export function readOverlayNetwork(r: Reader, end: number, depth: number): model
   let encrypted: model.OverlayNetwork["encrypted"] = false;
   let ingress: model.OverlayNetwork["ingress"] = false;
   let tunnelPort: model.OverlayNetwork["tunnelPort"] = 0;
+  let derivedSubnet: model.OverlayNetwork["derivedSubnet"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -637,6 +642,11 @@ export function readOverlayNetwork(r: Reader, end: number, depth: number): model
         tunnelPort = r.uint32();
         break;
       }
+      case 12: {
+        rt.checkWire(tag, 2);
+        derivedSubnet = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -655,6 +665,7 @@ export function readOverlayNetwork(r: Reader, end: number, depth: number): model
     encrypted,
     ingress,
     tunnelPort,
+    derivedSubnet,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -782,6 +793,10 @@ export function writeOverlayEndpoint(w: Writer, m: model.OverlayEndpoint): Write
     w.uint32(80);
     w.bool(m.serving);
   }
+  if (m.derivedAddress !== "") {
+    w.uint32(90);
+    w.string(m.derivedAddress);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -798,6 +813,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
   let aliases: model.OverlayEndpoint["aliases"] = rt.NOTHING;
   let hostname: model.OverlayEndpoint["hostname"] = "";
   let serving: model.OverlayEndpoint["serving"] = false;
+  let derivedAddress: model.OverlayEndpoint["derivedAddress"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -853,6 +869,11 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
         serving = r.bool();
         break;
       }
+      case 11: {
+        rt.checkWire(tag, 2);
+        derivedAddress = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -870,6 +891,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
     aliases,
     hostname,
     serving,
+    derivedAddress,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -8,9 +8,8 @@ import { relay } from "./relay.ts";
 const MAX_CONNECTIONS = 4_096;
 
 /**
- * Lets IPv6 clients reach an IPv4-only routing mesh. The kernel cannot translate between the
- * families, so this proxies TCP connections to the same port on 127.0.0.1. The connections close
- * when the daemon exits.
+ * Relays the IPv6 TCP connections that the mesh's rules leave alone to the same port on 127.0.0.1,
+ * because the kernel cannot translate between the families. They close when the daemon exits.
  */
 export class MeshProxy {
   readonly #log: Log;

@@ -4,7 +4,7 @@ import {
   type OverlayPeer,
 } from "../../model/generated/types.ts";
 import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
-import { bareAddress } from "../overlay/addresses.ts";
+import { bareAddress, preferIpv4 } from "../overlay/addresses.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayPlan } from "../overlay/overlay-plan.ts";
 import { bridgeFaults, bridgeSpec } from "./sync/bridge-spec.ts";
@@ -123,7 +123,7 @@ function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly
     });
     if (virtualAddresses.length === 0) return [resolution];
     const balancer = plan.balancers([id]).find((each) => each.serviceId === serviceId);
-    const count = balancer?.backends.length ?? 0;
+    const count = preferIpv4(balancer?.backends ?? []).length;
     return [
       resolution,
       makeNetworkFinding({

@@ -1,3 +1,4 @@
+import type { OverlayEndpoint } from "../../model/generated/types.ts";
 import { parseIpAddress, type IpAddress } from "../../model/ip-address.ts";
 
 const MAPPED_PREFIX_BYTES = 12;
@@ -11,6 +12,19 @@ export function bareAddress(text: string): string {
 
 export function isIpv6(address: string): boolean {
   return address.includes(":");
+}
+
+/** Returns the IPv4 addresses, or all addresses if none is IPv4. */
+export function preferIpv4(addresses: readonly string[]): readonly string[] {
+  const ipv4 = addresses.filter((each) => !isIpv6(each));
+  return ipv4.length > 0 ? ipv4 : addresses;
+}
+
+export function endpointAddresses({
+  addresses,
+  derivedAddress,
+}: OverlayEndpoint): readonly string[] {
+  return derivedAddress ? [...addresses, derivedAddress] : addresses;
 }
 
 /** Formats IPv6 addresses according to RFC 5952. */

@@ -1,5 +1,5 @@
 import type { OverlayEndpoint, OverlayPort, OverlayService } from "../../model/generated/types.ts";
-import { bareAddress } from "./addresses.ts";
+import { bareAddress, endpointAddresses, preferIpv4 } from "./addresses.ts";
 import type { NetworkPlan } from "./network-plan.ts";
 
 /** A service's virtual addresses and backends on one network. */
@@ -49,8 +49,22 @@ export function proxiedPorts(services: readonly MeshService[]): readonly Proxied
     const version = proxyProtocol === 1 ? 1 : 2;
     return ports
       .filter(({ protocol }) => protocol === "tcp")
-      .map(({ published, target }) => ({ published, target, version, backends, affinitySeconds }));
+      .map(({ published, target }) => ({
+        published,
+        target,
+        version,
+        backends: preferIpv4(backends),
+        affinitySeconds,
+      }));
   });
+}
+
+/** Published TCP ports on which the daemon relays the IPv6 connections that no rule translates. */
+export function relayedPorts(services: readonly MeshService[]): readonly number[] {
+  return services
+    .flatMap(({ proxyProtocol, ports }) => (proxyProtocol === 0 ? ports : []))
+    .filter(({ protocol }) => protocol === "tcp")
+    .map(({ published }) => published);
 }
 
 /** Undefined for a service without a virtual address. */
@@ -89,5 +103,5 @@ export function meshServiceOf(
 
 function backendsOf(endpoints: readonly OverlayEndpoint[]): readonly string[] {
   const serving = endpoints.filter(({ serving }) => serving);
-  return [...new Set(serving.flatMap(({ addresses }) => addresses.map(bareAddress)))].toSorted();
+  return [...new Set(serving.flatMap(endpointAddresses).map(bareAddress))].toSorted();
 }

@@ -1,4 +1,5 @@
-import type { NetworkPlan } from "./network-plan.ts";
+import { isIpv6 } from "./addresses.ts";
+import { BRIDGE_PREFIX, type NetworkPlan } from "./network-plan.ts";
 
 export type FirewalledNetwork = Pick<NetworkPlan, "bridge" | "ingress">;
 
@@ -38,4 +39,37 @@ function dnsRules({ bridge }: FirewalledNetwork): readonly string[] {
   return ["udp", "tcp"].map(
     (protocol) => `INPUT -i ${bridge} -p ${protocol} -m ${protocol} --dport 53`,
   );
+}
+
+/**
+ * Returns a script that masquerades and isolates the networks' IPv6 traffic, or deletes the table if
+ * none has IPv6. Engines before 27 do both only for IPv4. The rules of newer engines come first.
+ */
+export function ipv6Script(nodeId: string, networks: readonly NetworkPlan[]): readonly string[] {
+  const table = `inet skein_v6_${nodeId.slice(0, 12)}`;
+  const dropTable = [`add table ${table}`, `delete table ${table}`];
+  const rules = networks.flatMap(rulesOf);
+  if (rules.length === 0) return dropTable;
+  return [
+    ...dropTable,
+    `add table ${table}`,
+    `add chain ${table} source { type nat hook postrouting priority 105; }`,
+    `add chain ${table} forward { type filter hook forward priority 5; }`,
+    `add rule ${table} forward meta nfproto ipv4 accept`,
+    `add rule ${table} forward ct state established,related accept`,
+    `add rule ${table} forward ct status dnat accept`,
+    ...rules.map((rule) => `add rule ${table} ${rule}`),
+  ];
+}
+
+function rulesOf({ bridge, subnets, internal }: NetworkPlan): readonly string[] {
+  const ipv6 = subnets.filter(isIpv6);
+  if (ipv6.length === 0) return [];
+  const entering = `forward oifname "${bridge}" iifname != "${bridge}"`;
+  if (internal)
+    return [`${entering} drop`, `forward iifname "${bridge}" oifname != "${bridge}" drop`];
+  return [
+    `${entering} iifname "${BRIDGE_PREFIX}*" drop`,
+    ...ipv6.map((subnet) => `source ip6 saddr ${subnet} oifname != "${bridge}" masquerade`),
+  ];
 }

@@ -16,6 +16,12 @@ const PROTOCOLS = ["tcp", "udp", "sctp"];
  */
 const CONNTRACK_TIMEOUT_S = 3;
 
+/**
+ * Time for which a port's IPv6 connections are relayed after a task has refused one. The relay hides
+ * client addresses, so ports that preserve them use it only long enough for the client's retry.
+ */
+const RELAY_S = { mesh: 60, kept: 3 };
+
 /** Each node has its own table, because several nodes may share a host. */
 export function meshTable(nodeId: string): string {
   return `inet skein_${nodeId.slice(0, 12)}`;
@@ -32,6 +38,11 @@ export function meshTable(nodeId: string): string {
 function baseRules(table: string, network: NetworkPlan, brief: boolean): readonly string[] {
   const subnetList = (ipv6: boolean): string =>
     network.subnets.filter((each) => isIpv6(each) === ipv6).join(", ");
+  const hasIpv6 = network.subnets.some(isIpv6);
+  // IPv6 has no route_localnet, and link-local addresses cannot be forwarded.
+  const relayed = hasIpv6
+    ? ["ip6 daddr { ::1, fe80::/10 }", "meta nfproto ipv6 tcp dport @relayed"]
+    : ["meta nfproto ipv6"];
   const ofSet = (set: string): string[] =>
     PROTOCOLS.map((each) => `meta l4proto ${each} ct original proto-dst @${set}_${each}`);
   return [
@@ -50,9 +61,11 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
     `add rule ${table} inbound drop`,
     `add chain ${table} forward { type filter hook forward priority -5; }`,
     `add rule ${table} forward oifname "${network.bridge}" iifname != "${network.bridge}" goto inbound`,
-    ...(brief ? timeoutRules(table, subnetList(true) !== "") : []),
+    ...(brief ? timeoutRules(table, hasIpv6) : []),
+    ...(hasIpv6 ? relayFallbackRules(table, network.bridge) : []),
     ...["prerouting", "output"].flatMap((hook) => [
       `add chain ${table} ${hook} { type nat hook ${hook} priority -105; }`,
+      ...relayed.map((match) => `add rule ${table} ${hook} ${match} return`),
       ...(brief
         ? [`add rule ${table} ${hook} fib daddr type local tcp dport @mesh_tcp jump brief`]
         : []),
@@ -72,6 +85,23 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
     ...ofSet("mesh").map(
       (match) =>
         `add rule ${table} postrouting oifname "${network.bridge}" ct status dnat ${match} goto source`,
+    ),
+  ];
+}
+
+/**
+ * Serves IPv6 clients of a task that listens only on IPv4. The reset that answers their SYN is
+ * dropped and marks the port, so the retransmitted SYN reaches the daemon's relay instead.
+ */
+function relayFallbackRules(table: string, bridge: string): readonly string[] {
+  const port = "ct original proto-dst";
+  const refusal = `meta nfproto ipv6 iifname "${bridge}" tcp flags == rst | ack ct direction reply ct status & (dnat | assured) == dnat`;
+  return [
+    `add set ${table} relayed { type inet_service; flags dynamic, timeout; timeout ${RELAY_S.mesh}s; }`,
+    `add chain ${table} refused { type filter hook prerouting priority -150; }`,
+    ...(["kept", "mesh"] as const).map(
+      (set) =>
+        `add rule ${table} refused ${refusal} ${port} @${set}_tcp update @relayed { ${port} timeout ${RELAY_S[set]}s } drop`,
     ),
   ];
 }

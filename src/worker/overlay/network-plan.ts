@@ -6,6 +6,7 @@ import {
   wireGuardDevice,
   wireGuardPort,
 } from "./wireguard-plan.ts";
+import { deriveIpv6 } from "../../model/labels/derived-ipv6.ts";
 
 /**
  * Desired state of one network on this node: an engine bridge and a VXLAN tunnel to the other
@@ -33,6 +34,8 @@ export interface NetworkPlan {
   readonly ingress: boolean;
   /** WireGuard interface and local tunnel address, if the network is encrypted. */
   readonly encryption: { readonly device: string; readonly inside: string } | undefined;
+  /** The same network with its derived IPv6 subnet last, for a node that can use it. */
+  readonly dualStack?: NetworkPlan;
 }
 
 /** Source: RFC 7348, section 5. */
@@ -43,6 +46,14 @@ export const BRIDGE_PREFIX = "skb";
 export const TUNNEL_PREFIX = "skv";
 
 export function planNetwork(network: OverlayNetwork, nodeId: string): NetworkPlan {
+  const plan = planAllocated(network, nodeId);
+  const gateway = deriveIpv6(network.derivedSubnet, plan.gateways);
+  if (gateway === undefined) return plan;
+  const subnets = [...plan.subnets, network.derivedSubnet];
+  return { ...plan, dualStack: { ...plan, subnets, gateways: [...plan.gateways, gateway] } };
+}
+
+function planAllocated(network: OverlayNetwork, nodeId: string): NetworkPlan {
   const { id, name, vxlanId, mtu, internal, attachable, encrypted, ingress } = network;
   const port = network.tunnelPort || VXLAN_PORT;
   const gateways = network.gateways.map(bareAddress);

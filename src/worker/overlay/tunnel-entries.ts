@@ -1,7 +1,8 @@
 import type { OverlayEndpoint, OverlayPeer } from "../../model/generated/types.ts";
-import { bareAddress, hardwareAddress } from "./addresses.ts";
+import { bareAddress, hardwareAddress, endpointAddresses, isIpv6 } from "./addresses.ts";
 import type { NetworkPlan } from "./network-plan.ts";
 import { insideAddress } from "./wireguard-plan.ts";
+import { deriveIpv6 } from "../../model/labels/derived-ipv6.ts";
 
 /**
  * A static VXLAN entry for a remote address. Learning and flooding are disabled: forwarding entries
@@ -47,9 +48,16 @@ export function entriesOf(
   ];
 }
 
+/** False for the derived addresses of a network that runs without them: the kernel may lack IPv6. */
+export function isUsedBy({ tunnel, dualStack }: NetworkPlan, entry: TunnelEntry): boolean {
+  if (entry.device !== tunnel) return false;
+  return dualStack === undefined || entry.kind === "forwarding" || !isIpv6(entry.address);
+}
+
 export function peerEntries(network: NetworkPlan, peer: OverlayPeer): readonly TunnelEntry[] {
   const nodeAddress = tunnelEnd(network, peer);
-  return entriesOf(network.tunnel, { addresses: peer.gateways, nodeAddress });
+  const derived = deriveIpv6(network.dualStack?.subnets.at(-1), peer.gateways);
+  return entriesOf(network.tunnel, { addresses: peer.gateways.concat(derived ?? []), nodeAddress });
 }
 
 export function endpointEntries(
@@ -57,7 +65,7 @@ export function endpointEntries(
   endpoint: OverlayEndpoint,
 ): readonly TunnelEntry[] {
   const nodeAddress = tunnelEnd(network, endpoint);
-  return entriesOf(network.tunnel, { addresses: endpoint.addresses, nodeAddress });
+  return entriesOf(network.tunnel, { addresses: endpointAddresses(endpoint), nodeAddress });
 }
 
 /**

@@ -30,7 +30,10 @@ export async function providePrograms(hosts: readonly Host[]): Promise<void> {
 }
 
 /** Options, image and arguments of a service that runs one of the programs of this folder. */
-export function programService(name: "named-server", options: readonly string[]): string[] {
+export function programService(
+  name: "named-server" | "peer-echo",
+  options: readonly string[],
+): string[] {
   const command = ["/node/node", `/programs/${name}.js`];
   return [...programMounts(PROGRAMS), ...options, IMAGE, ...command];
 }

@@ -28,6 +28,7 @@ export class Machine {
   readonly proxied = new Map<number, ProxiedPort>();
   readonly proxyLog: string[] = [];
   proxyFailures: readonly string[] = [];
+  hasIpv6 = false;
   managers: readonly string[] = ["192.0.2.9:2377"];
   #controller = new AbortController();
   #running: Promise<void>;
@@ -49,6 +50,7 @@ export class Machine {
       log: process.log,
       nodeId: LOCAL_NODE,
       nodeAddress: () => "192.0.2.1",
+      hasIpv6: () => this.hasIpv6,
       onNetworks: async () => new Map(),
       proxied: {
         open: async (ports) => {

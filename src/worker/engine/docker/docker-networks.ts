@@ -4,7 +4,7 @@ import {
   NETWORK_REQUEST_LABEL,
   parseRequestedNetworks,
 } from "../../../model/labels/requested-networks.ts";
-import { hardwareAddress } from "../../overlay/addresses.ts";
+import { hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import { OWNER_LABEL } from "./container-config.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {
@@ -24,6 +24,7 @@ import {
 import type { JsonView } from "../json-view.ts";
 import { DockerEndpoints } from "../standalone/docker-endpoints.ts";
 import { LocalNames } from "../standalone/local-names.ts";
+import { deriveIpv6, derivedSubnetOf } from "../../../model/labels/derived-ipv6.ts";
 
 export { NETWORK_LABEL };
 
@@ -212,10 +213,11 @@ export class DockerNetworks implements EngineNetworks {
       const json = ownNetworks.find(
         (each) => each.at("Labels", NETWORK_LABEL).text() === networkId,
       );
-      const gateways = json ? gatewaysOf(json) : [];
-      return json
-        ? [{ networkId, engineId: json.at("Id").text(), gateways, addresses, options }]
-        : [];
+      if (!json) return [];
+      const gateways = gatewaysOf(json);
+      const subnet = gateways.some(isIpv6) ? derivedSubnetOf(network?.driverState) : undefined;
+      const all = addresses.concat(deriveIpv6(subnet, addresses) ?? []);
+      return [{ networkId, engineId: json.at("Id").text(), gateways, addresses: all, options }];
     });
   }
 

@@ -1,5 +1,5 @@
 import type { NetworkAttachment, Task } from "../../../model/generated/types.ts";
-import { bareAddress, hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
+import { bareAddress, hardwareAddress, isIpv6, preferIpv4 } from "../../overlay/addresses.ts";
 import { omitUndefined } from "./omit-empty.ts";
 
 /**
@@ -61,9 +61,7 @@ export function nodeLocalEndpoints(attachments: readonly NetworkAttachment[]): E
 }
 
 export function ownNameservers(joined: readonly JoinedNetwork[]): readonly string[] {
-  const gateways = joined.flatMap((each) => each.gateways.filter((address) => !isIpv6(address)));
-  const all = gateways.length > 0 ? gateways : joined.flatMap((each) => each.gateways);
-  return all.slice(0, MAX_NAMESERVERS);
+  return preferIpv4(joined.flatMap((each) => each.gateways)).slice(0, MAX_NAMESERVERS);
 }
 
 /** Endpoint settings by the engine's id or name of the network. */

@@ -4,11 +4,11 @@ import { unlessExhausted } from "../../engine/exhaustion.ts";
 
 /**
  * Returns the valid `nameserver` addresses in a resolv.conf, or an empty list if the file does not
- * exist.
+ * exist. An IPv6 address keeps its zone, as in `fe80::1%eth0`.
  */
 export async function readNameservers(path: string): Promise<readonly string[]> {
   const text = await readFile(path, "utf8").catch(unlessExhausted(""));
   return [...text.matchAll(/^\s*nameserver\s+(\S+)/gm)].flatMap(([, address = ""]) =>
-    parseIpAddress(address) ? [address] : [],
+    parseIpAddress(address.includes(":") ? address.replace(/%.+/, "") : address) ? [address] : [],
   );
 }

@@ -22,6 +22,7 @@ import { redirectResolver, replaceMac } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
 import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
+import { keepAdvertisedRoutes } from "./router-advertisements.ts";
 
 /**
  * With systemd-resolved, the first file lists only 127.0.0.53 and the second lists the real
@@ -143,6 +144,13 @@ export class HostKernel implements Kernel {
   async configureBridge(spec: BridgeSpec, signal: AbortSignal): Promise<void> {
     const { name, mac, mtu, addresses } = spec;
     const address = mac === undefined ? [] : ["address", mac];
+    // Duplicate address detection would keep the DNS server from binding for a few seconds.
+    if (addresses.some(isIpv6))
+      await this.#run(
+        ["sh", "-c", `echo 0 > /proc/sys/net/ipv6/conf/${name}/accept_dad`],
+        "",
+        signal,
+      );
     await this.#output(["ip", "link", "set", name, ...address, "mtu", String(mtu), "up"], signal);
     // The kernel removes IPv6 addresses from an interface that is set down.
     for (const each of addresses) {
@@ -201,6 +209,10 @@ export class HostKernel implements Kernel {
       if (additions.length === 0) continue;
       await outputOf(this.#run, [program, "-batch", "-"], `${additions.join("\n")}\n`, signal);
     }
+  }
+
+  keepAdvertisedRoutes(signal: AbortSignal): Promise<void> {
+    return keepAdvertisedRoutes(this.#run, signal);
   }
 
   forgetsSoon(signal: AbortSignal): Promise<boolean> {

@@ -161,6 +161,11 @@ export interface Kernel {
     gateway: string | undefined,
     signal: AbortSignal,
   ): Promise<void>;
+  /**
+   * Protects routes from router advertisements. The engine enables forwarding for an IPv6 network,
+   * upon which the kernel would delete the host's default route.
+   */
+  keepAdvertisedRoutes?(signal: AbortSignal): Promise<void>;
   /** Exempts exactly these networks from DROP policies of the host's firewall. */
   admitOverlays?(
     networks: readonly FirewalledNetwork[],

@@ -3,15 +3,25 @@ import type { Log } from "../../../system/log.ts";
 import { TUNNEL_PREFIX, type NetworkPlan } from "../../overlay/network-plan.ts";
 import { OverlayPlan } from "../../overlay/overlay-plan.ts";
 import { wireGuardDevice } from "../../overlay/wireguard-plan.ts";
-import { dropNetwork, syncNetwork, type SyncDeps, type HostState } from "./network-sync.ts";
+import {
+  dropNetwork,
+  syncNetwork,
+  type SyncDeps,
+  type HostState,
+  prefersDualStack,
+} from "./network-sync.ts";
 import type { PendingChanges } from "./pending-changes.ts";
 import type { SubnetGuard } from "./subnet-guard.ts";
 import type { WireGuardSync } from "./wireguard-sync.ts";
+import { isIpv6 } from "../../overlay/addresses.ts";
+import { ipv6Script } from "../../overlay/firewall-rules.ts";
+import { isUsedBy } from "../../overlay/tunnel-entries.ts";
 
 export interface LinkSyncDeps extends SyncDeps {
   readonly log: Log;
   readonly nodeId: string;
   readonly nodeAddress: () => string | undefined;
+  readonly hasIpv6?: (() => boolean) | undefined;
   readonly plan: OverlayPlan;
   readonly guard: SubnetGuard;
   readonly wireGuard: WireGuardSync;
@@ -28,6 +38,7 @@ export class LinkSync {
   readonly #wireGuard: WireGuardSync;
   readonly #up = new Map<string, NetworkPlan>();
   readonly #failed = new Map<string, string>();
+  #hasIpv6Rules = false;
 
   constructor(deps: LinkSyncDeps) {
     this.#deps = deps;
@@ -40,6 +51,17 @@ export class LinkSync {
   /** Networks that are up, by id. */
   get up(): ReadonlyMap<string, NetworkPlan> {
     return this.#up;
+  }
+
+  /** The ingress network as it runs on this node, if it is up. */
+  get ingress(): NetworkPlan | undefined {
+    return this.#up.get(this.#plan.meshNetwork?.id ?? "");
+  }
+
+  /** See `MESH_IPV6_LABEL`. Until the ingress network is up, this is a prediction. */
+  get hasMeshIpv6(): boolean {
+    const actual = this.#plan.meshNetwork?.dualStack && this.ingress?.subnets.some(isIpv6);
+    return actual ?? this.#deps.hasIpv6?.() ?? false;
   }
 
   /** Error messages by network id. */
@@ -63,6 +85,7 @@ export class LinkSync {
       const { host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
       // The mesh also depends on subnet conflicts, so request another pass.
       if (await this.#guard.check(this.#plan, host, signal)) this.#deps.onConflictsChanged();
+      this.#hasIpv6Rules ||= host.held.some(({ subnets }) => subnets.some(isIpv6));
       await this.#dropStrays(host, signal);
       due = [...this.#plan.networks.values()].filter(
         (each) => (isRecreated && each.encryption !== undefined) || isDue(each),
@@ -73,7 +96,11 @@ export class LinkSync {
     }
     const renewed = new Set(due.map(({ id }) => id));
     const rest = [...this.#up.values()].filter(({ id }) => !renewed.has(id));
-    const change = pending.entries(new Set(rest.map(({ tunnel }) => tunnel)));
+    const { put, removed } = pending.entries(new Set(rest.map(({ tunnel }) => tunnel)));
+    const change = {
+      put: put.filter((entry) => rest.some((plan) => isUsedBy(plan, entry))),
+      removed,
+    };
     if (change.put.length === 0 && change.removed.length === 0) return;
     try {
       await this.#deps.kernel.changeEntries(change, signal);
@@ -81,7 +108,8 @@ export class LinkSync {
       signal.throwIfAborted();
       // A tunnel was modified externally. Sync all of them.
       const host = await this.#readHost(signal);
-      for (const plan of rest) await this.#syncNetwork(plan, host, false, signal);
+      for (const plan of rest)
+        await this.#syncNetwork(this.#plan.networks.get(plan.id) ?? plan, host, false, signal);
     }
   }
 
@@ -103,6 +131,7 @@ export class LinkSync {
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
       await dropNetwork(this.#deps, networkId, tunnel, bridge, signal);
     }
+    this.#hasIpv6Rules = true; // An earlier process may have written them.
     await this.#admit([], signal);
     const emptyPlan = new OverlayPlan(this.#deps.nodeId);
     await this.#deps.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
@@ -129,13 +158,12 @@ export class LinkSync {
     changed: boolean,
     signal: AbortSignal,
   ): Promise<void> {
-    const desired = this.#plan.entries().filter(({ device }) => device === plan.tunnel);
     const wasUp = this.#up.has(plan.id) && !changed;
     try {
       this.#guard.refuseBlocked([plan.id]);
-      await syncNetwork(this.#deps, plan, desired, host, wasUp, signal);
+      const actual = await this.#syncVariant(plan, host, wasUp, signal);
       if (!this.#up.has(plan.id)) this.#log.info("network is up", { network: plan.name });
-      this.#up.set(plan.id, plan);
+      this.#up.set(plan.id, actual);
       this.#failed.delete(plan.id);
     } catch (error) {
       signal.throwIfAborted();
@@ -148,9 +176,46 @@ export class LinkSync {
     }
   }
 
-  async #admit(networks: readonly NetworkPlan[], signal: AbortSignal): Promise<void> {
+  /** Syncs `plan.dualStack` if this node can use it, or else `plan`. Returns the one that is up. */
+  async #syncVariant(
+    plan: NetworkPlan,
+    host: HostState,
+    wasUp: boolean,
+    signal: AbortSignal,
+  ): Promise<NetworkPlan> {
+    const sync = async (variant: NetworkPlan, state: HostState): Promise<NetworkPlan> => {
+      const entries = this.#plan.entries().filter((entry) => isUsedBy(variant, entry));
+      await syncNetwork(this.#deps, variant, entries, state, wasUp, signal);
+      return variant;
+    };
+    const { dualStack, name: network } = plan;
+    const isUsable =
+      dualStack &&
+      prefersDualStack(plan, host, this.#deps.hasIpv6?.() ?? false) &&
+      this.#guard.areFree(dualStack.subnets.filter(isIpv6));
+    if (!isUsable) return sync(plan, host);
     try {
-      await this.#deps.kernel.admitOverlays?.(networks, `skein_${this.#deps.nodeId}`, signal);
+      return await sync(dualStack, host);
+    } catch (error) {
+      signal.throwIfAborted();
+      await sync(plan, await this.#readHost(signal));
+      if (this.#up.get(plan.id) !== plan)
+        this.#log.warn("network runs without IPv6 on this node", {
+          network,
+          reason: messageOf(error),
+        });
+      return plan;
+    }
+  }
+
+  async #admit(networks: readonly NetworkPlan[], signal: AbortSignal): Promise<void> {
+    const { kernel, nodeId } = this.#deps;
+    const hasIpv6 = networks.some(({ subnets }) => subnets.some(isIpv6));
+    try {
+      if (hasIpv6 || this.#hasIpv6Rules)
+        await kernel.runRules("host", ipv6Script(nodeId, networks), signal);
+      this.#hasIpv6Rules = hasIpv6;
+      await kernel.admitOverlays?.(networks, `skein_${nodeId}`, signal);
     } catch (error) {
       signal.throwIfAborted();
       this.#log.warn("cannot update the firewall, which may drop overlay traffic", {

@@ -59,6 +59,7 @@ export class MeshSync {
   /** Rebuilds the table if another program has changed it. */
   async check(plan: MeshPlan, signal: AbortSignal): Promise<void> {
     const network = plan.meshNetwork;
+    if (network !== this.#network) await this.apply(plan, [], signal);
     if (!this.#isApplied || network === undefined) return;
     await this.#kernel.admitMesh(network.bridge, signal);
     const now = await this.#readFingerprint(signal);

@@ -31,6 +31,8 @@ export interface HostState {
 /** VXLAN encapsulation overhead per packet. Source: RFC 7348, section 4. */
 const OVERHEAD_BYTES = { ipv4: 50, ipv6: 70 };
 const MIN_MTU = 576;
+/** Source: RFC 8200, section 5. */
+const MIN_IPV6_MTU = 1280;
 
 /**
  * Syncs one network's bridge, tunnel and tunnel entries with the plan. If `wasUp` is true, every
@@ -47,7 +49,8 @@ export async function syncNetwork(
   refuseUnencrypted(plan, host);
   const { kernel, repairs } = deps;
   const { name: network } = plan;
-  const mtu = plan.mtu > 0 ? plan.mtu : overlayMtu(plan, host);
+  const mtu = overlayMtu(plan, host);
+  if (!wasUp && plan.subnets.some(isIpv6)) await kernel.keepAdvertisedRoutes?.(signal);
   const created = await syncBridge(deps, plan, mtu, host, signal);
   if (wasUp) repairs.add("networks", created ? 1 : 0, { network });
   const spec = bridgeSpec(plan, mtu);
@@ -128,7 +131,15 @@ function refuseUnencrypted({ encryption, name }: NetworkPlan, { unencrypted }: H
   );
 }
 
-function overlayMtu({ encryption }: NetworkPlan, host: HostState): number {
+/** An existing bridge keeps its IP versions, because it cannot change while containers use it. */
+export function prefersDualStack(plan: NetworkPlan, host: HostState, hasIpv6: boolean): boolean {
+  if (overlayMtu(plan, host) < MIN_IPV6_MTU) return false;
+  const existing = host.held.find(({ networkId }) => networkId === plan.id);
+  return existing?.subnets.some(isIpv6) ?? hasIpv6;
+}
+
+function overlayMtu({ encryption, mtu: configured }: NetworkPlan, host: HostState): number {
+  if (configured > 0) return configured;
   const { underlayMtu, local } = host;
   const mtu =
     encryption === undefined
@@ -159,13 +170,15 @@ async function syncBridge(
   return true;
 }
 
-function sameNetwork(left: EngineNetwork, right: EngineNetwork): boolean {
+function sameNetwork(existing: EngineNetwork, desired: EngineNetwork): boolean {
+  // A bridge keeps an unused derived subnet. Leaders of the first release do not send it.
+  const matters = (text: string): boolean => !isIpv6(text) || desired.subnets.some(isIpv6);
   const normalize = (network: EngineNetwork): unknown => ({
     ...network,
-    subnets: network.subnets.toSorted(),
-    gateways: network.gateways.map(bareAddress).toSorted(),
+    subnets: network.subnets.filter(matters).toSorted(),
+    gateways: network.gateways.filter(matters).map(bareAddress).toSorted(),
   });
-  return deepEqual(normalize(left), normalize(right));
+  return deepEqual(normalize(existing), normalize(desired));
 }
 
 function tunnelSpec(

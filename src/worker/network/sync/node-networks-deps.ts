@@ -21,6 +21,8 @@ export interface NodeNetworksDeps {
    * by network id.
    */
   readonly onNetworks: (networks: readonly NetworkPlan[]) => Promise<ReadonlyMap<string, string>>;
+  /** Returns true if the host has an IPv6 address of its own. If absent, it has none. */
+  readonly hasIpv6?: () => boolean;
   /** If absent, network checks skip the reachability tests. */
   readonly probe?: Probe;
   /** Called with the published TCP ports that need an IPv6-to-IPv4 proxy. */

@@ -5,13 +5,12 @@ import type { Log } from "../../../system/log.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { StandaloneContainers } from "../../engine/engine-networks.ts";
-import { isIpv6 } from "../../overlay/addresses.ts";
-import { proxiedPorts } from "../../overlay/balancers.ts";
+import { proxiedPorts, relayedPorts } from "../../overlay/balancers.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import { OverlayPlan, type PlanChange } from "../../overlay/overlay-plan.ts";
 import { ConntrackCleaner } from "./conntrack-cleaner.ts";
 import { ContainerFinder } from "./container-finder.ts";
-import { MeshSync } from "./mesh-sync.ts";
+import { MeshSync, type MeshPlan } from "./mesh-sync.ts";
 import { PendingNames } from "../dns/pending-names.ts";
 import { checkNetwork } from "../network-check.ts";
 import type { DnsClient } from "../dns/name-server.ts";
@@ -95,6 +94,7 @@ export class NodeNetworks {
       log: this.#log,
       nodeId,
       nodeAddress: deps.nodeAddress,
+      hasIpv6: deps.hasIpv6,
       plan: this.#plan,
       guard: this.#guard,
       wireGuard: this.#wireGuard,
@@ -128,6 +128,10 @@ export class NodeNetworks {
   /** Returns this node's public key, or the reason why it cannot encrypt. */
   encryption(signal: AbortSignal): Promise<Encryption> {
     return this.#wireGuard.encryption(signal);
+  }
+
+  get hasMeshIpv6(): boolean {
+    return this.#links.hasMeshIpv6;
   }
 
   /** Number of repairs by kind. */
@@ -301,7 +305,6 @@ export class NodeNetworks {
     await this.#applyMesh(pending.mesh, signal);
     await this.#rules.apply(this.#plan, pending.balancers, signal);
     this.#pending = new PendingChanges();
-    await this.#deps.onMeshPorts?.(this.#portsWithoutIpv6());
     const unserved = await this.#deps.onNetworks([...this.#links.up.values()]);
     this.#served = new Set(this.#links.up.keys());
     this.#pendingNames.allApplied();
@@ -321,15 +324,18 @@ export class NodeNetworks {
    * while it switches. Rules take precedence.
    */
   async #applyMesh(changes: PlanChange["mesh"], signal: AbortSignal): Promise<void> {
-    const { proxied } = this.#deps;
-    const plan = this.#guard.meshOf(this.#plan);
+    const { proxied, onMeshPorts } = this.#deps;
+    const plan = this.#meshPlan();
     const ports = plan.meshNetwork ? proxiedPorts(plan.meshServices()) : [];
+    const relayed = relayedPorts(plan.meshServices());
+    if (ports.length > 0) await onMeshPorts?.(relayed); // Frees the IPv6 side of newly proxied ports.
     const failures = (await proxied?.open(ports)) ?? [];
     for (const reason of failures.filter((each) => !this.#proxyFailures.includes(each)))
       this.#log.warn("cannot proxy a published port", { reason });
     this.#proxyFailures = failures;
     await this.#mesh.apply(plan, plan.meshNetwork ? changes : [], signal);
     proxied?.closeOthers(ports);
+    await onMeshPorts?.(relayed);
   }
 
   /** Stops early when a change arrives, so that it does not delay the removal of dead backends. */
@@ -340,19 +346,15 @@ export class NodeNetworks {
     await this.#rules.recordFingerprints(isIdle, signal);
     if (clock.monotonicMs() < this.#resyncAtMs || !isIdle()) return;
     await this.#links.sync(new PendingChanges(), true, signal);
-    if (isIdle()) await this.#mesh.check(this.#guard.meshOf(this.#plan), signal);
+    if (isIdle()) await this.#mesh.check(this.#meshPlan(), signal);
     if (!(await this.#rules.check(this.#plan, isIdle, signal))) return;
     this.#resyncAtMs = clock.monotonicMs() + RESYNC_INTERVAL_MS;
   }
 
-  /** Empty if the ingress network has IPv6, because the rules then handle both families. */
-  #portsWithoutIpv6(): readonly number[] {
+  #meshPlan(): MeshPlan {
     const plan = this.#guard.meshOf(this.#plan);
-    const network = plan.meshNetwork;
-    if (network === undefined || network.gateways.some(isIpv6)) return [];
-    const unproxied = plan.meshServices().filter(({ proxyProtocol }) => proxyProtocol === 0);
-    const ports = unproxied.flatMap((service) => service.ports);
-    return ports.filter(({ protocol }) => protocol === "tcp").map(({ published }) => published);
+    const meshNetwork = plan.meshNetwork && (this.#links.ingress ?? plan.meshNetwork);
+    return { meshNetwork, meshServices: () => plan.meshServices() };
   }
 
   #drainQueue(): void {

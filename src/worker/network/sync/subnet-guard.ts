@@ -34,6 +34,7 @@ export class SubnetGuard {
   #blocked: ReadonlyMap<string, string> = new Map();
   /** Conflicts of existing bridges that do not cut this node off, by network id. */
   #overlaps: ReadonlyMap<string, string> = new Map();
+  #comparison: SubnetComparison | undefined;
 
   constructor(deps: SubnetGuardDeps) {
     this.#deps = deps;
@@ -41,6 +42,11 @@ export class SubnetGuard {
 
   isBlocked(networkId: string): boolean {
     return this.#blocked.has(networkId);
+  }
+
+  /** True if the host used none of these subnets at the last check. */
+  areFree(subnets: readonly string[]): boolean {
+    return this.#comparison?.conflictOf(subnets) === undefined;
   }
 
   overlapOf(networkId: string): string | undefined {
@@ -71,6 +77,7 @@ export class SubnetGuard {
     if (plan.networks.size === 0 && host.held.length === 0) return false;
     const before = this.#blocked;
     const comparison = await this.#compareWith(plan, host, signal);
+    this.#comparison = comparison;
     this.#comparePlan(plan, host, comparison);
     for (const network of host.held) {
       const conflict = comparison.conflictOf(network.subnets);

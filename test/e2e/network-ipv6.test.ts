@@ -1,0 +1,154 @@
+import { writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import type { ExecutionContext } from "ava";
+import { rigTests } from "./rig/guard.ts";
+import type { Host } from "./rig/host.ts";
+import { ipv6Of } from "./rig/network.ts";
+import { until } from "./rig/shell.ts";
+import { Cluster } from "./skein/cluster.ts";
+import type { Daemon } from "./skein/daemon.ts";
+import { programService, providePrograms } from "./skein/programs.ts";
+
+// h1 and h2 are dual-stack nodes, h3 is a node with IPv6 disabled, and h4 is outside the cluster.
+
+const rigTest = await rigTests();
+
+const ECHO = [process.execPath, resolve("build/test/e2e/skein/peer-echo.js")];
+const NODE_IPV4 = /^10\.0\.\d+\.\d+ hi$/;
+const NODE_IPV6 = /^fd\S+::a00:\w+ hi$/;
+
+type Call = readonly [from: Host, protocol: string, to: string, port: number, answer: RegExp];
+
+async function untilOutput(
+  t: ExecutionContext,
+  title: string,
+  read: () => Promise<string>,
+  expected: RegExp,
+): Promise<void> {
+  let output = "";
+  const matches = async (): Promise<boolean> =>
+    expected.test((output = await read().catch(String)));
+  await until(title, matches, { withinMs: 60_000 }).catch(() => undefined);
+  t.regex(output, expected, title);
+}
+
+async function checkCalls(t: ExecutionContext, calls: readonly Call[]): Promise<void> {
+  for (const [from, protocol, to, port, answer] of calls) {
+    const args = [protocol, to, String(port)];
+    await untilOutput(
+      t,
+      `${from.name} calls ${args.join(" ")}`,
+      () => from.exec([...ECHO, ...args]),
+      answer,
+    );
+  }
+}
+
+async function createEcho(
+  cluster: Cluster,
+  name: string,
+  node: string,
+  flags: string,
+): Promise<void> {
+  const options = ["--name", name, "--constraint", `node.hostname==${node}`, ...flags.split(" ")];
+  await cluster
+    .daemon(1)
+    .must("service", "create", "--detach", ...programService("peer-echo", options));
+  await cluster.untilRunning(cluster.daemon(1), name, 1);
+}
+
+async function runIn(
+  cluster: Cluster,
+  daemon: Daemon,
+  service: string,
+  script: string,
+): Promise<string> {
+  const [id = ""] = await cluster.containersOn(daemon, service);
+  const { stdout, stderr } = await daemon.host.attemptDocker("exec", id, "sh", "-c", script);
+  return stdout + stderr;
+}
+
+async function checkPublishedPorts(t: ExecutionContext, cluster: Cluster): Promise<void> {
+  const { rig } = cluster;
+  const [h1, h2, h3, outside] = [rig.host(1), rig.host(2), rig.host(3), rig.host(4)];
+  const label = (text: string): Promise<string> =>
+    cluster.daemon(1).must("service", "update", "--detach", "--label-add", text, "one");
+  await checkCalls(t, [
+    [h3, "tcp", "127.0.0.1", 8080, NODE_IPV4],
+    [outside, "tcp", ipv6Of(h1), 8080, NODE_IPV6],
+    [outside, "tcp", ipv6Of(h2), 8080, NODE_IPV6],
+    [h2, "tcp", ipv6Of(h2), 8080, NODE_IPV6],
+    [h1, "tcp", "::1", 8080, NODE_IPV4],
+    [h2, "tcp", "::1", 8080, NODE_IPV4],
+    [outside, "udp", ipv6Of(h2), 8080, NODE_IPV6],
+    [h1, "udp", "::1", 8080, /ECONNREFUSED/],
+    [outside, "tcp", ipv6Of(h1), 8083, NODE_IPV4],
+    [outside, "tcp", ipv6Of(h2), 8082, / hi$/],
+    [h2, "tcp", "::1", 8082, / hi$/],
+  ]);
+  // The first connection must succeed, although the task listens only on IPv4.
+  for (const host of [h1, h2])
+    t.regex(await outside.exec([...ECHO, "tcp", ipv6Of(host), "8081"]), NODE_IPV4);
+
+  await label("skein.mesh=local-first");
+  const client = new RegExp(`^${ipv6Of(outside)} hi$`);
+  await checkCalls(t, [
+    [outside, "tcp", ipv6Of(h1), 8080, client],
+    [outside, "udp", ipv6Of(h1), 8080, client],
+  ]);
+  await label("skein.mesh.proxy-protocol=v1");
+  const header = new RegExp(`PROXY TCP6 ${ipv6Of(outside)} ${ipv6Of(h2)} \\d+ 8080`);
+  await checkCalls(t, [[outside, "tcp", ipv6Of(h2), 8080, header]]);
+}
+
+async function checkOutbound(t: ExecutionContext, cluster: Cluster): Promise<void> {
+  const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
+  const call = `echo hi | nc -w 3 ${ipv6Of(cluster.rig.host(4))} 80`;
+  for (const [daemon, service] of [
+    [first, "one"],
+    [second, "two"],
+  ] as const) {
+    const source = new RegExp(`^${ipv6Of(daemon.host)} hi`);
+    await untilOutput(
+      t,
+      `${service} calls h4`,
+      () => runIn(cluster, daemon, service, call),
+      source,
+    );
+  }
+  const answers = await runIn(cluster, first, "one", "nslookup outside.test");
+  t.regex(answers, /192\.0\.2\.1/);
+  t.regex(answers, /2001:db8::1/);
+  t.regex((await first.skein("network", "check", "dual")).stdout, /leads to 1 task/);
+}
+
+rigTest("IPv6: published ports and outbound traffic work beside a node without IPv6", async (t) => {
+  const hosts = [{}, { engine: "newer" }, {}, { engine: "none" }] as const;
+  await using cluster = await Cluster.up({ hosts, protocols: "dual" }, { managers: 1, nodes: 2 });
+  const [first, outside] = [cluster.daemon(1), cluster.rig.host(4)];
+  await cluster.rig.host(3).exec(["sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6"]);
+  await cluster.add();
+  await providePrograms(cluster.rig.hosts.slice(0, 3));
+  await outside.exec("ip address flush dev eth0 scope link".split(" "));
+  await outside.exec("ip address add fe80::53/64 dev eth0 nodad".split(" "));
+  await outside.spawn(ECHO);
+  await writeFile(join(first.host.directory, "resolv.conf"), "nameserver fe80::53%eth0\n");
+  await first.host.exec("ip route add default via fe80::53 dev eth0 proto ra".split(" "));
+  await first.must("network", "create", "--ipv6", "dual");
+  await Promise.all([
+    createEcho(cluster, "one", "h1", "-p 8080:80 -p 8080:80/udp -p 8081:81"),
+    createEcho(cluster, "two", "h2", "--network dual -p mode=host,published=8082,target=80"),
+    createEcho(cluster, "three", "h3", "-p 8083:80"),
+  ]);
+
+  await checkPublishedPorts(t, cluster);
+  await checkOutbound(t, cluster);
+
+  t.is(await first.host.exec(["cat", "/proc/sys/net/ipv6/conf/eth0/accept_ra"]), "2");
+  for (const daemon of cluster.daemons) t.notRegex(daemon.log(), /repaired|without IPv6/);
+  await first.must("leave", "--force");
+  await until(
+    "the rules are gone",
+    async () => !(await first.host.exec(["nft", "list", "tables"])).includes("skein"),
+  );
+});
