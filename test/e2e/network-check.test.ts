@@ -82,11 +82,13 @@ rigTest("network check: a bridge that is down is reported, repaired and logged",
   // A repair may come between the two commands.
   await until("the check names the cause", async () => {
     await second.host.exec(["ip", "link", "set", bridge, "down"]);
+    await second.host.exec(["sh", "-c", `echo 1 > /proc/sys/net/ipv4/conf/${bridge}/rp_filter`]);
     const output = await check();
     t.notRegex(output, /UDP port/);
     return (
-      new RegExp(`h2 +network +backend +wrong +bridge ${bridge} is down`).test(output) &&
-      /h1 +path +h2 +wrong +\S+ does not answer: see network backend on h2/.test(output)
+      new RegExp(`h2 +network +backend +wrong +bridge ${bridge} is down.*drops packets`).test(
+        output,
+      ) && /h1 +path +h2 +wrong +\S+ does not answer: see network backend on h2/.test(output)
     );
   });
   await until("it is repaired", async () => (await check()).trim() === "");

@@ -35,7 +35,10 @@ const DEFAULT_MTU = 1500;
 const MESH_SETTINGS = `
 for path in /proc/sys/net/ipv4/conf/${BRIDGE_PREFIX}*; do
   [ -w "$path/rp_filter" ] || continue
-  read -r localnet < "$path/route_localnet" && read -r filter < "$path/rp_filter" || continue
+  # dash reads one byte at a time, gets only the first from a sysctl, and reports a failure.
+  localnet= filter=
+  read -r localnet < "$path/route_localnet"; read -r filter < "$path/rp_filter"
+  [ -n "$filter" ] || continue
   echo "\${path##*/} $localnet $filter"
 done`;
 
