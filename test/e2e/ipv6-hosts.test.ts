@@ -101,7 +101,7 @@ for (const protocols of ["dual", "ipv6"] as const) {
         }
       });
 
-      t.deepEqual(failures, []);
+      t.deepEqual(failures, [], cluster.daemons.map((daemon) => daemon.log()).join("\n"));
       t.deepEqual(await tunnelsOf(cluster), tunnels);
       t.deepEqual(
         tunnels.map((each) => each.split(" ").at(-1)),
