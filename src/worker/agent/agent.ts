@@ -126,6 +126,8 @@ type SessionsDeps = AgentDeps & { readonly options: AgentOptions };
 const STABLE_SESSION_MS = 1_000;
 const MAX_OPEN_MS = attemptTimeoutMs(Infinity);
 const DESCRIBE_RETRY_MS = 1_000;
+/** Longest wait for the engine before a restarted agent opens its session. */
+const FIRST_DESCRIPTION_MS = 100;
 const WARN_FROM_MS = 500;
 
 /** Keeps a session open, reconnecting after every failure. */
@@ -136,6 +138,7 @@ class Sessions {
   readonly #backoff: SessionBackoff;
   readonly #descriptionChanged: Wake;
   readonly #describer: NodeDescriber;
+  #description: NodeDescription | undefined;
   #sessionId = "";
   #lastAddress: string | undefined;
   #openTimeoutMs: number;
@@ -156,14 +159,14 @@ class Sessions {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    let description = await this.#describe(signal);
+    await this.#awaitFirstDescription(signal);
     while (!signal.aborted) {
       try {
-        await this.#runSession(description, signal);
+        await this.#runSession(this.#description, signal);
       } catch (error) {
         if (signal.aborted) return;
         if (error instanceof DescriptionChanged) {
-          description = error.description;
+          this.#description = error.description;
           this.#lastAddress = undefined;
           this.#lostAtMs = this.#deps.clock.monotonicMs();
           continue;
@@ -257,6 +260,25 @@ class Sessions {
       this.#lostAtMs = clock.monotonicMs();
       this.#backoff.reset();
     }
+  }
+
+  /**
+   * A busy Docker Engine can take longer to describe its node than the leader waits for a restart.
+   * A node with tasks therefore registers without a description, and sends any change later.
+   */
+  async #awaitFirstDescription(signal: AbortSignal): Promise<void> {
+    const wake = new Wake();
+    let isLate = false;
+    void this.#describe(signal).then((description) => {
+      this.#description ??= description;
+      (isLate ? this.#descriptionChanged : wake).set();
+    });
+    const cancel = this.#deps.clock.after(FIRST_DESCRIPTION_MS, () => {
+      isLate = this.#components.tasks.tasks.length > 0;
+      if (isLate) wake.set();
+    });
+    await wake.wait(signal);
+    cancel();
   }
 
   /** Retries until it succeeds, because the engine may start after this daemon. */

@@ -90,7 +90,8 @@ export async function runSession(call: SessionCall, signal: AbortSignal): Promis
     const firstMessage = await readMessage(messages);
     cancel();
     call.onMessage(firstMessage);
-    await runOpenSession(call, firstMessage.sessionId, messages, controller);
+    const registered = { ...call, description: description ?? firstMessage.node?.description };
+    await runOpenSession(registered, firstMessage.sessionId, messages, controller);
   } catch (error) {
     throw controller.signal.reason === timeout ? timeout : error;
   } finally {
@@ -214,7 +215,7 @@ async function watchDescription(
     if (signal.aborted) return;
     try {
       const now = await describe(signal);
-      if (!deepEqual(now, description)) throw new DescriptionChanged(now);
+      if (now && !deepEqual(now, description)) throw new DescriptionChanged(now);
     } catch (error) {
       if (error instanceof DescriptionChanged) throw error;
       if (!signal.aborted) log.warn("cannot read the node description from the engine", { error });

@@ -113,3 +113,32 @@ test.serial("NodeDescriber: several failures schedule one retry", async (t) => {
 
   t.is(retries, 1);
 });
+
+for (const hostname of ["n1", "renamed"]) {
+  test.serial(
+    `agent: restarts as ${hostname} beside a slow engine, and its node stays ready`,
+    async (t) => {
+      const { scene, worker } = await begin();
+      await scene.addTask("web", "n1");
+      await worker.start();
+      await scene.sim.runUntil(() => worker.running.length === 1, 5_000, "the task");
+      await worker.stop();
+      worker.process.kill();
+      const description = makeNodeDescription({ ...scene.node("n1").description, hostname });
+      let sessions = 0;
+      worker.extraDeps = {
+        describe: (signal) => worker.process.clock.sleep(4_000, signal).then(() => description),
+        reportUsage: async () => void sessions++,
+      };
+
+      await worker.start();
+
+      for (let second = 0; second < 10; second++) {
+        await scene.sim.advance(1_000);
+        t.is(scene.stateOf("n1"), "READY");
+      }
+      t.is(scene.node("n1").description?.hostname, hostname);
+      t.is(sessions, hostname === "n1" ? 1 : 2, "only a changed description reopens the session");
+    },
+  );
+}

@@ -24,7 +24,7 @@ export class WorkerHost {
   options: Partial<AgentOptions> = {};
   /** If false, `describe` fails. */
   isEngineUp = true;
-  extraDeps: Pick<AgentDeps, "describeWithoutEngine" | "onEarlierTasksRejected"> = {};
+  extraDeps: Partial<AgentDeps> = {};
 
   constructor(scene: Scene, nodeId: string) {
     this.#scene = scene;
