@@ -96,7 +96,9 @@ function droppedLine(count: number): string {
   return `${JSON.stringify({ level: "warn", time, component: "log", count, msg })}\n`;
 }
 
-function wrap(logger: Logger, isOn: (level: string) => boolean): Log {
+/** Every logger is a child of `root`, because pino's nested children repeat keys. */
+function wrap(root: Logger, isOn: (level: string) => boolean, bindings?: object): Log {
+  const logger = bindings ? root.child(bindings) : root;
   return {
     debug: (message, fields) => isOn("debug") && logger.debug(serializeFields(fields), message),
     info: (message, fields) => isOn("info") && logger.info(serializeFields(fields), message),
@@ -105,7 +107,7 @@ function wrap(logger: Logger, isOn: (level: string) => boolean): Log {
       isOn("error") &&
       logger.error({ ...serializeFields(fields), ...stackOf(fields?.error) }, message),
     child: (component, fields) =>
-      wrap(logger.child({ component, ...serializeFields(fields) }), isOn),
+      wrap(root, isOn, { ...bindings, component, ...serializeFields(fields) }),
   };
 }
 
