@@ -61,6 +61,7 @@ test("key file: text survives other encodings and line endings, and binary keys 
   const saved = "\ufeffcafe\u0301\r\nau lait\r\n";
   t.deepEqual(await read(saved), Buffer.from("caf\u00e9\nau lait"));
   t.deepEqual(await read(Buffer.from(saved, "utf16le")), await read(saved));
+  t.deepEqual(await read("  caf\u00e9 \n\n\tau\u00a0lait"), await read(saved));
   t.deepEqual(await read(Buffer.of(0x80, 13, 10)), Buffer.of(0x80, 13, 10));
   await t.throwsAsync(read(Buffer.alloc(10_000)), { message: /too large/ });
 });

@@ -10,8 +10,11 @@ const MAX_BYTES = 8192;
 export function passphraseOf(text: string): Uint8Array {
   return Buffer.from(
     text
-      .replace(/\r*\n|\r/g, "\n")
-      .trim()
+      .replace(/\p{Zs}/gu, " ")
+      .split(/[\r\n]/)
+      .map((line) => line.trim())
+      .filter((line) => line !== "")
+      .join("\n")
       .normalize("NFC"),
   );
 }
