@@ -189,6 +189,10 @@ rigTest("docker service create: returns when the restart policy gives up", async
   t.deepEqual([job.code, failed.code, completed.code], [1, 1, 0]);
   for (const { stderr } of [job, failed]) t.regex(stderr, /non-zero exit \(1\)/);
   t.regex((await docker(cluster, "service inspect --pretty done")).stdout, /all tasks completed/);
+
+  const events = await docker(cluster, "events --until 0s --filter type=task");
+  t.regex(events.stdout, /task failed \w+ \(exitCode=1, .*reason=task: non-zero exit \(1\)/);
+  t.regex(events.stdout, /task complete \w+ \(exitCode=0, name=done\.1/);
 });
 
 rigTest("agent: stops the container of an ended task after docker start", async (t) => {

@@ -122,7 +122,7 @@ async function* mergeEvents(
     if (queue.isFull) controller.abort();
     wake.set();
   };
-  if (sinceMs !== undefined) ring.last.forEach(enqueue);
+  if (sinceMs !== undefined || untilMs !== undefined) ring.last.forEach(enqueue);
   const unlisten = ring.listen(enqueue);
   const lines = engine && readLines(engine, queue, wake, () => controller.abort());
   const cancel =

@@ -26,7 +26,9 @@ export function taskEventOf(change: TaskChange, now: Timestamp): SwarmEvent | un
   if (hostname !== undefined) attributes["node.name"] = hostname;
   const { state, container, err = "" } = task.status ?? {};
   if (err !== "" && err !== reason) attributes["error"] = err;
-  if (container && (state === TaskState.FAILED || state === TaskState.COMPLETE)) {
+  // A task that failed to start has the default code, 0.
+  const hasFailureCode = state === TaskState.FAILED && container?.exitCode !== 0;
+  if (container && (hasFailureCode || state === TaskState.COMPLETE)) {
     attributes["exitCode"] = String(container.exitCode);
   }
   return { type: "task", action, id: task.id, attributes, time: task.meta?.updatedAt ?? now };

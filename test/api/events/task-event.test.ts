@@ -1,6 +1,10 @@
 import test from "ava";
 import { taskEventOf } from "../../../src/api/events/task-event.ts";
-import { TaskState } from "../../../src/model/generated/types.ts";
+import {
+  TaskState,
+  makeContainerStatus,
+  makeTaskStatus,
+} from "../../../src/model/generated/types.ts";
 import { STOPPED_BECAUSE, withCause } from "../../../src/model/labels/task-cause.ts";
 import { timestampOf } from "../../../src/model/time.ts";
 import { task } from "../../support/build.ts";
@@ -28,4 +32,14 @@ test("task events: a drained task reports each notable step once, with its reaso
       "shutdown: host1 is drained",
     ],
   );
+});
+
+test("task events: a task that failed to start has no exit code", (t) => {
+  const previous = task("t", { state: TaskState.STARTING });
+  const status = makeTaskStatus({ state: TaskState.FAILED, container: makeContainerStatus() });
+  const change = { task: { ...previous, status }, previous, hostname: "host1" };
+  t.like(taskEventOf(change, timestampOf(0)), {
+    action: "failed",
+    attributes: { exitCode: undefined },
+  });
 });
