@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { SKEIN_VERSION } from "../../base/version.ts";
+import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
 import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Daemon } from "../daemon.ts";
 import type { Member } from "../membership/member.ts";
@@ -13,7 +13,9 @@ export function nodeMetrics(daemon: Daemon, nowMs: number): readonly MetricFamil
   const manager = member?.manager;
   const { localState } = daemon.status();
   return [
-    gauge("skein_build_info", "Version of the daemon.", [[{ version: SKEIN_VERSION }, 1]]),
+    gauge("skein_build_info", "Version of the daemon.", [
+      [{ version: SKEIN_VERSION, commit: SKEIN_COMMIT }, 1],
+    ]),
     gauge(
       "skein_node_state",
       "1 for the current membership state.",

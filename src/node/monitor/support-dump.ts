@@ -5,7 +5,7 @@ import { pack } from "tar-stream";
 import { node } from "../../api/json/node-json.ts";
 import type { NodeMonitor } from "../../api/swarm/monitoring.ts";
 import { messageOf } from "../../base/errors.ts";
-import { SKEIN_VERSION } from "../../base/version.ts";
+import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { RootLog } from "../../system/real/log.ts";
@@ -57,6 +57,7 @@ export async function supportDump(
   const files: Files = {
     "versions.json": async () => ({
       skein: SKEIN_VERSION,
+      commit: SKEIN_COMMIT,
       node: NODE_VERSION,
       host: daemon.host(),
       engine: await daemon.askEngine("/version", signal),

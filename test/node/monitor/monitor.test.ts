@@ -69,6 +69,7 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
   const metrics = await untilText(skeind, "/metrics", 'tasks_total{state="failed"} 2');
   for (const line of [
     /^swarm_manager_leader 1$/m,
+    /^skein_build_info{version=".+",commit=".*"} 1$/m,
     /^swarm_manager_nodes{state="ready"} 1$/m,
     /^swarm_manager_tasks_total{state="orphaned"} 0$/m,
     /^swarm_raft_transaction_latency_seconds_count [1-9]/m,
@@ -161,7 +162,7 @@ test.serial("support dump: has the diagnostics and none of the planted secrets",
     /planted|cGxhbnRl|eyJwYXNz|SWMTKN|SWMKEY|PRIVATE KEY/,
   );
   for (const [name, content] of Object.entries({
-    "versions.json": /kernelVersion/,
+    "versions.json": /"commit".*kernelVersion/s,
     "configuration.json": /"log-level": "debug"/,
     "logs.jsonl": /"msg":"ready"/,
     "raft.json": /"leading": true/,
