@@ -79,7 +79,7 @@ export interface BackupRequest {
 
 export interface RestoreRequest extends Pick<
   InitRequest,
-  "listenAddress" | "advertiseAddress" | "availability"
+  "listenAddress" | "advertiseAddress" | "dataPathAddress" | "availability"
 > {
   readonly file: AsyncIterable<Uint8Array>;
   readonly passphrase: Uint8Array;

@@ -41,6 +41,7 @@ export const BACKUP_OPERATIONS: Operations = {
     query: {
       listenAddr: stringParameter("Address to listen on for other nodes."),
       advertiseAddr: stringParameter("Address advertised to other nodes."),
+      dataPathAddr: stringParameter("Address or interface for overlay traffic."),
       availability: stringParameter("Availability of this node: active, pause or drain."),
       adopt: booleanParameter("Replace the original swarm and take over its workers."),
       dryRun: booleanParameter("Return the report without changing anything."),

@@ -45,11 +45,13 @@ async function backup(node: NodeControl, request: ApiRequest): Promise<ApiRespon
 
 async function restore(node: NodeControl, request: ApiRequest): Promise<ApiResponse> {
   const { query, bytes, signal } = request;
+  const dataPathAddress = query.get("dataPathAddr") ?? "";
   try {
     const options = {
       passphrase: passphraseOf(request),
       listenAddress: query.get("listenAddr") ?? "0.0.0.0:2377",
       advertiseAddress: query.get("advertiseAddr") ?? "",
+      ...(dataPathAddress !== "" && { dataPathAddress }),
       availability: availability.read(query.get("availability") ?? "", "availability"),
       adopt: strictFlag(request, "adopt"),
       dryRun: strictFlag(request, "dryRun"),

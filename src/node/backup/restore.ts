@@ -63,7 +63,7 @@ export async function prepareRestore(
     clusterId,
     listenAddress: listen,
     advertiseAddress: advertise,
-    dataPath: resolveDataPath(undefined, advertise),
+    dataPath: resolveDataPath(request.dataPathAddress, advertise),
     managers: [advertise],
     ...(adopt && { formerManagers: backup.managers.filter((each) => each !== advertise) }),
   };

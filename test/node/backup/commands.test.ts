@@ -42,6 +42,7 @@ test("skein backup, verify and restore: refusals change nothing, and a killed re
   await run(["leave", "--force"]);
   const files = readdirSync(state);
   writeFileSync(join(folder, "cut"), readFileSync(join(folder, "good")).subarray(0, -20));
+  await refused([...RESTORE, "--data-path-addr", "missing0", "good"], /from daemon.*data.path/i);
   await refused([...RESTORE, "cut"], /truncated/);
   await refused([...RESTORE, "key"], /not a Skein backup/);
   await refused([...RESTORE, "missing"], /Cannot read the backup/);

@@ -32,6 +32,7 @@ export const restore = defineCommand({
     adopt: switchFlag("adopt", "Take over the workers that still run, and keep their containers"),
     dryRun: switchFlag("dry-run", "Print the outcome without changing anything"),
     advertiseAddr: ADDRESS_FLAGS.advertiseAddr,
+    dataPathAddr: ADDRESS_FLAGS.dataPathAddr,
     listenAddr: ADDRESS_FLAGS.listenAddr,
     availability: ADDRESS_FLAGS.availability,
   },
