@@ -9,6 +9,9 @@ export interface BackupSchedule {
   readonly time: string;
 }
 
+const DEFAULT_KEEP = 7;
+const DEFAULT_TIME = "03:00";
+
 interface RawOptions {
   readonly backupDirectory?: string;
   readonly backupKeyFile?: string;
@@ -23,14 +26,20 @@ export function addBackupOptions(command: Command, parseCount: (text: string) =>
       "while this node is a manager: write a backup here every night",
     )
     .option("--backup-key-file <file>", "passphrase or key that encrypts the nightly backups")
-    .option("--backup-keep <n>", "number of nightly backups to keep", parseCount, 7)
-    .option("--backup-time <HH:MM>", "local time of the nightly backup", parseTime, "03:00");
+    .option("--backup-keep <n>", "number of nightly backups to keep", parseCount, DEFAULT_KEEP)
+    .option("--backup-time <HH:MM>", "local time of the nightly backup", parseTime, DEFAULT_TIME);
 }
 
 export function backupScheduleOf(command: Command): BackupSchedule | undefined {
   const raw = command.opts<RawOptions>();
   const { backupDirectory: directory = "", backupKeyFile: keyFile = "" } = raw;
-  if (directory === "" && keyFile === "") return undefined;
+  if (directory === "" && keyFile === "") {
+    if (raw.backupKeep !== DEFAULT_KEEP)
+      command.error("error: --backup-keep needs --backup-directory");
+    if (raw.backupTime !== DEFAULT_TIME)
+      command.error("error: --backup-time needs --backup-directory");
+    return undefined;
+  }
   if (directory === "") command.error("error: --backup-key-file needs --backup-directory");
   if (keyFile === "") {
     command.error(

@@ -1,26 +1,44 @@
+import { stat } from "node:fs/promises";
 import { addressesOf, parseListenAddress, socketGroupId } from "../../api/http/listen.ts";
 import { mutualTls, type TlsFiles } from "../../api/http/tls.ts";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Configuration } from "./configuration.ts";
 
 interface ApiOptions {
+  readonly stateDirectory: string;
+  readonly memoryDirectory: string;
   readonly hosts: readonly string[];
-  readonly backup?: { readonly keyFile: string };
+  readonly backup?: { readonly directory: string; readonly keyFile: string };
   readonly tls?: TlsFiles;
   readonly socketGroup?: string | undefined;
 }
 
-/** Checks addresses, the socket group and the key files. Opens no port and writes nothing. */
+/** Checks addresses, the socket group, directories and key files. Opens no port and writes nothing. */
 export async function checkConfiguration(config: Configuration<ApiOptions>): Promise<void> {
-  const { hosts, tls, socketGroup, backup } = config.options;
+  const { hosts, tls, socketGroup, backup, stateDirectory, memoryDirectory } = config.options;
   try {
     for (const host of hosts) checkHost(host, tls !== undefined);
     if (hosts.some((host) => host.startsWith("unix:"))) await socketGroupId(socketGroup);
     if (tls) await mutualTls(tls);
+    await checkDirectory("--state-dir", stateDirectory);
+    await checkDirectory("--memory-dir", memoryDirectory);
+    // Not at startup, which an unresponsive network file system would block.
+    if (backup && config.values["check-config"] === true)
+      await checkDirectory("--backup-directory", backup.directory);
     if (backup) await checkBackupKey(backup.keyFile);
   } catch (error) {
     throw config.locate(error);
   }
+}
+
+/** A missing directory is valid: the daemon creates it. */
+async function checkDirectory(flag: string, path: string): Promise<void> {
+  const isValid = await stat(path).then(
+    (stats) => stats.isDirectory(),
+    (error: unknown) => (error as NodeJS.ErrnoException).code !== "ENOTDIR",
+  );
+  if (!isValid)
+    throw new OperationalError("invalidArgument", `${flag} "${path}" is not a directory`);
 }
 
 async function checkBackupKey(path: string): Promise<void> {

@@ -119,8 +119,13 @@ class ConfigReader {
         this.#refuse(line, `${name} must be true or false`);
       return option.negate && name === option.name() ? !isOn : isOn;
     }
+    if (text === "") this.#refuse(line, `${name} has no value: add one or remove the line`);
+    if (/<(path|file)>$/.test(option.flags) && /^(~|\$|\w+:\/\/)/.test(text)) {
+      this.#refuse(line, `${name} must be a plain path, without "~", a variable or a URL scheme`);
+    }
     try {
-      return option.parseArg ? option.parseArg(text, previous) : text;
+      const value = option.argChoices?.find((each) => each === text.toLowerCase()) ?? text;
+      return option.parseArg ? option.parseArg(value, previous) : value;
     } catch (error) {
       if (!(error instanceof InvalidArgumentError)) throw error;
       return this.#refuse(line, `${name} ${JSON.stringify(text)} is invalid. ${error.message}`);
