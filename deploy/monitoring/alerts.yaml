@@ -92,3 +92,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The root certificate expires soon. Run skein swarm ca --rotate."
+      - alert: SkeinBackupFailing
+        expr: skein_backup_failing == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The nightly backup fails on {{ $labels.instance }}. Check its log."
+      - alert: SkeinBackupOverdue
+        expr: time() - skein_backup_last_success_timestamp_seconds > 26 * 3600
+        for: 1h
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has no current backup. Check its log and backup directory."

@@ -40,7 +40,7 @@ export interface DaemonOptions extends BoardOptions {
   readonly deadManagerMinutes?: number | undefined;
   /** Allows managers to access task containers on this host. Default: true. */
   readonly remoteContainers?: boolean | undefined;
-  readonly backup?: BackupSchedule;
+  readonly backup?: BackupSchedule | undefined;
   readonly raft: {
     readonly tickMs: number;
     readonly heartbeatTicks: number;

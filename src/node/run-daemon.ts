@@ -53,7 +53,7 @@ export async function runDaemon(
     if (engineKind === "docker" && networkLack !== undefined) {
       log.warn("this node does not support overlay networks", { reason: networkLack });
     }
-    const live = { ...options }; // A reload replaces its labels.
+    const live = { ...options }; // A reload replaces its labels and backup schedule.
     const daemon = new Daemon({
       ...context,
       options: live,
@@ -74,6 +74,8 @@ export async function runDaemon(
       await monitor.listen(next.metricsAddress); // First, because only this step can fail.
       log.configure({ level: next.logLevel, format: next.logFormat });
       live.labels = next.labels;
+      live.backup = next.backup;
+      daemon.member?.optionsReloaded.set();
       daemon.member?.descriptionChanged.set();
     }, signal);
     await serveApi({ ...context, monitor }, daemon, options, signal).finally(() => monitor.close());

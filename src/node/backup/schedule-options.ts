@@ -9,6 +9,12 @@ export interface BackupSchedule {
   readonly time: string;
 }
 
+export interface BackupStatus {
+  isFailing: boolean;
+  /** Wall time at which the latest due backup was written. 0 until one is written or found. */
+  lastSuccessMs: number;
+}
+
 const DEFAULT_KEEP = 7;
 const DEFAULT_TIME = "03:00";
 

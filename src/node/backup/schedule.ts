@@ -1,10 +1,10 @@
-import { readdir, rm } from "node:fs/promises";
+import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { PARTIAL_SUFFIX, writeBackupFile } from "../../security/backup/backup-file.ts";
 import { readKeyFile } from "../../security/backup/passphrase.ts";
 import type { Context } from "../../system/context.ts";
 import { ensurePrivateDirectory, exists } from "../../system/real/files.ts";
-import type { BackupSchedule } from "./schedule-options.ts";
+import type { BackupSchedule, BackupStatus } from "./schedule-options.ts";
 
 /** Polling, unlike one long timer, follows promotions and changes of the wall clock. */
 const POLL_MS = 5000;
@@ -12,6 +12,8 @@ const RETRY_MS = 5 * 60_000;
 
 export interface ScheduleDeps extends Pick<Context, "clock" | "log"> {
   readonly clusterId: string;
+  /** Updated after each attempt. */
+  readonly status: BackupStatus;
   readonly isManager: () => boolean;
   readonly takeBackup: (passphrase: Uint8Array) => Promise<AsyncIterable<Uint8Array>>;
 }
@@ -25,7 +27,7 @@ export async function runBackupSchedule(
   deps: ScheduleDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, log } = deps;
+  const { clock, log, status } = deps;
   let lastDay = "";
   for (;;) {
     await clock.sleep(POLL_MS, signal);
@@ -33,10 +35,12 @@ export async function runBackupSchedule(
     const day = dueDay(clock.wallMs(), schedule.time);
     if (day === lastDay || !deps.isManager()) continue;
     try {
-      await backUp(schedule, deps, day);
+      status.lastSuccessMs = (await stat(await backUp(schedule, deps, day))).mtimeMs;
+      status.isFailing = false;
       lastDay = day;
     } catch (error) {
       if (signal.aborted) return;
+      status.isFailing = true;
       log.error("scheduled backup failed", {
         path: schedule.directory,
         error,
@@ -54,14 +58,15 @@ function dueDay(wallMs: number, time: string): string {
   return new Date(Date.UTC(now.getFullYear(), now.getMonth(), day)).toISOString().slice(0, 10);
 }
 
+/** Writes the day's file unless it exists, and returns its path. */
 async function backUp(
   { directory, keyFile, keep }: BackupSchedule,
   { clusterId, takeBackup, log }: ScheduleDeps,
   day: string,
-): Promise<void> {
+): Promise<string> {
   const name = `skein-${clusterId}-${day}.backup`;
   const path = join(directory, name);
-  if (await exists(path)) return;
+  if (await exists(path)) return path;
   await ensurePrivateDirectory(directory);
   const passphrase = await readKeyFile(keyFile);
   const { index } = await writeBackupFile(path, await takeBackup(passphrase), passphrase);
@@ -79,4 +84,5 @@ async function backUp(
   for (const each of earlier) {
     if (!kept.includes(each)) await rm(join(directory, each), { recursive: true, force: true });
   }
+  return path;
 }

@@ -8,7 +8,7 @@ interface ApiOptions {
   readonly stateDirectory: string;
   readonly memoryDirectory: string;
   readonly hosts: readonly string[];
-  readonly backup?: { readonly directory: string; readonly keyFile: string };
+  readonly backup?: { readonly directory: string; readonly keyFile: string } | undefined;
   readonly tls?: TlsFiles;
   readonly socketGroup?: string | undefined;
 }

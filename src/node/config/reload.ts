@@ -6,7 +6,7 @@ import type { DaemonOptions } from "../daemon-options.ts";
 import { checkConfiguration } from "./check-config.ts";
 import type { Configuration } from "./configuration.ts";
 
-const RELOADABLE = ["log-level", "log-format", "label", "metrics-addr"];
+const RELOADABLE = /^(log-level|log-format|label|metrics-addr|backup-.+)$/;
 
 /** Reloads the configuration on SIGHUP. An invalid file changes nothing. */
 export class ConfigReloader {
@@ -43,7 +43,7 @@ export class ConfigReloader {
     await checkConfiguration(next);
     await apply(next.options);
     for (const [option, value] of Object.entries(next.values)) {
-      if (RELOADABLE.includes(option)) this.#values[option] = value;
+      if (RELOADABLE.test(option)) this.#values[option] = value;
       else if (!deepEqual(value, this.#values[option])) {
         this.#log.warn("changed option needs a restart", { option });
       }

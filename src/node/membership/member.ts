@@ -9,6 +9,7 @@ import type { CertificateInfo } from "../../system/certificates.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
 import { DependencyStore } from "../../worker/agent/tasks/dependency-store.ts";
+import type { BackupStatus } from "../backup/schedule-options.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { ManagerOptions } from "../manager/manager-deps.ts";
 import type { Manager, ManagerHandle, ManagerHost } from "../manager/manager.ts";
@@ -42,6 +43,9 @@ export class Member implements ManagerHost {
   readonly certificateChanged = new Wake();
   /** Set when the agent must send a new node description. */
   readonly descriptionChanged = new Wake();
+  readonly optionsReloaded = new Wake();
+  /** Undefined without a backup schedule. */
+  backupStatus: BackupStatus | undefined;
   /** True if the engine did not respond to the latest `describe` call. */
   isEngineMissing = false;
   /** Replaced each time the agent starts. */

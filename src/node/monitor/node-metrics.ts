@@ -24,6 +24,7 @@ export function nodeMetrics(daemon: Daemon, nowMs: number): readonly MetricFamil
     gauge("swarm_node_manager", "1 if this node runs a manager.", manager !== undefined),
     gauge("swarm_manager_leader", "1 on the leader.", manager?.status().leading === true),
     ...(member ? memberMetrics(member, nowMs) : []),
+    ...(member?.hasManagerRole === true ? backupMetrics(member) : []),
     ...(manager?.collectMetrics() ?? []),
   ];
 }
@@ -42,5 +43,18 @@ function memberMetrics(member: Member, nowMs: number): readonly MetricFamily[] {
       [{ certificate: "node" }, (facts.notAfterMs - nowMs) / DAY_MS],
       [{ certificate: "root" }, (rootExpiryMs - nowMs) / DAY_MS],
     ]),
+  ];
+}
+
+function backupMetrics({ backupStatus }: Member): readonly MetricFamily[] {
+  if (!backupStatus) return [];
+  const { isFailing, lastSuccessMs } = backupStatus;
+  return [
+    gauge("skein_backup_failing", "1 if the latest scheduled backup failed.", isFailing),
+    gauge(
+      "skein_backup_last_success_timestamp_seconds",
+      "Unix time of the latest scheduled backup.",
+      lastSuccessMs / 1000,
+    ),
   ];
 }

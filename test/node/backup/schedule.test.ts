@@ -45,6 +45,7 @@ test("backup schedule: catches up, writes daily, and prunes only its own files a
       clock: { ...realClock, sleep, wallMs: () => Date.parse(`2030-01-${step?.at}`) },
       log: SILENT_LOG,
       clusterId: "c",
+      status: { isFailing: false, lastSuccessMs: 0 },
       isManager: () => step?.isWorker !== true,
       takeBackup: async () =>
         Readable.from([step?.isTruncated === true ? file.subarray(0, 99) : file]),

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import test, { type ExecutionContext } from "ava";
+import { passphrase, temporaryFolder } from "../backup/support.ts";
 import { address, call, init, start, untilResponse, untilSwarm, type Skeind } from "../skeind.ts";
 
 const [HOST] = address.split(":");
@@ -18,6 +19,11 @@ function startIn(t: ExecutionContext, config = ""): { skeind: Skeind; folder: st
   writeFileSync(join(folder, "skeind.yaml"), config);
   const skeind = start(t, join(folder, "state"), "", ["--config", join(folder, "skeind.yaml")]);
   return { skeind, folder };
+}
+
+function backupConfig(folder: string): string {
+  writeFileSync(join(folder, "key"), passphrase);
+  return `backup: { directory: ${folder}/backups, key-file: ${folder}/key }`;
 }
 
 function skein({ socket }: Skeind, line: string): string {
@@ -60,7 +66,7 @@ async function createServices(skeind: Skeind, container: object): Promise<void> 
 }
 
 test.serial("monitoring: metrics and events report failing and pending tasks", async (t) => {
-  const { skeind } = startIn(t);
+  const { skeind } = startIn(t, backupConfig(temporaryFolder(t)));
   await init(skeind);
   await createServices(skeind, { Command: ["sh", "-c", "exit 3"] });
   await call(skeind, "GET", "/services/unbounded");
@@ -108,6 +114,34 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
   await call(skeind, "DELETE", "/services/stuck");
   t.notRegex(await untilText(skeind, "/metrics", '{reason="constraints"} 0'), /stuck/);
 });
+
+test.serial(
+  "backup schedule: follows reloads, and reports failure and success as metrics",
+  async (t) => {
+    const { skeind, folder } = startIn(t);
+    const reload = (config: string): void => {
+      writeFileSync(join(folder, "skeind.yaml"), config);
+      skeind.process.kill("SIGHUP");
+    };
+    await init(skeind);
+    writeFileSync(join(folder, "backups"), "not a directory");
+
+    reload(backupConfig(folder));
+    t.regex(
+      await untilText(skeind, "/metrics", "\nskein_backup_failing 1"),
+      /timestamp_seconds 0$/m,
+    );
+    rmSync(join(folder, "backups"));
+    reload(backupConfig(folder));
+    t.regex(
+      await untilText(skeind, "/metrics", "\nskein_backup_failing 0"),
+      /timestamp_seconds \d{10}/,
+    );
+    reload("");
+    await untilResponse(skeind, "/metrics", ({ body }) => !String(body).includes("skein_backup"));
+    t.notRegex(skeind.stderr, /needs a restart/);
+  },
+);
 
 test.serial("metrics port: serves only probes, and follows the file like the labels", async (t) => {
   const { skeind, folder } = startIn(t, `metrics-addr: ${HOST}:4378`);
