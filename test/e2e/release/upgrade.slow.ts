@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
@@ -13,6 +14,8 @@ const rigTest = await rigTests();
 
 const RATE = 100;
 const NODES = 5;
+/** Engines that do not answer until their daemon has a session again, as on a very busy host. */
+const FROZEN_ENGINES = [3, 5];
 
 /**
  * Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/upgrade.md.
@@ -42,10 +45,7 @@ for (const [name, order] of Object.entries(ORDERS)) {
           skeind: [join(prefix, "bin/skeind")],
           skein: [join(prefix, "bin/skein")],
         };
-        const start = performance.now();
-        await daemon.kill("SIGTERM");
-        await daemon.start();
-        t.log(`${daemon.name} restarted in ${Math.round(performance.now() - start)} ms`);
+        t.log(await restart(daemon, FROZEN_ENGINES.includes(number)));
         t.deepEqual(commitsIn(await daemon.must("version")), [COMMIT, COMMIT]);
         await runOnEveryNode(cluster, cluster.daemon(1 + (number % 3)), `after-${daemon.name}`);
         t.deepEqual(await placement(cluster), before, `after ${daemon.name}`);
@@ -57,6 +57,26 @@ for (const [name, order] of Object.entries(ORDERS)) {
       t.true(count / seconds > 0.9 * RATE);
     },
   );
+}
+
+/** Returns the times until the daemon answered and had a session. */
+async function restart(daemon: Daemon, isEngineFrozen: boolean): Promise<string> {
+  const sessionTimes = (): number[] =>
+    readFileSync(daemon.logFile, "utf8")
+      .split("\n")
+      .filter((line) => line.endsWith('"session opened"}'))
+      .map((line) => Date.parse((JSON.parse(line) as { time: string }).time));
+  const stopMs = Date.now();
+  await daemon.kill("SIGTERM");
+  if (isEngineFrozen) await daemon.host.pauseEngine();
+  const [earlier, startMs] = [sessionTimes().length, Date.now()];
+  const [answerMs] = await Promise.all([
+    daemon.start().then(() => Date.now() - startMs),
+    until("the agent has a session", () => sessionTimes().length > earlier).finally(() =>
+      daemon.host.resumeEngine(),
+    ),
+  ]);
+  return `${daemon.name}: answered ${answerMs} ms after its start, had a session ${sessionTimes()[earlier]! - stopMs} ms after SIGTERM`;
 }
 
 /** Returns the service's address on each node. */
