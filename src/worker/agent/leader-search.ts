@@ -136,6 +136,7 @@ const UNREACHABLE_CODES: ReadonlySet<ErrorCode> = new Set([
   "deadlineExceeded",
   "cancelled",
   "unknown",
+  "unimplemented", // A manager opens its port before it has read its log.
 ]);
 
 /**

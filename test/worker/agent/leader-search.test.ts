@@ -1,5 +1,6 @@
 import test from "ava";
-import { Scene } from "../../manager/dispatcher/scene.ts";
+import { NodeRole } from "../../../src/model/generated/types.ts";
+import { Scene, identity } from "../../manager/dispatcher/scene.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import { WorkerHost } from "./scene.ts";
 
@@ -64,5 +65,24 @@ test.serial("findLeader: skips a manager that is partitioned from the leader", a
 
     const tookMs = await measureReconnectMs(scene, worker, "m3");
     if (tookMs > 1_000) throw new Error(`${tookMs} ms`);
+  });
+});
+
+test.serial("findLeader: skips managers that are still opening their log", async (t) => {
+  await forSeeds(t, 10, async (seed) => {
+    const scene = await Scene.begin({}, seed);
+    for (const name of MANAGERS.slice(1)) {
+      const server = { routes: [], identity: () => identity(name, NodeRole.MANAGER) };
+      scene.network.listen(scene.sim.process(name), `${name}:2377`, server);
+    }
+    await scene.addNode("n1");
+    scene.lead();
+    const worker = new WorkerHost(scene, "n1");
+    worker.managers = MANAGERS.map((name) => `${name}:2377`);
+    worker.extraDeps = { onNoSession: (error) => t.notRegex(String(error), /Dispatcher\/Session/) };
+
+    await worker.start();
+
+    await scene.sim.runUntil(() => worker.sessionCount === 1, 1_000, "a session");
   });
 });
