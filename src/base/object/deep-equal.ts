@@ -22,7 +22,8 @@ function equalLists(left: readonly unknown[], right: readonly unknown[]): boolea
 
 function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   if (left.length !== right.length) return false;
-  return left.every((byte, index) => byte === right[index]);
+  for (let at = 0; at < left.length; at++) if (left[at] !== right[at]) return false;
+  return true;
 }
 
 function equalRecords(left: PlainObject, right: PlainObject): boolean {

@@ -16,10 +16,12 @@ export function encodeActions(actions: readonly Action[]): Uint8Array {
  */
 export function joinEntry(id: bigint, parts: readonly Uint8Array[]): Uint8Array {
   const head = InternalRaftRequestCodec.encode(makeInternalRaftRequest({ id }));
-  const size = parts.reduce((sum, part) => sum + part.length, head.length);
-  const joined = new Uint8Array(size);
-  joined.set(head);
-  let at = head.length;
+  return concatenate([head, ...parts]);
+}
+
+export function concatenate(parts: readonly Uint8Array[]): Uint8Array {
+  const joined = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
+  let at = 0;
   for (const part of parts) {
     joined.set(part, at);
     at += part.length;

@@ -63,11 +63,31 @@ export class GroupCommit {
 
   /** Runs transactions until the group is full. Returns how many ran. */
   runAll(transactions: readonly QueuedTransaction[]): number {
+    const steps = this.runInSteps(transactions, () => false);
+    for (;;) {
+      const { done, value } = steps.next();
+      if (done === true) return value;
+    }
+  }
+
+  /**
+   * Like `runAll`, but also closes the group once `isOutOfTime`. Yields while it encodes a
+   * transaction that alone fills the group. No transaction runs after a yield, because the batch
+   * may be outdated by then.
+   */
+  *runInSteps(
+    transactions: readonly QueuedTransaction[],
+    isOutOfTime: () => boolean,
+  ): Generator<undefined, number> {
     let count = 0;
     for (const transaction of transactions) {
-      this.#run(transaction);
+      let hasYielded = false;
+      for (const step of this.#run(transaction)) {
+        hasYielded = true;
+        yield step;
+      }
       count++;
-      if (this.#isFull() || count >= GROUP_TRANSACTIONS) break;
+      if (hasYielded || this.#isFull() || count >= GROUP_TRANSACTIONS || isOutOfTime()) break;
     }
     return count;
   }
@@ -82,12 +102,12 @@ export class GroupCommit {
     return bytes >= GROUP_BYTES || actions >= GROUP_ACTIONS;
   }
 
-  #run(waiting: QueuedTransaction): void {
+  *#run(waiting: QueuedTransaction): Generator<undefined, void> {
     const mark = this.#batch.mark();
     const tx = new Transaction(this.#batch, this.#stamp);
     try {
       const done = waiting.run(tx);
-      const chunks = encode(tx.actions, waiting.divisible);
+      const chunks = yield* encode(tx.actions, waiting.divisible);
       const entries = chunks.map((chunk) => this.#appendChunk(chunk));
       (entries.at(-1) ?? this.#entryWithCapacity(0)).add(waiting, done);
     } catch (error) {
@@ -96,11 +116,11 @@ export class GroupCommit {
     }
   }
 
-  #appendChunk({ actions, data }: EncodedChunk): PendingEntry {
-    const entry = this.#entryWithCapacity(data.length);
+  #appendChunk({ actions, data, bytes }: EncodedChunk): PendingEntry {
+    const entry = this.#entryWithCapacity(bytes);
     entry.actions.push(...actions);
-    entry.data.push(data);
-    entry.bytes += data.length;
+    entry.data.push(...data);
+    entry.bytes += bytes;
     return entry;
   }
 
@@ -115,22 +135,36 @@ export class GroupCommit {
 
 /** Actions that fit into one entry, with their encoding. */
 interface EncodedChunk {
-  readonly actions: readonly Action[];
-  readonly data: Uint8Array;
+  readonly actions: Action[];
+  readonly data: Uint8Array[];
+  bytes: number;
 }
 
-/** Encodes the actions, splitting them if they exceed one entry and `divisible` is set. */
-function encode(actions: readonly Action[], divisible: boolean): readonly EncodedChunk[] {
-  if (actions.length === 0) return [];
-  const data = encodeActions(actions);
-  if (data.length <= MAX_ENTRY_BYTES) return [{ actions, data }];
-  if (!divisible || actions.length === 1) {
-    throw new OperationalError(
-      "resourceExhausted",
-      `The transaction is too large: it has ${data.length} bytes, and at most ${MAX_ENTRY_BYTES} are possible`,
-      { reason: "tooLarge" },
-    );
+/** Encodes each action once, and splits them if they exceed one entry and `divisible` is set. */
+function* encode(
+  actions: readonly Action[],
+  divisible: boolean,
+): Generator<undefined, readonly EncodedChunk[]> {
+  const chunks: EncodedChunk[] = [];
+  let totalBytes = 0;
+  for (const action of actions) {
+    if (totalBytes >= GROUP_BYTES) yield;
+    const data = encodeActions([action]);
+    let chunk = chunks.at(-1);
+    if (!chunk || (divisible && chunk.bytes + data.length > MAX_ENTRY_BYTES)) {
+      chunk = { actions: [], data: [], bytes: 0 };
+      chunks.push(chunk);
+    }
+    chunk.actions.push(action);
+    chunk.data.push(data);
+    chunk.bytes += data.length;
+    totalBytes += data.length;
   }
-  const half = Math.ceil(actions.length / 2);
-  return [actions.slice(0, half), actions.slice(half)].flatMap((part) => encode(part, true));
+  const oversized = chunks.find(({ bytes }) => bytes > MAX_ENTRY_BYTES);
+  if (!oversized) return chunks;
+  throw new OperationalError(
+    "resourceExhausted",
+    `The transaction is too large: it has ${oversized.bytes} bytes, and at most ${MAX_ENTRY_BYTES} are possible`,
+    { reason: "tooLarge" },
+  );
 }

@@ -8,6 +8,7 @@ import type { Action } from "../store/action.ts";
 import { StoreState } from "../store/store-state.ts";
 import type { Change, Commit, ReadTx, Store, UpdateOptions, WriteTx } from "../store/store.ts";
 import type { Batch } from "../store/batch.ts";
+import { TimeSlice } from "../../system/async/pacing.ts";
 import { decodeActions, joinEntry } from "./entry.ts";
 import { GroupCommit, type QueuedTransaction } from "./group-commit.ts";
 import type { Proposer, RaftMembership } from "./raft-seam.ts";
@@ -181,6 +182,7 @@ export class ReplicatedStore implements Store {
 
   /** Commits groups until the queue is empty. */
   async #drain(): Promise<void> {
+    let slice: TimeSlice | undefined;
     while (this.#waiting.length > 0) {
       // Let transactions queued in the same tick join this group.
       await Promise.resolve();
@@ -193,10 +195,16 @@ export class ReplicatedStore implements Store {
       const stopTimer = this.#startTimer("batch");
       const stamp = { version: this.#appliedIndex, at: timestampOf(this.#clock.wallMs()) };
       const group = new GroupCommit(this.#state.beginBatch(), stamp);
-      const count = group.runAll(this.#waiting);
-      this.#waiting = this.#waiting.slice(count);
-      await this.#propose(group);
+      slice ??= new TimeSlice(this.#clock);
+      const steps = group.runInSteps(this.#waiting, () => slice?.isExpired === true);
+      let step = steps.next();
+      for (; step.done !== true; step = steps.next()) if (slice.isExpired) await slice.renew();
+      this.#waiting = this.#waiting.slice(step.value);
+      await this.#propose(group, stamp.version);
       stopTimer?.();
+      // A group without writes does no I/O, so the next one runs in the same turn.
+      if (this.#appliedIndex !== stamp.version) slice = undefined;
+      else if (slice.isExpired) await slice.renew();
     }
     this.#draining = undefined;
   }
@@ -209,8 +217,8 @@ export class ReplicatedStore implements Store {
     return this.#raft?.proposer.catchingUp === true;
   }
 
-  async #propose(group: GroupCommit): Promise<void> {
-    let base = this.#appliedIndex;
+  async #propose(group: GroupCommit, version: number): Promise<void> {
+    let base = version;
     let failure: unknown;
     for (const entry of group.entries) {
       if (failure === undefined && entry.actions.length > 0) {
@@ -232,8 +240,8 @@ export class ReplicatedStore implements Store {
     if (this.#raft === undefined) {
       throw new OperationalError("unavailable", "This manager has not joined its peers yet");
     }
-    if (base !== this.#appliedIndex) {
-      // Leadership was lost and regained between two entries of the group.
+    if (base !== this.#appliedIndex || this.#isCatchingUp()) {
+      // Leadership was lost and regained since the group ran.
       throw new OperationalError("aborted", "The store changed during the transaction; try again");
     }
     const { proposer, signal } = this.#raft;

@@ -5,6 +5,7 @@ import {
   type StoreSnapshot,
 } from "../../model/generated/types.ts";
 import { SnapshotCodec, StoreSnapshotCodec } from "../../wire/generated/codecs.ts";
+import { concatenate } from "./entry.ts";
 
 /** Field number of `Snapshot.store`. */
 const STORE_FIELD = 3;
@@ -45,7 +46,7 @@ class Decoder {
   #storeBytesLeft = 0;
 
   take(chunk: Uint8Array): void {
-    const bytes = this.#rest.length === 0 ? chunk : concatenate(this.#rest, chunk);
+    const bytes = this.#rest.length === 0 ? chunk : concatenate([this.#rest, chunk]);
     let at = 0;
     for (;;) {
       const next =
@@ -58,7 +59,7 @@ class Decoder {
 
   finish(): DecodedSnapshot {
     if (this.#rest.length > 0 || this.#storeBytesLeft > 0) throw damaged("it is truncated");
-    const head = this.#head.reduce(concatenate, new Uint8Array(0));
+    const head = concatenate(this.#head);
     const { membership } = SnapshotCodec.decode(head);
     return { membership, store: mergeSnapshots(this.#parts) };
   }
@@ -156,13 +157,6 @@ function varintAt(
     if (byte < 0x80) return { value, end: at + 1 };
   }
   return undefined;
-}
-
-function concatenate(a: Uint8Array, b: Uint8Array): Uint8Array {
-  const both = new Uint8Array(a.length + b.length);
-  both.set(a);
-  both.set(b, a.length);
-  return both;
 }
 
 function damaged(problem: string): OperationalError {

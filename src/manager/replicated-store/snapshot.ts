@@ -7,9 +7,11 @@ import {
 } from "../../model/generated/types.ts";
 import { SnapshotCodec, StoreSnapshotCodec } from "../../wire/generated/codecs.ts";
 import type { RaftMembership } from "./raft-seam.ts";
+import { concatenate } from "./entry.ts";
 
 /** Limits each encoding step to a few milliseconds. */
 const STEP_OBJECTS = 200;
+const STEP_BYTES = 256 << 10;
 
 /** Tag of `Snapshot.store`: field 3, length-delimited. */
 const STORE_TAG = (3 << 3) | 2;
@@ -47,19 +49,19 @@ export function* encodeSnapshot(
     }),
   );
   for (const list of LISTS) {
-    for (let at = 0; at < store[list].length; at += STEP_OBJECTS) {
-      const objects = store[list].slice(at, at + STEP_OBJECTS);
-      const chunk = StoreSnapshotCodec.encode(makeStoreSnapshot({ [list]: objects }));
-      yield join(Uint8Array.of(STORE_TAG, ...varint(chunk.length)), chunk);
+    let parts: Uint8Array[] = [];
+    let bytes = 0;
+    for (const [at, object] of store[list].entries()) {
+      const part = StoreSnapshotCodec.encode(makeStoreSnapshot({ [list]: [object] }));
+      parts.push(part);
+      bytes += part.length;
+      if (parts.length < STEP_OBJECTS && bytes < STEP_BYTES && at < store[list].length - 1)
+        continue;
+      yield concatenate([Uint8Array.of(STORE_TAG, ...varint(bytes)), ...parts]);
+      parts = [];
+      bytes = 0;
     }
   }
-}
-
-function join(head: Uint8Array, tail: Uint8Array): Uint8Array {
-  const joined = new Uint8Array(head.length + tail.length);
-  joined.set(head);
-  joined.set(tail, head.length);
-  return joined;
 }
 
 /** Seven bits per byte, least significant first. Source: protobuf encoding. */

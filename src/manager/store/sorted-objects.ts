@@ -7,40 +7,59 @@ export function byId(left: Identified, right: Identified): number {
   return left.id < right.id ? -1 : left.id > right.id ? 1 : 0;
 }
 
+/** Sorting this many ids takes about a millisecond, so no later `list()` has a long sort to do. */
+const MAX_UNSORTED = 2048;
+/** Empty positions are reused once they outnumber the objects by this many. */
+const SPARE_POSITIONS = 16;
+
 /**
  * Map of objects by id, with a sorted list that is built lazily and cached until the next change.
+ * An object keeps its position in `#objects`, so that an update does not touch the order.
  */
 export class SortedObjects<T extends Identified> {
-  readonly #objects = new Map<string, T>();
+  readonly #positions = new Map<string, number>();
+  readonly #objects: (T | undefined)[] = [];
   #list: readonly T[] | undefined;
-  /** Sorted ids as of the last `list()` call. */
-  #order: string[] = [];
-  #added: string[] = [];
+  /** Positions in the order of their ids, as of the last `#sort()`. */
+  #order: number[] = [];
+  #added: number[] = [];
+  /** Positions that are empty and in neither `#order` nor `#added`. */
+  readonly #free: number[] = [];
   #removedCount = 0;
   /** One-entry cache: validating and applying a change looks up the same object repeatedly. */
   #last: T | undefined;
 
   get size(): number {
-    return this.#objects.size;
+    return this.#positions.size;
   }
 
   get(id: string): T | undefined {
     if (this.#last?.id === id) return this.#last;
-    const object = this.#objects.get(id);
-    if (object !== undefined) this.#last = object;
-    return object;
+    const position = this.#positions.get(id);
+    if (position === undefined) return undefined;
+    this.#last = this.#objects[position];
+    return this.#last;
   }
 
   put(object: T): void {
-    const sizeBefore = this.#objects.size;
-    this.#objects.set(object.id, object);
-    if (this.#objects.size > sizeBefore) this.#added.push(object.id);
+    let position = this.#positions.get(object.id);
+    if (position === undefined) {
+      const isSparse = this.#removedCount > this.size + SPARE_POSITIONS;
+      if (isSparse || this.#added.length >= MAX_UNSORTED) this.#sort();
+      position = this.#free.pop() ?? this.#objects.length;
+      this.#positions.set(object.id, position);
+      this.#added.push(position);
+    }
+    this.#objects[position] = object;
     this.#last = object;
     this.#list = undefined;
   }
 
   delete(id: string): void {
-    if (!this.#objects.delete(id)) return;
+    const position = this.#positions.get(id);
+    if (position === undefined) return;
+    this.#positions.delete(id);
+    this.#objects[position] = undefined;
     this.#removedCount++;
     this.#last = undefined;
     this.#list = undefined;
@@ -48,33 +67,52 @@ export class SortedObjects<T extends Identified> {
 
   /** Returns the objects sorted by id. Later changes do not modify the returned array. */
   list(): readonly T[] {
-    this.#list ??= this.#makeList();
+    if (this.#list) return this.#list;
+    this.#sort();
+    this.#list = this.#order.map((position) => this.#at(position));
     return this.#list;
   }
 
-  #makeList(): readonly T[] {
-    if (this.#removedCount > 0 || this.#added.length > 0) {
-      // TimSort is fast on a sorted run followed by a few new items.
-      const ids = this.#added.length > 0 ? [...this.#order, ...this.#added] : this.#order;
-      if (this.#added.length > 0) ids.sort(compareText);
-      this.#order = this.#removedCount > 0 ? ids.filter(this.#isFirstPresent()) : ids;
-      this.#added = [];
-      this.#removedCount = 0;
-    }
-    const list: T[] = [];
-    for (const id of this.#order) {
-      const object = this.#objects.get(id);
-      if (object) list.push(object);
-    }
-    return list;
+  #at(position: number): T {
+    return this.#objects[position] as T; // Callers pass only occupied positions.
   }
 
-  /** Also drops duplicates: an id that was removed and re-added appears twice. */
-  #isFirstPresent(): (id: string, index: number, ids: readonly string[]) => boolean {
-    return (id, index, ids) => id !== ids[index - 1] && this.#objects.has(id);
+  /** Merges `#added` into `#order` from the back. Compares ids only in binary searches. */
+  #sort(): void {
+    if (this.#removedCount > 0) this.#freeRemoved();
+    if (this.#added.length === 0) return;
+    const added = this.#added.sort((left, right) => byId(this.#at(right), this.#at(left)));
+    const order = this.#order.concat(added);
+    let from = this.#order.length;
+    let to = order.length;
+    for (const position of added) {
+      const rank = this.#rankOf(this.#at(position).id, from);
+      while (from > rank) order[--to] = order[--from] ?? 0;
+      order[--to] = position;
+    }
+    this.#order = order;
+    this.#added = [];
   }
-}
 
-function compareText(left: string, right: string): number {
-  return left < right ? -1 : left > right ? 1 : 0;
+  /** Counts the lower ids among the first `end` of `#order`. */
+  #rankOf(id: string, end: number): number {
+    let [low, high] = [0, end];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#at(this.#order[middle] ?? 0).id < id) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #freeRemoved(): void {
+    const keepOrFree = (position: number): boolean => {
+      const isOccupied = this.#objects[position] !== undefined;
+      if (!isOccupied) this.#free.push(position);
+      return isOccupied;
+    };
+    this.#order = this.#order.filter(keepOrFree);
+    this.#added = this.#added.filter(keepOrFree);
+    this.#removedCount = 0;
+  }
 }

@@ -98,10 +98,12 @@ export class StoreState {
       if (++count % STEP_OBJECTS === 0) yield;
     }
     const changes: Change[] = [];
+    let comparedCount = 0;
     for (const kind of OBJECT_KINDS) {
-      // Spreading more than about 120,000 arguments overflows the stack.
-      for (const change of differences(kind, before, after)) changes.push(change);
-      if (count >= STEP_OBJECTS) yield;
+      for (const change of differences(kind, before, after)) {
+        if (change) changes.push(change);
+        if (++comparedCount % STEP_OBJECTS === 0) yield;
+      }
     }
     this.#tables = after;
     this.#view = readTx(after);
@@ -134,35 +136,27 @@ function internAction(action: Action, interner: SpecInterner): Action {
   return { ...action, object: interner.intern(action.object) };
 }
 
-function actionsOf(snapshot: StoreSnapshot): readonly Action[] {
-  const created = <K extends ObjectKind>(kind: K, objects: readonly ObjectTypes[K][]): Action[] =>
+function* actionsOf(snapshot: StoreSnapshot): Generator<Action> {
+  for (const kind of OBJECT_KINDS) {
     // The compiler cannot correlate `kind` and `object`.
-    objects.map((object) => ({ action: "create", kind, object }) as unknown as Action);
-  return [
-    ...created("node", snapshot.nodes),
-    ...created("service", snapshot.services),
-    ...created("network", snapshot.networks),
-    ...created("task", snapshot.tasks),
-    ...created("cluster", snapshot.clusters),
-    ...created("secret", snapshot.secrets),
-    ...created("resource", snapshot.resources),
-    ...created("extension", snapshot.extensions),
-    ...created("config", snapshot.configs),
-    ...created("volume", snapshot.volumes),
-  ];
+    for (const object of snapshot[`${kind}s`]) yield { action: "create", kind, object } as Action;
+  }
 }
 
-function differences(kind: ObjectKind, before: Tables, after: Tables): Change[] {
-  const changes: unknown[] = [];
+/** Yields undefined for an unchanged object, so that the caller can pause between any two. */
+function* differences(
+  kind: ObjectKind,
+  before: Tables,
+  after: Tables,
+): Generator<Change | undefined> {
+  // The casts are safe: all objects come from the table of `kind`.
   for (const object of after[kind].all()) {
     const previous = before[kind].get(object.id);
-    if (previous === undefined) changes.push({ action: "create", kind, object });
-    else if (!deepEqual(previous, object)) {
-      changes.push({ action: "update", kind, object, previous });
-    }
+    if (previous === undefined) yield { action: "create", kind, object } as Change;
+    else if (deepEqual(previous, object)) yield undefined;
+    else yield { action: "update", kind, object, previous } as Change;
   }
   for (const object of before[kind].all()) {
-    if (after[kind].get(object.id) === undefined) changes.push({ action: "remove", kind, object });
+    yield after[kind].get(object.id) ? undefined : ({ action: "remove", kind, object } as Change);
   }
-  return changes as Change[]; // Safe: all objects come from the table of `kind`.
 }

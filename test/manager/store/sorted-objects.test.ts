@@ -43,3 +43,21 @@ test("SortedObjects: caches the list and never mutates it", (t) => {
   objects.put({ id: "b" });
   t.deepEqual(list, [{ id: "a" }]);
 });
+
+test("SortedObjects: stays sorted across merges that reuse the positions of removed objects", (t) => {
+  const objects = new SortedObjects<{ id: string }>();
+  const ids = Array.from({ length: 50_000 }, (_, at) => String((at * 7919) % 50_021));
+  for (const [at, id] of ids.entries()) {
+    objects.put({ id });
+    if (at % 3 === 2) objects.delete(ids[at - 2]!);
+  }
+
+  const expected = ids.filter((_, at) => at % 3 !== 0 || at + 2 >= ids.length).sort();
+  t.is(
+    objects
+      .list()
+      .map(({ id }) => id)
+      .join(),
+    expected.join(),
+  );
+});
