@@ -104,17 +104,19 @@ export class Scheduler {
 
   /**
    * Places up to `limit` pending tasks. Unschedulable tasks are retried only after a relevant
-   * change.
+   * change. Each group of tasks visits every node, and the round also ends at `maxNodeVisits`.
    */
-  schedule(nowMs: number, limit: number): Round {
+  schedule(nowMs: number, limit: number, maxNodeVisits = Infinity): Round {
     const placements: Placement[] = [];
     const misfits: UnschedulableTask[] = [];
-    while (placements.length < limit) {
+    let nodeVisits = 0;
+    while (placements.length < limit && nodeVisits < maxNodeVisits) {
       const tasks = this.#waiting.takeGroup(limit - placements.length);
       const [first] = tasks ?? [];
       if (tasks === undefined || first === undefined) break;
       if (first.nodeId === "") {
         this.#placeGroup(tasks, { nowMs, placements, misfits });
+        nodeVisits += this.#nodes.size;
       } else {
         this.#placePreassigned(first, placements, misfits);
       }

@@ -6,7 +6,7 @@ export interface LegacyLoopDeps extends LeaderDeps {
 }
 
 export interface LegacyReconciler extends Pick<Reconciler, "name" | "reconcile"> {
-  readonly all: Reconciler["allKeys"];
+  readonly all: NonNullable<Reconciler["allKeys"]>;
   readonly concerns: Reconciler["keysFor"];
   readonly gatherMs?: number;
 }
@@ -19,7 +19,12 @@ export function toLegacyReconciler(reconciler: Reconciler): LegacyReconciler {
   const { name, batchDelayMs } = reconciler;
   return {
     name,
-    all: (tx) => reconciler.allKeys(tx),
+    all: (tx) => [
+      ...new Set([
+        ...(reconciler.allKeys?.(tx) ?? []),
+        ...tx.tasks.all().flatMap((task) => reconciler.resyncKeyOf?.(task, tx) ?? []),
+      ]),
+    ],
     concerns: (change, tx) => reconciler.keysFor(change, tx),
     reconcile: (tx, key) => reconciler.reconcile(tx, key),
     ...(batchDelayMs !== undefined && { gatherMs: batchDelayMs }),

@@ -86,6 +86,8 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     allocation,
     networkKeys,
   ];
+  // The leader's services have just scanned the store in this turn.
+  await leaderDeps.clock.sleep(0, signal);
   // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
   const { allocator, stop } = watchAddresses(leaderDeps.store);
   leaderDeps.onAllocator?.(allocator);

@@ -1,5 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
+import type { Task } from "../../model/generated/types.ts";
+import { forEachInTurns } from "../../system/async/pacing.ts";
 import { WorkQueue } from "./work-queue.ts";
 import type { LoopDeps } from "./loop-deps.ts";
 
@@ -10,7 +12,9 @@ import type { LoopDeps } from "./loop-deps.ts";
 export interface Reconciler {
   readonly name: string;
   /** Returns the keys to reconcile at startup and on each resync. */
-  allKeys(tx: ReadTx): Iterable<string>;
+  allKeys?(tx: ReadTx): Iterable<string>;
+  /** Adds to `allKeys`. It is called for every task, over several event-loop turns. */
+  readonly resyncKeyOf?: (task: Task, tx: ReadTx) => string | undefined;
   /** Returns the keys affected by a committed change. */
   keysFor(change: Change, tx: ReadTx): Iterable<string>;
   /**
@@ -30,6 +34,9 @@ const KEYS_PER_BATCH = 256;
 
 /** A resync reconciles every key, in case a change was missed. */
 const RESYNC_INTERVAL_MS = 30_000;
+
+/** Several loops scan at the same time. */
+const SCANNED_TASKS_PER_TURN = 1000;
 
 const RETRY_MS = 500;
 
@@ -57,8 +64,11 @@ export async function runReconciler(
   let cancelResync = (): void => undefined;
   const resync = (): void => {
     store.view((tx) => {
-      for (const key of reconciler.allKeys(tx)) queue.add(key);
+      for (const key of reconciler.allKeys?.(tx) ?? []) queue.add(key);
     });
+    queueTaskKeys(reconciler, queue, deps, signal).catch((error: unknown) =>
+      deps.log.error("resync failed", { reason: reconciler.name, error }),
+    );
     cancelResync = clock.after(RESYNC_INTERVAL_MS, resync);
   };
   try {
@@ -77,6 +87,21 @@ export async function runReconciler(
     stopListening();
     queue.close();
   }
+}
+
+/** Tasks that change during the scan are covered by `keysFor`. */
+async function queueTaskKeys(
+  { resyncKeyOf }: Reconciler,
+  queue: WorkQueue<string>,
+  { store, clock }: LoopDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  if (!resyncKeyOf) return;
+  const tasks = store.view((tx) => tx.tasks.all());
+  await forEachInTurns(clock, tasks, SCANNED_TASKS_PER_TURN, (task) => {
+    const key = store.view((tx) => resyncKeyOf(task, tx));
+    if (key !== undefined && !signal.aborted) queue.add(key);
+  });
 }
 
 async function reconcileOne(

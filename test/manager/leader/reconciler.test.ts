@@ -5,6 +5,8 @@ import { realClock } from "../../../src/system/real/clock.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { SILENT_LOG, testStore } from "../support/test-store.ts";
+import { task } from "../../support/build.ts";
+import { TurnCounter } from "../../support/turn-counter.ts";
 
 test("runReconciler: yields to the event loop between batches without writes", async (t) => {
   const { store } = testStore();
@@ -41,4 +43,30 @@ test("runReconciler: yields to the event loop between batches without writes", a
 
   t.is(reconcileCount, keys.length);
   t.true(Math.max(...countsPerTick) <= 2 * 256, String(Math.max(...countsPerTick)));
+});
+
+test("runReconciler: a resync scans the tasks over several turns", async (t) => {
+  const { store } = testStore();
+  await store.update((tx) => {
+    for (let at = 1000; at < 5000; at++) tx.create("task", task(`t${at}`));
+  });
+  const controller = new AbortController();
+  const scanned = new TurnCounter();
+  const allocator = store.view((tx) => new AddressAllocator(tx));
+
+  await runReconciler(
+    {
+      name: "scan",
+      resyncKeyOf: ({ id }) => {
+        scanned.add();
+        return id === "t4999" ? id : undefined;
+      },
+      keysFor: () => [],
+      reconcile: () => void controller.abort(),
+    },
+    { store, clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG, allocator },
+    controller.signal,
+  );
+
+  t.like(scanned, { total: 4000, maxPerTurn: 1000 });
 });

@@ -37,8 +37,9 @@ export function allocation(deps: LoopDeps): Reconciler {
       }
       for (const node of tx.nodes.all())
         if (hasOutdatedAttachments(node, deps)) yield keyOf("node", node);
-      for (const task of tx.tasks.all()) if (isNew(task)) yield keyOf("task", task);
     },
+
+    resyncKeyOf: (task) => (isNew(task) ? keyOf("task", task) : undefined),
 
     *keysFor(change, tx) {
       yield* ownKeys(change, deps);

@@ -23,12 +23,10 @@ export function delayedStarts(deps: LoopDeps): Reconciler {
   return {
     name: "starts",
 
-    allKeys(tx) {
-      const waiting = tx.tasks.all().flatMap((task) => (awaitsStart(task) ? [task.id] : []));
-      const waitingIds = new Set(waiting);
-      for (const id of deadlinesMs.keys()) if (!waitingIds.has(id)) deadlinesMs.delete(id);
-      return waiting;
-    },
+    // `reconcile` drops the deadlines of tasks that no longer wait.
+    allKeys: () => deadlinesMs.keys(),
+
+    resyncKeyOf: (task) => (awaitsStart(task) ? task.id : undefined),
 
     keysFor(change, tx) {
       if (change.kind === "task") {
@@ -46,7 +44,10 @@ export function delayedStarts(deps: LoopDeps): Reconciler {
 
     reconcile(tx, taskId) {
       const task = tx.tasks.get(taskId);
-      if (!task || !awaitsStart(task)) return undefined;
+      if (!task || !awaitsStart(task)) {
+        deadlinesMs.delete(taskId);
+        return undefined;
+      }
       const inMs = startIfDue(tx, deps, task);
       if (inMs <= 0) return undefined;
       const nowMs = deps.clock.monotonicMs();

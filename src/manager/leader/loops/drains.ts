@@ -21,9 +21,7 @@ export function drains(deps: LoopDeps): Reconciler {
   return {
     name: "drains",
 
-    *allKeys(tx) {
-      for (const task of tx.tasks.all()) if (isOnDrainedNode(tx, task)) yield task.id;
-    },
+    resyncKeyOf: (task, tx) => (isOnDrainedNode(tx, task) ? task.id : undefined),
 
     keysFor(change, tx) {
       if (change.kind === "node") {

@@ -13,9 +13,7 @@ export function orphans({ clock }: LoopDeps): Reconciler {
   return {
     name: "orphans",
 
-    *allKeys(tx) {
-      for (const task of tx.tasks.all()) if (isOrphan(task, tx)) yield task.nodeId;
-    },
+    resyncKeyOf: (task, tx) => (isOrphan(task, tx) ? task.nodeId : undefined),
 
     keysFor(change, tx) {
       if (change.action === "remove") return change.kind === "node" ? [change.object.id] : [];

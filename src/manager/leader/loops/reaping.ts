@@ -16,9 +16,7 @@ export function reaping(): Reconciler {
     // Reaping is not urgent and comes in bursts. Source: swarmkit reaperBatchingInterval.
     batchDelayMs: 250,
 
-    *allKeys(tx) {
-      for (const task of tx.tasks.all()) if (isReapCandidate(task)) yield historyKey(task, tx);
-    },
+    resyncKeyOf: (task, tx) => (isReapCandidate(task) ? historyKey(task, tx) : undefined),
 
     keysFor(change, tx) {
       if (change.kind !== "task" || change.action === "remove") return [];

@@ -17,8 +17,7 @@ export function replacements(deps: LoopDeps): Reconciler {
   return {
     name: "restarts",
 
-    allKeys: (tx) =>
-      tx.tasks.all().flatMap((task) => (mayNeedReplacement(task, tx) ? [task.id] : [])),
+    resyncKeyOf: (task, tx) => (mayNeedReplacement(task, tx) ? task.id : undefined),
 
     keysFor(change, tx) {
       if (change.kind === "task") {

@@ -35,11 +35,10 @@ export function replicaCounts(deps: LoopDeps): Reconciler {
   return {
     name: "replication",
 
-    allKeys(tx) {
-      const ids = new Set(tx.services.all().map(({ id }) => id));
-      for (const { serviceId } of tx.tasks.all()) if (serviceId !== "") ids.add(serviceId);
-      return ids;
-    },
+    allKeys: (tx) => tx.services.all().map(({ id }) => id),
+
+    resyncKeyOf: ({ serviceId }, tx) =>
+      serviceId === "" || tx.services.get(serviceId) ? undefined : serviceId,
 
     keysFor(change, tx) {
       if (change.kind === "service") return [change.object.id];
@@ -171,6 +170,12 @@ function stateAndAddress({ status }: Node): string {
   return `${status?.state ?? 0} ${status?.addr ?? ""}`;
 }
 
+/** Keyed by the store's list of services, so that a burst of node changes scans it once. */
+const globalIds = new WeakMap<readonly Service[], readonly string[]>();
+
 function globalServices(tx: ReadTx): readonly string[] {
-  return tx.services.all().flatMap((service) => (isPerNode(service) ? [service.id] : []));
+  const services = tx.services.all();
+  const ids = globalIds.get(services) ?? services.filter(isPerNode).map(({ id }) => id);
+  globalIds.set(services, ids);
+  return ids;
 }

@@ -13,8 +13,9 @@ import { MAX_WRITES } from "../reconciler.ts";
 /** Minimum gap between rounds, so that a burst of tasks is scheduled together. */
 const COALESCE_MS = 25;
 
-/** These two limits keep each synchronous step at about 10 ms. */
+/** These limits keep each synchronous step at about 10 ms. */
 const ROUND_TASKS = 2500;
+const ROUND_NODE_VISITS = 10_000;
 const CHANGES_PER_STEP = 2000;
 
 /**
@@ -44,7 +45,11 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
         await clock.sleep(0, signal); // Yield to the event loop.
       }
       if (signal.aborted) return;
-      const { placements, misfits, unfinished } = scheduler.schedule(clock.wallMs(), ROUND_TASKS);
+      const { placements, misfits, unfinished } = scheduler.schedule(
+        clock.wallMs(),
+        ROUND_TASKS,
+        ROUND_NODE_VISITS,
+      );
       await writePlacements(placements, buffer, deps, signal);
       await writeExplanations(misfits, deps, signal);
       if (unfinished) {
@@ -92,12 +97,14 @@ class ChangeBuffer {
   feed(scheduler: Scheduler, tx: ReadTx, nowMs: number): boolean {
     const labels = tx.clusters.all()[0]?.spec?.annotations?.labels;
     scheduler.setDefaultPlacement(labels?.[PLACEMENT_LABEL] === "binpack" ? "binpack" : "spread");
+    let nodeCount = 0;
     for (const id of this.#nodes) {
+      if (nodeCount++ === CHANGES_PER_STEP) return false;
+      this.#nodes.delete(id);
       const node = tx.nodes.get(id);
       if (node) scheduler.putNode(node);
       else scheduler.removeNode(id);
     }
-    this.#nodes.clear();
     const end = Math.min(this.#tasks.length, this.#fedCount + CHANGES_PER_STEP);
     for (const { task, isGone } of this.#tasks.slice(this.#fedCount, end)) {
       if (isGone) scheduler.removeTask(task.id);
