@@ -16,6 +16,7 @@ import {
   type SigningRoot,
 } from "../system/certificates.ts";
 import type { Clock } from "../system/clock.ts";
+import { Semaphore } from "../system/async/semaphore.ts";
 import { expiryOf, inspectCertificate, inspectRoot } from "./inspect.ts";
 import { KEY_ALGORITHM, generateKeys, importSigningKey, keyPem, type SigningKey } from "./keys.ts";
 import { splitBundle, withNewline } from "./pem.ts";
@@ -24,14 +25,22 @@ import { x509 } from "./x509.ts";
 
 const ROOT_VALIDITY_MS = 630_720_000_000; // 20 years. Source: swarmkit ca/certificates.go.
 
+/** Each takes several milliseconds of the event loop, and concurrent ones share their turns. */
+const CONCURRENT_SIGNATURES = 3;
+
+/** Loading a root costs about as much as signing, and a batch of requests shares one root object. */
+const loadedRoots = new WeakMap<SigningRoot, ReturnType<typeof readRoot>>();
+
 /** X.509 certificates that Docker's own nodes accept. Times come from `clock`. */
 export function x509Certificates(clock: Clock): Certificates {
+  const signing = new Semaphore(CONCURRENT_SIGNATURES);
   return {
     createRoot: () => createRoot(clock),
     crossSign: (previous, next) => crossSign(previous, next),
     inspectRoot: async (certificate, key) => inspectRoot(certificate, key),
     createRequest,
-    sign: (root, csr, subject, validityMs) => sign(clock, root, csr, subject, validityMs),
+    sign: (root, csr, subject, validityMs) =>
+      signing.run(new AbortController().signal, () => sign(clock, root, csr, subject, validityMs)),
     inspect: async (certificate, root, { allowExpired } = { allowExpired: false }) => {
       const nowMs = clock.wallMs();
       const atMs = allowExpired ? Math.min(nowMs, expiryOf(certificate)) : nowMs;
@@ -110,7 +119,9 @@ async function sign(
 ): Promise<string> {
   const lib = await x509();
   const publicKey = await readRequest(csr);
-  const { issuer, key, algorithm } = await readRoot(root);
+  const loaded = loadedRoots.get(root) ?? readRoot(root);
+  loadedRoots.set(root, loaded);
+  const { issuer, key, algorithm } = await loaded;
   const role = unitOf(subject.role);
   const certificate = await lib.X509CertificateGenerator.create(
     {

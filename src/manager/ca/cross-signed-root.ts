@@ -1,6 +1,7 @@
 import { NodeRole } from "../../model/generated/types.ts";
 import type { Node, RootCA } from "../../model/generated/types.ts";
 import type { Certificates } from "../../system/certificates.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 
 const PEM_END = "-----END CERTIFICATE-----\n";
 
@@ -19,7 +20,10 @@ export async function crossSignedRoot(
   nodes: readonly Node[],
 ): Promise<string> {
   const root = textOf(caCert);
-  const trusted = nodes.map(({ description }) => textOf(description?.tlsInfo?.trustRoot));
+  const trusted = nodes
+    .map(({ description }) => description?.tlsInfo?.trustRoot)
+    .filter((trustRoot) => trustRoot && !deepEqual(trustRoot, caCert))
+    .map(textOf);
   const older = new Set(trusted.filter((each) => each !== "" && each !== root));
   if (older.size === 0) return "";
   const managersFirst = [
