@@ -16,14 +16,15 @@ import { findNode } from "./lookup.ts";
 import {
   OK,
   json,
-  list,
   lenientFlag,
   objectVersion,
   param,
+  textsOf,
   type ApiResponse,
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
+import { TextCache } from "../json/codec/text-cache.ts";
 
 const ROLES: ReadonlyMap<string, NodeRole> = new Map([
   ["worker", NodeRole.WORKER],
@@ -33,6 +34,8 @@ const MEMBERSHIPS: ReadonlyMap<string, NodeSpec_Membership> = new Map([
   ["pending", NodeSpec_Membership.PENDING],
   ["accepted", NodeSpec_Membership.ACCEPTED],
 ]);
+
+const texts = new TextCache(node);
 
 export const NODE_FILTERS = ["id", "label", "name", "node.label", "role", "membership"];
 
@@ -86,7 +89,7 @@ async function listNodes(control: ControlCall, request: ApiRequest): Promise<Api
     }),
     request.signal,
   );
-  return list(node, nodes);
+  return { kind: "list", texts: textsOf(nodes, (each) => texts.textOf(each)) };
 }
 
 async function updateNode(control: ControlCall, request: ApiRequest): Promise<ApiResponse> {

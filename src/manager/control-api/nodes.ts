@@ -72,7 +72,7 @@ function membersById(members: readonly ManagerMember[]): ReadonlyMap<string, Man
 /** Fills in the manager status from live Raft state instead of the store. */
 function withManagerStatus(node: Node, members: ReadonlyMap<string, ManagerMember>): Node {
   const member = members.get(node.id);
-  if (!member) return { ...node, managerStatus: undefined };
+  if (!member) return node.managerStatus ? { ...node, managerStatus: undefined } : node;
   const { raftId, address, leader, reachable } = member;
   const reachability = reachable
     ? RaftMemberStatus_Reachability.REACHABLE

@@ -5,6 +5,13 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { CallOptions, Channel, Dialer, UnaryMethod } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
+import {
+  makeListNodesRequest,
+  makeListNodesRequest_Filters,
+  makeListNodesResponse,
+  type ListNodesRequest,
+  type ListNodesResponse,
+} from "../../model/generated/types.ts";
 import { LeaderChannel } from "./leader-channel.ts";
 
 type Raft = Pick<RaftNode, "raftId" | "leading" | "leader" | "observe" | "readIndex">;
@@ -57,12 +64,12 @@ export class LeaderLink {
    * Like `channel`, but a follower serves reads itself. Returns the same object until the leader
    * changes, because log streams resubscribe whenever it differs.
    */
-  controlChannel(local: Channel): Channel {
+  controlChannel(local: Channel, isLarge?: () => boolean): Channel {
     const leader = this.channel(local);
     if (leader === local) return local;
     if (this.#follower?.leader !== leader) {
       const barrier = (signal: AbortSignal): Promise<void> => this.#raft.readIndex(signal);
-      const channel = withFollowerReads({ clock: this.#clock, leader, local, barrier });
+      const channel = withFollowerReads({ clock: this.#clock, leader, local, barrier, isLarge });
       this.#follower = { leader, channel };
     }
     return this.#follower.channel;
@@ -137,13 +144,37 @@ export interface FollowerReadDeps {
   readonly local: Channel;
   /** Resolves once the store has applied every entry committed before the call. */
   readonly barrier: (signal: AbortSignal) => Promise<void>;
+  /** True if encoding the list of all nodes would stall the leader. */
+  readonly isLarge?: (() => boolean) | undefined;
+}
+
+/** Lists nodes from the local store. Managers come from the leader, which tracks their reachability. */
+async function listNodes(
+  { leader, local }: Pick<FollowerReadDeps, "leader" | "local">,
+  request: ListNodesRequest,
+  options: CallOptions,
+): Promise<ListNodesResponse> {
+  const { ListNodes } = ControlService;
+  const { nodes } = await local.unary(ListNodes, request, options);
+  const idPrefixes = nodes.filter(({ managerStatus }) => managerStatus).map(({ id }) => id);
+  if (idPrefixes.length === 0) return makeListNodesResponse({ nodes });
+  const filters = makeListNodesRequest_Filters({ idPrefixes });
+  const managers = await leader.unary(ListNodes, makeListNodesRequest({ filters }), options);
+  const byId = new Map(managers.nodes.map((node) => [node.id, node]));
+  return makeListNodesResponse({ nodes: nodes.map((node) => byId.get(node.id) ?? node) });
 }
 
 /**
  * Serves reads from the follower's own store after a read barrier, which saves the leader from
  * encoding long lists and the follower from decoding them. Forwards all other calls to the leader.
  */
-export function withFollowerReads({ clock, leader, local, barrier }: FollowerReadDeps): Channel {
+export function withFollowerReads({
+  clock,
+  leader,
+  local,
+  barrier,
+  isLarge,
+}: FollowerReadDeps): Channel {
   const caughtUp = async (withinMs: number, signal: AbortSignal): Promise<boolean> => {
     try {
       await withDeadline(clock, withinMs, signal, barrier);
@@ -162,6 +193,18 @@ export function withFollowerReads({ clock, leader, local, barrier }: FollowerRea
       const isRead = READ_METHODS.has(method.path);
       if (isRead && (await caughtUp(BARRIER_MS, signal))) {
         return local.unary(method, request, options);
+      }
+      if (
+        method.path === ControlService.ListNodes.path &&
+        isLarge?.() &&
+        (await caughtUp(ELECTION_MS, signal))
+      ) {
+        // The casts are safe: the path determines the types.
+        return (await listNodes(
+          { leader, local },
+          request as ListNodesRequest,
+          options,
+        )) as Response;
       }
       try {
         return await leader.unary(method, request, options);

@@ -32,6 +32,8 @@ const TRANSFER_TIMEOUT_MS = 2000;
 const RESTART_MS = 1000;
 /** How long a removed manager waits for its worker certificate. */
 const ROLE_CHANGE_MS = 3000;
+/** With more nodes, a follower lists them from its own store. */
+const MAX_FORWARDED_NODES = 100;
 
 /** The node that a manager runs on. Implemented by `Member`. */
 export interface ManagerHost {
@@ -197,7 +199,8 @@ export class Manager {
 
   /** Returns the channel that the HTTP API uses for the Control and Logs services. */
   control(): Channel {
-    return this.#link.controlChannel(this.#services.local);
+    const isLarge = (): boolean => this.store.view((tx) => tx.nodes.size > MAX_FORWARDED_NODES);
+    return this.#link.controlChannel(this.#services.local, isLarge);
   }
 
   /** Returns the channel for this node's own agent. Followers forward its calls to the leader. */

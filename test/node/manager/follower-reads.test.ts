@@ -4,8 +4,12 @@ import {
   NodeRole,
   makeCreateServiceRequest,
   makeCreateServiceResponse,
+  makeListNodesRequest,
+  makeListNodesResponse,
   makeListServicesRequest,
   makeListServicesResponse,
+  makeManagerStatus,
+  makeNode,
   makeService,
 } from "../../../src/model/generated/types.ts";
 import { withFollowerReads } from "../../../src/node/manager/leader-link.ts";
@@ -101,4 +105,36 @@ test("withFollowerReads: retries a read locally if the leader is lost, but never
     message: "The leader was lost",
   });
   t.deepEqual(calls, [ControlService.ListServices.path, ControlService.CreateService.path]);
+});
+
+test("withFollowerReads: in a large cluster, asks the leader only for the managers' nodes", async (t) => {
+  const requested: unknown[] = [];
+  const manager = (addr: string): Channel => {
+    const nodes = [
+      makeNode({ id: "m1", managerStatus: makeManagerStatus({ addr }) }),
+      makeNode({ id: "w1" }),
+    ];
+    const route = serve(ControlService.ListNodes, async ({ filters }) => {
+      if (addr === "leader") requested.push(filters?.idPrefixes);
+      return makeListNodesResponse({ nodes: filters ? nodes.slice(0, 1) : nodes });
+    });
+    return localChannel([route], { nodeId: "m1", role: NodeRole.MANAGER, organization: "c" });
+  };
+  const channel = withFollowerReads({
+    clock: realClock,
+    leader: manager("leader"),
+    local: manager("here"),
+    barrier: () => Promise.resolve(),
+    isLarge: () => true,
+  });
+
+  const { nodes } = await channel.unary(ControlService.ListNodes, makeListNodesRequest(), {
+    signal: NEVER,
+  });
+
+  t.deepEqual(
+    nodes.map(({ id, managerStatus }) => managerStatus?.addr ?? id),
+    ["leader", "w1"],
+  );
+  t.deepEqual(requested, [["m1"]]);
 });

@@ -31,6 +31,7 @@ import { serviceStatus } from "./service-status.ts";
 import { checkReferences } from "../../validation/validate-references.ts";
 import { checkTaskCount } from "../../validation/validate-task-count.ts";
 import { checkPorts, validateServiceSpec } from "../../validation/validate-service.ts";
+import { TimeSlice } from "../../../system/async/pacing.ts";
 import { checkSize, checkTaskBytes } from "./validate-size.ts";
 
 /** Routes for services. Checks against other objects run inside the transaction. */
@@ -69,11 +70,15 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
         );
       return makeListServicesResponse({ services });
     }),
-    serve(ControlService.ListServiceStatuses, async ({ services }) =>
-      makeListServiceStatusesResponse({
-        statuses: store.view((tx) => services.map((id) => serviceStatus(tx, id))),
-      }),
-    ),
+    serve(ControlService.ListServiceStatuses, async ({ services }) => {
+      const slice = new TimeSlice(deps.clock);
+      const statuses = [];
+      for (const id of services) {
+        if (slice.isExpired) await slice.renew();
+        statuses.push(store.view((tx) => serviceStatus(tx, id)));
+      }
+      return makeListServiceStatusesResponse({ statuses });
+    }),
   ];
 }
 
