@@ -1,5 +1,4 @@
 import { constants } from "node:crypto";
-import { setMaxListeners } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import {
@@ -77,7 +76,6 @@ export class RpcServer {
     this.#root = credentials.root;
     this.#peers = new Peers(clock);
     this.#stop = new AbortController();
-    setMaxListeners(0, this.#stop.signal); // Every open stream adds a listener.
     const stopping = this.#stop.signal;
     this.#state = { rule: options, peers: this.#peers, log, stopping, rechecks: new Set() };
     const members = createGrpc({ "grpc.max_receive_message_length": MAX_REQUEST_BYTES });

@@ -91,7 +91,7 @@ function sessionRoutes(
     }),
     serve(DispatcherService.Assignments, async function* ({ sessionId }, context) {
       const session = leading().sessionOf(callerIdOf(context), sessionId);
-      yield* assignmentMessages(deps, options, session, context.signal);
+      yield* assignmentMessages(deps, options, session, context.signal, leading().sendLimit);
     }),
   ];
 }

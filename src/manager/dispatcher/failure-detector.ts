@@ -52,6 +52,13 @@ const LOST_GRACE_MS = 500;
  */
 const RESTART_GRACE_MS = 5_000;
 
+/** From this many nodes on, reconnecting agents may have to queue for the leader. */
+const MANY_NODES = 100;
+/** Added to the reconnect grace period for every `MANY_NODES` nodes. */
+const QUEUE_GRACE_MS = 200;
+/** The queue after a leader change counts as drained once no node has registered for this long. */
+const QUEUE_IDLE_MS = 5_000;
+
 /** Delay before a failed write is retried. */
 const RETRY_MS = 500;
 
@@ -75,6 +82,10 @@ export class FailureDetector {
   /** Nodes that were not down under the last leader and have not registered with this one. */
   readonly #missing = new Map<string, MissingNode>();
   #leaderSinceMs = 0;
+  /** Number of missing nodes that have registered. */
+  #returnedCount = 0;
+  /** Timeouts are deferred until this monotonic time. */
+  #queueDrainedAtMs = -Infinity;
   /** The manager that forwards a node's calls, by node. */
   readonly #forwarders = new Map<string, string>();
   /** Monotonic time at which each node went down. */
@@ -97,7 +108,8 @@ export class FailureDetector {
     else this.#forwarders.set(nodeId, forwardedBy);
     // A last heartbeat may arrive after the announcement.
     if (!this.#stopping.has(nodeId)) this.#liveness.expect(nodeId, this.#heartbeatTimeoutMs());
-    this.#missing.delete(nodeId);
+    if (this.#missing.delete(nodeId) && ++this.#returnedCount >= MANY_NODES)
+      this.#queueDrainedAtMs = this.#deps.clock.monotonicMs() + QUEUE_IDLE_MS;
     this.#switching.delete(nodeId);
     this.#downSinceMs.delete(nodeId);
   }
@@ -120,7 +132,8 @@ export class FailureDetector {
     if (this.#stopping.has(nodeId)) return;
     const node = store.view((tx) => tx.nodes.get(nodeId));
     if (!node || !isDockerEngine(node)) {
-      this.#liveness.shortenDeadline(nodeId, options.reconnectGraceMs);
+      const queueMs = QUEUE_GRACE_MS * Math.floor(store.view((tx) => tx.nodes.size) / MANY_NODES);
+      this.#liveness.shortenDeadline(nodeId, options.reconnectGraceMs + queueMs);
       return;
     }
     // A Docker Engine that disconnects is restarting or failing over. A dead machine would time out
@@ -198,6 +211,10 @@ export class FailureDetector {
   }
 
   #onTimeout(nodeId: string): void {
+    if (this.#deps.clock.monotonicMs() < this.#queueDrainedAtMs && !this.#deps.isLost(nodeId)) {
+      this.#liveness.expect(nodeId, QUEUE_IDLE_MS);
+      return;
+    }
     const forwarder = this.#forwarders.get(nodeId);
     this.#forwarders.delete(nodeId);
     if (forwarder !== undefined && this.#deps.isLost(forwarder)) {

@@ -7,6 +7,7 @@ import { newId } from "../../system/entropy.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { TaskStatusCodec } from "../../wire/generated/codecs.ts";
 import type { Change, Commit } from "../store/store.ts";
+import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/pacing.ts";
 import { ClusterUpdates } from "./cluster-updates.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { FailureDetector } from "./failure-detector.ts";
@@ -27,6 +28,8 @@ const MAX_STATUS_BYTES = 64 * 1024;
  * It is discarded when leadership ends, and agents register again with the next leader.
  */
 export class LeadingDispatcher {
+  /** One commit can concern hundreds of sessions. */
+  readonly sendLimit: TurnLimit;
   readonly #deps: DispatcherDeps;
   readonly #options: DispatcherOptions;
   readonly #prng: Prng;
@@ -40,6 +43,7 @@ export class LeadingDispatcher {
     const { store, clock, log, nodeId, managers, stallMs } = deps;
     this.#deps = deps;
     this.#options = options;
+    this.sendLimit = new TurnLimit(clock, STREAMS_PER_TURN);
     this.#prng = deps.entropy.prng();
     this.#registrations = new RegistrationLimit(clock, {
       maxCount: options.maxRegistrations,
@@ -100,7 +104,8 @@ export class LeadingDispatcher {
     } finally {
       unsubscribe();
       stopWaiting?.();
-      for (const session of this.#sessions.values()) session.end(notLeading());
+      const reason = notLeading();
+      this.#forEachSession((session) => session.end(reason));
       this.#sessions.clear();
     }
   }
@@ -207,7 +212,11 @@ export class LeadingDispatcher {
   }
 
   #onClusterUpdate(): void {
-    for (const session of this.#sessions.values()) session.wakeSessionFeeds();
+    this.#forEachSession((session) => session.wakeSessionFeeds());
+  }
+
+  #forEachSession(visit: (session: Session) => void): void {
+    void forEachInTurns(this.#deps.clock, [...this.#sessions.values()], STREAMS_PER_TURN, visit);
   }
 
   #onCommit({ changes }: Commit): void {

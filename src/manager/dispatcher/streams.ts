@@ -16,6 +16,7 @@ import { childController } from "../../system/async/deadline.ts";
 import type { ReadTx } from "../store/store.ts";
 import { NodeAssignments } from "../assignment/node-assignments.ts";
 import type { Lookup } from "../assignment/node-assignments.ts";
+import type { TurnLimit } from "../../system/async/pacing.ts";
 import type { DispatcherDeps, StopGate } from "./dispatcher-deps.ts";
 import type { LeadingDispatcher } from "./leading-dispatcher.ts";
 import type { DispatcherOptions } from "./options.ts";
@@ -35,6 +36,8 @@ export async function* sessionMessages(
   let lastSent: SessionMessage | undefined;
   try {
     while (!stream.signal.aborted) {
+      await dispatcher.sendLimit.wait();
+      if (stream.signal.aborted) break;
       const message = describeSession(
         dispatcher,
         store.view((tx) => tx.nodes.get(session.nodeId)),
@@ -84,6 +87,7 @@ export async function* assignmentMessages(
   options: DispatcherOptions,
   session: Session,
   signal: AbortSignal,
+  sendLimit?: TurnLimit,
 ): AsyncGenerator<AssignmentsMessage> {
   const { nodeId } = session;
   const stream = openStream(session, session.openTaskFeed(), signal);
@@ -102,6 +106,7 @@ export async function* assignmentMessages(
     while (!stream.signal.aborted) {
       await stream.feed.wake.wait(stream.signal);
       await clock.sleep(options.assignmentBatchMs, stream.signal);
+      await sendLimit?.wait();
       store.view((tx) => applyTaskChanges(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
       while (assignments.changed && !stream.signal.aborted) {
         yield makeAssignmentsMessage({

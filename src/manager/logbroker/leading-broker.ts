@@ -11,6 +11,7 @@ import type { Clock } from "../../system/clock.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 import type { Change, Store } from "../store/store.ts";
+import { STREAMS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { Listener } from "./listener.ts";
 import { checkSelector } from "./selection.ts";
 import { Subscription, type SubscriptionDeps } from "./subscription.ts";
@@ -38,6 +39,8 @@ export class LeadingBroker {
   readonly #leadership: AbortSignal;
   readonly #subscriptions = new Set<Subscription>();
   readonly #requests = new Map<string, NodeRequest>();
+  /** The function that ends each call when leadership is lost. */
+  readonly #openCalls = new Set<() => void>();
   readonly #listeners = new Map<
     string,
     { readonly listener: Listener; readonly end: () => void }
@@ -55,6 +58,7 @@ export class LeadingBroker {
     });
     await untilAborted(this.#leadership);
     stop();
+    void forEachInTurns(this.#deps.clock, this.#openCalls, STREAMS_PER_TURN, (end) => end());
   }
 
   /** Streams the selected logs. Throws at the end if some logs could not be retrieved. */
@@ -230,12 +234,12 @@ export class LeadingBroker {
     const { controller, release } = childController(caller);
     const onEnd = (): void => controller.abort(notLeading());
     if (this.#leadership.aborted) onEnd();
-    this.#leadership.addEventListener("abort", onEnd, { once: true });
+    this.#openCalls.add(onEnd);
     return {
       signal: controller.signal,
       end: (reason) => controller.abort(reason),
       release: () => {
-        this.#leadership.removeEventListener("abort", onEnd);
+        this.#openCalls.delete(onEnd);
         release();
       },
     };

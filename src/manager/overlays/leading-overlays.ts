@@ -16,6 +16,7 @@ import type { Change, ChangeOf, Commit, ReadTx, Store } from "../store/store.ts"
 import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.ts";
 import { Checks, type CheckTarget } from "./checks.ts";
 import { isServing } from "../assignment/describe-networks.ts";
+import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/pacing.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
 
@@ -38,6 +39,9 @@ export class LeadingOverlays {
   readonly #watches = new Map<string, Watch>();
   readonly #withdrawals: Withdrawals;
   readonly #checks: Checks;
+  readonly #sendLimit: TurnLimit;
+  /** Networks that some node has received. Every node is on ingress, but only needs it for a port. */
+  readonly #sentNetworkIds = new Set<string>();
   readonly #unsubscribe: () => void;
   /** Incremented by every commit that affects an overlay. */
   #version = 1;
@@ -49,6 +53,7 @@ export class LeadingOverlays {
     this.#store = store;
     this.#clock = clock;
     this.#withdrawals = new Withdrawals(clock, onRelease);
+    this.#sendLimit = new TurnLimit(clock, STREAMS_PER_TURN);
     this.#checks = new Checks(clock);
     this.#usage = store.view((tx) => new NetworkUsage(tx));
     this.#unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
@@ -64,7 +69,10 @@ export class LeadingOverlays {
     } finally {
       this.#unsubscribe();
       this.#withdrawals.close();
-      for (const { controller } of this.#watches.values()) controller.abort();
+      const watches = [...this.#watches.values()];
+      void forEachInTurns(this.#clock, watches, STREAMS_PER_TURN, ({ controller }) =>
+        controller.abort(),
+      );
       this.#watches.clear();
     }
   }
@@ -84,8 +92,10 @@ export class LeadingOverlays {
       while (!signal.aborted) {
         await watcher.wake.wait(signal);
         await this.#clock.sleep(BATCH_DELAY_MS, signal);
-        if (signal.aborted) break;
+        await this.#sendLimit.wait();
+        if (signal.aborted || this.#watches.get(nodeId) !== watch) break;
         const change = this.#store.view((tx) => watcher.take(tx, this.#usage, this.#version));
+        for (const id of watcher.networkIds) this.#sentNetworkIds.add(id);
         if (change) yield change;
       }
     } finally {
@@ -145,13 +155,17 @@ export class LeadingOverlays {
     for (const entry of entries) this.#notifyWatchers(entry);
     this.#withdraw(changes);
     for (const change of changes) {
+      if (change.kind === "network" && change.action === "remove")
+        this.#sentNetworkIds.delete(change.object.id);
       if (change.kind === "node" && isLost(change)) this.#withdrawals.onNodeLost(change.object.id);
     }
   }
 
   #notifyWatchers(entry: NetworkEntryKey): void {
     const { nodes } = this.#usage.on(entry.networkId);
-    for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.mark(entry);
+    if (this.#sentNetworkIds.has(entry.networkId)) {
+      for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.mark(entry);
+    }
     // A peer change may also change that node's own set of networks.
     if (entry.kind === "peer") this.#watches.get(entry.id)?.watcher.wake.set();
     // Publishing the first port enables the mesh on all nodes; removing the last disables it.

@@ -30,6 +30,10 @@ export class Watcher {
     this.nodeId = nodeId;
   }
 
+  get networkIds(): Iterable<string> {
+    return this.#networkIds ?? [];
+  }
+
   /** True if the network has been sent to the node. */
   hasNetwork(networkId: string): boolean {
     return this.#networkIds?.has(networkId) === true;

@@ -15,6 +15,7 @@ import { newId, type Entropy } from "../../system/entropy.ts";
 import { callerIdOf, type CallContext } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
+import { STREAMS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { containerIdOf, findContainer, isKnownToEngine } from "./find-container.ts";
 import { Passage } from "./passage.ts";
 import { checkAllowed, notListeningError } from "./refusals.ts";
@@ -53,7 +54,10 @@ export class LeadingPassages {
       await untilAborted(signal);
     } finally {
       for (const passage of [...this.#passages.values()]) passage.fail(notLeading());
-      for (const { controller } of this.#listeners.values()) controller.abort(notLeading());
+      const listeners = this.#listeners.values();
+      void forEachInTurns(this.#deps.clock, listeners, STREAMS_PER_TURN, ({ controller }) =>
+        controller.abort(notLeading()),
+      );
     }
   }
 

@@ -26,6 +26,7 @@ import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
 import { StallMonitor } from "../../system/async/stall-monitor.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
 import { usageRoutes } from "../../manager/dispatcher/usage/usage-routes.ts";
+import { steerToLeader } from "../../manager/dispatcher/steer-to-leader.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { healthRoutes } from "./health.ts";
 import type { LeaderLink } from "./leader-link.ts";
@@ -100,7 +101,11 @@ export class ManagerServices {
       ...healthRoutes(),
       // Control calls are not forwarded: other managers call the leader directly.
       ...leadersOnly(control, () => raft.leading),
-      ...forwardToLeader(leaderRoutes, () => link.address()),
+      ...steerToLeader(
+        forwardToLeader(leaderRoutes, () => link.address()),
+        clock,
+        () => !raft.leading,
+      ),
     ];
     this.agentChannel = localChannel(this.routes, self);
   }
@@ -137,7 +142,10 @@ export class ManagerServices {
       log: log.child("dispatcher"),
       managers: () => this.#peers(),
       stallMs: () => this.stalls.lateMs(),
-      isLost: (id) => raft.status().members.some((peer) => peer.nodeId === id && !peer.reachable),
+      // The role is checked first, because a new leader asks about every node each second.
+      isLost: (id) =>
+        store.view((tx) => tx.nodes.get(id)?.role !== NodeRole.WORKER) &&
+        raft.status().members.some((peer) => peer.nodeId === id && !peer.reachable),
       leaderlessMs: () => this.outage.lengthMs(),
       tookOver: () => raft.tookOver,
     });

@@ -160,7 +160,7 @@ async function inContext<T>(
   // Unary calls may finish during the shutdown grace period.
   if (method.kind !== "unary") {
     if (stopping.aborted) stop();
-    stopping.addEventListener("abort", stop, { once: true });
+    stopsOf(stopping).add(stop);
     rechecks.add(recheck);
   }
   try {
@@ -179,11 +179,23 @@ async function inContext<T>(
     throw controller.reason && !(error instanceof OperationalError) ? controller.reason : error;
   } finally {
     if (method.kind !== "unary") {
-      stopping.removeEventListener("abort", stop);
+      stopsOf(stopping).delete(stop);
       rechecks.delete(recheck);
     }
     (call as EventEmitter).off("cancelled", onCancelled); // gRPC also emits this after a successful call.
   }
+}
+
+const stopsBySignal = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** Shares one abort listener among all streams, because adding a listener scans the existing ones. */
+function stopsOf(stopping: AbortSignal): Set<() => void> {
+  const existing = stopsBySignal.get(stopping);
+  if (existing) return existing;
+  const stops = new Set<() => void>();
+  stopsBySignal.set(stopping, stops);
+  stopping.addEventListener("abort", () => stops.forEach((stop) => stop()), { once: true });
+  return stops;
 }
 
 /** Creates its signal on first use, because most calls never need one. */

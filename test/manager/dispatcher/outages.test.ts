@@ -141,3 +141,38 @@ test.serial(
     t.is(scene.stateOf("n1"), "DOWN");
   },
 );
+
+const MANY_IDS = Array.from({ length: 300 }, (_, at) => `n${at}`);
+
+test.serial(
+  "dispatcher: a new leader marks no node down while many are still registering",
+  async (t) => {
+    const scene = await Scene.begin();
+    for (const id of [...MANY_IDS, "dead"]) await scene.addNode(id, NodeStatus_State.READY);
+    scene.lead();
+
+    for (const [at, id] of MANY_IDS.entries()) {
+      if (at >= 100) await scene.sim.advance(100);
+      t.not(scene.stateOf(id), "DOWN");
+      await scene.worker(id).register();
+    }
+
+    await scene.sim.advance(10_100);
+    t.is(scene.stateOf("dead"), "DOWN");
+  },
+);
+
+test.serial("dispatcher: the reconnect grace period grows with the number of nodes", async (t) => {
+  const scene = await Scene.begin({ reconnectGraceMs: 1000 });
+  for (const id of MANY_IDS) await scene.addNode(id);
+  scene.lead();
+  const worker = scene.worker("n0");
+  await worker.register();
+
+  worker.disconnect();
+
+  await scene.sim.advance(1500);
+  t.is(scene.stateOf("n0"), "READY");
+  await scene.sim.advance(300);
+  t.is(scene.stateOf("n0"), "DOWN");
+});

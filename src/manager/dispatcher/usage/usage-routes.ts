@@ -11,9 +11,12 @@ import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { UsageService } from "../../../wire/generated/services.ts";
 import type { ReadTx, Store } from "../../store/store.ts";
+import { forEachInTurns } from "../../../system/async/pacing.ts";
 
 /** More than twice the longest interval between an agent's reports. */
 const MAX_AGE_MS = 150_000;
+/** Adding up their reports takes a few milliseconds. */
+const NODES_PER_TURN = 500;
 
 interface NodeUsage {
   readonly report: UsageReport;
@@ -45,9 +48,11 @@ export function usageRoutes({
       });
       if (context.caller?.role !== NodeRole.MANAGER) return makeUsageTotals();
       store.view(dropStale);
-      return makeUsageTotals({
-        totals: sumById([...latest.values()].flatMap(({ totals }) => totals)),
-      });
+      const sums = new Map<string, UsageTotal>();
+      await forEachInTurns(clock, latest.values(), NODES_PER_TURN, ({ totals }) =>
+        addAll(sums, totals),
+      );
+      return makeUsageTotals({ totals: [...sums.values()] });
     }),
     serve(UsageService.GetReport, async ({ nodeId }) => {
       store.view(dropStale);
@@ -78,11 +83,15 @@ function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
 
 function sumById(parts: readonly UsageTotal[]): readonly UsageTotal[] {
   const sums = new Map<string, UsageTotal>();
+  addAll(sums, parts);
+  return [...sums.values()];
+}
+
+function addAll(sums: Map<string, UsageTotal>, parts: readonly UsageTotal[]): void {
   for (const part of parts) {
     const sum = sums.get(part.id);
     sums.set(part.id, sum ? add(sum, part) : part);
   }
-  return [...sums.values()];
 }
 
 function add(sum: UsageTotal, part: UsageTotal): UsageTotal {
