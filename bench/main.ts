@@ -16,6 +16,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   converge: benchConverge,
   failover: benchFailover,
   idle: benchIdle,
+  large: async (_rounds, print) => (await import("./large.ts")).benchLarge(print),
   metrics: benchMetrics,
   network: benchNetwork,
   orchestrate: benchOrchestrate,

@@ -25,6 +25,7 @@ import { runLeader } from "../src/manager/leader/leader.ts";
 import type { ReplicatedStore } from "../src/manager/replicated-store/replicated-store.ts";
 import { realClock } from "../src/system/real/clock.ts";
 import { realEntropy } from "../src/system/real/entropy.ts";
+import { stopFreezing } from "../src/base/object/deep-freeze.ts";
 import { formManagers, silent } from "./managers.ts";
 
 // Times a service from creation until all its tasks are assigned, on the leader of three managers.
@@ -40,6 +41,7 @@ export async function benchOrchestrate(
   rounds: number,
   print: (text: string) => void,
 ): Promise<readonly unknown[]> {
+  stopFreezing(); // As in the daemon.
   const results: unknown[] = [];
   for (const replicas of SIZES) {
     const times: Timings[] = [];

@@ -1,4 +1,4 @@
-import { fork, type ChildProcess } from "node:child_process";
+import { fork, type ChildProcess, type ForkOptions } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
@@ -38,9 +38,9 @@ export class Child<C extends Commands> {
   #lastId = 0;
 
   /** `module` is relative to this file, such as `member.js`. */
-  constructor(module: string) {
+  constructor(module: string, options: ForkOptions = {}) {
     const path = fileURLToPath(new URL(module, import.meta.url));
-    this.#process = fork(path, { serialization: "advanced" });
+    this.#process = fork(path, { ...options, serialization: "advanced" });
     this.#process.on("message", (response: IpcResponse) => this.#settle(response));
     this.#process.once("exit", () => {
       for (const id of [...this.#waiting.keys()]) this.#settle({ id, error: `${module} ended` });

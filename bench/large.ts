@@ -1,0 +1,121 @@
+import { get } from "node:http";
+import { setTimeout } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { LargeCluster } from "./large/cluster.ts";
+import { Scenario } from "./large/scenario.ts";
+
+const STEPS = [
+  "connect",
+  "create",
+  "scale",
+  "update",
+  "loseRack",
+  "regainRack",
+  "changeLeader",
+  "snapshot",
+  "addManager",
+] as const;
+
+/** The list requests of `docker service ls`, `node ls` and `service ps`. */
+const READS = {
+  serviceLs: "/services?status=true",
+  nodeLs: "/nodes",
+  servicePs: '/tasks?filters={"service":["s0"]}',
+};
+const READ_PAUSE_MS = 1000;
+
+/** Figures by step, then by name. */
+type Figures = Record<string, Record<string, number>>;
+
+/** `--nodes 1000,10000` selects the sizes. `--profile DIRECTORY` keeps logs and CPU profiles. */
+export async function benchLarge(print: (text: string) => void): Promise<unknown> {
+  const { values } = parseArgs({
+    allowPositionals: true,
+    options: { nodes: { type: "string", default: "1000,10000" }, profile: { type: "string" } },
+  });
+  const sizes = values.nodes.split(",").map(Number);
+  if (!sizes.every((size) => size > 0 && size % 20 === 0))
+    throw new Error("--nodes takes multiples of 20, such as 1000,10000");
+  const sideBySide: Record<string, Figures> = {};
+  for (const nodes of sizes) {
+    await using cluster = new LargeCluster(values.profile);
+    await measure(cluster, nodes, (step, figures) => {
+      const rounded = Object.entries(figures).map(
+        ([name, value]) => [name, Math.round(value)] as const,
+      );
+      print(`${nodes} nodes, ${step}: ${rounded.map((pair) => pair.join(" ")).join(", ")}`);
+      for (const [name, value] of rounded) ((sideBySide[step] ??= {})[name] ??= {})[nodes] = value;
+    });
+  }
+  return sideBySide;
+}
+
+async function measure(
+  cluster: LargeCluster,
+  nodes: number,
+  report: (step: string, figures: Figures[string]) => void,
+): Promise<void> {
+  await cluster.form(nodes);
+  await takeFigures(cluster);
+  const scenario = new Scenario(cluster, nodes);
+  const finished = new AbortController();
+  const reads = keepReading(cluster, finished.signal);
+  try {
+    for (const step of STEPS) {
+      const startMs = performance.now();
+      await scenario[step]();
+      report(step, { ms: performance.now() - startMs, ...(await takeFigures(cluster)) });
+    }
+  } finally {
+    finished.abort();
+  }
+  for (const [name, times] of await reads) {
+    times.sort((left, right) => left - right);
+    report(name, { medianMs: times[times.length >> 1]!, maxMs: times.at(-1)! });
+  }
+  const isFalse = (line: string): boolean => !scenario.stoppedIds.some((id) => line.includes(id));
+  report("cluster", {
+    ...(await cluster.agents.call("totals", undefined)),
+    falselyDown: cluster.logged("node down").filter(isFalse).length,
+    leaders: cluster.logged("leading").length,
+  });
+}
+
+/** Returns the highest value of each figure among the managers. */
+async function takeFigures({ managers }: LargeCluster): Promise<Figures[string]> {
+  const all = await Promise.all(managers.map(({ child }) => child.call("takeFigures", undefined)));
+  const highest: Figures[string] = {};
+  for (const [name, value] of all.flatMap((figures) => Object.entries(figures)))
+    highest[name] = Math.max(highest[name] ?? 0, value);
+  return highest;
+}
+
+/** Lists on each manager in turn. Returns the durations of the successful requests. */
+async function keepReading(
+  cluster: LargeCluster,
+  signal: AbortSignal,
+): Promise<Map<string, number[]>> {
+  const times = new Map<string, number[]>();
+  for (let round = 0; !signal.aborted; round++) {
+    for (const [name, path] of Object.entries(READS)) {
+      const manager = cluster.managers[round % cluster.managers.length];
+      if (!manager || signal.aborted) break;
+      const startMs = performance.now();
+      if (await read(manager.socket, path))
+        times.set(name, [...(times.get(name) ?? []), performance.now() - startMs]);
+      await setTimeout(READ_PAUSE_MS);
+    }
+  }
+  return times;
+}
+
+/** Discards the body, because parsing it would take the managers' CPU time. */
+function read(socketPath: string, path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    get({ socketPath, path, agent: false }, (response) => {
+      response
+        .resume()
+        .on("close", () => resolve(response.complete && response.statusCode === 200));
+    }).on("error", () => resolve(false));
+  });
+}

@@ -1,0 +1,68 @@
+// The process that runs all simulated agents.
+import { setMaxListeners } from "node:events";
+import { createSecureContext } from "node:tls";
+import {
+  makeEngineDescription,
+  makeNodeDescription,
+  makeNodeTLSInfo,
+  makePlatform,
+  makeResources,
+  type NodeDescription,
+} from "../../src/model/generated/types.ts";
+import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
+import { serveCommands } from "../raft/child.ts";
+import { SimulatedAgent, totals } from "./agent.ts";
+import type { Enrolment } from "./enrol.ts";
+
+setMaxListeners(0);
+// A lost leader fails every stream at once, and stack traces would stall all agents.
+Error.stackTraceLimit = 0;
+
+const nodes: { readonly id: string; readonly agent: SimulatedAgent; lifetime?: AbortController }[] =
+  [];
+
+function describe(index: number, trustRoot: Uint8Array): NodeDescription {
+  return makeNodeDescription({
+    hostname: `worker-${index}`,
+    platform: makePlatform({ os: "linux", architecture: "x86_64" }),
+    resources: makeResources({ nanoCpus: 16e9, memoryBytes: 64 * 2 ** 30 }),
+    engine: makeEngineDescription({
+      engineVersion: "27.0.0",
+      labels: { [SKEIN_LABEL]: "simulated" },
+    }),
+    tlsInfo: makeNodeTLSInfo({ trustRoot }),
+  });
+}
+
+const commands = {
+  /** Creates the agents. `managers` starts with the leader. */
+  async create({ root, key, workers, managers }: Enrolment & { managers: readonly string[] }) {
+    for (const [index, { id, certificate }] of workers.entries()) {
+      const context = createSecureContext({ key, cert: certificate });
+      // A new node knows only the address in its join command. Every tenth knows all managers.
+      const known = index % 10 === 0 ? managers : managers.slice(0, 1);
+      nodes.push({ id, agent: new SimulatedAgent(context, describe(index, root), known) });
+    }
+  },
+
+  /** Starts the first `count` agents. */
+  async start(count: number) {
+    for (const node of nodes.slice(0, count)) {
+      node.lifetime = new AbortController();
+      void node.agent.run(node.lifetime.signal);
+    }
+  },
+
+  /** Disconnects the first `count` agents. */
+  async stop(count: number) {
+    const stopped = nodes.slice(0, count);
+    for (const { lifetime } of stopped) lifetime?.abort();
+    const taskCount = stopped.flatMap(({ agent }) => agent.runningTaskIds).length;
+    return { nodeIds: stopped.map(({ id }) => id), taskCount };
+  },
+
+  totals: async (_: undefined) => totals,
+};
+
+export type AgentCommands = typeof commands;
+serveCommands(commands);

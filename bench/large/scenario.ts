@@ -1,0 +1,142 @@
+import { request, until, type LargeCluster } from "./cluster.ts";
+
+/** Together they have nine tasks per node. The service `web` has the tenth. */
+const SMALL_SERVICES = 90;
+const RACK_SHARE = 1 / 20;
+const PADDING = Buffer.alloc(400 << 10).toString("base64");
+
+interface Versioned {
+  readonly Version: { readonly Index: number };
+  readonly Spec: { readonly Raft?: object };
+}
+
+/** The steps of the benchmark. Each resolves when the cluster has converged. */
+export class Scenario {
+  /** Nodes that were really stopped. */
+  readonly stoppedIds: string[] = [];
+  readonly #cluster: LargeCluster;
+  readonly #nodes: number;
+  readonly #replicas: ReadonlyMap<string, number>;
+  #expectedStarts = 0;
+
+  constructor(cluster: LargeCluster, nodes: number) {
+    this.#cluster = cluster;
+    this.#nodes = nodes;
+    const small = Array.from(
+      { length: SMALL_SERVICES },
+      (_, at) => [`s${at}`, nodes / 10] as const,
+    );
+    this.#replicas = new Map([["web", nodes], ...small]);
+  }
+
+  async connect(): Promise<void> {
+    await this.#cluster.agents.call("start", this.#nodes);
+    await this.#untilConnected();
+  }
+
+  async create(): Promise<void> {
+    await Promise.all(
+      [...this.#replicas].map(([name, replicas]) =>
+        this.#cluster.api("POST", "/services/create", specOf(name, replicas / 2)),
+      ),
+    );
+    await this.#untilStarted(5 * this.#nodes);
+  }
+
+  async scale(): Promise<void> {
+    await Promise.all(
+      [...this.#replicas].map(([name, replicas]) =>
+        this.#change(`/services/${name}`, () => specOf(name, replicas)),
+      ),
+    );
+    await this.#untilStarted(5 * this.#nodes);
+  }
+
+  async update(): Promise<void> {
+    await this.#change("/services/web", () => specOf("web", this.#nodes, "nginx:1.28"));
+    await this.#untilStarted(this.#nodes);
+  }
+
+  async loseRack(): Promise<void> {
+    const { nodeIds, taskCount } = await this.#cluster.agents.call(
+      "stop",
+      this.#nodes * RACK_SHARE,
+    );
+    this.stoppedIds.push(...nodeIds);
+    await this.#untilStarted(taskCount);
+  }
+
+  async regainRack(): Promise<void> {
+    await this.#cluster.agents.call("start", this.#nodes * RACK_SHARE);
+    await this.#untilConnected();
+  }
+
+  async changeLeader(): Promise<void> {
+    const { openedSessions } = await this.#cluster.agents.call("totals", undefined);
+    this.stoppedIds.push(await this.#cluster.killLeader());
+    await this.#untilConnected(openedSessions + this.#nodes);
+  }
+
+  /** A snapshot is due only once the log has outgrown the previous one, so this pads the log. */
+  async snapshot(): Promise<void> {
+    const cluster = this.#cluster;
+    const counts = (): number[] =>
+      cluster.managers.map(({ name }) => cluster.logged("log compacted", [name]).length);
+    const before = counts();
+    const Raft = { SnapshotInterval: 1, LogEntriesForSlowFollowers: 10 };
+    await this.#change("/swarm", (spec) => ({ ...spec, Raft: { ...spec.Raft, ...Raft } }));
+    await until("every manager has taken a snapshot", async () => {
+      for (let at = 0; at < 5; at++) {
+        await cluster.api("POST", "/configs/create", { Name: "padding", Data: PADDING });
+        await cluster.api("DELETE", "/configs/padding");
+      }
+      return counts().every((count, at) => count > before[at]!);
+    });
+  }
+
+  async addManager(): Promise<void> {
+    const manager = await this.#cluster.addManager();
+    await until(
+      "the new manager has the state",
+      async () => this.#cluster.logged("state restored from a snapshot", [manager.name]).length > 0,
+    );
+    await request(manager, "GET", "/services?status=true");
+  }
+
+  async #change(path: string, change: (spec: Versioned["Spec"]) => object): Promise<void> {
+    const { Version, Spec } = await this.#cluster.api<Versioned>("GET", path);
+    await this.#cluster.api("POST", `${path}/update?version=${Version.Index}`, change(Spec));
+  }
+
+  #untilConnected(minOpened = 0): Promise<void> {
+    return until("every agent has a session", async () => {
+      const { sessions, openedSessions } = await this.#cluster.agents.call("totals", undefined);
+      return sessions === this.#nodes && openedSessions >= minOpened;
+    });
+  }
+
+  #untilStarted(count: number): Promise<void> {
+    this.#expectedStarts += count;
+    return until("all tasks run", async () => {
+      const { startedTasks } = await this.#cluster.agents.call("totals", undefined);
+      if (startedTasks < this.#expectedStarts) return false;
+      type Listed = { ServiceStatus: { RunningTasks: number; DesiredTasks: number } }[];
+      const services = await this.#cluster.api<Listed>("GET", "/services?status=true");
+      return services.every(
+        ({ ServiceStatus: status }) => status.RunningTasks === status.DesiredTasks,
+      );
+    });
+  }
+}
+
+function specOf(Name: string, Replicas: number, Image = "nginx:1.27"): object {
+  return {
+    Name,
+    Mode: { Replicated: { Replicas } },
+    UpdateConfig: { Parallelism: Math.ceil(Replicas / 10) },
+    TaskTemplate: {
+      ContainerSpec: { Image, Env: ["A=1", "B=2"] },
+      Resources: { Reservations: { NanoCPUs: 1e8, MemoryBytes: 64 * 2 ** 20 } },
+    },
+  };
+}
