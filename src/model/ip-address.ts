@@ -63,6 +63,14 @@ export function isIpv4(address: IpAddress): boolean {
   return MAPPED_IPV4.every((byte, at) => byte === address[at]);
 }
 
+/** True if an IPv6 subnet overlaps the loopback, link-local or multicast addresses. */
+export function isReservedIpv6(subnet: IpSubnet): boolean {
+  if (isIpv4(baseOf(subnet))) return false;
+  return ["::/127", "fe80::/10", "ff00::/8"]
+    .flatMap((text) => parseIpSubnet(text) ?? [])
+    .some((reserved) => overlap(reserved, subnet));
+}
+
 /** Uses dotted decimal for IPv4 and the RFC 5952 form for IPv6. */
 export function formatIp(address: IpAddress): string {
   if (isIpv4(address)) return address.slice(12).join(".");

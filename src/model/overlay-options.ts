@@ -1,12 +1,15 @@
-import type { Driver } from "./generated/types.ts";
+import type { Driver, Network } from "./generated/types.ts";
 
 /** Source: moby libnetwork overlay. */
 export const VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
+/** "false" on an IPv6-only network. Swarm's `NetworkSpec` has no field for it. */
+export const ENABLE_IPV4_OPTION = "com.docker.network.enable_ipv4";
+
 const MTU_OPTION = "com.docker.network.driver.mtu";
 const ENCRYPTED_OPTION = "encrypted";
 
-/** Returns one id per IPv4 subnet, in subnet order. */
+/** Returns one id per IPv4 subnet, in subnet order, and one for an IPv6-only network. */
 export function vxlanIdsOf(driver: Driver | undefined): readonly number[] {
   const text = driver?.options[VXLAN_IDS_OPTION] ?? "";
   return text
@@ -25,4 +28,9 @@ export function mtuOf(driver: Driver | undefined): number {
 export function isEncrypted(driver: Driver | undefined): boolean {
   const value = driver?.options[ENCRYPTED_OPTION];
   return value !== undefined && value !== "false";
+}
+
+export function isIpv6Only(network: Network | undefined): boolean {
+  const configs = network?.ipam?.configs ?? [];
+  return configs.length > 0 && configs.every(({ subnet }) => subnet.includes(":"));
 }

@@ -4,12 +4,13 @@ import {
   type PluginDescription,
   type Task,
 } from "../model/generated/types.ts";
-import { isEncrypted } from "../model/overlay-options.ts";
+import { isEncrypted, isIpv6Only } from "../model/overlay-options.ts";
 import { canEncrypt } from "../model/labels/wireguard-keys.ts";
-import { unsupportedNetworkReason } from "../model/labels/network-support.ts";
+import { unsupportedNetworkReason, supportsIpv6Only } from "../model/labels/network-support.ts";
 
 const OVERLAY = "network overlay";
 const ENCRYPTION = "network encryption";
+const IPV6_ONLY = "network without IPv4 (needs skeind on Docker Engine 28 or newer)";
 /** These limits keep the message short: it is stored in every pending task. */
 const MAX_REASONS = 3;
 const MAX_REASON_LENGTH = 300;
@@ -29,11 +30,13 @@ export function missingPlugin(task: Task): ((node: Node) => string | undefined) 
   const required = pluginsOf(task);
   if (required.length === 0) return undefined;
   const encrypted = task.networks.some(({ network }) => isEncrypted(network?.driverState));
+  const ipv6Only = task.networks.some(({ network }) => isIpv6Only(network));
   return (node) => {
     const installed = node.description?.engine?.plugins;
     if (installed === undefined) return undefined;
     const missing = required.find((plugin) => !hasPlugin(installed, plugin));
     if (missing !== undefined) return `${missing.type.toLowerCase()} ${missing.name}`;
+    if (ipv6Only && !supportsIpv6Only(node)) return IPV6_ONLY;
     return encrypted && !canEncrypt(node) ? ENCRYPTION : undefined;
   };
 }

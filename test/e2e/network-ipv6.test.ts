@@ -8,6 +8,7 @@ import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 import { programService, providePrograms } from "./skein/programs.ts";
+import { IMAGE } from "./rig/engine-image.ts";
 
 // h1 and h2 are dual-stack nodes, h3 is a node with IPv6 disabled, and h4 is outside the cluster.
 
@@ -122,6 +123,51 @@ async function checkOutbound(t: ExecutionContext, cluster: Cluster): Promise<voi
   t.regex((await first.skein("network", "check", "dual")).stdout, /leads to 1 task/);
 }
 
+/** Expects a refusal before Engine 28. `RIG_ENGINE=newest` runs the rest. */
+async function checkIpv6Only(t: ExecutionContext, cluster: Cluster): Promise<void> {
+  const [first, third] = [cluster.daemon(1), cluster.daemon(3)];
+  const version = await first.host.docker("version", "--format", "{{.Server.Version}}");
+  const { stderr } = await first.skein(
+    ..."network create --attachable --ipv6 --ipv4=false --subnet fd66::/64 six".split(" "),
+  );
+  if (Number.parseInt(version, 10) < 28) {
+    t.regex(stderr, /IPv4 cannot be disabled.*Engine 28/);
+    return;
+  }
+  await third.host.exec(["sh", "-c", "echo 0 > /proc/sys/net/ipv6/conf/all/disable_ipv6"]);
+  await Promise.all([
+    createEcho(cluster, "near", "h1", "--network six"),
+    createEcho(cluster, "far", "h3", "--network six"),
+  ]);
+  const call = "ip -4 address show eth0; echo hi | nc -w 3 far 80";
+  await untilOutput(
+    t,
+    "a task calls by name",
+    () => runIn(cluster, first, "near", call),
+    /^fd66::\w+ hi/,
+  );
+  const docker = ["docker", "-H", `unix://${first.socket}`];
+  const run = [
+    ...docker,
+    ..."run --rm --network six --ip6 fd66::99".split(" "),
+    IMAGE,
+    "sh",
+    "-c",
+    call,
+  ];
+  await untilOutput(t, "a container calls by name", () => first.host.exec(run), /^fd66::99 hi/);
+  await first.must(
+    ..."service create -d --name old --network six --constraint node.hostname==h2".split(" "),
+    IMAGE,
+  );
+  await untilOutput(
+    t,
+    "a task for h2 waits",
+    () => first.must("service", "ps", "--no-trunc", "old"),
+    /Engine 28/,
+  );
+}
+
 rigTest("IPv6: published ports and outbound traffic work beside a node without IPv6", async (t) => {
   const hosts = [{}, { engine: "newer" }, {}, { engine: "none" }] as const;
   await using cluster = await Cluster.up({ hosts, protocols: "dual" }, { managers: 1, nodes: 2 });
@@ -143,6 +189,7 @@ rigTest("IPv6: published ports and outbound traffic work beside a node without I
 
   await checkPublishedPorts(t, cluster);
   await checkOutbound(t, cluster);
+  await checkIpv6Only(t, cluster);
 
   t.is(await first.host.exec(["cat", "/proc/sys/net/ipv6/conf/eth0/accept_ra"]), "2");
   for (const daemon of cluster.daemons) t.notRegex(daemon.log(), /repaired|without IPv6/);

@@ -21,6 +21,7 @@ import {
 import { annotationsOf, metaFields, metaShape } from "./meta-json.ts";
 import { flag, listOf, text, textMap } from "./codec/values.ts";
 import { derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
+import { ENABLE_IPV4_OPTION } from "../../model/overlay-options.ts";
 
 // The format of `docker network`, which differs from that of task attachments. Source: Docker
 // Engine API, Network and NetworkCreateRequest.
@@ -106,7 +107,11 @@ export const networkCreateRequest: JsonCodec<NetworkCreateRequest> = named(
 );
 
 export function specOf(request: NetworkCreateRequest): NetworkSpec {
-  const { name, labels, driver, options, enableIpv6, internal, attachable, ingress } = request;
+  const { name, labels, driver, enableIpv6, internal, attachable, ingress } = request;
+  const options = {
+    ...request.options,
+    ...(request.enableIpv4 === false && { [ENABLE_IPV4_OPTION]: "false" }),
+  };
   const from = request.configFrom?.network ?? "";
   return makeNetworkSpec({
     annotations: annotationsOf({ name, labels }),

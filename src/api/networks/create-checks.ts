@@ -11,11 +11,6 @@ export async function checkSwarmNetwork(
   local: LocalNetworks | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  if (options.enableIpv4 === false) {
-    badRequest(
-      "IPv4 cannot be disabled in a Swarm scoped network: leave out EnableIPv4, and use --ipv6 for a dual-stack network",
-    );
-  }
   if ((await local?.idsByName(signal))?.has(options.name)) refuseName(options);
 }
 

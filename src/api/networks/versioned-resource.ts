@@ -7,6 +7,7 @@ import type { ControlCall } from "../control-client.ts";
 import { isOlder } from "../http/api-version.ts";
 import type { ApiRequest } from "../http/request.ts";
 import { networkResource } from "../json/network-resource-json.ts";
+import { isIpv6Only } from "../../model/overlay-options.ts";
 
 type Resource = ReturnType<typeof networkResource>;
 
@@ -16,7 +17,7 @@ export function listedResource(network: Network, { version }: ApiRequest): Resou
   if (isOlder(version, "1.48")) return resource;
   // The CLI prints the fields in the order of the response.
   const { Name, Id, Created, Scope, Driver, ...rest } = resource;
-  return { Name, Id, Created, Scope, Driver, EnableIPv4: true, ...rest };
+  return { Name, Id, Created, Scope, Driver, EnableIPv4: !isIpv6Only(network), ...rest };
 }
 
 /** Adds the address counts, if a manager provides them. */

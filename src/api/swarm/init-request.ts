@@ -1,5 +1,5 @@
 import type { ClusterSpec, NodeSpec_Availability } from "../../model/generated/types.ts";
-import { parseIpSubnet } from "../../model/ip-address.ts";
+import { parseIpSubnet, isReservedIpv6 } from "../../model/ip-address.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../http/api-version.ts";
 import { omitEmpty, record, type JsonCodec } from "../json/codec/json-codec.ts";
@@ -9,6 +9,7 @@ import type { ForcedChanges, InitRequest, JoinRequest } from "../node-control.ts
 import { AVAILABILITIES } from "../json/node-json.ts";
 
 const DEFAULT_DATA_PATH_PORT = 4789;
+const IPV6_SUBNET_SIZE = 64;
 const DEFAULT_SUBNET_SIZE = 24;
 const DEFAULT_ADDRESS_POOL: readonly string[] = ["10.0.0.0/8"];
 /** Each subnet reserves two addresses. Source: moby daemon/cluster/swarm.go. */
@@ -145,8 +146,35 @@ function checkedDataPathPort(port: number): number {
   return port;
 }
 
-/** The size is ignored without a pool. Source: moby daemon/cluster validateDefaultAddrPool. */
+/** Lists IPv4 pools first, because a leader of the first release takes IPv4 subnets from any pool. */
 function checkedPool(
+  pools: readonly string[],
+  size: number,
+): Pick<InitRequest, "defaultAddressPool" | "subnetSize"> {
+  const ipv6 = pools.filter((pool) => pool.includes(":"));
+  const ipv4 = pools.filter((pool) => !pool.includes(":"));
+  if (ipv6.length === 0) return checkedIpv4Pools(ipv4, size);
+  for (const pool of ipv6) checkIpv6Pool(pool);
+  const { defaultAddressPool, subnetSize } = checkedIpv4Pools(
+    ipv4.length > 0 ? ipv4 : DEFAULT_ADDRESS_POOL,
+    size === IPV6_SUBNET_SIZE ? 0 : size,
+  );
+  return { defaultAddressPool: [...defaultAddressPool, ...ipv6], subnetSize };
+}
+
+function checkIpv6Pool(pool: string): void {
+  const subnet = parseIpSubnet(pool);
+  const invalid = (reason: string): ApiError =>
+    new ApiError(500, `invalid base pool ${pool}: ${reason}`);
+  if (!subnet) throw invalid(`invalid CIDR address: ${pool}`);
+  if (subnet.prefixBits > IPV6_SUBNET_SIZE)
+    throw invalid("each network takes a /64: use a larger pool, such as a /48");
+  if (isReservedIpv6(subnet))
+    throw invalid("it has link-local, multicast or loopback addresses: choose one in fd00::/8");
+}
+
+/** The size is ignored without a pool. Source: moby daemon/cluster validateDefaultAddrPool. */
+function checkedIpv4Pools(
   pools: readonly string[],
   size: number,
 ): Pick<InitRequest, "defaultAddressPool" | "subnetSize"> {

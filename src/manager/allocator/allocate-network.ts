@@ -20,11 +20,13 @@ import {
   parseIpSubnet,
   plusIp,
   type IpSubnet,
+  isReservedIpv6,
 } from "../../model/ip-address.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { vxlanIdsOf, VXLAN_IDS_OPTION } from "../../model/overlay-options.ts";
 import { isNodeLocal } from "./attachments.ts";
 import { DERIVED_IPV6_OPTION, derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
+import { disablesIpv4, ipv6OnlyRefusal } from "./ipv6-only.ts";
 
 /** Docker's default for `--default-addr-pool`. Source: swarmkit. */
 const DEFAULT_POOLS = ["10.0.0.0/8"];
@@ -50,6 +52,10 @@ export function allocateNetwork(
   cluster: PoolSettings | undefined,
   nodes: readonly Node[] = [],
 ): Result<Network, string> {
+  const refusal = disablesIpv4(network) ? ipv6OnlyRefusal(network, nodes) : undefined;
+  // The text before the colon is Docker's.
+  if (refusal !== undefined)
+    return err(`IPv4 cannot be disabled in a Swarm scoped network: ${refusal}`);
   if (isNodeLocal(network)) {
     const driverState = makeDriver({ name: network.spec?.driverConfig?.name ?? "" });
     return ok({ ...network, driverState });
@@ -60,7 +66,7 @@ export function allocateNetwork(
   ];
   const configs = chooseConfigs(network, usedSubnets, cluster);
   if (!configs.ok) return configs;
-  const ids = chooseVxlanIds(network, others, configs.value.filter(isVersion4).length);
+  const ids = chooseVxlanIds(network, others, Math.max(1, configs.value.filter(isVersion4).length));
   if (!ids.ok) return ids;
   const derived = chooseDerivedSubnet(network, configs.value, usedSubnets, cluster);
   if (!derived.ok) return derived;
@@ -110,10 +116,11 @@ function subnetsOf({ id, spec, ipam, driverState }: Network): readonly UsedSubne
 }
 
 function chooseConfigs(
-  { spec }: Network,
+  network: Network,
   usedSubnets: readonly UsedSubnet[],
   cluster: PoolSettings | undefined,
 ): Result<readonly IPAMConfig[], string> {
+  const { spec } = network;
   const chosen: IPAMConfig[] = [];
   const inUse = [...usedSubnets];
   for (const requested of spec?.ipam?.configs ?? []) {
@@ -126,13 +133,13 @@ function chooseConfigs(
     const subnet = parseIpSubnet(config.value.subnet);
     if (subnet) inUse.push({ subnet, owner: "the network itself" });
   }
-  if (!chosen.some(isVersion4)) {
+  if (!chosen.some(isVersion4) && !disablesIpv4(network)) {
     const config = fromPools(makeIPAMConfig(), inUse, cluster);
     if (!config.ok) return config;
     chosen.unshift(config.value);
   }
   if (spec?.ipv6Enabled === true && chosen.every(isVersion4)) {
-    const config = uniqueLocalConfig(inUse, cluster);
+    const config = fromIpv6Pools(inUse, cluster);
     if (!config.ok) return config;
     chosen.push(config.value);
   }
@@ -153,7 +160,11 @@ function chooseDerivedSubnet(
       `option ${DERIVED_IPV6_OPTION}: use the value "auto", with --ingress and without --ipv6 or an IPv6 subnet`,
     );
   }
-  const config = uniqueLocalConfig(inUse, cluster);
+  const pooled = fromIpv6Pools(inUse, cluster);
+  // Published ports must work even if the pools are used up.
+  const config = pooled.ok
+    ? pooled
+    : fromIpv6Pools(inUse, cluster && { ...cluster, defaultAddressPool: [] });
   return config.ok ? ok({ [DERIVED_IPV6_OPTION]: config.value.subnet }) : config;
 }
 
@@ -165,6 +176,11 @@ function checkRequestedSubnet(
   if (!subnet) return err(`ipam configuration: invalid subnet ${requested.subnet}`);
   if (subnet.prefixBits > 128 - MIN_HOST_BITS) {
     return err(`ipam configuration: subnet ${requested.subnet} is too small for a network`);
+  }
+  if (isReservedIpv6(subnet)) {
+    return err(
+      `ipam configuration: subnet ${requested.subnet} has link-local, multicast or loopback addresses: choose one in fd00::/8`,
+    );
   }
   const conflict = inUse.find((other) => overlap(other.subnet, subnet));
   if (conflict?.isNode) {
@@ -209,7 +225,7 @@ function fromPools(
   inUse: readonly UsedSubnet[],
   cluster: PoolSettings | undefined,
 ): Result<IPAMConfig, string> {
-  const declared = cluster?.defaultAddressPool ?? [];
+  const declared = cluster?.defaultAddressPool.filter((pool) => !pool.includes(":")) ?? [];
   const pools = declared.length > 0 ? declared : DEFAULT_POOLS;
   const prefixBits = 96 + sizeOf(cluster);
   for (const text of pools) {
@@ -254,19 +270,27 @@ function firstFree(
   }
 }
 
-/** Picks a /64 from the cluster's unique local IPv6 prefix. Source: RFC 4193. */
-function uniqueLocalConfig(
+/** Picks a /64 from the cluster's IPv6 pools, or else from its unique local prefix. Source: RFC 4193. */
+function fromIpv6Pools(
   inUse: readonly UsedSubnet[],
   cluster: PoolSettings | undefined,
 ): Result<IPAMConfig, string> {
   const global = globalIdOf(cluster?.id ?? "");
-  const pool: IpSubnet = {
+  const uniqueLocal: IpSubnet = {
     address: [0xfd, ...global, ...new Array<number>(10).fill(0)],
     prefixBits: 48,
   };
-  const subnet = firstFree(pool, 64, inUse);
-  if (!subnet) return err("no IPv6 subnet is free in the cluster: specify a subnet");
-  return withGateway(makeIPAMConfig(), subnet);
+  const declared = (cluster?.defaultAddressPool ?? []).flatMap((text) =>
+    text.includes(":") ? (parseIpSubnet(text) ?? []) : [],
+  );
+  const pools = declared.length > 0 ? declared : [uniqueLocal];
+  for (const pool of pools) {
+    const subnet = firstFree(pool, 64, inUse);
+    if (subnet) return withGateway(makeIPAMConfig(), subnet);
+  }
+  return err(
+    `no IPv6 subnet is free in the cluster's address pools (${pools.map(formatSubnet).join(", ")}): remove networks, or specify a subnet`,
+  );
 }
 
 /** Derives the 40-bit global id of the prefix from the random cluster id. */

@@ -16,3 +16,10 @@ export const MESH_IPV6_LABEL = "io.skein.networks.mesh-ipv6";
 export function hasMeshIpv6(node: Node | undefined): boolean {
   return node?.description?.engine?.labels[MESH_IPV6_LABEL] === "true";
 }
+
+/** Engine label of a Skein node whose engine can create a bridge without IPv4. */
+export const IPV6_ONLY_LABEL = "io.skein.networks.ipv6-only";
+
+export function supportsIpv6Only({ description }: Node): boolean {
+  return description?.engine?.labels[IPV6_ONLY_LABEL] === "true";
+}

@@ -14,11 +14,18 @@ import { ProcessEngine } from "../../worker/engine/process.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../../model/labels/engine-kind.ts";
-import { NO_NETWORKS_LABEL, MESH_IPV6_LABEL } from "../../model/labels/network-support.ts";
+import {
+  NO_NETWORKS_LABEL,
+  MESH_IPV6_LABEL,
+  IPV6_ONLY_LABEL,
+} from "../../model/labels/network-support.ts";
 import { REMOTE_CONTAINERS_LABEL } from "../../model/labels/remote-containers.ts";
 import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../../model/labels/wireguard-keys.ts";
 import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
+
+/** First major version of Docker Engine with `EnableIPv4`. */
+const IPV6_ONLY_ENGINE = 28;
 
 /** Opens the engine for one membership. The node id identifies its containers and files. */
 export function openEngine(
@@ -71,6 +78,9 @@ export async function describeNode(
   const skeinLabels = {
     ...encryptionLabels(encryption),
     ...(hasMeshIpv6 === true && { [MESH_IPV6_LABEL]: "true" }),
+    ...(Number.parseInt(engineInfo?.engineVersion ?? "", 10) >= IPV6_ONLY_ENGINE && {
+      [IPV6_ONLY_LABEL]: "true",
+    }),
     ...accessLabels,
     [SKEIN_LABEL]: SKEIN_VERSION,
   };

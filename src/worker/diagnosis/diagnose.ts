@@ -55,6 +55,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     })),
     { check: "clock", ...clockVerdict(facts) },
     { check: "mtu", ...mtuVerdict(facts) },
+    ...ipv6Findings(facts),
     ...disks.map((disk) => ({ check: "disk", ...diskVerdict(disk) })),
     ...(manager ? [{ check: "manager", ...managerVerdict(manager) }] : []),
   ];
@@ -147,6 +148,12 @@ function mtuVerdict({ uplink }: HostFacts): Verdict {
   return mtu < MIN_MTU
     ? failed(`${value} is too small for overlay networks: ${remedy}`)
     : warning(`${value} may be too small for IPv6 and encrypted networks: ${remedy}`);
+}
+
+function ipv6Findings({ uplink, engine }: HostFacts): readonly Finding[] {
+  if (uplink?.isIpv6Only !== true || "error" in engine || engine.bridgeHasIpv6 !== false) return [];
+  const detail = `${uplink.name} has only IPv6, so containers on the default bridge cannot reach other hosts: set "ipv6": true and "fixed-cidr-v6" in the engine's daemon.json`;
+  return [{ check: "ipv6", ...warning(detail) }];
 }
 
 function diskVerdict(disk: DiskFacts): Verdict {

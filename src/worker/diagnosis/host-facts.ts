@@ -8,7 +8,8 @@ export interface HostFacts {
   /** Undefined on hosts without systemd. */
   readonly isClockSynchronized: boolean | undefined;
   /** The interface toward the manager, or that of the default route. */
-  readonly uplink: { readonly name: string; readonly mtu: number } | undefined;
+  readonly uplink:
+    { readonly name: string; readonly mtu: number; readonly isIpv6Only?: boolean } | undefined;
   readonly disks: readonly DiskFacts[];
   readonly manager: ManagerFacts | undefined;
 }
@@ -28,7 +29,12 @@ export interface DaemonFacts {
 
 export type EngineFacts = { readonly socket: string } & (
   | ProbeFailure
-  | { readonly version: string; readonly isInSwarm: boolean; readonly dataDirectory: string }
+  | {
+      readonly version: string;
+      readonly isInSwarm: boolean;
+      readonly dataDirectory: string;
+      readonly bridgeHasIpv6?: boolean;
+    }
 );
 
 /** Each string describes a problem and its fix. */

@@ -65,14 +65,23 @@ function portsOf({ clusterPort, dataPathPort }: ProbeOptions): readonly Port[] {
 }
 
 function fetchInfo(socketPath: string, signal: AbortSignal): Promise<JsonView | ProbeFailure> {
+  return fetchJson(socketPath, "/info", "ServerVersion", signal);
+}
+
+function fetchJson(
+  socketPath: string,
+  path: string,
+  requiredField: string,
+  signal: AbortSignal,
+): Promise<JsonView | ProbeFailure> {
   return probe(signal, async (deadline) => {
     // An empty path would make Node.js connect to localhost over TCP.
     if (socketPath === "") return { error: "ENOENT" };
-    const request = get({ socketPath, path: "/info", agent: false, signal: deadline });
+    const request = get({ socketPath, path, agent: false, signal: deadline });
     request.on("error", () => undefined); // Reported by the step that is waiting.
     const [response] = (await once(request, "response")) as [IncomingMessage];
     const info = JsonView.parse(await text(response));
-    if (info.at("ServerVersion").exists) return info;
+    if (info.at(requiredField).exists) return info;
     return { error: `unexpected response with status ${response.statusCode ?? 0}` };
   });
 }
@@ -106,11 +115,13 @@ async function probeDaemon(socket: string, signal: AbortSignal): Promise<DaemonF
 async function probeEngine(socket: string, signal: AbortSignal): Promise<EngineFacts> {
   const info = await fetchInfo(socket, signal);
   if ("error" in info) return { socket, ...info };
+  const bridge = await fetchJson(socket, "/networks/bridge", "EnableIPv6", signal);
   return {
     socket,
     version: info.at("ServerVersion").text(),
     isInSwarm: isInSwarm(info),
     dataDirectory: info.at("DockerRootDir").text(),
+    ...(!("error" in bridge) && { bridgeHasIpv6: bridge.at("EnableIPv6").isTrue() }),
   };
 }
 

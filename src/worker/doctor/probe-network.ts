@@ -67,5 +67,14 @@ export async function probeUplink(
   const link =
     links.find(hasAddress) ??
     links.find((each) => each.at("ifname").text() === route?.at("dev").text());
-  return link && { name: link.at("ifname").text(), mtu: link.at("mtu").number() };
+  if (!link) return undefined;
+  const isIpv6Only = link
+    .at("addr_info")
+    .items()
+    .every((each) => each.at("family").text() === "inet6");
+  return {
+    name: link.at("ifname").text(),
+    mtu: link.at("mtu").number(),
+    ...(isIpv6Only && { isIpv6Only }),
+  };
 }

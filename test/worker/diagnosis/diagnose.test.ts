@@ -29,6 +29,13 @@ const unreachable = (error: string): Partial<HostFacts> => ({
 const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
   "a good host passes": [{}, /^$/],
   "a stopped daemon is a warning": [{ daemon: undefined }, /^daemon warning .*start skeind/],
+  "an IPv4 bridge on an IPv6-only host is a warning": [
+    {
+      engine: { ...engine, bridgeHasIpv6: false },
+      uplink: { name: "eth0", mtu: 1500, isIpv6Only: true },
+    },
+    /^ipv6 warning .*daemon\.json$/,
+  ],
   "an old engine fails": [
     { engine: { ...engine, version: "19.03.15" } },
     /^engine failed .*20\.10/,

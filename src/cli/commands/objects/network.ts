@@ -49,6 +49,7 @@ const create = defineCommand({
     ["skein service create --network back --name db postgres", "Attach a service"],
     ["skein network create --subnet 10.9.0.0/16 large", "Use a large subnet for many tasks"],
     ["skein network create --ipv6 dual", "With IPv6 addresses as well"],
+    ["skein network create --ipv6 --ipv4=false six", "With only IPv6 addresses"],
   ],
   seeAlso: ["skein network ls   list all networks"],
   arity: { least: 1, most: 1 },
@@ -59,6 +60,7 @@ const create = defineCommand({
     ingress: switchFlag("ingress", "Create the routing mesh network"),
     internal: switchFlag("internal", "Block traffic to and from the outside"),
     ipRange: listFlag("ip-range", "Allocate addresses from this sub-range", parseSubnet),
+    ipv4: switchFlag("ipv4", "Enable IPv4 (default true)"),
     ipv6: switchFlag("ipv6", "Enable IPv6"),
     label: listFlag("label", "Label of the network (key=value)", parseLabel),
     opt: listFlag("opt", "Option for the driver (key=value), such as encrypted", parseLabel, {
@@ -80,6 +82,7 @@ const create = defineCommand({
       Name: name,
       Driver: flags.driver ?? "overlay",
       Scope: "swarm",
+      ...(flags.ipv4 === false && { EnableIPv4: false }),
       EnableIPv6: flags.ipv6 ?? false,
       Internal: flags.internal ?? false,
       Attachable: flags.attachable ?? false,

@@ -41,12 +41,12 @@ const FLAGS = {
   ),
   defaultAddrPool: listFlag(
     "default-addr-pool",
-    "Address pool for networks, in CIDR form (default 10.0.0.0/8)",
+    "IPv4 or IPv6 pool for networks, in CIDR form (default 10.0.0.0/8)",
     ok<string>,
   ),
   defaultAddrPoolMaskLength: countFlag(
     "default-addr-pool-mask-length",
-    "Prefix length of subnets allocated from the pool (default 24)",
+    "Prefix length of IPv4 subnets from the pool (default 24)",
   ),
   dataPathPort: countFlag(
     "data-path-port",

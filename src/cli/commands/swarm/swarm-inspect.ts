@@ -58,7 +58,7 @@ function prettySwarm({
     ["Autolock managers", String(spec.EncryptionConfig?.AutoLockManagers === true)],
     [
       "Default address pool",
-      `${(DefaultAddrPool ?? []).join(", ")} split into /${SubnetSize ?? 0}`,
+      `${(DefaultAddrPool ?? []).join(", ")} split into /${SubnetSize ?? 0}${DefaultAddrPool?.some((pool) => pool.includes(":")) ? " and /64" : ""}`,
     ],
     ["Data path port", DataPathPort ?? 0],
   ];

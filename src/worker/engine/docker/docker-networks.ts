@@ -39,6 +39,8 @@ const UNFILTERED = {
   "com.docker.network.bridge.gateway_mode_ipv6": "nat-unprotected",
 };
 const UNFILTERED_API = "1.48";
+/** Older engines ignore `EnableIPv4` and add an IPv4 subnet of their own. */
+const IPV6_ONLY_API = "1.48";
 const MAX_CONCURRENT_INSPECTS = 8;
 
 /**
@@ -88,6 +90,13 @@ export class DockerNetworks implements EngineNetworks {
   ): Promise<void> {
     if ((await this.ids(signal)).has(network.networkId)) return;
     const { name, networkId, subnets, gateways, bridge, mtu, internal } = network;
+    const isIpv6Only = subnets.length > 0 && subnets.every(isIpv6);
+    if (isIpv6Only && !(await this.#http.supports(IPV6_ONLY_API))) {
+      throw new OperationalError(
+        "unimplemented",
+        `Network "${name}" has no IPv4: upgrade this node to Docker Engine 28 or newer`,
+      );
+    }
     const isUnfiltered = ingress && (await this.#http.supports(UNFILTERED_API));
     const body = {
       Name: name,
@@ -95,6 +104,7 @@ export class DockerNetworks implements EngineNetworks {
       CheckDuplicate: true,
       Driver: "bridge",
       Internal: internal,
+      ...(isIpv6Only && { EnableIPv4: false }),
       EnableIPv6: subnets.some((subnet) => subnet.includes(":")),
       IPAM: {
         Driver: "default",
@@ -318,7 +328,7 @@ function standaloneDns(
     });
   const gateways = endpoints
     .filter((each) => overlayIds.has(each.at("NetworkID").text()))
-    .map((each) => each.at("Gateway").text());
+    .flatMap((each) => [each.at("Gateway").text(), each.at("IPv6Gateway").text()]);
   return {
     // Forwarding to this node's own server would loop.
     nameservers: json
@@ -330,6 +340,6 @@ function standaloneDns(
       .map((each) => each.at("NetworkID").text())
       .filter((id) => !overlayIds.has(id)),
     links,
-    resolver: gateways.find((each) => each !== ""),
+    resolver: gateways.find((each) => each !== "" && !isIpv6(each)),
   };
 }

@@ -7,7 +7,7 @@ import {
   parseRequestedNetworks,
 } from "../../../model/labels/requested-networks.ts";
 import { configuredAddresses, usesReservation } from "../../../model/labels/reservation.ts";
-import { hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
+import { hardwareAddress, preferIpv4 } from "../../overlay/addresses.ts";
 import { TASK_ID_LABEL } from "../docker/docker-events.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import { NETWORK_LABEL } from "../docker/joined-networks.ts";
@@ -79,8 +79,8 @@ export class DockerEndpoints implements ContainerEndpoints {
       .filter(
         ({ name }) => name !== "ingress" && json.at("NetworkSettings", "Networks", name).exists,
       )
-      .flatMap((each) => each.gateways.filter((address) => !isIpv6(address)));
-    await this.#setNameservers(json, gateways, signal);
+      .flatMap((each) => each.gateways);
+    await this.#setNameservers(json, preferIpv4(gateways), signal);
   }
 
   async restoreResolver(id: string, signal: AbortSignal): Promise<void> {

@@ -250,8 +250,8 @@ export class NodeNetworks {
   /** Removes all networks, interfaces and rules after this node has left the swarm. */
   async clear(signal: AbortSignal): Promise<void> {
     const { engine } = this.#deps;
-    for (const { containerId, pid, resolver } of await engine.containers(signal)) {
-      if (resolver === undefined) continue;
+    for (const { containerId, pid, resolver, localNetworks } of await engine.containers(signal)) {
+      if ((resolver ?? localNetworks) === undefined) continue; // A task's container.
       await this.#rules.endRedirect(pid, signal);
       await engine.endpoints
         ?.restoreResolver(containerId, signal)

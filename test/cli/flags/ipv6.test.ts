@@ -1,0 +1,25 @@
+import test from "ava";
+import { parseExtraHost, parseIp } from "../../../src/cli/flags/extra-host.ts";
+import { load } from "../compose/support.ts";
+
+test("--dns and --host: malformed and unreachable link-local addresses are refused", (t) => {
+  const addresses = ["fd00::1", "fe80::1%eth0", "FE80::1", "fd00::1::2"];
+
+  t.deepEqual(
+    addresses.filter((each) => parseIp(each).ok),
+    ["fd00::1", "fe80::1%eth0"],
+  );
+  t.deepEqual(
+    addresses.filter((each) => parseExtraHost(`db:[${each}]`).ok),
+    ["fd00::1"],
+  );
+});
+
+test("ports: a single IPv6 address is refused instead of publishing on all addresses", (t) => {
+  const errorsOf = (port: string): string =>
+    JSON.stringify(load([`services: {web: {image: nginx, ports: [${port}]}}`]).errors);
+
+  t.regex(errorsOf('"[::1]:8080:80"'), /cannot publish only on \[::1\]/);
+  t.regex(errorsOf('{target: 80, host_ip: "fd00::1"}'), /cannot publish only on fd00::1/);
+  t.is(errorsOf('"[::]:8080:80"'), "[]");
+});
