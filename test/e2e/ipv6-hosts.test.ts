@@ -75,6 +75,12 @@ for (const protocols of ["dual", "ipv6"] as const) {
       await second.must("join", "--token", await cluster.token("manager"), address);
       await third.must("join", "--token", await cluster.token("worker"), address);
       await cluster.untilReady(3);
+      t.is(
+        (await first.skein("doctor", "--docker-socket", first.host.socketPath)).stdout.includes(
+          "has only IPv6",
+        ),
+        protocols === "ipv6",
+      );
       await first.must("node", "promote", "h3");
       const placed = ["--constraint", "node.hostname==h1", "--publish", "8080:80"];
       await first.must(

@@ -192,10 +192,42 @@ rigTest("IPv6: published ports and outbound traffic work beside a node without I
   await checkIpv6Only(t, cluster);
 
   t.is(await first.host.exec(["cat", "/proc/sys/net/ipv6/conf/eth0/accept_ra"]), "2");
-  for (const daemon of cluster.daemons) t.notRegex(daemon.log(), /repaired|without IPv6/);
+  for (const daemon of cluster.daemons) t.notRegex(daemon.log(), /repaired.*mesh|without IPv6/);
   await first.must("leave", "--force");
   await until(
     "the rules are gone",
     async () => !(await first.host.exec(["nft", "list", "tables"])).includes("skein"),
+  );
+});
+
+rigTest("IPv6: an IPv4 ingress relays TCP, and its replacements add UDP", async (t) => {
+  await using cluster = await Cluster.up(
+    { hosts: [{}, { engine: "none" }], protocols: "dual" },
+    { managers: 1, nodes: 1 },
+  );
+  const [manager, h1, outside] = [cluster.daemon(1), cluster.rig.host(1), cluster.rig.host(2)];
+  const skein = (line: string): Promise<string> => manager.must(...line.split(" "));
+  await providePrograms([h1]);
+  await createEcho(cluster, "web", "h1", "--label skein.mesh=local-first");
+  const client = new RegExp(`^${ipv6Of(outside)} hi$`);
+
+  for (const [flags, tcp, udp] of [
+    ["--ingress", NODE_IPV4, /ECONNREFUSED/],
+    ["--ingress --opt skein.ipv6=auto", client, client],
+    ["--ingress --ipv6", client, client],
+  ] as const) {
+    await skein("network rm ingress");
+    await skein(`network create ${flags} ingress`);
+    await skein("service update -d --publish-add 8080:80 --publish-add 8080:80/udp web");
+    await checkCalls(t, [
+      [h1, "tcp", "::1", 8080, NODE_IPV4],
+      [outside, "tcp", ipv6Of(h1), 8080, tcp],
+      [outside, "udp", ipv6Of(h1), 8080, udp],
+    ]);
+    await skein("service update -d --publish-rm 80 --publish-rm 80/udp web");
+  }
+  t.not(
+    (await manager.skein("service", "update", "--publish-add", "[::1]:8080:80", "web")).code,
+    0,
   );
 });
