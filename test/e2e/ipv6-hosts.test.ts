@@ -75,6 +75,7 @@ for (const protocols of ["dual", "ipv6"] as const) {
       await second.must("join", "--token", await cluster.token("manager"), address);
       await third.must("join", "--token", await cluster.token("worker"), address);
       await cluster.untilReady(3);
+      await first.host.exec(["ip", "route", "add", "default", "via", ipv6Of(second.host)]);
       t.is(
         (await first.skein("doctor", "--docker-socket", first.host.socketPath)).stdout.includes(
           "has only IPv6",
