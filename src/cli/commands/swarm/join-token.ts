@@ -3,6 +3,7 @@ import type { Node } from "../../engine-api/node.ts";
 import type { Swarm } from "../../engine-api/swarm.ts";
 import type { Info } from "../../engine-api/system.ts";
 import { switchFlag } from "../../flags/flag.ts";
+import { updateSwarm } from "./update-request.ts";
 
 export const joinToken = defineCommand({
   name: "join-token",
@@ -29,14 +30,7 @@ export const joinToken = defineCommand({
     }
     if (rotate) {
       const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");
-      await client.post("/swarm/update", spec, {
-        query: {
-          version: version.Index ?? 0,
-          rotateWorkerToken: role === "worker",
-          rotateManagerToken: role === "manager",
-          rotateManagerUnlockKey: false,
-        },
-      });
+      await updateSwarm(context, version, spec, role);
       if (!quiet) stdout.write(`Successfully rotated ${role} join token.\n\n`);
     }
     const { JoinTokens: tokens } = await client.get<Swarm>("/swarm");

@@ -5,6 +5,7 @@ import { durationFlag, switchFlag, textFlag } from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { waitForRoot } from "../../progress/wait-root.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
+import { updateSwarm } from "./update-request.ts";
 
 const FLAGS = {
   rotate: switchFlag("rotate", "Rotate the root certificate and all node certificates"),
@@ -60,17 +61,10 @@ export const ca = defineCommand({
       return;
     }
     const { Spec: spec, Version: version } = swarm;
-    await client.post(
-      "/swarm/update",
+    await updateSwarm(
+      context,
+      version,
       await withCaFlags(context, changedSpec(spec, flags), flags),
-      {
-        query: {
-          version: version.Index ?? 0,
-          rotateWorkerToken: false,
-          rotateManagerToken: false,
-          rotateManagerUnlockKey: false,
-        },
-      },
     );
     if (flags.detach === true) return;
     const print = (line: string): void => {

@@ -15,6 +15,7 @@ import type { FlagValues } from "../../flags/parse-flags.ts";
 import { omitUndefined } from "../../spec/policies.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
+import { updateSwarm } from "./update-request.ts";
 
 const FLAGS = {
   autolock: switchFlag("autolock", "Require an unlock key to restart a manager (true|false)"),
@@ -85,17 +86,10 @@ export const update = defineCommand({
     }
     const { client, stdout } = context;
     const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");
-    await client.post(
-      "/swarm/update",
+    await updateSwarm(
+      context,
+      version,
       await withCaFlags(context, changedSpec(spec, flags), flags),
-      {
-        query: {
-          version: version.Index ?? 0,
-          rotateWorkerToken: false,
-          rotateManagerToken: false,
-          rotateManagerUnlockKey: false,
-        },
-      },
     );
     stdout.write("Swarm updated.\n");
     const wasLocked = spec.EncryptionConfig?.AutoLockManagers === true;

@@ -2,6 +2,7 @@ import { defineCommand, refuse, type CommandContext } from "../../command.ts";
 import type { Swarm } from "../../engine-api/swarm.ts";
 import type { Info } from "../../engine-api/system.ts";
 import { switchFlag } from "../../flags/flag.ts";
+import { updateSwarm } from "./update-request.ts";
 
 interface UnlockKey {
   readonly UnlockKey: string;
@@ -35,14 +36,7 @@ export const unlockKey = defineCommand({
       if (spec.EncryptionConfig?.AutoLockManagers !== true) {
         refuse("cannot rotate because autolock is not turned on");
       }
-      await client.post("/swarm/update", spec, {
-        query: {
-          version: version.Index ?? 0,
-          rotateWorkerToken: false,
-          rotateManagerToken: false,
-          rotateManagerUnlockKey: true,
-        },
-      });
+      await updateSwarm(context, version, spec, "unlockKey");
       if (!quiet) stdout.write("Successfully rotated manager unlock key.\n\n");
     }
     const { UnlockKey: key } = await client.get<UnlockKey>("/swarm/unlockkey");
