@@ -3,42 +3,78 @@ import { BRIDGE_PREFIX, type NetworkPlan } from "./network-plan.ts";
 
 export type FirewalledNetwork = Pick<NetworkPlan, "bridge" | "ingress">;
 
+/** Captures the target of a rule that matches every packet. */
+const UNCONDITIONAL = /^-A \S+ (?:-m comment --comment (?:"[^"]*"|\S+) )?-j (\S+)/;
+
+interface CatchAll {
+  readonly chain: string;
+  /** Index in the chain of the rule that drops or rejects. Undefined for the chain's policy. */
+  readonly index?: number;
+}
+
 /**
- * Returns the iptables commands that let overlays work under a DROP policy, given the output of
- * `iptables -S`. Rules are appended, so the operator's own take precedence. `owner` is their comment.
+ * Returns the iptables commands that let overlays work under a DROP policy or a catch-all rule, given
+ * the output of `iptables -S`. Rules go directly before the catch-all, so the operator's other rules
+ * take precedence. `owner` is their comment.
  */
 export function firewallCommands(
   listing: string,
   networks: readonly FirewalledNetwork[],
   owner: string,
 ): readonly string[] {
-  const lines = listing.replaceAll('"', "").split("\n");
+  const lines = listing.replaceAll(`"${owner}"`, owner).split("\n");
   const suffix = ` -m comment --comment ${owner} -j ACCEPT`;
-  const existing = lines.filter((line) => line.endsWith(suffix));
   // An engine that manages iptables has rules of its own for packets from each bridge.
   const isManaged = (bridge: string): boolean =>
     lines.some((line) => /^-A DOCKER-(?!USER)/.test(line) && line.includes(` -i ${bridge} `));
-  const desired = [
-    ...(lines.includes("-P FORWARD DROP")
-      ? networks.filter(({ bridge }) => !isManaged(bridge)).flatMap(forwardRules)
-      : []),
-    ...(lines.includes("-P INPUT DROP") ? networks.flatMap(dnsRules) : []),
-  ].map((rule) => `-A ${rule}${suffix}`);
+  const wanted = {
+    FORWARD: networks.filter(({ bridge }) => !isManaged(bridge)).flatMap(forwardMatches),
+    INPUT: networks.flatMap(dnsMatches),
+  };
+  const kept = new Set<string>();
+  const missing = Object.entries(wanted).flatMap(([hook, matches]) => {
+    const catchAll = findCatchAll(lines, hook);
+    if (!catchAll) return [];
+    const reached = rulesOf(lines, catchAll.chain).slice(0, catchAll.index);
+    return matches.flatMap((match) => {
+      const line = `-A ${catchAll.chain} ${match}${suffix}`;
+      if (reached.includes(line)) kept.add(line);
+      return kept.has(line) ? [] : { ...catchAll, match, reached };
+    });
+  });
+  const isStale = (line: string): boolean => line.endsWith(suffix) && !kept.has(line);
   return [
-    ...existing.filter((line) => !desired.includes(line)).map((line) => line.replace("-A", "-D")),
-    ...desired.filter((line) => !existing.includes(line)),
+    ...lines.filter(isStale).map((line) => line.replace("-A", "-D")),
+    ...missing.map(({ chain, index, match, reached }) => {
+      const position = reached.filter((line) => !isStale(line)).length + 1;
+      return `${index === undefined ? `-A ${chain}` : `-I ${chain} ${position}`} ${match}${suffix}`;
+    }),
   ];
 }
 
-function forwardRules({ bridge, ingress }: FirewalledNetwork): readonly string[] {
-  const mesh = ["-i", "-o"].map((side) => `FORWARD ${side} ${bridge} -m conntrack --ctstate DNAT`);
-  return [`FORWARD -i ${bridge} -o ${bridge}`, ...(ingress ? mesh : [])];
+/** Follows unconditional jumps. iptables refuses loops between chains. */
+function findCatchAll(lines: readonly string[], chain: string): CatchAll | undefined {
+  for (const [index, rule] of rulesOf(lines, chain).entries()) {
+    const [, target] = UNCONDITIONAL.exec(rule) ?? [];
+    if (target === "DROP" || target === "REJECT") return { chain, index };
+    if (target === "ACCEPT" || target === "RETURN") break;
+    const nested = target === undefined ? undefined : findCatchAll(lines, target);
+    if (nested) return nested;
+  }
+  return lines.includes(`-P ${chain} DROP`) ? { chain } : undefined;
 }
 
-function dnsRules({ bridge }: FirewalledNetwork): readonly string[] {
-  return ["udp", "tcp"].map(
-    (protocol) => `INPUT -i ${bridge} -p ${protocol} -m ${protocol} --dport 53`,
-  );
+function rulesOf(lines: readonly string[], chain: string): readonly string[] {
+  return lines.filter((line) => line.startsWith(`-A ${chain} `));
+}
+
+function forwardMatches({ bridge, ingress }: FirewalledNetwork): readonly string[] {
+  const mesh = ["-i", "-o"].map((side) => `${side} ${bridge} -m conntrack --ctstate DNAT`);
+  return [`-i ${bridge} -o ${bridge}`, ...(ingress ? mesh : [])];
+}
+
+function dnsMatches({ bridge }: FirewalledNetwork): readonly string[] {
+  return ["udp", "tcp"].map((protocol) => `-i ${bridge} -p ${protocol} -m ${protocol} --dport 53`);
 }
 
 /**

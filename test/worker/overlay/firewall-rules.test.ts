@@ -19,3 +19,24 @@ test("firewallCommands: keeps needed rules, and removes only this node's unused 
   t.deepEqual(firewallCommands(listing, [], "n1"), [`-D ${RULE}`]);
   t.deepEqual(firewallCommands(listing, [], "n2"), []);
 });
+
+const REJECT = "-j REJECT --reject-with icmp-host-prohibited";
+const commandsFor = (...lines: string[]): readonly string[] =>
+  firewallCommands(lines.join("\n"), BACK, "n1");
+
+test("firewallCommands: places its rule directly before a catch-all rule", (t) => {
+  const [specific, catchAll] = [`-A FORWARD -s 10.0.0.9/32 ${REJECT}`, `-A FORWARD ${REJECT}`];
+  const insert = RULE.replace("FORWARD", "-I FORWARD 2");
+  t.deepEqual(commandsFor(specific), []);
+  t.deepEqual(commandsFor(specific, catchAll), [insert]);
+  t.deepEqual(commandsFor(specific, `-A ${RULE}`, catchAll), []);
+  t.deepEqual(commandsFor(specific, catchAll, `-A ${RULE}`), [`-D ${RULE}`, insert]);
+  const stale = RULE.replaceAll("skb1", "skb2");
+  t.deepEqual(commandsFor(`-A ${stale}`, specific, catchAll), [`-D ${stale}`, insert]);
+});
+
+test("firewallCommands: finds a commented catch-all behind a jump, unless the chain returns first", (t) => {
+  const [jump, drop] = ["-A FORWARD -j last", '-A last -m comment --comment "the rest" -j DROP'];
+  t.deepEqual(commandsFor(jump, drop), [RULE.replace("FORWARD", "-I last 1")]);
+  t.deepEqual(commandsFor(jump, "-A last -j RETURN", drop), []);
+});
