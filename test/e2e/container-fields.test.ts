@@ -287,6 +287,13 @@ rigTest(
         message:
           /^No such image: .*team\/private:1 \(it could not be pulled: .*(credentials|authorized|denied)/,
       });
+      const wrong = btoa(JSON.stringify({ ...auth, password: "wrong" }));
+      await t.throwsAsync(
+        engine.prepare(engineTask({ image, pullOptions: { registryAuth: wrong } }), NEVER),
+        {
+          message: /^Cannot pull \S+team\/private:1: .*unauthorized/i,
+        },
+      );
       const authenticatedTask = engineTask({
         image,
         args: ["sleep", "1000"],

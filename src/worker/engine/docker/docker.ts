@@ -28,7 +28,7 @@ import {
   type RunStatus,
   type StartListener,
 } from "../engine.ts";
-import { ImagePulls, isImmutable } from "./image-pulls.ts";
+import { ImagePulls, describePullFailure, isImmutable } from "./image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { MemoryFiles } from "../memory-files.ts";
@@ -311,7 +311,7 @@ export class DockerEngine implements Engine {
       const existing = isTaken ? await this.#containers.find(task, signal) : undefined;
       if (existing !== undefined) return existing;
       if (pullFailure !== undefined && errorCodeOf(error) === "notFound") {
-        const text = `${messageOf(error)} (it could not be pulled: ${pullFailure})`;
+        const text = describePullFailure(containerSpecOf(task).image, pullFailure, error);
         throw new OperationalError("notFound", text, { cause: error });
       }
       throw error;

@@ -140,3 +140,10 @@ export function referenceQuery(image: string): { fromImage: string; tag?: string
   if (colon < 0) return { fromImage: image, tag: "latest" };
   return { fromImage: image.slice(0, colon), tag: image.slice(colon + 1) };
 }
+
+/** Omits the engine's "No such image" if the registry refused access, because the image may exist. */
+export function describePullFailure(image: string, reason: string, createError: unknown): string {
+  return /\bunauthorized\b/i.test(reason)
+    ? `Cannot pull ${image}: ${reason}. Log in, then update the service with --with-registry-auth`
+    : `${messageOf(createError)} (it could not be pulled: ${reason})`;
+}
