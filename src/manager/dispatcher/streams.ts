@@ -96,7 +96,7 @@ export async function* assignmentMessages(
   try {
     store.view((tx) => {
       for (const task of tx.tasks.onNode(nodeId))
-        assignments.put(withDeferredStop(task, stops), lookupIn(tx));
+        assignments.put(withHeldState(task, stops), lookupIn(tx));
     });
     yield makeAssignmentsMessage({
       type: AssignmentsMessage_Type.COMPLETE,
@@ -133,15 +133,17 @@ function applyTaskChanges(
   const lookup = lookupIn(tx);
   for (const taskId of taskIds) {
     const task = tx.tasks.get(taskId);
-    if (task?.nodeId === nodeId) assignments.put(withDeferredStop(task, stops), lookup);
+    if (task?.nodeId === nodeId) assignments.put(withHeldState(task, stops), lookup);
     else assignments.remove(taskId);
   }
 }
 
-/** Hides a stop request from the agent while other nodes still route connections to the task. */
-function withDeferredStop(task: Task, stops: StopGate | undefined): Task {
+/** Hides a stop or start from the agent until the other nodes have updated their routes. */
+function withHeldState(task: Task, stops: StopGate | undefined): Task {
   if (stops?.isHeld(task.id) !== true) return task;
-  const { RUNNING, COMPLETE } = TaskState;
+  const { READY, RUNNING, COMPLETE } = TaskState;
+  if (task.spec?.attachment && (task.status?.state ?? READY) <= READY)
+    return { ...task, desiredState: READY };
   return { ...task, desiredState: task.jobIteration ? COMPLETE : RUNNING };
 }
 

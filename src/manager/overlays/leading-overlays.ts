@@ -1,6 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { unsupportedNetworkReason } from "../../model/labels/network-support.ts";
+import { isReservation } from "../../model/labels/reservation.ts";
 import { isEncrypted } from "../../model/overlay-options.ts";
 import {
   NodeStatus_State,
@@ -15,8 +16,8 @@ import { childController, untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, ReadTx, Store } from "../store/store.ts";
 import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.ts";
 import { Checks, type CheckTarget } from "./checks.ts";
-import { isServing } from "../assignment/describe-networks.ts";
 import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/pacing.ts";
+import { isOnNetwork, isServing } from "../assignment/describe-networks.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
 
@@ -153,7 +154,7 @@ export class LeadingOverlays {
     );
     if (entries.length > 0) this.#version++;
     for (const entry of entries) this.#notifyWatchers(entry);
-    this.#withdraw(changes);
+    this.#hold(changes);
     for (const change of changes) {
       if (change.kind === "network" && change.action === "remove")
         this.#sentNetworkIds.delete(change.object.id);
@@ -174,11 +175,14 @@ export class LeadingOverlays {
     }
   }
 
-  /** Defers stopping tasks until the nodes on their networks no longer route to them. */
-  #withdraw(changes: readonly Change[]): void {
+  /**
+   * Defers stopping tasks until the nodes on their networks no longer route to them, and starting
+   * standalone containers until those nodes can route replies to them.
+   */
+  #hold(changes: readonly Change[]): void {
     const groups = new Map<string, string[]>();
     for (const change of changes) {
-      if (change.kind !== "task" || !isStopRequest(change)) continue;
+      if (change.kind !== "task" || !(isStopRequest(change) || isNewReservation(change))) continue;
       const key = change.object.networks.map(({ network }) => network?.id ?? "").join(" ");
       const group = groups.get(key);
       if (group) group.push(change.object.id);
@@ -204,6 +208,11 @@ function isStopRequest(change: ChangeOf<"task">): boolean {
   return (
     hasAddress(task) && isServing(previous) && !isServing(task) && hasSameState(task, previous)
   );
+}
+
+function isNewReservation(change: ChangeOf<"task">): boolean {
+  if (change.action !== "update" || !isReservation(change.object)) return false;
+  return isOnNetwork(change.object) && !isOnNetwork(change.previous);
 }
 
 function hasAddress({ networks }: Task): boolean {

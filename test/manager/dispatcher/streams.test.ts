@@ -2,6 +2,8 @@ import test from "ava";
 import {
   AssignmentsMessage_Type,
   TaskState,
+  makeNetworkAttachmentSpec,
+  makeTaskSpec,
   makePeer,
   makeSecret,
   makeSecretReference,
@@ -162,5 +164,28 @@ test.serial("dispatcher: sends a task's secret in the same message as the task",
   t.deepEqual(
     changes.map(({ assignment }) => assignment?.secret?.id),
     ["s1", undefined],
+  );
+});
+
+test.serial("dispatcher: a held attachment stays ready until it is released", async (t) => {
+  const scene = await Scene.begin();
+  scene.lead();
+  await scene.addNode("n1");
+  await scene.addTask("t1", "n1", TaskState.ASSIGNED);
+  const spec = makeTaskSpec({ attachment: makeNetworkAttachmentSpec({ containerId: "c1" }) });
+  await scene.store.write((tx) => tx.update("task", { ...tx.tasks.get("t1")!, spec }));
+  scene.held.add("t1");
+  const agent = scene.worker("n1");
+  await agent.register();
+  agent.listen();
+  await scene.sim.advance(100);
+
+  scene.held.delete("t1");
+  scene.release("t1");
+  await scene.sim.advance(100);
+
+  t.deepEqual(
+    agent.assignments.map(({ changes }) => changes[0]?.assignment?.task?.desiredState),
+    [TaskState.READY, TaskState.RUNNING],
   );
 });
