@@ -32,8 +32,9 @@ export class SimEndpoints implements ContainerEndpoints {
     return this.#call(() => this.containers.get(id));
   }
 
-  connect(id: string, endpoint: Endpoint): Promise<void> {
+  connect(id: string, endpoint: Endpoint, signal: AbortSignal): Promise<void> {
     return this.#call(() => {
+      signal.throwIfAborted();
       const { endpoints } = this.containers.get(id)!;
       if (endpoints.some(({ network }) => network === endpoint.network))
         throw new OperationalError("permissionDenied", "endpoint already exists");

@@ -32,6 +32,11 @@ export interface AgentNetworks {
   ready(networkIds: readonly string[], signal: AbortSignal): Promise<void>;
   /** Waits until the network is up and resolves the task's names. */
   serving?(networkId: string, taskId: string, signal: AbortSignal): Promise<void>;
+  /** Lets replies reach a starting container until the returned function is called. Takes each endpoint's addresses. */
+  starting?(
+    endpoints: readonly (readonly string[])[],
+    signal: AbortSignal,
+  ): Promise<(() => Promise<void>) | undefined>;
   /** Waits briefly until the container's rules match its networks. */
   started?(containerId: string, signal: AbortSignal): Promise<void>;
   /** Returns undefined unless this node is on the network. */

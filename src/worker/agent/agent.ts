@@ -25,6 +25,7 @@ import { Reporter } from "./tasks/reporter.ts";
 import { DescriptionChanged, runSession } from "./session.ts";
 import { TaskJournal } from "./tasks/task-journal.ts";
 import { TaskSet } from "./tasks/task-set.ts";
+import { EndpointJournal } from "./standalone/endpoint-journal.ts";
 import { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 
 /**
@@ -50,13 +51,23 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   });
   const journaledTasks = await journal.readTasks();
   await removeLeftoverFiles(engine, journaledTasks, log, signal);
-  tasks.adopt(journaledTasks);
-  deps.onTasksLoaded?.(() => tasks.tasks);
   const { networks } = deps;
   const endpoints = networks?.containers.endpoints;
+  const replaced = new EndpointJournal(storage);
+  if (endpoints) await replaced.load();
+  tasks.adopt(journaledTasks);
+  deps.onTasksLoaded?.(() => tasks.tasks);
   const standalone =
     endpoints &&
-    new StandaloneNetworks({ ...options, engine: endpoints, networks, tasks, clock, log });
+    new StandaloneNetworks({
+      ...options,
+      engine: endpoints,
+      journal: replaced,
+      networks,
+      tasks,
+      clock,
+      log,
+    });
   if (standalone) deps.onStandalone?.(standalone);
   const sessions = new Sessions(
     { ...deps, log, options },

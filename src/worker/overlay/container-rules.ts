@@ -1,4 +1,4 @@
-import { isIpv6 } from "./addresses.ts";
+import { hardwareAddress, isIpv6 } from "./addresses.ts";
 import { chainsScript, type BalancedChain } from "./balanced-chain.ts";
 import type { Balancer } from "./balancers.ts";
 
@@ -76,4 +76,37 @@ export function resolverScript(gateway: string | undefined): readonly string[] {
     "add chain ip skein_dns source { type nat hook postrouting priority 95; }",
     `add rule ip skein_dns source ip saddr 127.0.0.0/8 ip daddr ${gateway} masquerade`,
   ];
+}
+
+/**
+ * Returns host scripts that add and remove MAC translation for a starting container. Other nodes
+ * reply to the MAC address derived from `addresses`, while the container still has a random one.
+ * The rules learn the random address, and stop translating when the container uses the derived one.
+ */
+export function macTranslation(addresses: readonly string[]): {
+  readonly add: readonly string[];
+  readonly remove: readonly string[];
+} {
+  const mac = hardwareAddress(addresses) ?? "";
+  const table = `bridge skein_mac_${mac.replaceAll(":", "")}`;
+  const remove = [`add table ${table}`, `delete table ${table}`];
+  // The timeout makes a table harmless if a crash leaves it behind.
+  const learned = "flags dynamic,timeout; timeout 10s; size 4;";
+  const rules = addresses.flatMap((address) => {
+    const [ip, type] = isIpv6(address) ? ["ip6", "ipv6_addr"] : ["ip", "ipv4_addr"];
+    return [
+      `add map ${table} random_${ip} { type ${type} : ether_addr; ${learned} }`,
+      `add rule ${table} frames ${ip} saddr ${address} add @random_${ip} { ${ip} saddr : ether saddr }`,
+      `add rule ${table} frames ether daddr ${mac} ether daddr != @derived ether daddr set ${ip} daddr map @random_${ip}`,
+    ];
+  });
+  const add = [
+    ...remove,
+    `add table ${table}`,
+    `add set ${table} derived { type ether_addr; ${learned} }`,
+    `add chain ${table} frames { type filter hook prerouting priority -300; }`,
+    `add rule ${table} frames ether saddr ${mac} update @derived { ether saddr } return`,
+    ...rules,
+  ];
+  return { add, remove };
 }

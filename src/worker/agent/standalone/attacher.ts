@@ -14,11 +14,13 @@ import type {
 } from "../../engine/standalone/container-endpoints.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
 import type { AgentNetworks } from "../agent-networks.ts";
+import type { EndpointJournal } from "./endpoint-journal.ts";
 import type { Reservation, ReservationRequest, Reservations } from "./reservations.ts";
 
 export interface AttacherDeps {
   readonly engine: ContainerEndpoints;
-  readonly networks: Pick<AgentNetworks, "serving" | "started">;
+  readonly networks: Pick<AgentNetworks, "serving" | "starting" | "started">;
+  readonly journal: EndpointJournal;
   readonly clock: Clock;
 }
 
@@ -56,17 +58,34 @@ export class Attacher {
     next: Endpoint,
     signal: AbortSignal,
   ): Promise<void> {
-    const { engine } = this.#deps;
+    const { engine, journal } = this.#deps;
     const previous = endpoints.filter(
       ({ network }) => network === reference || network === next.network,
     );
+    if (previous[0]) await journal.put(id, { previous: previous[0], network: next.network });
     for (const { network } of previous) await engine.disconnect(id, network, signal);
-    try {
-      await engine.connect(id, next, signal);
-    } catch (error) {
-      await Promise.allSettled(previous.map((each) => engine.connect(id, each, signal)));
-      throw error;
+    await engine.connect(id, next, signal);
+    await journal.remove(id);
+  }
+
+  /** Inspects a container, after restoring any endpoint whose replacement failed or was interrupted. */
+  async recover(id: string, signal: AbortSignal): Promise<ContainerState | undefined> {
+    const { engine, journal } = this.#deps;
+    const container = await engine.inspect(id, signal);
+    const entry = journal.entries.get(id);
+    if (!entry) return container;
+    const { previous, network } = entry;
+    if (container?.networks.every((each) => each !== network && each !== previous.network)) {
+      try {
+        if (container.isRunning) await this.attach(container, previous, signal);
+        else await engine.connect(id, previous, signal);
+      } catch (error) {
+        if (isRefusal(error)) await journal.remove(id);
+        throw error;
+      }
     }
+    await journal.remove(id);
+    return engine.inspect(id, signal);
   }
 
   /**
@@ -75,7 +94,7 @@ export class Attacher {
    */
   async reconcile(id: string, isStoppedByUser: boolean, signal: AbortSignal): Promise<void> {
     const { engine } = this.#deps;
-    const container = await engine.inspect(id, signal);
+    const container = await this.recover(id, signal);
     const isActive =
       container && (container.isRunning || (container.startsWithEngine && !isStoppedByUser));
     const endpoints = isActive ? container.endpoints : [];
@@ -95,7 +114,7 @@ export class Attacher {
 
   /** Handles a running container that was renamed, or started through the engine's own socket. */
   async #repair(container: ContainerState, endpoint: Endpoint, signal: AbortSignal): Promise<void> {
-    const { engine } = this.#deps;
+    const { engine, journal } = this.#deps;
     const request = requestFor(container, endpoint);
     const current = { ...request, addresses: configuredAddresses(endpoint.settings) };
     const wasReserved = this.#reservations
@@ -115,12 +134,14 @@ export class Attacher {
       throw error;
     }
     if (wasReserved && satisfies(reservation, current)) return;
+    await journal.put(container.id, { previous: endpoint, network: endpoint.network });
     // This node's own address may have changed too, and only an unused bridge can be recreated.
     await engine.disconnect(container.id, endpoint.network, signal);
     try {
       await this.#untilServing(reservation, signal);
     } finally {
       await engine.connect(container.id, reservedEndpoint(endpoint, reservation), signal);
+      await journal.remove(container.id);
     }
   }
 

@@ -14,6 +14,8 @@ export type StandaloneDeps = AttacherDeps & ReservationsDeps & { readonly log: L
 const RETRY_MS = 1_000;
 /** Per container. Further requests fail with `resourceExhausted`. */
 const MAX_WAITING = 64;
+/** Containers without overlays must still start and stop after the agent has failed. */
+const NEVER = new AbortController().signal;
 
 /**
  * Connects standalone containers to overlays. API requests and engine events for one container run
@@ -59,21 +61,27 @@ export class StandaloneNetworks {
 
   /** Attaches the container to its overlays, then calls `start`, which may also be a restart. */
   async start<T>(reference: string, start: () => Promise<T>): Promise<T> {
-    const { engine, networks } = this.#deps;
-    const found = await engine.inspect(reference, this.#signal);
+    const { networks } = this.#deps;
+    const found = await this.#find(reference);
     if (!found?.endpoints.length) return start();
     return this.#change(found, async (container) => {
       if (!container.isRunning) await this.#prepare(container);
-      const result = await start();
-      await networks.started?.(container.id, this.#signal);
-      return result;
+      const addresses = this.#reservations.of(container.id).map((each) => each.addresses);
+      const finish = await networks.starting?.(addresses, this.#signal);
+      try {
+        const result = await start();
+        await networks.started?.(container.id, this.#signal);
+        return result;
+      } finally {
+        await finish?.();
+      }
     });
   }
 
   /** Calls `stop`, which may also be a removal, then releases the container's addresses. */
   async stop<T>(reference: string, stop: () => Promise<T>): Promise<T> {
     if (this.#reservations.all().length === 0) return stop();
-    const found = await this.#deps.engine.inspect(reference, this.#signal);
+    const found = await this.#deps.engine.inspect(reference, NEVER);
     const result = await stop();
     if (found?.endpoints.length)
       await this.#inOrder(found.id, () => this.#reconcile(found.id, true));
@@ -82,7 +90,11 @@ export class StandaloneNetworks {
 
   async connect(reference: string, network: string, settings: EndpointSettings): Promise<void> {
     const endpoint = { network, settings: withoutReservation(settings) };
-    await this.#change(await this.#get(reference), async (container) => {
+    const found = (await this.#find(reference)) ?? refuseMissing(reference);
+    const { MacAddress: mac } = settings;
+    if (typeof mac === "string" && mac !== "")
+      this.#deps.log.warn("MacAddress is ignored on overlays", { containerId: found.id, network });
+    await this.#change(found, async (container) => {
       if (!container.isRunning)
         return this.#attacher.replace(container, network, endpoint, this.#signal);
       if (container.networks.includes(network)) {
@@ -100,7 +112,7 @@ export class StandaloneNetworks {
   /** Returns false if the container has no overlay endpoint under any of the network's `references`. */
   async disconnect(reference: string, references: readonly string[]): Promise<boolean> {
     const { engine, networks } = this.#deps;
-    const found = await engine.inspect(reference, this.#signal);
+    const found = await this.#find(reference);
     const endpoint = found?.endpoints.find(({ network }) => references.includes(network));
     if (!found || !endpoint) return false;
     await this.#change(found, async ({ id }) => {
@@ -153,20 +165,23 @@ export class StandaloneNetworks {
   #change<T>({ id }: ContainerState, work: (container: ContainerState) => Promise<T>): Promise<T> {
     return this.#inOrder(id, async () => {
       try {
-        return await work(await this.#get(id));
+        return await work((await this.#attacher.recover(id, this.#signal)) ?? refuseMissing(id));
       } finally {
         await this.#reconcile(id, true);
       }
     });
   }
 
-  async #get(reference: string): Promise<ContainerState> {
-    const container = await this.#deps.engine.inspect(reference, this.#signal);
-    if (container) return container;
-    throw new OperationalError("notFound", `No such container: ${reference}`);
+  /** Waits for any replacement in progress, during which the engine shows one endpoint too few. */
+  async #find(reference: string): Promise<ContainerState | undefined> {
+    const { engine, journal } = this.#deps;
+    const found = await engine.inspect(reference, NEVER);
+    if (!found || !(journal.entries.has(found.id) || this.#queues.has(found.id))) return found;
+    return this.#inOrder(found.id, () => this.#attacher.recover(found.id, this.#signal));
   }
 
   #scheduleAll(): void {
+    for (const id of this.#deps.journal.entries.keys()) this.#schedule(id);
     for (const { containerId } of this.#reservations.all()) this.#schedule(containerId);
   }
 
@@ -205,4 +220,8 @@ export class StandaloneNetworks {
       if (--entry.users === 0) this.#queues.delete(id);
     }
   }
+}
+
+function refuseMissing(reference: string): never {
+  throw new OperationalError("notFound", `No such container: ${reference}`);
 }

@@ -63,6 +63,10 @@ export class DockerEndpoints implements ContainerEndpoints {
     );
   }
 
+  async assignsRandomMacs(): Promise<boolean> {
+    return (await this.#http.supports("1.48")) && !(await this.#http.supports("1.54"));
+  }
+
   async disconnect(id: string, network: string, signal: AbortSignal): Promise<void> {
     const path = `/networks/${encodeURIComponent(network)}/disconnect`;
     await this.#http.change({ method: "POST", path, body: { Container: id, Force: true } }, signal);

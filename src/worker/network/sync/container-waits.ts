@@ -1,14 +1,19 @@
 import type { Condition } from "../../../system/async/condition.ts";
 import type { Clock } from "../../../system/clock.ts";
+import type { Log } from "../../../system/log.ts";
 import type { AttachedContainer, EngineNetworks } from "../../engine/engine-networks.ts";
+import { macTranslation } from "../../overlay/container-rules.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import type { DnsClient } from "../dns/name-server.ts";
+import type { Kernel } from "../kernel/kernel.ts";
 import type { ContainerFinder } from "./container-finder.ts";
 import type { RulesSync } from "./rules-sync.ts";
 
 interface Deps {
   readonly clock: Clock;
-  readonly engine: Pick<EngineNetworks, "localNames">;
+  readonly log: Log;
+  readonly kernel: Kernel;
+  readonly engine: Pick<EngineNetworks, "localNames" | "endpoints">;
   /** Notified after each sync pass. */
   readonly condition: Condition;
   readonly finder: ContainerFinder;
@@ -26,6 +31,26 @@ export class ContainerWaits {
 
   constructor(deps: Deps) {
     this.#deps = deps;
+  }
+
+  /** See `AgentNetworks.starting`. A failure costs only the first replies, so the start continues. */
+  async starting(
+    endpoints: readonly (readonly string[])[],
+    signal: AbortSignal,
+  ): Promise<(() => Promise<void>) | undefined> {
+    const { engine, kernel, log } = this.#deps;
+    if (!(await engine.endpoints?.assignsRandomMacs?.())) return undefined;
+    const scripts = endpoints.map(macTranslation);
+    const run = (step: "add" | "remove"): Promise<void> =>
+      kernel
+        .runRules(
+          "host",
+          scripts.flatMap((each) => each[step]),
+          signal,
+        )
+        .catch((error: unknown) => log.debug("cannot translate MAC addresses", { error }));
+    await run("add");
+    return () => run("remove");
   }
 
   async started(containerId: string, signal: AbortSignal): Promise<void> {

@@ -205,6 +205,8 @@ export class NodeNetworks {
     return this.#plan.members(networkId);
   }
 
+  readonly starting: ContainerWaits["starting"] = (...args) => this.#waits.starting(...args);
+
   /** Waits briefly until a newly started container has its rules. */
   started(containerId: string, signal: AbortSignal): Promise<void> {
     return this.#waits.started(containerId, signal);

@@ -2,15 +2,20 @@ import assert from "node:assert/strict";
 import test from "ava";
 import { OperationalError } from "../../../../src/base/errors.ts";
 import { attachmentRoutes } from "../../../../src/manager/control-api/attachments.ts";
+import { LeadingOverlays } from "../../../../src/manager/overlays/leading-overlays.ts";
 import { NodeRole, TaskState, type Task } from "../../../../src/model/generated/types.ts";
 import { configuredAddresses } from "../../../../src/model/labels/reservation.ts";
 import { localChannel } from "../../../../src/node/manager/local-channel.ts";
 import { SerialQueue } from "../../../../src/system/async/serial-queue.ts";
 import type { Channel } from "../../../../src/system/rpc.ts";
+import type { Storage } from "../../../../src/system/storage/storage.ts";
+import { EndpointJournal } from "../../../../src/worker/agent/standalone/endpoint-journal.ts";
 import { StandaloneNetworks } from "../../../../src/worker/agent/standalone/standalone-networks.ts";
+import type { Endpoint } from "../../../../src/worker/engine/standalone/container-endpoints.ts";
 import { bareAddress } from "../../../../src/worker/overlay/addresses.ts";
 import { unallocatedNetwork } from "../../../manager/allocator/scene.ts";
 import { TestCluster } from "../../../manager/support/cluster.ts";
+import { SimDisk } from "../../../sim/disk.ts";
 import { SimEndpoints } from "../../../sim/endpoints.ts";
 import { node } from "../../../support/build.ts";
 import { forSeeds } from "../../../support/seeds.ts";
@@ -23,18 +28,36 @@ const NETWORKS = ["back", "front"];
 class Scene {
   readonly cluster: TestCluster;
   readonly engine = new SimEndpoints(() => this.#delay());
-  readonly standalone: StandaloneNetworks;
+  readonly #storage: Storage;
+  #agent = new AbortController();
+  standalone: StandaloneNetworks;
   tasks: readonly Task[] = [];
 
   constructor(seed: number) {
     this.cluster = new TestCluster(seed, [node("n1")]);
-    const { clock, log } = this.cluster.process;
+    this.#storage = new SimDisk(this.cluster.sim, "agent").open(this.cluster.process);
     void this.cluster.store.update((tx) => {
       for (const [at, name] of NETWORKS.entries())
         tx.create("network", unallocatedNetwork(name, [`10.0.${at}.0/29`], { attachable: true }));
     });
     for (const id of CONTAINERS) this.engine.create(id);
-    this.standalone = new StandaloneNetworks({
+    this.standalone = this.#startAgent(new EndpointJournal(this.#storage));
+  }
+
+  /** Only the disk and the engine's state survive. */
+  async restartAgent(): Promise<void> {
+    this.#agent.abort();
+    await this.cluster.sim.advance(1_000);
+    this.#agent = new AbortController();
+    const journal = new EndpointJournal(this.#storage);
+    await this.cluster.sim.finish(journal.load());
+    this.standalone = this.#startAgent(journal);
+  }
+
+  #startAgent(journal: EndpointJournal): StandaloneNetworks {
+    const { clock, log } = this.cluster.process;
+    const standalone = new StandaloneNetworks({
+      journal,
       engine: this.engine,
       networks: {},
       tasks: this,
@@ -42,8 +65,9 @@ class Scene {
       log,
       rpcTimeoutMs: 5_000,
     });
-    void this.standalone.run(NEVER);
-    void this.standalone.serve(this.#lossyChannel(), NEVER);
+    void standalone.run(this.#agent.signal);
+    void standalone.serve(this.#lossyChannel(), this.#agent.signal);
+    return standalone;
   }
 
   get stored(): readonly Task[] {
@@ -155,4 +179,51 @@ test("StandaloneNetworks: on a full network, the start fails and leaves no waiti
 
   t.false(scene.engine.containers.get("e")?.isRunning);
   t.is(scene.stored.length, 4);
+});
+
+test("StandaloneNetworks: a restart between disconnect and connect keeps the container's endpoint", (t) =>
+  forSeeds(t, 12, async (seed) => {
+    const scene = new Scene(seed);
+    const {
+      engine,
+      cluster: { sim },
+    } = scene;
+    const requested = { Aliases: ["db"], IPAMConfig: { IPv4Address: "10.0.0.5" } };
+    await sim.finish(scene.standalone.connect("c1", "back", requested));
+    const endpoints = (): readonly Endpoint[] => engine.containers.get("c1")!.endpoints;
+
+    // A start through the engine's own socket also replaces the endpoint.
+    if (seed % 2 === 0) engine.update("c1", { isRunning: true });
+    else void Promise.allSettled([scene.start("c1")]);
+    for (let ms = 0; ms < 5_000 && endpoints().length > 0; ms++) await sim.advance(1);
+    await scene.restartAgent();
+    if (seed % 3 === 0) await sim.finish(scene.start("c1"));
+    else await sim.advance(30_000);
+
+    assert.deepEqual(
+      endpoints().map(({ settings: { Aliases, IPAMConfig } }) => ({ Aliases, IPAMConfig })),
+      [requested],
+    );
+    await sim.finish(scene.standalone.disconnect("c1", ["back"]));
+    await scene.restartAgent();
+    await sim.advance(30_000);
+    assert.deepEqual(endpoints(), []);
+  }));
+
+test("reservation: the leader holds it until the nodes on its network have applied it", async (t) => {
+  const scene = new Scene(1);
+  const { sim, store, process } = scene.cluster;
+  const overlays = new LeadingOverlays({ store, clock: process.clock }, () => undefined);
+  const changes = overlays.watch("n1", NEVER);
+  for (const id of ["c1", "c2"]) await sim.finish(scene.standalone.connect(id, "back", {}));
+  await sim.finish(scene.start("c1"));
+  await sim.finish(changes.next());
+
+  await sim.finish(scene.start("c2"));
+
+  const { id } = scene.stored.find(({ annotations }) => annotations?.name === "c2")!;
+  t.true(overlays.isHeld(id));
+  const next = await sim.finish(changes.next());
+  if (next.done !== true) overlays.onApplied("n1", next.value.version);
+  t.false(overlays.isHeld(id));
 });
